@@ -57,6 +57,24 @@ struct TypingTests {
     try failing.wait(for: "OK")
   }
 
+  @Test("Tab completes the comparisons and requests that txn asks for, and commands again after it")
+  func transaction() throws {
+    let home = TemporaryFolder()
+    let terminal = try PromptTests.start(home: home)
+    terminal.type("put '/app/a\"b' 1\r")
+    try terminal.wait(for: "OK")
+    terminal.type("txn\r")
+    try terminal.wait(for: "compares:")
+    terminal.type("va\t/a\t\t!\t\"2\"")
+    try terminal.waitForScreen { line($0) == #"compares: value("/app/a\"b") != "2""# }
+    terminal.type("\r\r")
+    try terminal.wait(for: "success requests")
+    terminal.type("d\t/a\t\t\r\r\r")
+    try terminal.waitForScreen { $0.text.hasSuffix("SUCCESS\n\n1\netch:memory>") }
+    terminal.type("ech\t'do''ne'\r")
+    try terminal.wait(for: "done\r\n")
+  }
+
   @Test("A value over several rows is edited as one line")
   func rows() throws {
     let home = TemporaryFolder()

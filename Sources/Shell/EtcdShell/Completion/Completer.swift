@@ -57,6 +57,7 @@ package final class Completer: Sendable {
 
   package func complete(_ line: String, cursor: Int) async -> Completion {
     let head = String(decoding: Array(line.utf8.prefix(cursor)), as: UTF8.self)
+    if session.transactionPart == .comparisons { return await completeComparison(Array(head.utf8)) }
     guard let given = TypedLine(head) else { return Completion(replacing: cursor..<cursor, candidates: []) }
     if let completion = completeVariable(given, cursor) { return completion }
     let typed = given.expanded(session.settings)
@@ -123,6 +124,8 @@ package final class Completer: Sendable {
   private func find(_ expectation: Expectation, _ line: TypedLine) async -> Matches {
     switch expectation {
     case .nothing: return Matches()
+    case .command where session.transactionPart == .requests:
+      return await find(.keyword(OneLineTransaction.requests), line)
     case .command: return Matches(words: firstWords())
     case .member(let family):
       return Matches(words: family.map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
@@ -219,18 +222,6 @@ package final class Completer: Sendable {
       }
       query.learn { $0.hasMore = hasMore }
     }
-  }
-
-  /// Completes `mod(/app/po` to `mod(/app/port)`.
-  private func comparisons(_ typed: [UInt8]) async -> Matches {
-    guard let open = typed.firstIndex(of: UInt8(ascii: "(")) else {
-      return Matches(words: Comparison.targets.map { .init($0 + "(", isWhole: false) })
-    }
-    var found = await keys(Array(typed[(open + 1)...]))
-    found.words = found.words.map { key in
-      .init(typed[...open] + key.bytes + (key.isWhole ? [UInt8(ascii: ")")] : []), isWhole: key.isWhole)
-    }
-    return found
   }
 
   private func members() async -> Matches {

@@ -8,6 +8,9 @@ package final class Session: Sendable {
   /// Where commands come from. Decides whether a command can ask questions and read further lines.
   package enum Mode: Sendable { case oneShot, script, prompt }
 
+  /// The kind of lines that `txn` reads.
+  enum TransactionPart: Sendable { case comparisons, requests }
+
   /// The node in use.
   package struct Node: Sendable {
     var etcd: any Etcd
@@ -57,6 +60,7 @@ package final class Session: Sendable {
     var variables = Variables()
     var revisionTimes = RevisionTimes()
     var outage: String?
+    var transactionPart: TransactionPart?
   }
 
   let mode: Mode
@@ -115,6 +119,12 @@ package final class Session: Sendable {
   var variables: Variables {
     get { state.withLock { $0.variables } }
     set { state.withLock { $0.variables = newValue } }
+  }
+
+  /// Set while `txn` asks for its lines, so that Tab completes those instead of commands.
+  var transactionPart: TransactionPart? {
+    get { state.withLock { $0.transactionPart } }
+    set { state.withLock { $0.transactionPart = newValue } }
   }
 
   /// The times of revisions, as far as a prompt has seen them pass.

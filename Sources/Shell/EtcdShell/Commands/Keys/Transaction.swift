@@ -62,9 +62,12 @@ extension Command {
       for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
       return try await invocation.show(.txn(try await invocation.etcd.txn(request)))
     }
+    defer { invocation.session.transactionPart = nil }
+    invocation.session.transactionPart = .comparisons
     request.compare = try await reader.part("compares:") { line, reader in
       reader.fromHere(try Comparison.parse(line))
     }
+    invocation.session.transactionPart = .requests
     request.success = try await reader.part("success requests (get, put, del):") { line, reader in
       try await reader.request(line)
     }

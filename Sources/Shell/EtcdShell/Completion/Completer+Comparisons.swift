@@ -1,0 +1,46 @@
+import GoText
+import LineEditing
+import ShellLanguage
+
+/// Completes the comparisons of transactions.
+extension Completer {
+  /// Completes `mod(/app/po` to `mod(/app/port)`.
+  func comparisons(_ typed: [UInt8]) async -> Matches {
+    guard let open = typed.firstIndex(of: UInt8(ascii: "(")) else {
+      return Matches(words: Comparison.targets.map { .init($0 + "(", isWhole: false) })
+    }
+    var found = await keys(Array(typed[(open + 1)...]))
+    found.words = found.words.map { key in
+      .init(typed[...open] + key.bytes + (key.isWhole ? [UInt8(ascii: ")")] : []), isWhole: key.isWhole)
+    }
+    return found
+  }
+
+  /// Completes a comparison on a line of its own, in etcdctl's form: `mod("/app/po` to `mod("/app/port")`.
+  /// - Parameter head: the line up to the cursor.
+  func completeComparison(_ head: [UInt8]) async -> Completion {
+    let quote = UInt8(ascii: "\"")
+    func choice(of words: [String], from start: Int, isWhole: Bool) -> Completion {
+      let typed = head[start...].drop(while: RequestLine.isBlank)
+      let matching = words.filter { $0.utf8.starts(with: typed) }
+      return Completion(
+        replacing: typed.indices, candidates: matching.map { Candidate(insertion: $0, isWhole: isWhole) })
+    }
+    guard let open = head.firstIndex(of: quote), let (key, end) = try? GoString.parse(head + [quote], from: open) else {
+      return choice(of: Comparison.targets.map { $0 + "(\"" }, from: 0, isWhole: false)
+    }
+    if end == head.count { return choice(of: [")"], from: end, isWhole: true) }
+    if end < head.count { return choice(of: Comparison.signs, from: end + 1, isWhole: true) }
+
+    let found = await keys(key)
+    var candidates = found.words.map { word in
+      let quoted = GoValue.quoted(word.bytes)
+      return Candidate(
+        insertion: word.isWhole ? quoted + ")" : String(quoted.dropLast()), display: quoted, isWhole: word.isWhole)
+    }
+    if found.hasMore {
+      candidates.append(Candidate(insertion: String(decoding: head[open...], as: UTF8.self), display: "…"))
+    }
+    return Completion(replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial)
+  }
+}
