@@ -24,19 +24,25 @@ private struct MetricsRequest {
   let endpoint: Endpoint
 
   func answer() async throws -> String {
-    let tls = dialer.tls.isUsed(for: endpoint) ? try dialer.tls.contextForHTTP1() : nil
+    do {
+      return try await answer(from: dialer.tls.target(for: endpoint, over: .one))
+    } catch GRPCConnectionError.tlsFailed(let error, let certificate?) {
+      guard let pinned = dialer.tls.target(for: endpoint, over: .one, pinning: certificate) else { throw error }
+      return try await answer(from: pinned)
+    }
+  }
+
+  private func answer(from target: GRPCTarget) async throws -> String {
     let connected = ClientBootstrap(group: dialer.loop)
       .connectTimeout(TimeAmount(dialer.timeout))
       .connect(to: endpoint.address)
-    let name = dialer.tls.nameToVerify(of: endpoint)
     let request = "GET /metrics HTTP/1.0\r\nHost: \(endpoint.authority)\r\nAccept: text/plain\r\n\r\n"
     let response = try await connected.flatMap { channel in
       let body = channel.eventLoop.makePromise(of: ByteBuffer.self)
       return channel.eventLoop.submit {
-        if let tls {
-          try channel.pipeline.syncOperations.addHandler(NIOSSLClientHandler(context: tls, serverHostname: name))
-        }
-        try channel.pipeline.syncOperations.addHandler(Collector(body))
+        let tls = try target.tls.map { try NIOSSLClientHandler(context: $0, serverHostname: target.serverHostname) }
+        if let tls { try channel.pipeline.syncOperations.addHandler(tls) }
+        try channel.pipeline.syncOperations.addHandler(Collector(body, behind: tls, accepting: target.accepts))
       }.flatMap {
         channel.writeAndFlush(ByteBuffer(string: request), promise: nil)
         // If the server doesn't respond, the result is empty.
@@ -67,10 +73,22 @@ private struct MetricsRequest {
 
     private let promise: EventLoopPromise<ByteBuffer>
     private var received = ByteBuffer()
+    private let tls: NIOSSLClientHandler?
+    private let accepts: ((NIOSSLCertificate) -> Bool)?
 
-    init(_ promise: EventLoopPromise<ByteBuffer>) { self.promise = promise }
+    init(
+      _ promise: EventLoopPromise<ByteBuffer>, behind tls: NIOSSLClientHandler?,
+      accepting accepts: ((NIOSSLCertificate) -> Bool)?
+    ) {
+      self.promise = promise
+      self.tls = tls
+      self.accepts = accepts
+    }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+      if received.readableBytes == 0, let accepts, tls?.peerCertificate.map(accepts) != true {
+        return errorCaught(context: context, error: NIOSSLExtraError.failedToValidateHostname)
+      }
       var bytes = unwrapInboundIn(data)
       received.writeBuffer(&bytes)
     }
@@ -78,7 +96,7 @@ private struct MetricsRequest {
     func channelInactive(context: ChannelHandlerContext) { promise.succeed(received) }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-      promise.fail(error)
+      promise.fail(tls?.peerCertificate.map { GRPCConnectionError.tlsFailed(error, peerCertificate: $0) } ?? error)
       context.close(promise: nil)
     }
   }

@@ -53,17 +53,24 @@ final class TLSSetup: Sendable {
 
   // MARK: Connections
 
+  /// The protocol within TLS, by its name in ALPN.
+  enum HTTPVersion: String {
+    case one = "http/1.1"
+    case two = "h2"
+  }
+
   /// Returns the address to connect to, with its TLS context if it uses TLS.
   ///
   /// - Throws: if the options' files can't be used, or there are no authorities to trust.
-  func target(for endpoint: Endpoint) throws(EtcdError) -> GRPCTarget {
+  func target(for endpoint: Endpoint, over http: HTTPVersion = .two) throws(EtcdError) -> GRPCTarget {
     var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
     guard isUsed(for: endpoint) else { return target }
     let contents = try current()
-    target.tls = contents.context
+    var configuration = contents.configuration
+    configuration.applicationProtocols = [http.rawValue]
+    target.tls = http == .two ? contents.context : TLSSetup.made(configuration)
     target.serverHostname = nameToVerify(of: endpoint)
     if let name = target.serverHostname, !name.utf8.allSatisfy(isInDNS), options?.skipsVerification != true {
-      var configuration = contents.configuration
       configuration.certificateVerification = .noHostnameVerification
       target.tls = TLSSetup.made(configuration)
       let expected = AllowedName(name)
@@ -72,15 +79,18 @@ final class TLSSetup: Sendable {
     return target
   }
 
-  /// Like ``target(for:)``, after a server's certificate was refused. Returns nil unless the user named that very
+  /// Like ``target(for:over:)``, after a server's certificate was refused. Returns nil unless the user named that very
   /// certificate as an authority, which Go accepts and BoringSSL doesn't.
-  func target(for endpoint: Endpoint, pinning certificate: NIOSSLCertificate) -> GRPCTarget? {
+  func target(
+    for endpoint: Endpoint, over http: HTTPVersion = .two, pinning certificate: NIOSSLCertificate
+  ) -> GRPCTarget? {
     guard let contents = state.withLock({ $0.contents }), let bytes = try? certificate.toDERBytes(),
       contents.authorities.contains(where: { (try? $0.toDERBytes()) == bytes }),
       CertificateSummary(certificate).validityProblem() == nil,
       let name = expectedName(of: endpoint)
     else { return nil }
     var configuration = contents.configuration
+    configuration.applicationProtocols = [http.rawValue]
     configuration.certificateVerification = .none
     var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
     target.tls = TLSSetup.made(configuration)
@@ -90,7 +100,7 @@ final class TLSSetup: Sendable {
     return target
   }
 
-  /// Like ``target(for:)``, but only to find out whether a server uses TLS. Accepts any certificate.
+  /// Like ``target(for:over:)``, but only to find out whether a server uses TLS. Accepts any certificate.
   func probe(of endpoint: Endpoint, usingTLS: Bool) -> GRPCTarget {
     var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
     if usingTLS {
@@ -98,13 +108,6 @@ final class TLSSetup: Sendable {
       target.serverHostname = nameToVerify(of: endpoint)
     }
     return target
-  }
-
-  /// A context with the same settings for HTTP/1.
-  func contextForHTTP1() throws(EtcdError) -> NIOSSLContext {
-    var configuration = try current().configuration
-    configuration.applicationProtocols = ["http/1.1"]
-    return TLSSetup.made(configuration)
   }
 
   /// The name to expect in the server's certificate; nil means the IP address.
@@ -135,7 +138,7 @@ final class TLSSetup: Sendable {
   private static func plainConfiguration() -> TLSConfiguration {
     var configuration = TLSConfiguration.makeClientConfiguration()
     configuration.minimumTLSVersion = .tlsv12
-    configuration.applicationProtocols = ["h2"]
+    configuration.applicationProtocols = [HTTPVersion.two.rawValue]
     configuration.acceptKeysAsGoDoes()
     return configuration
   }

@@ -92,6 +92,20 @@ struct TLSTests {
     #expect(try await error(at: other, "localhost")?.cause?.hasSuffix("which is not trusted here") == true)
   }
 
+  @Test("Metrics are read from the servers that calls trust, and from no others", .needsEtcd35)
+  func metrics() async throws {
+    let server = try await RealEtcd.start(.v35, .init(server: certificates.underscore))
+    func areRead(trusting authority: TestCertificates.Pair, from name: String) async throws -> Bool {
+      let etcd = try client(server.clientURL) { ($0.authorityFile, $0.serverName) = (authority.certificate, name) }
+      return (try? await etcd.metrics(at: server.clientURL))?.contains("etcd_server_has_leader") ?? false
+    }
+    for authority in [certificates.authority, certificates.underscore] {
+      #expect(try await areRead(trusting: authority, from: "my_etcd"))
+      #expect(try await !areRead(trusting: authority, from: "your_etcd"))
+    }
+    #expect(try await !areRead(trusting: certificates.server, from: "my_etcd"))
+  }
+
   @Test("A server's name may have an underscore", .needsEtcd35)
   func underscore() async throws {
     let server = try await RealEtcd.start(.v35, .init(server: certificates.underscore))
