@@ -58,6 +58,13 @@ public struct TestCertificates: Sendable {
       self.certificate = certificate
       self.key = key
     }
+
+    /// Overwrites both files, as a renewal does.
+    public func replace(with new: Pair) throws {
+      for (source, target) in [(new.key, key), (new.certificate, certificate)] {
+        try Data(contentsOf: URL(filePath: source)).write(to: URL(filePath: target), options: .atomic)
+      }
+    }
   }
 
   public static let shared: TestCertificates = {

@@ -103,19 +103,14 @@ struct ClusterMonitorTests {
     let certificates = TestCertificates.shared
     let folder = TemporaryFolder()
     let pair = TestCertificates.Pair(certificate: folder.file("server.pem"), key: folder.file("server.key"))
-    func install(_ source: TestCertificates.Pair) throws {
-      for (from, to) in [(source.key, pair.key), (source.certificate, pair.certificate)] {
-        try Data(contentsOf: URL(filePath: from)).write(to: URL(filePath: to), options: .atomic)
-      }
-    }
-    try install(certificates.server)
+    try pair.replace(with: certificates.server)
     let etcd = try await RealEtcd.start(.v35, .init(server: pair))
     let watched = try Watched([etcd.clientURL], caFile: certificates.authority.certificate)
     try await watched.run("put a 1")
-    try install(certificates.expired)
+    try pair.replace(with: certificates.expired)
     try await watched.isTold("expired on 2021-01-01\n  remedy: renew the server's certificate")
     try await watched.run("put a 2")
-    try install(certificates.server)
+    try pair.replace(with: certificates.server)
     try await watched.isTold("* new connections are possible again")
     await watched.session.end()
   }
