@@ -27,11 +27,18 @@ public enum Program {
     public init(_ description: String) { self.description = description }
   }
 
+  /// This process's variables, without the personal settings that would change what a program under test does.
+  /// `swift test` itself sets NO_COLOR when its output isn't a terminal.
+  public static var environment: [String: String] {
+    let personal: Set = ["NO_COLOR", "PAGER", "LESS", "VISUAL", "EDITOR", "EDITRC", "TMUX", "NOTIFY_SOCKET"]
+    return ProcessInfo.processInfo.environment.filter { !personal.contains($0.key) && !$0.key.hasPrefix("ETCD") }
+  }
+
   /// Runs a program to its end, without blocking the cooperative thread pool.
   ///
   /// - Parameters:
   ///   - program: a path, or a name looked up in PATH.
-  ///   - environment: this process's own if nil.
+  ///   - environment: ``environment`` if nil.
   ///   - timeout: the program is then killed, and the error contains its output.
   public static func run(
     _ program: String, _ arguments: [String], environment: [String: String]? = nil, input: [UInt8] = [],
@@ -73,7 +80,7 @@ public enum Program {
     posix_spawn_file_actions_adddup2(&actions, stdio.input, 0)
     posix_spawn_file_actions_adddup2(&actions, stdio.output, 1)
     posix_spawn_file_actions_adddup2(&actions, stdio.error, 2)
-    let variables = environment ?? ProcessInfo.processInfo.environment
+    let variables = environment ?? Self.environment
     var argv = ([program] + arguments).map { strdup($0) } + [nil]
     var envp = variables.map { strdup("\($0.key)=\($0.value)") } + [nil]
     defer { for pointer in argv + envp { free(pointer) } }

@@ -63,7 +63,7 @@ public final class PseudoTerminal: Sendable {
     posix_spawn_file_actions_addopen(&actions, 0, nameBytes, O_RDWR, 0)
     posix_spawn_file_actions_adddup2(&actions, 0, 1)
     posix_spawn_file_actions_adddup2(&actions, 0, 2)
-    var variables = ProcessInfo.processInfo.environment
+    var variables = Program.environment
     variables["TERM"] = "xterm-256color"
     for (name, value) in environment { variables[name] = value }
     let words = ([program] + arguments).map { strdup($0) } + [nil]

@@ -149,7 +149,7 @@ public final class RealEtcd: Sendable {
 
   /// This process's environment without the variables that etcd and etcdctl read.
   public static let environment: [String: String] = {
-    var variables = ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("ETCD") }
+    var variables = Program.environment
     variables["ETCDCTL_API"] = "3"
     return variables
   }()

@@ -262,7 +262,7 @@ struct ServeTests {
   @Test("Invalid command lines have the errors and exit statuses of etcd", .needsEtcd35)
   func badCommandLines() async throws {
     let folder = TemporaryFolder("etch-serve")
-    let environment = ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("ETCD_") }
+    let environment = Program.environment
     for arguments in [
       ["--nope"], ["--heartbeat-interval", "abc"], ["--heartbeat-interval"], ["--pre-vote=maybe"], ["extra"],
       ["-name=y", "extra"], ["--listen-client-urls", "http://127.0.0.1:1"], ["--listen-client-urls", "127.0.0.1:1"],

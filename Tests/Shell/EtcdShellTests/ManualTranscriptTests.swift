@@ -29,7 +29,7 @@ struct ManualTranscriptTests {
         let command = begins ? String(lines.removeFirst().dropFirst(2)) : "etch"
         terminal = try PseudoTerminal.run(
           "/bin/sh", arguments: ["-c", "cd '\(folder.path)' && exec ./\(command)"],
-          environment: ["HOME": folder.path, "NO_COLOR": "1", "ETCDCTL_ENDPOINTS": nil], columns: 120, rows: 120)
+          environment: ["HOME": folder.path, "NO_COLOR": "1"], columns: 120, rows: 120)
       }
       if !begins {
         try terminal!.waitForScreen { $0.lines[$0.cursorRow].hasPrefix("etch:") }

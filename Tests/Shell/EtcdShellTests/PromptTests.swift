@@ -10,7 +10,7 @@ struct PromptTests {
   static func start(
     _ arguments: [String] = [], home: TemporaryFolder, environment: [String: String?] = [:]
   ) throws -> PseudoTerminal {
-    let variables = ["HOME": home.path, "ETCDCTL_ENDPOINTS": nil, "NO_COLOR": nil].merging(environment) { $1 }
+    let variables = ["HOME": home.path].merging(environment) { $1 }
     return try PseudoTerminal.run(Program.etch, arguments: arguments, environment: variables)
   }
 

@@ -80,7 +80,7 @@ struct PromptWritingTests {
   func editingInVain() async throws {
     let home = TemporaryFolder()
     let editor = try home.write("head -c 2000000 /dev/zero | tr '\\0' x >$1", to: "editor")
-    let variables = ProcessInfo.processInfo.environment.merging(["VISUAL": "sh \(editor)"]) { $1 }
+    let variables = Program.environment.merging(["VISUAL": "sh \(editor)"]) { $1 }
     let errors = try await Program.run(Program.etch, ["-c", "edit /a"], environment: variables).errorText
     #expect(errors.contains("request is too large"))
     let file = String(try #require(errors.firstMatch(of: /your text is in (.+)/)).output.1)

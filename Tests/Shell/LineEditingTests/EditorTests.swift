@@ -12,7 +12,7 @@ struct EditorTests {
     columns: Int = 40, rows: Int = 10, history: String? = nil, environment: [String: String?] = [:]
   ) throws -> PseudoTerminal {
     let settings: [String: String?] = [
-      "DEMO_PROMPT": "demo> ", "DEMO_HISTORY": history, "EDITRC": "/dev/null", "NO_COLOR": nil, "LC_ALL": "C.UTF-8",
+      "DEMO_PROMPT": "demo> ", "DEMO_HISTORY": history, "EDITRC": "/dev/null", "LC_ALL": "C.UTF-8",
     ]
     let terminal = try PseudoTerminal.run(
       Program.built("LineEditingDemo"), environment: settings.merging(environment) { $1 }, columns: columns,
