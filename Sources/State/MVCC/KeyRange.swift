@@ -21,8 +21,9 @@ public struct KeyRange: Hashable, Sendable {
   public init(key: [UInt8]) { self.init(start: key, end: .single) }
 
   /// Creates the range from a request's fields: an empty `rangeEnd` means the single key, a zero byte no upper bound.
+  @inlinable
   public init<Bytes: Collection<UInt8>>(key: Bytes, rangeEnd: Bytes) {
-    let end = Array(rangeEnd)
+    let end = rangeEnd.isEmpty ? [] : Array(rangeEnd)
     self.init(start: Array(key), end: end.isEmpty ? .single : end == [0] ? .unbounded : .below(end))
   }
 

@@ -202,47 +202,48 @@ extension RecordTree {
   /// - Returns: the record that was replaced.
   @discardableResult
   mutating func update(_ position: Order.Position, _ make: (Record?) -> Record) -> Record? {
-    var replaced: Record?
-    if let sibling = Self.update(position, make, in: &root, replaced: &replaced) {
+    var change = LeafChange()
+    if let sibling = Self.update(position, make, in: &root, &change) {
       root = RecordNode(firsts: [root.firsts[0], sibling.firsts[0]], children: [root, sibling])
     }
-    return replaced
+    return change.replaced
   }
 
+  /// The effect of an update on the nodes above its leaf.
+  private struct LeafChange {
+    var replaced: Record?
+    var addedLive = 0
+    /// Whether the new record is the first below the node that was updated last.
+    var isFirst = false
+  }
+
+  /// - Returns: the node's new right sibling, if it was split.
   private static func update(
-    _ position: Order.Position, _ make: (Record?) -> Record, in node: inout RecordNode, replaced: inout Record?
+    _ position: Order.Position, _ make: (Record?) -> Record, in node: inout RecordNode, _ change: inout LeafChange
   ) -> RecordNode? {
     if !isKnownUniquelyReferenced(&node) { node = RecordNode(copying: node) }
+    let isAtEnd: Bool
     if node.isLeaf {
       let (index, isExact) = lowerBound(node, position)
-      if isExact {
-        let old = node.firsts[index]
-        let new = make(old)
-        replaced = old
-        node.firsts[index] = new
-        node.live += (new.isTombstone ? 0 : 1) - (old.isTombstone ? 0 : 1)
-        return nil
+      let old = isExact ? node.firsts[index] : nil
+      let new = make(old)
+      if isExact { node.firsts[index] = new } else { node.firsts.insert(new, at: index) }
+      let addedLive = (new.isTombstone ? 0 : 1) - (old?.isTombstone ?? true ? 0 : 1)
+      change = LeafChange(replaced: old, addedLive: addedLive, isFirst: index == 0)
+      isAtEnd = index == node.firsts.count - 1
+    } else {
+      let index = childIndex(node, position)
+      isAtEnd = index == node.firsts.count - 1
+      if let sibling = update(position, make, in: &node.children[index], &change) {
+        node.children.insert(sibling, at: index + 1)
+        node.firsts.insert(sibling.firsts[0], at: index + 1)
       }
-      let new = make(nil)
-      node.firsts.insert(new, at: index)
-      node.count += 1
-      if !new.isTombstone { node.live += 1 }
-      return node.firsts.count > capacity ? node.split(atEnd: index == node.firsts.count - 1) : nil
+      if change.isFirst { node.firsts[index] = node.children[index].firsts[0] }
+      if index > 0 { change.isFirst = false }
     }
-
-    let index = childIndex(node, position)
-    node.count -= node.children[index].count
-    node.live -= node.children[index].live
-    let sibling = update(position, make, in: &node.children[index], replaced: &replaced)
-    node.firsts[index] = node.children[index].firsts[0]
-    node.count += node.children[index].count
-    node.live += node.children[index].live
-    guard let sibling else { return nil }
-    node.children.insert(sibling, at: index + 1)
-    node.firsts.insert(sibling.firsts[0], at: index + 1)
-    node.count += sibling.count
-    node.live += sibling.live
-    return node.children.count > capacity ? node.split(atEnd: index + 1 == node.children.count - 1) : nil
+    if change.replaced == nil { node.count += 1 }
+    node.live += change.addedLive
+    return node.firsts.count > capacity ? node.split(atEnd: isAtEnd) : nil
   }
 
   /// Adds a record that sorts after all others.

@@ -4,8 +4,9 @@
 ///     a prefix        looked up by the key's prefixes, of the lengths in use
 ///     other ranges    compared one by one; these are rare
 struct WatchIndex: Sendable {
-  private var byKey: [[UInt8]: Set<WatchTable.ID>] = [:]
-  private var byPrefix: [[UInt8]: Set<WatchTable.ID>] = [:]
+  // The lists of IDs are ascending.
+  private var byKey: [[UInt8]: [WatchTable.ID]] = [:]
+  private var byPrefix: [[UInt8]: [WatchTable.ID]] = [:]
   /// The number of distinct prefixes of each length.
   private var prefixLengths: [Int: Int] = [:]
   private var others: [WatchTable.ID: KeyRange] = [:]
@@ -14,10 +15,10 @@ struct WatchIndex: Sendable {
 
   mutating func insert(_ id: WatchTable.ID, _ range: KeyRange) {
     if range.end == .single {
-      byKey[range.start, default: []].insert(id)
+      Self.insert(id, into: &byKey[range.start, default: []])
     } else if range.isPrefix {
       if byPrefix[range.start] == nil { prefixLengths[range.start.count, default: 0] += 1 }
-      byPrefix[range.start, default: []].insert(id)
+      Self.insert(id, into: &byPrefix[range.start, default: []])
     } else {
       others[id] = range
     }
@@ -37,9 +38,22 @@ struct WatchIndex: Sendable {
     }
   }
 
-  private static func remove(_ id: WatchTable.ID, from ids: inout Set<WatchTable.ID>?) {
-    ids?.remove(id)
-    if ids?.isEmpty == true { ids = nil }
+  private static func insert(_ id: WatchTable.ID, into ids: inout [WatchTable.ID]) {
+    ids.insert(id, at: position(of: id, in: ids))
+  }
+
+  private static func remove(_ id: WatchTable.ID, from ids: inout [WatchTable.ID]?) {
+    if ids!.count == 1 { ids = nil } else { ids!.remove(at: position(of: id, in: ids!)) }
+  }
+
+  /// The index of the first ID that isn't smaller.
+  private static func position(of id: WatchTable.ID, in ids: [WatchTable.ID]) -> Int {
+    var (low, high) = (0, ids.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if ids[middle] < id { low = middle + 1 } else { high = middle }
+    }
+    return low
   }
 
   func watches(matching record: Record) -> [WatchTable.ID] {

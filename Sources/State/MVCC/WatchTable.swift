@@ -212,16 +212,18 @@ public struct WatchTable: Sendable {
 
   /// Queues the only write of a revision.
   private mutating func publish(_ change: Change, at revision: Int64) -> [ID] {
+    let matching = synced.watches(matching: change.record)
+    if matching.isEmpty { return [] }
     let batch = EventBatch([WatchEvent(change, at: revision, withPrevious: false)])
     let batchWithPrevious = EventBatch([WatchEvent(change, at: revision, withPrevious: true)])
     var ready: [ID] = []
-    for id in synced.watches(matching: change.record) {
-      let watcher = watchers[id]!
-      guard watcher.wants(change.record, at: revision) else { continue }
+    /// Returns false if the watcher's queue is full.
+    func offer(to watcher: inout Watcher, _ id: ID) -> Bool {
+      guard watcher.wants(change.record, at: revision) else { return true }
       ready.append(id)
-      let events = watcher.interest.wantsPrevious ? batchWithPrevious : batch
-      if !watchers[id]!.enqueue(events, at: revision) { markUnsynced(id) }
+      return watcher.enqueue(watcher.interest.wantsPrevious ? batchWithPrevious : batch, at: revision)
     }
+    for id in matching where !offer(to: &watchers[id]!, id) { markUnsynced(id) }
     return ready.sorted()
   }
 
