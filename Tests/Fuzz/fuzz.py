@@ -33,10 +33,11 @@ def compiler_arguments(module):
 def compile(module, sources):
     target = OUT / f"{module}.o"
     arguments = compiler_arguments("ServerProcess")
-    kept = [argument for option in zip(arguments, arguments[1:]) if option[0] == "-Xcc" for argument in option]
+    kept = [argument for option in zip(arguments, arguments[1:]) if option[0] in ("-Xcc", "-package-name")
+            for argument in option]
     subprocess.run(
         [arguments[0], "-c", *sources, "-o", target, "-module-name", module, "-parse-as-library", "-wmo", "-Onone",
-         "-enable-testing", "-swift-version", "6", "-package-name", "main", "-I", BUILD / "Modules", *kept, *SANITIZERS],
+         "-enable-testing", "-swift-version", "6", "-I", BUILD / "Modules", *kept, *SANITIZERS],
         check=True)
     return target
 
