@@ -32,7 +32,8 @@ let package = Package(
   targets: [
     wing(
       "Support",
-      .target(name: "Platform"),
+      .systemLibrary(name: "CMalloc"),
+      .target(name: "Platform", dependencies: ["CMalloc"]),
       .target(name: "Essentials"),
       .target(name: "Checksums"),
       .target(name: "Varints"),
@@ -73,7 +74,7 @@ let package = Package(
       .target(
         name: "EtcdServer",
         dependencies: [
-          "Essentials", "GoText", "Replication", "Raft", "EtcdState", "AccessControl", "MVCC", "EtcdAPI",
+          "Essentials", "Platform", "GoText", "Replication", "Raft", "EtcdState", "AccessControl", "MVCC", "EtcdAPI",
           "WAL", "BoltFile", "DiskIO", "Checksums", "Varints", "Metrics", asn1, crypto, cryptoExtras, logging, protobuf,
         ]),
       .target(
@@ -174,7 +175,7 @@ let package = Package(
     ),
     tests(
       "Wire",
-      .testTarget(name: "EtcdAPITests", dependencies: ["EtcdAPI", "TestSupport"]),
+      .testTarget(name: "EtcdAPITests", dependencies: ["EtcdAPI", "TestSupport", protobuf]),
       .testTarget(
         name: "GRPCWireTests", dependencies: ["GRPCWire", "TestSupport", nioCore, nioPosix, nioHPACK, nioSSL])
     ),

@@ -90,7 +90,7 @@ final class Authenticator: Sendable {
     var request = AuthenticateRequest()
     request.name = user.name
     request.password = user.password
-    let message = try request.encoded()
+    let message = request.encoded()
     let answer: ByteBuffer
     do throws(GRPCStatus) {
       answer = try await live.connection.unary(

@@ -4,13 +4,7 @@ import NIOCore
 import SwiftProtobuf
 
 extension SwiftProtobuf.Message {
-  func encoded() throws(EtcdError) -> ByteBuffer {
-    do {
-      return try (serializedBytes() as BufferBytes).buffer
-    } catch {
-      throw EtcdError(.invalidArgument, "the request can't be encoded", cause: "\(error)")
-    }
-  }
+  func encoded() -> ByteBuffer { withEncodedBytes { ByteBuffer(bytes: $0) } }
 
   static func decoded(from buffer: ByteBuffer, of endpoint: Endpoint) throws(EtcdError) -> Self {
     do {

@@ -9,7 +9,7 @@ extension RemoteEtcd {
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response {
     let single = try endpoint.map(connector(at:))
-    let message = try request.encoded()
+    let message = request.encoded()
     let answer = try await attempt(rpc.method, at: single, needsLeader: !request.isAnsweredAlone) {
       (live, metadata, left) async throws(GRPCStatus) -> ByteBuffer in
       try await live.connection.unary(path: rpc.path, metadata: metadata, message: message, timeout: left)

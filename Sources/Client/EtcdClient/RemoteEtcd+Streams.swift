@@ -8,7 +8,7 @@ extension RemoteEtcd {
   public func leaseKeepAlive(
     _ request: LeaseKeepAliveRequest
   ) async throws(EtcdError) -> LeaseKeepAliveResponse {
-    let message = try request.encoded()
+    let message = request.encoded()
     let method = RPCs.leaseKeepAlive.method
     let loop = dialer.loop
     let answer = try await attempt(method, needsLeader: true) {
@@ -56,7 +56,7 @@ extension RemoteEtcd {
   private func responses<Request: Message, Response: Message>(
     to request: Request, of rpc: RPC<Request, Response>, at endpoint: String?
   ) async throws(EtcdError) -> ResponseStream<Response> {
-    let message = try request.encoded()
+    let message = request.encoded()
     let method = rpc.method
     let loop = dialer.loop
     // The first part is received in the attempt, so the call can be repeated until it has arrived.

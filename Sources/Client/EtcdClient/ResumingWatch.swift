@@ -154,8 +154,7 @@ final class ResumingWatch: Sendable {
   private static let progressRequest: ByteBuffer = {
     var request = WatchRequest()
     request.progressRequest = WatchProgressRequest()
-    // It has no content that could fail to encode.
-    return try! request.encoded()
+    return request.encoded()
   }()
 
   private func openStream(
@@ -170,10 +169,7 @@ final class ResumingWatch: Sendable {
     }
     var request = WatchRequest()
     request.createRequest = create
-    guard let message = try? request.encoded() else {
-      throw GRPCStatus(.invalidArgument, "the watch request can't be encoded")
-    }
-    try await stream.send(message)
+    try await stream.send(request.encoded())
     if wantsProgress { try await stream.send(Self.progressRequest) }
     return stream
   }

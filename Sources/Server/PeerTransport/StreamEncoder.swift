@@ -1,5 +1,4 @@
 import EtcdAPI
-import GRPCWire
 import NIOCore
 import SwiftProtobuf
 
@@ -59,19 +58,14 @@ struct StreamEncoder {
 }
 
 extension ByteBuffer {
-  init(_ message: some Message) {
-    // Encoding can't fail for a message that was built or decoded here.
-    guard let bytes = try? (message.serializedBytes() as BufferBytes) else {
-      preconditionFailure("\(message) has no bytes")
-    }
-    self = bytes.buffer
-  }
+  init(_ message: some Message) { self = message.withEncodedBytes { ByteBuffer(bytes: $0) } }
 
   /// Writes a message, preceded by its length.
   mutating func writeFramed(_ message: RaftMessage) {
-    var bytes = ByteBuffer(message)
-    writeInteger(UInt64(bytes.readableBytes))
-    writeBuffer(&bytes)
+    message.withEncodedBytes { bytes in
+      writeInteger(UInt64(bytes.count))
+      writeBytes(bytes)
+    }
   }
 
   /// Writes an entry, preceded by its length. Its data is copied only once, because entries are nearly all that a
@@ -88,7 +82,7 @@ extension ByteBuffer {
     writeField(3, entry.index)
     writeInteger(UInt8(4 << 3 | 2))
     writeVarint(UInt64(data.count))
-    writeBytes(data)
+    data.withUnsafeBytes { _ = writeBytes($0) }
   }
 
   private mutating func writeField(_ number: UInt8, _ value: UInt64) {

@@ -3,6 +3,7 @@ import EtcdServer
 import EtcdServices
 import GRPCWire
 import Logging
+import NIOCore
 import NIOPosix
 import TransportSecurity
 
@@ -14,6 +15,9 @@ public struct ClientPorts: Sendable {
   /// The URLs that clients connect to, such as `http://127.0.0.1:2379`. Port 0 is replaced by the port that the system
   /// chose.
   public private(set) var urls: [String] = []
+
+  /// One core is left for the thread that commits. Every write waits while that thread waits for a core.
+  private static let loops = MultiThreadedEventLoopGroup(numberOfThreads: max(1, System.coreCount - 1))
 
   private init() {}
 
@@ -38,7 +42,7 @@ public struct ClientPorts: Sendable {
       let listener = try await url.bind { address in
         try await ClientListener.bind(
           address, tls: url.scheme.isTLS ? tls : nil, takesPlainText: takesPlainText, limits: settings.connectionLimits,
-          node: node, calls: calls, http: http, group: MultiThreadedEventLoopGroup.singleton, isReading: isReading,
+          node: node, calls: calls, http: http, group: loops, isReading: isReading,
           openConnections: connections, report: log.report)
       }
       ports.urls.append(url.withPort(listener.port))

@@ -4,6 +4,7 @@ import EtcdServices
 import GRPCWire
 import Logging
 import PeerTransport
+import Platform
 
 /// A node with open client and peer ports.
 struct RunningServer {
@@ -20,6 +21,7 @@ struct RunningServer {
 
   /// Recovers the node's data, opens the ports, and joins the cluster. Clients are served once the member has caught up.
   static func start(_ settings: ServerSettings, version: String, _ logger: Logger) async throws -> RunningServer {
+    Heap.keepFreedBuffers()
     let folder = settings.dataFolder
     checkPermissions(of: folder, logger)
     let isInitialized = try FolderStorage.isInitialized(folder, walFolder: settings.walFolder)
@@ -82,7 +84,7 @@ struct RunningServer {
   private static func environment(
     _ peers: PeerNetwork, _ connections: OpenConnections, _ termination: Termination, _ logger: Logger
   ) -> NodeEnvironment {
-    var environment = NodeEnvironment(runtime: ServerRuntime(connections), connect: peers.connect)
+    var environment = NodeEnvironment(runtime: ServerRuntime(connections, peerLoop: peers.loop), connect: peers.connect)
     environment.ended = { error in
       // Like etcd, shut down gracefully when the member was removed from the cluster.
       if error.message == EtcdError.memberRemoved.message { return termination.memberWasRemoved() }

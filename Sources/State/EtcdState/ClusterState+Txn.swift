@@ -165,8 +165,7 @@ extension TxnRequest {
 
   /// Whether it has only range requests, so that it needs no log entry.
   public var isReadOnly: Bool {
-    (success + failure).allSatisfy {
-      if case .requestRange = $0.request { true } else { false }
-    }
+    func isRange(_ operation: RequestOp) -> Bool { if case .requestRange = operation.request { true } else { false } }
+    return success.allSatisfy(isRange) && failure.allSatisfy(isRange)
   }
 }

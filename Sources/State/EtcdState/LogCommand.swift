@@ -1,9 +1,8 @@
 import Essentials
 import EtcdAPI
-import Varints
 
-/// A request as it is stored in the log and applied by every member.
-public enum LogCommand: Sendable {
+/// A request as it is stored in the log and applied by every member. Indirect, because it is copied many times on its way.
+public indirect enum LogCommand: Sendable {
   case put(PutRequest)
   case deleteRange(DeleteRangeRequest)
   case txn(TxnRequest)
@@ -79,31 +78,27 @@ public enum LogCommand: Sendable {
       entry.data = try change.serializedBytes()
     } else if let request = V2Request(self, id: id), mayHaveEtcd34() {
       entry.data = request.bytes
-    } else if let (field, bytes) = try frequentField {
-      // Building the request as a message would take ten times as long, because it has a field for every command.
-      var header = RequestHeader()
-      header.id = id
-      caller.fill(&header)
-      var request: [UInt8] = []
-      request.reserveCapacity(bytes.count + 64)
-      request.append(field: field, bytes)
-      request.append(field: 100, try header.serializedBytes())
-      entry.data = Data(request)
     } else {
-      entry.data = try request(id: id, by: caller).serializedBytes()
+      entry.data = MessageEncoder.withBytes(of: { encodeRequest(id: id, by: caller, to: &$0) }, { Data($0) })
     }
     return entry
   }
 
-  /// The number and the content of the request's field for the most frequent commands; nil for any other.
-  private var frequentField: (UInt64, [UInt8])? {
-    get throws {
-      switch self {
-      case .put(let put): (4, try put.serializedBytes())
-      case .txn(let txn): (6, try txn.serializedBytes())
-      default: nil
-      }
+  /// Encodes ``request(id:by:)``. Frequent commands do without that message, which has a field for every command and
+  /// takes ten times as long.
+  private func encodeRequest(id: UInt64, by caller: Caller, to encoder: inout MessageEncoder) {
+    switch self {
+    case .put(let put): encoder.append(put, asField: 4)
+    case .deleteRange(let deleteRange): encoder.append(deleteRange, asField: 5)
+    case .txn(let txn): encoder.append(txn, asField: 6)
+    case .leaseGrant(let grant): encoder.append(grant, asField: 8)
+    case .leaseRevoke(let revoke): encoder.append(revoke, asField: 9)
+    default: return encoder.append(request(id: id, by: caller))
     }
+    var header = RequestHeader()
+    header.id = id
+    caller.fill(&header)
+    encoder.append(header, asField: 100)
   }
 
   /// The request for an entry of the normal type. Its header carries the ID, as in etcd.
@@ -141,7 +136,7 @@ public enum LogCommand: Sendable {
 }
 
 /// The response to a command. Its header has only the revision; the node adds the rest.
-public enum ApplyResult: Sendable {
+public indirect enum ApplyResult: Sendable {
   case put(PutResponse)
   case deleteRange(DeleteRangeResponse)
   case txn(TxnResponse)
@@ -157,13 +152,4 @@ public enum ApplyResult: Sendable {
   case members([Member])
   /// Lease checkpoints and published attributes have no response.
   case none
-}
-
-extension [UInt8] {
-  /// Appends a field of a protobuf message that holds bytes or another message.
-  fileprivate mutating func append(field number: UInt64, _ bytes: [UInt8]) {
-    append(varint: number << 3 | 2)
-    append(varint: UInt64(bytes.count))
-    append(contentsOf: bytes)
-  }
 }

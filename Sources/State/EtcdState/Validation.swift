@@ -30,8 +30,8 @@ extension TxnRequest {
   /// - Parameter maxOperations: etcd's `--max-txn-ops`.
   public func validate(maxOperations: Int) throws(EtcdError) {
     try checkOperations(atMost: maxOperations)
-    _ = try Writes(of: success)
-    _ = try Writes(of: failure)
+    try Writes.check(success)
+    try Writes.check(failure)
   }
 
   /// Nested transactions may have as many operations as their parents leave.
@@ -65,6 +65,12 @@ extension RequestOp {
 private struct Writes {
   var puts: Set<Data> = []
   var deletes = KeyIntervals()
+
+  static func check(_ operations: [RequestOp]) throws(EtcdError) {
+    // Most branches have a single operation, which conflicts with nothing.
+    let isNested = if case .requestTxn = operations.first?.request { true } else { false }
+    if operations.count > 1 || isNested { _ = try Writes(of: operations) }
+  }
 
   init(of operations: [RequestOp]) throws(EtcdError) {
     for case .requestDeleteRange(let request) in operations.lazy.compactMap(\.request) {

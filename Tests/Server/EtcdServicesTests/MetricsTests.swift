@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdServices
 import Foundation
+import NIOCore
 import TestSupport
 import Testing
 
@@ -35,6 +36,22 @@ struct MetricsTests {
     for name in ["process_open_fds", "process_resident_memory_bytes", "process_cpu_seconds_total"] {
       #expect(samples[name] ?? 0 > 0, "\(name)")
     }
+    try await served.stop()
+  }
+
+  @Test("A stream that ends because of an invalid request leaves no watches behind", .timeLimit(.minutes(1)))
+  func invalidWatchRequest() async throws {
+    let served = try await ServedNode.start()
+    func hasWatches(_ count: Int) async throws -> Bool {
+      try await HTTPClient.request("GET", "/metrics", to: served.port).body.contains("mvcc_watcher_total \(count)\n")
+    }
+    let watches = try await RawStream.open(RPCs.watch, on: RawPeer.connect(served.address))
+    try await watches.send(.with { $0.createRequest = WatchCreateRequest(prefix: "/") })
+    #expect(try await watches.next()?.created == true)
+    #expect(try await hasWatches(1))
+    try await watches.stream.send(ByteBuffer(bytes: [0xff]))
+    #expect(try await watches.outcome().contains("error unmarshalling request"))
+    #expect(try await hasWatches(0))
     try await served.stop()
   }
 

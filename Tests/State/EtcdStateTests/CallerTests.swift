@@ -20,6 +20,7 @@ import Testing
   func entry(_ caller: Caller) throws {
     for command in [
       LogCommand.put(PutRequest("a", "1")), .txn(TxnRequest([.put("a")])), .leaseRevoke(.with { $0.id = 1 }),
+      .deleteRange(DeleteRangeRequest("a")), .leaseGrant(.with { $0.id = 1 }), .authEnable,
     ] {
       let request: [UInt8] = try command.request(id: .max, by: caller).serializedBytes()
       #expect(Array(try command.entry(id: .max, by: caller, mayHaveEtcd34: false).data) == request)

@@ -56,7 +56,7 @@ extension EtcdNode {
           // While this alarm is raised, leases can't be revoked.
           if core.state.alarms.contains(.corrupt) { throw .corrupt }
           // A client that learns that its lease is gone must not find its keys.
-          core.awaitingRevocation[id, default: []].append { [weak self] in self?.renew(response, then: then) }
+          core.awaitingRevocation[id, default: []].append(Waker { [weak self] in self?.renew(response, then: then) })
         }
         return renewal
       }

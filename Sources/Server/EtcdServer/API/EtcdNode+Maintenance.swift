@@ -2,6 +2,7 @@ import BoltFile
 import DiskIO
 import EtcdAPI
 import EtcdState
+import Platform
 import MVCC
 
 extension EtcdNode {
@@ -76,6 +77,7 @@ extension EtcdNode {
     let begun = now
     metrics.defragmentations.add(1)
     let answer: @Sendable (EtcdError?) -> Void = { [self] failure in
+      Heap.releaseUnusedPages()
       metrics.defragmentations.add(-1)
       metrics.defragmentationTime.observe(now - begun)
       then(failure.map { .failure($0) } ?? .success(DefragmentResponse()))

@@ -26,6 +26,13 @@ public final class NodeWatch: Sendable {
     var isEnded = false
     /// Whether there were events since the last progress response. They make the next one unnecessary.
     var hadEvents = false
+
+    mutating func takeNext() -> Next? {
+      if ready.isEmpty { return isEnded ? .ended : nil }
+      // Most watches are idle, and need no room for messages.
+      defer { if ready.isEmpty { ready = [] } }
+      return .response(ready.removeFirst())
+    }
   }
 
   /// A response, separate from its events, which many watches may share.
@@ -43,14 +50,18 @@ public final class NodeWatch: Sendable {
       return response
     }
 
-    /// The two parts of the encoded response. The events are encoded only once for all watches that get them.
-    public var encoded: (head: [UInt8], events: [UInt8]) {
+    /// Calls `body` with the encoded response. The events are encoded only once for all watches that get them.
+    public func withEncodedBytes(_ body: (UnsafeRawBufferPointer) -> Void) {
       let events = batch?.encoded { events in
         var response = WatchResponse()
         response.events = events.map(Event.init)
         return serialized(response)
       }
-      return (serialized(head), events ?? [])
+      MessageEncoder.withBytes(
+        of: { encoder in
+          encoder.append(head)
+          encoder.append(encoded: events ?? [])
+        }, body)
     }
   }
 
@@ -76,11 +87,7 @@ public final class NodeWatch: Sendable {
 
   /// Returns the next response, if there is one.
   public func poll() -> Next {
-    let (ready, isEnded) = state.withLock { state in
-      (state.ready.isEmpty ? nil : state.ready.removeFirst(), state.isEnded)
-    }
-    if let ready { return .response(ready) }
-    if isEnded { return .ended }
+    if let next = state.withLock({ $0.takeNext() }) { return next }
     enum Found {
       case delivery(WatchDelivery)
       case instead(Next)
@@ -95,6 +102,9 @@ public final class NodeWatch: Sendable {
     }
     switch found {
     case .instead(let next): return next
+    case .delivery(let delivery) where !isFragmented:
+      note(delivery, [])
+      return .response(message(for: delivery))
     case .delivery(let delivery):
       var messages = self.messages(for: delivery)
       let first = messages.removeFirst()
@@ -129,7 +139,7 @@ public final class NodeWatch: Sendable {
     if state.withLock({ !$0.ready.isEmpty || $0.isEnded }) { return action() }
     let isReady = node.stateMachine.core.withLock { core in
       if core.isClosed || core.watches.isReady(entry, at: core.state.store.revision) { return true }
-      core.wakers[entry] = action
+      core.wakers[entry] = Waker(action: action)
       return false
     }
     if isReady { action() }
@@ -175,7 +185,7 @@ public final class NodeWatch: Sendable {
 
   private func note(_ delivery: WatchDelivery, _ messages: [Message]) {
     state.withLock { state in
-      state.ready += messages
+      if !messages.isEmpty { state.ready += messages }
       switch delivery {
       case .events: state.hadEvents = true
       case .compacted: state.isEnded = true
@@ -185,6 +195,11 @@ public final class NodeWatch: Sendable {
   }
 
   private func messages(for delivery: WatchDelivery) -> [Message] {
+    let whole = message(for: delivery)
+    return isFragmented ? whole.response.fragments(of: node.maxMessageSize).map { Message(head: $0) } : [whole]
+  }
+
+  private func message(for delivery: WatchDelivery) -> Message {
     var response = WatchResponse()
     response.watchID = watchID
     switch delivery {
@@ -197,11 +212,9 @@ public final class NodeWatch: Sendable {
     case .events(let batch, let revision):
       response.header = node.header(revision: revision)
       node.metrics.eventsSent.add(batch.events.count)
-      let message = Message(head: response, batch: batch)
-      return isFragmented
-        ? message.response.fragments(of: node.maxMessageSize).map { Message(head: $0) } : [message]
+      return Message(head: response, batch: batch)
     }
-    return [Message(head: response)]
+    return Message(head: response)
   }
 }
 

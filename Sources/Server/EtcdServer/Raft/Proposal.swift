@@ -2,14 +2,25 @@ import EtcdAPI
 import EtcdState
 
 /// A command on its way into the log, and the caller that waits for its result.
-struct Proposal: Identifiable, Sendable {
-  var id: UInt64
-  var command: LogCommand
-  var caller: Caller
+final class Proposal: Identifiable, Sendable {
+  let id: UInt64
+  let command: LogCommand
+  let caller: Caller
   /// When given, the command may be proposed only while this member leads in that term.
-  var term: UInt64?
+  let term: UInt64?
   /// Called once, on any thread.
-  var completion: @Sendable (Result<ApplyResult, EtcdError>) -> Void
+  let completion: EtcdNode.Completion<ApplyResult>
+
+  init(
+    id: UInt64, command: LogCommand, caller: Caller, term: UInt64? = nil,
+    completion: @escaping EtcdNode.Completion<ApplyResult>
+  ) {
+    self.id = id
+    self.command = command
+    self.caller = caller
+    self.term = term
+    self.completion = completion
+  }
 
   /// The command as the log carries it.
   func entry(in stateMachine: StateMachine) throws -> RaftEntry {

@@ -9,7 +9,7 @@ extension StateMachine {
   func apply(
     _ entries: ArraySlice<AppliedEntry>
   ) -> (results: [Result<ApplyResult, EtcdError>], leaseExpiry: Duration?) {
-    var awoken: [WatchWaker] = []
+    var awoken: [Waker] = []
     let (results, leaseExpiry, beginsSweep) = core.withLock { core in
       var begun = now
       let results = entries.map { entry -> Result<ApplyResult, EtcdError> in
@@ -26,7 +26,7 @@ extension StateMachine {
         let keyCount = core.state.store.keyCount
         if case .compaction(let request) = command, configuration.compactionHashInterval != nil {
           let store = core.state.store
-          awoken.append { [self] in keepHash(of: store, compactedAt: request.revision) }
+          awoken.append(Waker { [self] in keepHash(of: store, compactedAt: request.revision) })
         }
         let result = core.apply(command, by: entry.caller, now: begun, awoken: &awoken)
         let end = now
@@ -74,7 +74,7 @@ extension StateMachine.Core {
   /// Applies the command of the entry at `position`, and updates watches, leases and tokens.
   /// - Parameter awoken: receives the wakers to call once the lock is released.
   fileprivate mutating func apply(
-    _ command: LogCommand, by caller: Caller, now: Duration, awoken: inout [WatchWaker]
+    _ command: LogCommand, by caller: Caller, now: Duration, awoken: inout [Waker]
   ) -> Result<ApplyResult, EtcdError> {
     let outcome = state.apply(command, by: caller)
     if !outcome.changes.isEmpty {

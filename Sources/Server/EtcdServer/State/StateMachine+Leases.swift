@@ -46,7 +46,7 @@ extension StateMachine.Core {
     return .renewed(grant)
   }
 
-  mutating func takeAwaitingRevocation() -> [@Sendable () -> Void] {
+  mutating func takeAwaitingRevocation() -> [Waker] {
     defer { awaitingRevocation = [:] }
     return awaitingRevocation.values.flatMap { $0 }
   }

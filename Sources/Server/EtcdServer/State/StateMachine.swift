@@ -34,13 +34,13 @@ final class StateMachine: Sendable {
     /// Whether this member leads and is the only voter. Its state then has everything that was ever acknowledged.
     var commitsAlone = false
     /// Wake the watches that wait for something to read.
-    var wakers: [WatchTable.ID: WatchWaker] = [:]
+    var wakers: [WatchTable.ID: Waker] = [:]
     /// The next time at which to look for expired leases, if one is scheduled.
     var scheduledExpiry: Duration?
     /// True once no member can be running etcd 3.4, even if the cluster has no version yet.
     var excludesEtcd34 = false
     /// Called when an expired lease has been revoked, or when this member no longer leads.
-    var awaitingRevocation: [Int64: [@Sendable () -> Void]] = [:]
+    var awaitingRevocation: [Int64: [Waker]] = [:]
     /// Ascending by revision; empty unless they are to be kept.
     var compactionHashes: [CompactionHash] = []
     /// Whether compacted revisions are being removed, and the calls to make when that is done.
@@ -130,5 +130,11 @@ final class StateMachine: Sendable {
   }
 }
 
-/// Reports that a watch may have something to read. Called once, outside all locks.
-typealias WatchWaker = @Sendable () -> Void
+/// Wakes something that waits for the state, such as a watch. Called once, outside all locks.
+///
+/// A struct, because a bare closure is allocated again each time that it is put into a collection or taken out.
+struct Waker: Sendable {
+  let action: @Sendable () -> Void
+
+  func callAsFunction() { action() }
+}

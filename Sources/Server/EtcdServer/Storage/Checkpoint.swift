@@ -146,11 +146,7 @@ public struct Checkpoint: Sendable {
   }
 }
 
-/// Encodes a message. That can't fail for messages that are built here.
-func serialized(_ message: some Message) -> [UInt8] {
-  guard let bytes: [UInt8] = try? message.serializedBytes() else { preconditionFailure("\(message) has no bytes") }
-  return bytes
-}
+func serialized(_ message: some Message) -> [UInt8] { message.withEncodedBytes { Array($0) } }
 
 func bigEndian(_ number: UInt64) -> [UInt8] {
   withUnsafeBytes(of: number.bigEndian) { Array($0) }

@@ -203,7 +203,7 @@ extension RaftEntry {
     bytes.append(varint: index)
     bytes.append(0x22)
     bytes.append(varint: UInt64(data.count))
-    bytes.append(contentsOf: data)
+    data.withUnsafeBytes { bytes.append(contentsOf: $0) }
     return LogRecord(.entry, bytes)
   }
 }

@@ -96,7 +96,7 @@ final class RangeStreamCall: OneRequestCall {
       }
       var response = RangeStreamResponse()
       response.rangeResponse = found
-      let message = (try! response.serializedBytes() as BufferBytes).buffer
+      let message = response.withEncodedBytes { ByteBuffer(bytes: $0) }
       call.send(message)
       if isLast {
         rest = nil

@@ -31,7 +31,12 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
       }
       let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
       function.answer(router.node, request, caller) { result in
-        bound.run { $0.finish(result) }
+        if bound.eventLoop.inEventLoop { return bound.value.finish(result) }
+        // Encoded here, because a large response would hold up all connections of the event loop.
+        switch result {
+        case .success(let response): bound.finish(with: response.withEncodedBytes { Array($0) })
+        case .failure(let error): bound.run { $0.finish(GRPCStatus(error)) }
+        }
       }
     } catch {
       call.finish(GRPCStatus(error))
@@ -50,10 +55,7 @@ extension ServerCall {
     }
   }
 
-  func send(_ response: some Message) {
-    // Encoding fails only for missing required fields, and etcd's messages have none.
-    send((try! response.serializedBytes() as BufferBytes).buffer)
-  }
+  func send(_ response: some Message) { response.withEncodedBytes { send($0) } }
 }
 
 extension Message {
@@ -75,6 +77,15 @@ extension GRPCStatus {
     self.init(
       Code(rawValue: error.code.rawValue)!,
       isEtcds ? error.message : error.cause.map { "\(error.message): \($0)" } ?? error.message)
+  }
+}
+
+extension NIOLoopBound<ServerCall> {
+  fileprivate func finish(with response: [UInt8]) {
+    eventLoop.execute {
+      response.withUnsafeBytes { value.send($0) }
+      value.finish()
+    }
   }
 }
 

@@ -18,12 +18,12 @@ final class WatchCall: CallReceiver {
   private static let controlLimit = 1000
 
   private let router: ServiceRouter
-  private let call: ServerCall
+  fileprivate let call: ServerCall
   private var watches: [Int64: NodeWatch] = [:]
   /// The next ID for a watch whose client left the choice to the server.
   private var nextID: Int64 = 0
   private var control = CircularBuffer<WatchResponse>()
-  private var ready = CircularBuffer<NodeWatch>()
+  private var ready = CircularBuffer<StreamWatch>()
   private let awoken = AwokenWatches()
   private var isProgressWanted = false
   private var isSending = false
@@ -46,6 +46,7 @@ final class WatchCall: CallReceiver {
       case nil: break
       }
     } catch {
+      end()
       return call.finish(GRPCStatus(error))
     }
     if control.count > Self.controlLimit {
@@ -66,10 +67,12 @@ final class WatchCall: CallReceiver {
   func serverStops() { call.abort(GRPCStatus(.stopped)) }
 
   private func end() {
-    for watch in watches.values { watch.cancel() }
+    let open = watches.values
     watches = [:]
     ready.removeAll()
     control.removeAll()
+    // Cancelling wakes a watch. If the stream still knew it, that would look as if the node had stopped.
+    for watch in open { watch.cancel() }
   }
 
   // MARK: Requests
@@ -80,7 +83,7 @@ final class WatchCall: CallReceiver {
       try router.node.checkWatch(request, by: caller)
       let watch = try router.node.openWatch(request, id: try chooseID(request.watchID), by: caller)
       watches[watch.watchID] = watch
-      ready.append(watch)
+      ready.append(StreamWatch(watch, of: self, awoken))
     } catch {
       var response = WatchResponse()
       response.header = router.node.header(revision: router.node.revision)
@@ -108,7 +111,7 @@ final class WatchCall: CallReceiver {
   private func cancel(_ id: Int64) {
     guard let watch = watches.removeValue(forKey: id) else { return }
     watch.cancel()
-    ready.removeAll { $0 === watch }
+    ready.removeAll { $0.watch === watch }
     var response = WatchResponse()
     response.header = router.node.header(revision: router.node.revision)
     response.watchID = id
@@ -141,48 +144,54 @@ final class WatchCall: CallReceiver {
     }
   }
 
-  private func sendNext(of watch: NodeWatch) {
+  private func sendNext(of next: StreamWatch) {
+    let watch = next.watch
     switch watch.poll() {
     case .response(let message):
-      let (head, events) = message.encoded
-      var bytes = ByteBuffer()
-      bytes.reserveCapacity(head.count + events.count)
-      bytes.writeBytes(head)
-      bytes.writeBytes(events)
-      call.send(bytes)
-      if message.isLast { watches[watch.watchID] = nil } else { watch.wake(waker(of: watch)) }
-    case .nothing: watch.wake(waker(of: watch))
-    case .behind: watch.replay(then: waker(of: watch))
+      message.withEncodedBytes { call.send($0) }
+      if message.isLast { watches[watch.watchID] = nil } else { watch.wake(next.awaken) }
+    case .nothing: watch.wake(next.awaken)
+    case .behind: watch.replay(then: next.awaken)
     case .ended:
       end()
       call.finish(GRPCStatus(.stopped))
     }
   }
 
-  /// A write can wake thousands of watches. They come to the event loop together.
-  private func waker(of watch: NodeWatch) -> @Sendable () -> Void {
-    let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    return { [awoken] in
-      let isFirst = awoken.watches.withLock { watches in
-        watches.append(watch)
-        return watches.count == 1
-      }
-      if isFirst { bound.run { $0.takeAwoken() } }
-    }
-  }
-
-  private func takeAwoken() {
+  fileprivate func takeAwoken() {
     let awoken = awoken.watches.withLock { watches in
       defer { watches = [] }
       return watches
     }
     // A watch may have been cancelled meanwhile, and its ID given to another.
-    ready.append(contentsOf: awoken.filter { watches[$0.watchID] === $0 })
+    for next in awoken where watches[next.watch.watchID] === next.watch { ready.append(next) }
     send()
+  }
+}
+
+/// A watch, and the way back to its stream from the thread that wakes it.
+private final class StreamWatch: Sendable {
+  let watch: NodeWatch
+  private let stream: NIOLoopBound<WatchCall>
+  private let awoken: AwokenWatches
+
+  init(_ watch: NodeWatch, of stream: WatchCall, _ awoken: AwokenWatches) {
+    self.watch = watch
+    self.stream = NIOLoopBound(stream, eventLoop: stream.call.eventLoop)
+    self.awoken = awoken
+  }
+
+  /// A write can wake thousands of watches. They come to the event loop together.
+  func awaken() {
+    let isFirst = awoken.watches.withLock { watches in
+      watches.append(self)
+      return watches.count == 1
+    }
+    if isFirst { stream.run { $0.takeAwoken() } }
   }
 }
 
 /// Watches that have something to send, until their event loop takes them.
 private final class AwokenWatches: Sendable {
-  let watches = Mutex<[NodeWatch]>([])
+  let watches = Mutex<[StreamWatch]>([])
 }

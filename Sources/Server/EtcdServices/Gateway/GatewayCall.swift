@@ -57,8 +57,8 @@ final class GatewayCall: CallTransport {
 
   func respond(metadata: [(String, String)]) {}
 
-  func send(_ message: ByteBuffer) -> Bool {
-    let json = JSONFromMessage.text(of: message.readableBytesView, as: method.response)
+  func send(_ message: UnsafeRawBufferPointer) -> Bool {
+    let json = JSONFromMessage.text(of: message, as: method.response)
     guard method.streaming != .unary else {
       reply = ByteBuffer(bytes: json)
       return true

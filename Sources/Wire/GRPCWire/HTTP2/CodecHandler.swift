@@ -36,6 +36,7 @@ struct CodecTurn {
   fileprivate var isFlushScheduled = false
   fileprivate var isFlushing = false
   fileprivate var isReadDeferred = false
+  fileprivate var unflushedResponses = 0
 }
 
 extension CodecHandler {
@@ -63,9 +64,17 @@ extension CodecHandler {
     }
   }
 
+  /// Flushes early when many responses wait, so that the client reads them while the others are being prepared.
+  func responseEnded() {
+    turn.unflushedResponses += 1
+    if turn.unflushedResponses >= maxUnflushedResponses { flush() }
+    scheduleFlush()
+  }
+
   func flush() {
     guard let context, !turn.isFlushing else { return }
     turn.isFlushing = true
+    turn.unflushedResponses = 0
     defer { turn.isFlushing = false }
     let channel = context.channel
     codec.transportChanged(isWritable: channel.isWritable)
@@ -123,3 +132,6 @@ extension GRPCStatus {
 /// The number of unwritten bytes at which reading stops, so that a client can't fill the memory with responses that it
 /// doesn't read.
 private let maxUnwritten = 1 << 20
+
+/// A write costs as much as about three responses.
+private let maxUnflushedResponses = 32

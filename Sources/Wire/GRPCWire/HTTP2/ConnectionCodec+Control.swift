@@ -118,12 +118,12 @@ extension ConnectionCodec {
     }
     guard !isIdle(id) else { throw HTTP2Error(.protocolError, "WINDOW_UPDATE on stream \(id), which was never opened") }
     // The peer may still send updates for streams that have just closed.
-    guard let at = streams.index(forKey: id) else { return try countIdleFrame(now: now) }
+    guard let stream = streams[id] else { return try countIdleFrame(now: now) }
     guard increment > 0 else { return try failStream(id, StreamError(.protocolError, "WINDOW_UPDATE by 0"), now: now) }
-    guard let wider = FlowControl.widened(streams.values[at].sendWindow, by: increment) else {
+    guard let wider = FlowControl.widened(stream.sendWindow, by: increment) else {
       return try failStream(id, StreamError(.flowControlError, "the stream's window overflows"), now: now)
     }
-    streams.values[at].sendWindow = wider
+    stream.sendWindow = wider
     sendBacklog(id)
   }
 }

@@ -219,12 +219,12 @@ extension ConnectionCodec {
     }
     let endStream = header.flags.contains(.endStream)
     if content.readableBytes == 0, !endStream { try countIdleFrame(now: now) }
-    guard let at = streams.index(forKey: id) else { return try receiveForClosed(id, now: now) }
+    guard let stream = streams[id] else { return try receiveForClosed(id, now: now) }
     do throws(StreamError) {
-      guard streams.values[at].receiveWindow.receive(header.length) else {
+      guard stream.receiveWindow.receive(header.length) else {
         throw StreamError(.flowControlError, "DATA exceeds the stream's window")
       }
-      switch streams.values[at].receiving {
+      switch stream.receiving {
       case .awaitingHeaders: throw StreamError(.protocolError, "DATA before HEADERS")
       case .ended: throw StreamError(.streamClosed, "DATA after the end")
       case .messages: break
@@ -232,35 +232,33 @@ extension ConnectionCodec {
     } catch {
       return try failStream(id, error, now: now)
     }
-    if !streams.values[at].isGRPC {
+    if !stream.isGRPC {
       if content.readableBytes > 0 { events.append(.body(id, content)) }
-    } else if !receiveMessages(id, at, content) {
+    } else if !receiveMessages(stream, content) {
       return
     }
     if endStream {
-      receiveDataEnd(id, isInsideMessage: streams.values[at].deframer.held > 0)
-    } else if let increment = streams.values[at].receiveWindow.grant() {
+      receiveDataEnd(id, isInsideMessage: stream.deframer.held > 0)
+    } else if let increment = stream.receiveWindow.grant() {
       output.writeWindowUpdate(id, increment: increment)
     }
   }
 
   /// Emits the messages completed by `content`. Returns false if that ended the stream.
-  private mutating func receiveMessages(
-    _ id: UInt32, _ at: Dictionary<UInt32, Stream>.Index, _ content: ByteBuffer
-  ) -> Bool {
-    let before = streams.values[at].held
-    streams.values[at].deframer.append(content)
+  private mutating func receiveMessages(_ stream: Stream, _ content: ByteBuffer) -> Bool {
+    let (id, before) = (stream.id, stream.held)
+    stream.deframer.append(content)
     var failure: MessageDeframer.Failure?
     do throws(MessageDeframer.Failure) {
-      while let message = try streams.values[at].deframer.next(maxSize: limits.maxMessageSize) {
-        streams.values[at].receiveWindow.hold(MessageDeframer.prefixSize + message.readableBytes)
+      while let message = try stream.deframer.next(maxSize: limits.maxMessageSize) {
+        stream.receiveWindow.hold(MessageDeframer.prefixSize + message.readableBytes)
         events.append(.message(id, message))
       }
     } catch {
       failure = error
     }
-    streams.values[at].deframer.copyRemainder()
-    heldBytes += streams.values[at].held - before
+    stream.deframer.copyRemainder()
+    heldBytes += stream.held - before
     if let failure {
       refuseMessage(id, failure)
     } else if role == .server, heldBytes > limits.maxHeld {
@@ -312,10 +310,10 @@ extension ConnectionCodec {
 
   /// Reports that the consumer has processed a message of `size` bytes, and widens the stream's window.
   mutating func consume(_ id: UInt32, messageSize size: Int) {
-    guard let at = streams.index(forKey: id) else { return }
-    streams.values[at].receiveWindow.consume(MessageDeframer.prefixSize + size)
+    guard let stream = streams[id] else { return }
+    stream.receiveWindow.consume(MessageDeframer.prefixSize + size)
     heldBytes -= MessageDeframer.prefixSize + size
-    guard case .messages = streams.values[at].receiving, let increment = streams.values[at].receiveWindow.grant() else {
+    guard case .messages = stream.receiving, let increment = stream.receiveWindow.grant() else {
       return
     }
     output.writeWindowUpdate(id, increment: increment)

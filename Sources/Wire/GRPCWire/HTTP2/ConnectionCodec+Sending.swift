@@ -6,21 +6,25 @@ extension ConnectionCodec {
   /// - Returns: false if the stream's backlog is long; then wait for `writable` before sending more.
   @discardableResult
   mutating func send(_ message: ByteBuffer, on id: UInt32, last: Bool = false) -> Bool {
-    guard let at = streams.index(forKey: id), case .open = streams.values[at].sending else { return true }
-    if role == .server { respond(id) }
-    let length = MessageDeframer.prefixSize + message.readableBytes
-    let window = min(sendWindow, streams.values[at].sendWindow, peerSettings.maxFrameSize)
-    if streams.values[at].backlog.readableBytes == 0, length <= window, canWriteData {
-      spendWindow(length, at)
+    message.withUnsafeReadableBytes { send($0, on: id, last: last) }
+  }
+
+  mutating func send(_ message: UnsafeRawBufferPointer, on id: UInt32, last: Bool = false) -> Bool {
+    guard let stream = streams[id], case .open = stream.sending else { return true }
+    if role == .server, !stream.hasResponded { respond(id) }
+    let length = MessageDeframer.prefixSize + message.count
+    let window = min(sendWindow, stream.sendWindow, peerSettings.maxFrameSize)
+    if stream.backlog.readableBytes == 0, length <= window, canWriteData {
+      spendWindow(length, stream)
       output.writeFrameHeader(length: length, type: .data, flags: last ? .endStream : [], stream: id)
-      output.writeMessagePrefix(length: message.readableBytes)
-      output.writeImmutableBuffer(message)
-      if last { sendingEnded(id, at) }
+      output.writeMessagePrefix(length: message.count)
+      output.writeBytes(message)
+      if last { sendingEnded(stream) }
       return true
     }
     backlogBytes += length
-    streams.values[at].enqueue(message)
-    if last { streams.values[at].sending = .ending(trailers: nil) }
+    stream.enqueue(message)
+    if last { stream.sending = .ending(trailers: nil) }
     sendBacklog(id)
     return mayProduce(id)
   }
@@ -28,40 +32,40 @@ extension ConnectionCodec {
   /// Sends bytes that aren't a gRPC message.
   @discardableResult
   mutating func sendBytes(_ bytes: ByteBuffer, on id: UInt32) -> Bool {
-    guard let at = streams.index(forKey: id), case .open = streams.values[at].sending else { return true }
+    guard let stream = streams[id], case .open = stream.sending else { return true }
     backlogBytes += bytes.readableBytes
-    streams.values[at].backlog.writeImmutableBuffer(bytes)
+    stream.backlog.writeImmutableBuffer(bytes)
     sendBacklog(id)
     return mayProduce(id)
   }
 
   /// Returns false if the stream's backlog is long. An event `writable` follows later.
   private mutating func mayProduce(_ id: UInt32) -> Bool {
-    guard let at = streams.index(forKey: id), streams.values[at].backlog.readableBytes > limits.maxBacklog else {
+    guard let stream = streams[id], stream.backlog.readableBytes > limits.maxBacklog else {
       return true
     }
-    streams.values[at].isProducerWaiting = true
+    stream.isProducerWaiting = true
     return false
   }
 
-  private mutating func spendWindow(_ length: Int, _ at: Dictionary<UInt32, Stream>.Index) {
+  private mutating func spendWindow(_ length: Int, _ stream: Stream) {
     sendWindow -= length
-    streams.values[at].sendWindow -= length
-    streams.values[at].hasSentData = true
+    stream.sendWindow -= length
+    stream.hasSentData = true
     pingPolicy?.sent()
   }
 
   /// Discards the unsent data of a stream.
   mutating func clearBacklog(_ id: UInt32) {
-    guard let at = streams.index(forKey: id) else { return }
-    backlogBytes -= streams.values[at].backlog.readableBytes
-    streams.values[at].backlog = ByteBuffer()
+    guard let stream = streams[id] else { return }
+    backlogBytes -= stream.backlog.readableBytes
+    stream.backlog = ByteBuffer()
   }
 
   /// Ends this side of a stream after all pending data.
   mutating func finishSending(_ id: UInt32, trailers: HeaderList? = nil) {
-    guard let at = streams.index(forKey: id), case .open = streams.values[at].sending else { return }
-    streams.values[at].sending = .ending(trailers: trailers)
+    guard let stream = streams[id], case .open = stream.sending else { return }
+    stream.sending = .ending(trailers: trailers)
     sendBacklog(id)
   }
 
@@ -81,42 +85,42 @@ extension ConnectionCodec {
   /// Sends a stream's backlog as far as flow control permits, at most `frames` frames, followed by its end if that is
   /// pending.
   mutating func sendBacklog(_ id: UInt32, frames: Int = .max) {
-    guard let at = streams.index(forKey: id) else { return }
+    guard let stream = streams[id] else { return }
     var framesLeft = frames
-    while streams.values[at].backlog.readableBytes > 0 {
-      let waiting = streams.values[at].backlog.readableBytes
-      let permitted = min(waiting, streams.values[at].sendWindow, peerSettings.maxFrameSize)
+    while stream.backlog.readableBytes > 0 {
+      let waiting = stream.backlog.readableBytes
+      let permitted = min(waiting, stream.sendWindow, peerSettings.maxFrameSize)
       guard permitted > 0 else { return }
-      guard sendWindow > 0, canWriteData, framesLeft > 0 else { return queue(id, at) }
+      guard sendWindow > 0, canWriteData, framesLeft > 0 else { return queue(stream) }
       let length = min(permitted, sendWindow)
       var flags: FrameFlags = []
-      if length == waiting, case .ending(trailers: nil) = streams.values[at].sending { flags = .endStream }
+      if length == waiting, case .ending(trailers: nil) = stream.sending { flags = .endStream }
       output.writeFrameHeader(length: length, type: .data, flags: flags, stream: id)
-      let part = streams.values[at].backlog.readSlice(length: length)!
+      let part = stream.backlog.readSlice(length: length)!
       output.writeImmutableBuffer(part)
       backlogBytes -= length
-      spendWindow(length, at)
+      spendWindow(length, stream)
       framesLeft -= 1
-      if streams.values[at].isProducerWaiting, waiting - length <= limits.maxBacklog / 2 {
-        streams.values[at].isProducerWaiting = false
+      if stream.isProducerWaiting, waiting - length <= limits.maxBacklog / 2 {
+        stream.isProducerWaiting = false
         events.append(.writable(id))
       }
-      if flags.contains(.endStream) { return sendingEnded(id, at) }
+      if flags.contains(.endStream) { return sendingEnded(stream) }
     }
-    streams.values[at].backlog = ByteBuffer()
-    guard case .ending(let trailers) = streams.values[at].sending else { return }
+    if stream.backlog.writerIndex > 0 { stream.backlog = ByteBuffer() }
+    guard case .ending(let trailers) = stream.sending else { return }
     if let trailers {
       sendHeaders(trailers, on: id, endStream: true)
     } else {
       output.writeFrameHeader(length: 0, type: .data, flags: .endStream, stream: id)
     }
-    sendingEnded(id, at)
+    sendingEnded(stream)
   }
 
-  private mutating func queue(_ id: UInt32, _ at: Dictionary<UInt32, Stream>.Index) {
-    guard !streams.values[at].isQueued else { return }
-    streams.values[at].isQueued = true
-    blocked.append(id)
+  private mutating func queue(_ stream: Stream) {
+    guard !stream.isQueued else { return }
+    stream.isQueued = true
+    blocked.append(stream.id)
   }
 
   /// Sends one frame for each stream that waits for the connection's window, in turn, as long as possible.
@@ -133,14 +137,14 @@ extension ConnectionCodec {
     pingPolicy?.sent()
   }
 
-  private mutating func sendingEnded(_ id: UInt32, _ at: Dictionary<UInt32, Stream>.Index) {
-    streams.values[at].sending = .ended
+  private mutating func sendingEnded(_ stream: Stream) {
+    stream.sending = .ended
     guard role == .server else { return }
     // When a server has finished, the client need not send the rest of its request (RFC 9113, 8.1).
-    if case .ended = streams.values[at].receiving {
-      remove(id)
+    if case .ended = stream.receiving {
+      remove(stream.id)
     } else {
-      reset(id, code: .noError)
+      reset(stream.id, code: .noError)
     }
   }
 }

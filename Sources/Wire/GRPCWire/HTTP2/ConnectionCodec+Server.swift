@@ -27,7 +27,7 @@ extension ConnectionCodec {
     guard !isGRPC || section.method == "POST" else {
       return finishSending(id, trailers: HeaderList(fields: [.init(name: ":status", value: "405")]))
     }
-    switch section["grpc-encoding"] {
+    switch section.encoding {
     case nil, "identity": break
     case "gzip": streams[id]!.deframer.acceptsGzip = true
     case let encoding? where isGRPC:
@@ -41,7 +41,7 @@ extension ConnectionCodec {
 
   private func requestHead(_ section: FieldSection) throws(StreamError) -> RequestHead {
     var timeout: Int64?
-    if let text = section["grpc-timeout"] {
+    if let text = section.timeout {
       timeout = CallTimeout.decode(text)
       guard timeout != nil else { throw StreamError(.protocolError, "grpc-timeout is '\(text)'") }
     }
@@ -51,20 +51,20 @@ extension ConnectionCodec {
   }
 
   mutating func receiveRequestEnd(_ id: UInt32) {
-    guard let at = streams.index(forKey: id) else { return }
-    guard streams.values[at].deframer.held == 0 else {
+    guard let stream = streams[id] else { return }
+    guard stream.deframer.held == 0 else {
       let status = GRPCStatus.local(.unknown, "unexpected EOF", .notGRPC)
       finish(id, status)
       return events.append(.ended(id, status))
     }
-    streams.values[at].receiving = .ended
+    stream.receiving = .ended
     events.append(.requestEnded(id))
   }
 
   /// Sends the response's first header block if it hasn't been sent yet.
   mutating func respond(_ id: UInt32, metadata: [(String, String)] = []) {
-    guard let at = streams.index(forKey: id), !streams.values[at].hasResponded else { return }
-    streams.values[at].hasResponded = true
+    guard let stream = streams[id], !stream.hasResponded else { return }
+    stream.hasResponded = true
     var list = Self.responseHeaders
     list.append(metadata: metadata)
     sendHeaders(list, on: id, endStream: false)
@@ -72,8 +72,8 @@ extension ConnectionCodec {
 
   /// Ends the call with a status after all pending data. Without any messages, the response is a single header block.
   mutating func finish(_ id: UInt32, _ status: GRPCStatus, metadata: [(String, String)] = []) {
-    guard let at = streams.index(forKey: id) else { return }
-    let hasResponded = streams.values[at].hasResponded
+    guard let stream = streams[id] else { return }
+    let hasResponded = stream.hasResponded
     if hasResponded, status.code == .ok, status.message.isEmpty, metadata.isEmpty {
       return finishSending(id, trailers: Self.successTrailers)
     }
@@ -86,8 +86,8 @@ extension ConnectionCodec {
 
   /// Sends the head of a response that isn't gRPC.
   mutating func respond(_ id: UInt32, httpStatus: Int, headers: [(String, String)]) {
-    guard let at = streams.index(forKey: id), !streams.values[at].hasResponded else { return }
-    streams.values[at].hasResponded = true
+    guard let stream = streams[id], !stream.hasResponded else { return }
+    stream.hasResponded = true
     var list = HeaderList()
     list.append(":status", String(httpStatus))
     for (name, value) in headers { list.append(name.lowercased(), value) }

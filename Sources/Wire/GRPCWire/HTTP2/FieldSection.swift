@@ -1,23 +1,26 @@
 import NIOHPACK
 
-/// The decoded fields of a header block, validated as RFC 9113 requires (8.2, 8.3).
-struct FieldSection: Equatable {
-  struct Field: Equatable {
+/// The decoded fields of a header block, validated as RFC 9113 requires (8.2, 8.3). Calls with the same block share it.
+final class FieldSection {
+  struct Field {
     var name: String
     var value: String
   }
 
-  var method: String?
-  var scheme: String?
-  var authority: String?
-  var path: String?
-  var status: Int?
-  var fields: [Field] = []
+  private(set) var method: String?
+  private(set) var scheme: String?
+  private(set) var authority: String?
+  private(set) var path: String?
+  private(set) var status: Int?
+  private(set) var fields: [Field] = []
   /// The call's metadata: all fields except those that gRPC itself uses.
   private(set) var metadata: [HeaderList.Field] = []
   private(set) var isGRPC = false
+  /// The values of `grpc-encoding` and `grpc-timeout`.
+  private(set) var encoding: String?
+  private(set) var timeout: String?
   /// Calculated as for SETTINGS_MAX_HEADER_LIST_SIZE.
-  var listSize = 0
+  private(set) var listSize = 0
 
   subscript(name: String) -> String? {
     fields.first { $0.name == name }?.value
@@ -44,9 +47,10 @@ struct FieldSection: Equatable {
     metadata = fields.filter { !Self.reserved.contains($0.name) && !$0.name.hasPrefix("grpc-") }
       .map { HeaderList.Field(name: $0.name, value: $0.value) }
     isGRPC = self["content-type"].map(ContentType.isGRPC) ?? false
+    (encoding, timeout) = (self["grpc-encoding"], self["grpc-timeout"])
   }
 
-  private mutating func set(_ name: String, _ value: String) throws(StreamError) {
+  private func set(_ name: String, _ value: String) throws(StreamError) {
     let isNew: Bool
     switch name {
     case ":method": (isNew, method) = (method == nil, value)

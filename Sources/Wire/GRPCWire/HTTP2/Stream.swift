@@ -1,7 +1,7 @@
 import NIOCore
 
-/// An open call.
-struct Stream {
+/// An open call. A class, because the codec reads its fields many times for each frame, and would copy a struct each time.
+final class Stream {
   enum Sending {
     case open
     /// The end is pending; the backlog must be sent first.
@@ -17,7 +17,7 @@ struct Stream {
 
   let id: UInt32
   /// Whether the content consists of gRPC messages. Other content is passed on as it arrives.
-  var isGRPC = true
+  let isGRPC: Bool
   var sending = Sending.open
   var receiving: Receiving
   var sendWindow: Int
@@ -34,13 +34,21 @@ struct Stream {
   /// Whether the response's first header block was sent (server role).
   var hasResponded = false
 
+  init(id: UInt32, isGRPC: Bool = true, receiving: Receiving, sendWindow: Int, receiveWindow: ReceiveWindow) {
+    self.id = id
+    self.isGRPC = isGRPC
+    self.receiving = receiving
+    self.sendWindow = sendWindow
+    self.receiveWindow = receiveWindow
+  }
+
   /// Received bytes not yet consumed: complete messages and the beginning of the next one.
   var held: Int { deframer.held + receiveWindow.unconsumed }
 
   /// Appends a framed message, reusing the space of data already sent.
-  mutating func enqueue(_ message: ByteBuffer) {
+  func enqueue(_ message: UnsafeRawBufferPointer) {
     if backlog.readerIndex > backlog.readableBytes { backlog.discardReadBytes() }
-    backlog.writeMessagePrefix(length: message.readableBytes)
-    backlog.writeImmutableBuffer(message)
+    backlog.writeMessagePrefix(length: message.count)
+    backlog.writeBytes(message)
   }
 }

@@ -25,7 +25,7 @@ public final class ServerCall {
 
   private var receiver: (any CallReceiver)?
   /// Messages received while `isReceiving` was false; nil is the end of the request.
-  private var waiting = CircularBuffer<ByteBuffer?>()
+  private var waiting = ArraySlice<ByteBuffer?>()
   private var isHandingOver = false
   private var transport: (any CallTransport)?
 
@@ -54,9 +54,11 @@ public final class ServerCall {
     transport?.respond(metadata: metadata)
   }
 
-  public func send(_ message: ByteBuffer) {
+  public func send(_ message: ByteBuffer) { message.withUnsafeReadableBytes { send($0) } }
+
+  public func send(_ message: UnsafeRawBufferPointer) {
     guard let transport else { return }
-    observer?.sent(message.readableBytes)
+    observer?.sent(message.count)
     if !transport.send(message) { isWritable = false }
   }
 
@@ -78,7 +80,7 @@ public final class ServerCall {
   @discardableResult
   fileprivate func detach(_ status: GRPCStatus) -> (any CallReceiver)? {
     observer?.ended(status.code)
-    waiting.removeAll()
+    if !waiting.isEmpty { waiting = [] }
     defer { (transport, receiver, observer) = (nil, nil, nil) }
     return receiver
   }
@@ -121,6 +123,8 @@ extension ServerCall {
     guard !isHandingOver else { return }
     isHandingOver = true
     while isReceiving, let message = waiting.popFirst() { handOver(message) }
+    // A slice keeps the elements that were taken from it.
+    if waiting.isEmpty { waiting = [] }
     isHandingOver = false
   }
 
@@ -150,7 +154,7 @@ public protocol CallObserver: AnyObject {
 public protocol CallTransport {
   func respond(metadata: [(String, String)])
   /// Returns false if nothing more should be sent for now.
-  func send(_ message: ByteBuffer) -> Bool
+  func send(_ message: UnsafeRawBufferPointer) -> Bool
   func finish(_ status: GRPCStatus, metadata: [(String, String)])
   /// The receiver has processed a message, so the client may send more.
   func consumed(_ message: ByteBuffer)

@@ -118,7 +118,7 @@ private struct HTTP2Call: CallTransport {
     handler.scheduleFlush()
   }
 
-  func send(_ message: ByteBuffer) -> Bool {
+  func send(_ message: UnsafeRawBufferPointer) -> Bool {
     defer { handler.scheduleFlush() }
     return handler.codec.send(message, on: stream)
   }
@@ -137,6 +137,6 @@ extension ServerHandler {
   func finish(_ stream: UInt32, _ status: GRPCStatus, metadata: [(String, String)] = []) {
     calls[stream] = nil
     codec.finish(stream, status, metadata: metadata)
-    scheduleFlush()
+    responseEnded()
   }
 }

@@ -1,0 +1,197 @@
+import Essentials
+import SwiftProtobuf
+
+/// Encodes this module's messages to the same bytes as `serializedBytes()`, in one pass, and small ones on the stack.
+///
+/// SwiftProtobuf measures a nested message again at every level, in code that the compiler can't specialise for messages
+/// of another module. This encoder supports only the field types that etcd uses: no maps, zigzag or fixed-width numbers.
+public struct MessageEncoder: ~Copyable {
+  private var writer: FieldWriter
+
+  /// Calls `body` with what `fill` has appended. The bytes are valid only during that call.
+  @specialized(where Result == Void)
+  @specialized(where Result == Data)
+  public static func withBytes<Result>(
+    of fill: (inout MessageEncoder) -> Void, _ body: (UnsafeRawBufferPointer) -> Result
+  ) -> Result {
+    withUnsafeTemporaryAllocation(byteCount: 1024, alignment: 1) { stack in
+      var encoder = MessageEncoder(writer: FieldWriter(start: stack.baseAddress!, capacity: stack.count))
+      defer { encoder.writer.free() }
+      fill(&encoder)
+      return body(UnsafeRawBufferPointer(start: encoder.writer.start, count: encoder.writer.count))
+    }
+  }
+
+  /// Appends the fields of a message.
+  @specialized(where Content == PutRequest)
+  @specialized(where Content == TxnRequest)
+  @specialized(where Content == RequestHeader)
+  @specialized(where Content == PutResponse)
+  @specialized(where Content == RangeResponse)
+  @specialized(where Content == TxnResponse)
+  @specialized(where Content == DeleteRangeResponse)
+  @specialized(where Content == WatchResponse)
+  @specialized(where Content == LeaseGrantResponse)
+  @specialized(where Content == LeaseKeepAliveResponse)
+  @specialized(where Content == RaftMessage)
+  @specialized(where Content == RaftHardState)
+  public mutating func append<Content: Message>(_ message: Content) { writer.write(message) }
+
+  /// Appends a message as a field of another.
+  public mutating func append(_ message: some Message, asField number: Int) {
+    let content = writer.beginNested(number)
+    append(message)
+    writer.endNested(from: content)
+  }
+
+  /// Appends fields that are encoded already.
+  public mutating func append(encoded bytes: [UInt8]) { bytes.withUnsafeBytes { writer.write($0) } }
+}
+
+extension Message {
+  /// Calls `body` with the encoded message. The bytes are valid only during that call.
+  public func withEncodedBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+    MessageEncoder.withBytes(of: { $0.append(self) }, body)
+  }
+}
+
+/// Writes protobuf's wire format to a buffer, which moves to the heap when it is full.
+private struct FieldWriter {
+  var start: UnsafeMutableRawPointer
+  var capacity: Int
+  var count = 0
+  var isOnHeap = false
+
+  enum WireType: UInt64 {
+    case varint = 0
+    case lengthDelimited = 2
+  }
+
+  static let longestVarint = 10
+
+  func free() { if isOnHeap { start.deallocate() } }
+
+  mutating func reserve(_ extra: Int) { if count + extra > capacity { grow(by: extra) } }
+
+  @inline(never)
+  mutating func grow(by extra: Int) {
+    capacity = max(count + extra + capacity, 4 * capacity)
+    let larger = UnsafeMutableRawPointer.allocate(byteCount: capacity, alignment: 1)
+    larger.copyMemory(from: start, byteCount: count)
+    free()
+    (start, isOnHeap) = (larger, true)
+  }
+
+  mutating func write(varint number: UInt64) {
+    reserve(Self.longestVarint)
+    count = store(varint: number, at: count)
+  }
+
+  /// - Returns: the offset after the number.
+  func store(varint number: UInt64, at offset: Int) -> Int {
+    var (rest, offset) = (number, offset)
+    while rest >= 0x80 {
+      start.storeBytes(of: UInt8(truncatingIfNeeded: rest) | 0x80, toByteOffset: offset, as: UInt8.self)
+      (rest, offset) = (rest >> 7, offset + 1)
+    }
+    start.storeBytes(of: UInt8(truncatingIfNeeded: rest), toByteOffset: offset, as: UInt8.self)
+    return offset + 1
+  }
+
+  mutating func write(_ bytes: UnsafeRawBufferPointer) {
+    guard let source = bytes.baseAddress else { return }
+    reserve(bytes.count)
+    (start + count).copyMemory(from: source, byteCount: bytes.count)
+    count += bytes.count
+  }
+
+  mutating func write(_ message: some Message) {
+    // Only a visitor's own functions can throw.
+    try! message.traverse(visitor: &self)
+  }
+
+  mutating func writeTag(_ number: Int, _ type: WireType) { write(varint: UInt64(number) << 3 | type.rawValue) }
+
+  /// Begins a field whose length isn't known yet, and leaves one byte for it.
+  /// - Returns: the offset of its content.
+  mutating func beginNested(_ number: Int) -> Int {
+    writeTag(number, .lengthDelimited)
+    write(varint: 0)
+    return count
+  }
+
+  /// Fills in the length, and moves the content if that needs more than one byte.
+  mutating func endNested(from content: Int) {
+    let length = count - content
+    if length >= 0x80 {
+      let extra = (length.bitWidth - length.leadingZeroBitCount - 1) / 7
+      reserve(extra)
+      (start + content + extra).copyMemory(from: start + content, byteCount: length)
+      count += extra
+    }
+    _ = store(varint: UInt64(length), at: content - 1)
+  }
+}
+
+extension FieldWriter: Visitor {
+  mutating func visitSingularUInt64Field(value: UInt64, fieldNumber: Int) {
+    writeTag(fieldNumber, .varint)
+    write(varint: value)
+  }
+
+  mutating func visitSingularInt64Field(value: Int64, fieldNumber: Int) {
+    visitSingularUInt64Field(value: UInt64(bitPattern: value), fieldNumber: fieldNumber)
+  }
+
+  mutating func visitSingularBoolField(value: Bool, fieldNumber: Int) {
+    visitSingularUInt64Field(value: value ? 1 : 0, fieldNumber: fieldNumber)
+  }
+
+  mutating func visitSingularEnumField(value: some Enum, fieldNumber: Int) {
+    visitSingularInt64Field(value: Int64(value.rawValue), fieldNumber: fieldNumber)
+  }
+
+  mutating func visitPackedEnumField(value: [some Enum], fieldNumber: Int) {
+    let content = beginNested(fieldNumber)
+    for element in value { write(varint: UInt64(truncatingIfNeeded: element.rawValue)) }
+    endNested(from: content)
+  }
+
+  mutating func visitSingularBytesField(value: Data, fieldNumber: Int) {
+    writeTag(fieldNumber, .lengthDelimited)
+    write(varint: UInt64(value.count))
+    value.withUnsafeBytes { write($0) }
+  }
+
+  mutating func visitSingularStringField(value: String, fieldNumber: Int) {
+    visitSingularBytesField(value: Data(value.utf8), fieldNumber: fieldNumber)
+  }
+
+  mutating func visitSingularMessageField(value: some Message, fieldNumber: Int) {
+    let content = beginNested(fieldNumber)
+    write(value)
+    endNested(from: content)
+  }
+
+  mutating func visitRepeatedMessageField(value: [some Message], fieldNumber: Int) {
+    for message in value { visitSingularMessageField(value: message, fieldNumber: fieldNumber) }
+  }
+
+  mutating func visitUnknown(bytes: Data) { bytes.withUnsafeBytes { write($0) } }
+
+  func visitSingularDoubleField(value: Double, fieldNumber: Int) { unsupported() }
+
+  func visitMapField<Key, Value: MapValueType>(
+    fieldType: _ProtobufMap<Key, Value>.Type, value: _ProtobufMap<Key, Value>.BaseType, fieldNumber: Int
+  ) { unsupported() }
+
+  func visitMapField<Key, Value>(
+    fieldType: _ProtobufEnumMap<Key, Value>.Type, value: _ProtobufEnumMap<Key, Value>.BaseType, fieldNumber: Int
+  ) where Value.RawValue == Int { unsupported() }
+
+  func visitMapField<Key, Value>(
+    fieldType: _ProtobufMessageMap<Key, Value>.Type, value: _ProtobufMessageMap<Key, Value>.BaseType, fieldNumber: Int
+  ) { unsupported() }
+
+  private func unsupported() -> Never { preconditionFailure("etcd's messages have no field of this type") }
+}
