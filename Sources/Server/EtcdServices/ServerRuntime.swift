@@ -1,41 +1,28 @@
 import EtcdServer
 import GRPCWire
 import NIOCore
-import NIOPosix
 import Synchronization
 
-/// The clock and the threads of a server. An event loop that finds the log idle commits by itself if no other client has to
-/// wait for that, which saves two changes of threads:
+/// The clock and the threads of a server. While there is only one connection, its event loop commits the client's writes
+/// by itself, which saves each write two changes of threads:
 ///
-///     messages of members, or the only client    event loop      read | write, sync, apply | answer
-///     several clients                            event loops     read | read | read          answer | …
-///                                                commit thread         write, sync, apply
+///     one connection        event loop      read | write, sync, apply | answer
+///     several               event loops     read | read | read          answer | …
+///                           commit thread         write, sync, apply
 ///
 /// An event loop that waits for the disk can't accept connections, so the commit thread takes over if the disk is slow.
 public final class ServerRuntime: NodeRuntime {
   private let threads: any NodeRuntime
   private let connections: OpenConnections
-  private let peerLoop: any EventLoop
   /// The disk counts as slow until then.
   private let slowUntil = Mutex(Duration.zero)
   private let isCommittingOnLoop = Atomic(false)
 
   private static let slowCommit = Duration.milliseconds(10)
-  /// After a slow commit, the event loops are spared for this many times its duration.
-  private static let slowPeriodFactor = 100
+  private static let slowPeriod = Duration.seconds(10)
 
-  /// Not a dispatch queue, which moves from thread to thread. malloc has a heap for each of them, and each heap would in
-  /// turn grow to the size of the history between two compactions.
-  private static let commitThread = {
-    let pool = NIOThreadPool(numberOfThreads: 1)
-    pool.start()
-    return pool
-  }()
-
-  /// - Parameter peerLoop: the event loop of the connections to other members.
-  public init(_ connections: OpenConnections, peerLoop: any EventLoop, on threads: any NodeRuntime = SystemRuntime()) {
+  public init(_ connections: OpenConnections, on threads: any NodeRuntime = SystemRuntime()) {
     self.connections = connections
-    self.peerLoop = peerLoop
     self.threads = threads
   }
 
@@ -46,18 +33,17 @@ public final class ServerRuntime: NodeRuntime {
   public var commitMustYield: Bool { isCommittingOnLoop.load(ordering: .relaxed) }
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
-    guard lane == .commit else { return threads.run(on: lane, work) }
-    guard !commitMustYield, let loop = peerLoop.inEventLoop ? peerLoop : connections.onlyLoop, loop.inEventLoop,
+    guard lane == .commit, !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop,
       now >= slowUntil.withLock({ $0 })
-    else { return Self.commitThread.submit { _ in work() } }
+    else { return threads.run(on: lane, work) }
     // Runs once everything that the loop has read is in the batch.
     loop.execute { [self] in
       let begun = now
       isCommittingOnLoop.store(true, ordering: .relaxed)
       work()
       isCommittingOnLoop.store(false, ordering: .relaxed)
-      let took = now - begun
-      if took > Self.slowCommit { slowUntil.withLock { $0 = begun + took * Self.slowPeriodFactor } }
+      let ended = now
+      if ended - begun > Self.slowCommit { slowUntil.withLock { $0 = ended + Self.slowPeriod } }
     }
   }
 }

@@ -21,18 +21,9 @@ final class EventLoopPeerLinks: PeerLinks {
     made.whenClosed = { [unowned made] in if place.value === made { place.value = nil } }
   }
 
-  func send(_ messages: [RaftMessage]) { run { $0.send(messages) } }
-  func send(_ snapshot: SnapshotMessage) { run { $0.send(snapshot) } }
-  func setMembers(_ members: [Member]) { run { $0.setMembers(members) } }
-
-  /// Runs at once on the event loop: a leader that commits there must send its entries before it waits for its own disk.
-  private func run(_ body: @escaping @Sendable (PeerConnections) -> Void) {
-    if loop.inEventLoop {
-      connections.value.map(body)
-    } else {
-      loop.execute { [connections] in connections.value.map(body) }
-    }
-  }
+  func send(_ messages: [RaftMessage]) { loop.execute { [connections] in connections.value?.send(messages) } }
+  func send(_ snapshot: SnapshotMessage) { loop.execute { [connections] in connections.value?.send(snapshot) } }
+  func setMembers(_ members: [Member]) { loop.execute { [connections] in connections.value?.setMembers(members) } }
 
   func ask(
     _ member: UInt64, _ question: PeerQuestion, timeout: Duration,

@@ -55,7 +55,7 @@ public final class PeerNetwork: Sendable {
   /// Runs everything but the reading and writing of snapshots. Clients don't use this thread, so heartbeats are sent on
   /// time.
   private static let thread = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-  public var loop: any EventLoop { Self.thread.next() }
+  private var loop: any EventLoop { Self.thread.next() }
 
   /// Opens a port for the other members. Until there is a node, they are asked to try again.
   ///

@@ -38,25 +38,6 @@ import Testing
     #expect(successes.load(ordering: .relaxed) + refusals.withLock { $0.count } == count)
   }
 
-  @Test("A thread that has other work commits a write, but leaves a snapshot to the commit thread")
-  func borrowedThread() throws {
-    let runtime = BorrowingRuntime()
-    let environment = NodeEnvironment(runtime: runtime, disk: MemoryDisk())
-    let node = try EtcdNode.boot(NodeConfiguration(.folder("/data")), in: environment)
-    while runtime.commitNext() {}
-
-    node.put(PutRequest("a", "1"), by: .root) { _ in }
-    #expect(runtime.commitNext(isBorrowed: true))
-    #expect(node.revision == 2)
-    #expect(!runtime.commitNext())
-
-    let outdated = RaftMessage.with { ($0.type, $0.from, $0.to, $0.term) = (.msgSnap, 7, node.memberID, 1) }
-    node.receive(SnapshotMessage(message: outdated, checkpoint: try #require(node.stateMachine.checkpoint)))
-    #expect(runtime.commitNext(isBorrowed: true))
-    #expect(runtime.commitNext())
-    #expect(!runtime.commitNext())
-  }
-
   @Test("A checkpoint is written after --snapshot-count entries")
   func entries() async throws {
     let folder = TemporaryFolder("etch-entries")
@@ -73,28 +54,5 @@ import Testing
       return count() == 2
     }
     await node.close()
-  }
-}
-
-/// Runs nothing but commits, and those when the test says so.
-private final class BorrowingRuntime: NodeRuntime {
-  private let commits = Mutex<[@Sendable () -> Void]>([])
-  private let isBorrowed = Atomic(false)
-
-  var now: Duration { .zero }
-  var commitMustYield: Bool { isBorrowed.load(ordering: .relaxed) }
-
-  func after(_ delay: Duration, _ work: @escaping @Sendable () -> Void) {}
-
-  func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
-    if lane == .commit { commits.withLock { $0.append(work) } }
-  }
-
-  /// Returns false if no commit waits.
-  func commitNext(isBorrowed: Bool = false) -> Bool {
-    guard let work = commits.withLock({ $0.popLast() }) else { return false }
-    self.isBorrowed.store(isBorrowed, ordering: .relaxed)
-    work()
-    return true
   }
 }

@@ -2,26 +2,16 @@ import EtcdServer
 import EtcdServices
 import GRPCWire
 import NIOCore
-import NIOPosix
 import Synchronization
 import TestSupport
 import Testing
 
 @Suite struct ServerRuntimeTests {
-  private static let peerLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
-
-  @Test("The event loop of the other members commits by itself")
-  func members() async {
-    let runtime = ServerRuntime(OpenConnections(), peerLoop: Self.peerLoop, on: HandClock())
-    #expect(await Self.peerLoop.commitsItself(runtime))
-    #expect(await !MultiThreadedEventLoopGroup.singleton.next().commitsItself(runtime))
-  }
-
   @Test("The event loop of a single connection commits by itself")
   func singleConnection() async throws {
     let connections = OpenConnections()
     let served = try await ServedNode.start(openConnections: connections)
-    let runtime = ServerRuntime(connections, peerLoop: Self.peerLoop, on: HandClock())
+    let runtime = ServerRuntime(connections)
     let first = try await RawPeer.connect(served.address)
     let loop = try #require(connections.onlyLoop)
     #expect(await loop.commitsItself(runtime))
@@ -39,7 +29,7 @@ import Testing
     let connections = OpenConnections()
     let served = try await ServedNode.start(openConnections: connections)
     let clock = HandClock()
-    let runtime = ServerRuntime(connections, peerLoop: Self.peerLoop, on: clock)
+    let runtime = ServerRuntime(connections, on: clock)
     let client = try await RawPeer.connect(served.address)
     let loop = try #require(connections.onlyLoop)
     #expect(await loop.commitsItself(runtime) { clock.advance(by: .milliseconds(50)) })

@@ -11,7 +11,7 @@ public protocol NodeRuntime: AnyObject, Sendable {
   /// Runs work on a lane without waiting for it. Work on a lane runs in order, except on `reads` and `passwords`.
   func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void)
 
-  /// True while work on the `commit` lane holds up a thread that has other work. It must return after one short batch.
+  /// True while work on the `commit` lane holds up a thread that has other work. It must return after one batch.
   var commitMustYield: Bool { get }
 }
 

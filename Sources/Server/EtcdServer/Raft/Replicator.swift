@@ -52,7 +52,6 @@ final class Replicator: Sendable {
     var isClosed = false
 
     var isEmpty: Bool { proposals.isEmpty && readers.isEmpty && events.isEmpty && !isTick }
-    var hasSnapshot: Bool { events.contains { if case .snapshot = $0 { true } else { false } } }
 
     /// Refuses the proposals for terms in which this member no longer leads.
     mutating func refuseProposals(outside raft: Raft) {
@@ -187,26 +186,22 @@ final class Replicator: Sendable {
   }
 
   private func drain() {
-    var isFirstBatch = true
     while true {
-      var yields = false
       let batch = inbox.withLock { inbox -> Inbox? in
         guard !inbox.isEmpty else {
           inbox.isDraining = false
           return nil
         }
-        // Under load there is always another batch, and a snapshot can take minutes. `isDraining` stays set, so that no
-        // other thread begins one.
-        yields = runtime.commitMustYield && (!isFirstBatch || inbox.hasSnapshot)
-        if yields { return nil }
         defer { inbox = Inbox(isDraining: true, isClosed: inbox.isClosed) }
         return inbox
       }
-      if yields { runtime.run(on: .commit) { self.drain() } }
       guard let batch else { return }
       work { deciding in take(batch, &deciding) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
-      isFirstBatch = false
+      // Under load there is always another batch. `isDraining` stays set, so that no other thread begins one.
+      if runtime.commitMustYield, inbox.withLock({ !$0.isEmpty }) {
+        return runtime.run(on: .commit) { self.drain() }
+      }
     }
   }
 
