@@ -59,14 +59,15 @@ struct PendingReads<Reader: Sendable>: Sendable {
     if confirmed.isEmpty { return [] }
     let ready = confirmed.filter { $0.index <= index }
     if !ready.isEmpty { confirmed.removeAll { $0.index <= index } }
-    return ready.flatMap(\.batches).flatMap(\.readers)
+    // Closures, because a key path into a generic type is built anew at each call.
+    return ready.flatMap { $0.batches }.flatMap { $0.readers }
   }
 
   /// Returns reads that the leader hasn't confirmed to the queue, so that they are asked for again.
   mutating func forgetUnconfirmed(askedBefore time: Int) {
     let lost = asked.prefix { $0.time < time }
     if lost.isEmpty { return }
-    new = lost.flatMap(\.batches) + new
+    new = lost.flatMap { $0.batches } + new
     asked.removeFirst(lost.count)
   }
 
@@ -75,7 +76,7 @@ struct PendingReads<Reader: Sendable>: Sendable {
   mutating func expire(at now: Int, all: Bool) -> [Reader] {
     var expired: [Reader] = []
     func keep(_ batches: inout [Batch]) {
-      expired += batches.filter { all || $0.due <= now }.flatMap(\.readers)
+      expired += batches.filter { all || $0.due <= now }.flatMap { $0.readers }
       batches.removeAll { all || $0.due <= now }
     }
     keep(&new)

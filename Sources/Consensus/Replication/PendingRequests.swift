@@ -44,7 +44,7 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
 
   mutating func forward(_ requests: [Request], in term: UInt64, due: Int) {
     for request in requests { forwarded[request.id] = request }
-    forwardedByDue.append((due, term, requests.map(\.id)))
+    forwardedByDue.append((due, term, requests.map { $0.id }))
   }
 
   /// - Returns: the requests whose entries were at the same indices and are replaced.
@@ -91,7 +91,7 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
     let over = forwardedByDue.prefix(while: isOver)
     if over.isEmpty { return [] }
     forwardedByDue.removeFirst(over.count)
-    return over.flatMap(\.ids).compactMap { forwarded.removeValue(forKey: $0) }
+    return over.flatMap { $0.ids }.compactMap { forwarded.removeValue(forKey: $0) }
   }
 
   /// Removes the requests whose entries a snapshot has replaced. Their outcome stays unknown.
@@ -112,7 +112,7 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
 
   /// - Returns: the requests that have waited too long.
   mutating func expire(at now: Int) -> [Request] {
-    var expired = held.filter { $0.due <= now }.map(\.request)
+    var expired = held.filter { $0.due <= now }.map { $0.request }
     if !expired.isEmpty { held.removeAll { $0.due <= now } }
     while start < placed.count, placed[start].due <= now {
       expired += placed[start].requests
