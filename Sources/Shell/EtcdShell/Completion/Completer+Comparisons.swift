@@ -30,7 +30,9 @@ extension Completer {
       return choice(of: Comparison.targets.map { $0 + "(\"" }, from: 0, isWhole: false)
     }
     if end == head.count { return choice(of: [")"], from: end, isWhole: true) }
-    if end < head.count { return choice(of: Comparison.signs, from: end + 1, isWhole: true) }
+    if end < head.count {
+      return choice(of: head[end] == UInt8(ascii: ")") ? Comparison.signs : [], from: end + 1, isWhole: true)
+    }
 
     let found = await keys(key)
     var candidates = found.words.map { word in
@@ -41,6 +43,11 @@ extension Completer {
     if found.hasMore {
       candidates.append(Candidate(insertion: String(decoding: head[open...], as: UTF8.self), display: "…"))
     }
-    return Completion(replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial)
+    var completion = Completion(replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial)
+    // The common start of the insertions could end inside an escape.
+    if !found.hasMore, let start = Self.commonStart(of: found.words) {
+      completion.shared = String(GoValue.quoted(start).dropLast())
+    }
+    return completion
   }
 }

@@ -102,10 +102,15 @@ package final class Completer: Sendable {
   /// The common start of all words, if it needs no quotes. Some of the words may need them, so that their insertions
   /// begin differently.
   private static func shared(_ words: [Matches.Word]) -> String? {
-    guard var start = words.first?.bytes[...] else { return nil }
+    commonStart(of: words).flatMap { $0 == Quoting.quoted(Array($0.utf8)) ? $0 : nil }
+  }
+
+  /// Nil unless there are several words, and their common start is text.
+  static func commonStart(of words: [Matches.Word]) -> String? {
+    guard words.count > 1 else { return nil }
+    var start = words[0].bytes[...]
     for word in words.dropFirst() { start = start.prefix(zip(start, word.bytes).prefix { $0 == $1 }.count) }
-    let text = String(validating: start, as: UTF8.self)
-    return words.count > 1 && text == Quoting.quoted(start) ? text : nil
+    return String(validating: start, as: UTF8.self)
   }
 
   private static func candidates(_ words: [Matches.Word], _ expectation: Expectation, isQuoted: Bool) -> [Candidate] {
