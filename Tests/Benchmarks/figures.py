@@ -222,8 +222,9 @@ class Benchmark:
                 taken = time.perf_counter() - begun
                 server.stop()
                 return {"Figure": taken}
-            self.table.measure(group, restart, lambda: start([self.etch, "serve"], folders[0]),
-                               lambda: start([self.etcd / "etcd"], folders[1]))
+            if self.table.wants(restart):
+                self.table.measure(group, restart, lambda: start([self.etch, "serve"], folders[0]),
+                                   lambda: start([self.etcd / "etcd"], folders[1]))
             for folder in folders:
                 shutil.rmtree(folder)
         if self.table.wants(watchers):

@@ -128,7 +128,7 @@ class Cluster:
         while time.monotonic() < end:
             for member in self.members:
                 if member.process.poll() is not None:
-                    sys.exit(f"{member.name} ended by itself; see {member.log.name}")
+                    sys.exit(f"{member.name} ended by itself with status {member.process.returncode}; see {member.log.name}")
             statuses = [member.ask("maintenance/status", {}) for member in self.members]
             if all(statuses) and len({status.get("leader") for status in statuses}) == 1:
                 revisions = {int(status["header"]["revision"]) for status in statuses}
