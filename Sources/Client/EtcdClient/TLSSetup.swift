@@ -111,7 +111,7 @@ final class TLSSetup: Sendable {
   }
 
   /// The name to expect in the server's certificate; nil means the IP address.
-  func nameToVerify(of endpoint: Endpoint) -> String? {
+  private func nameToVerify(of endpoint: Endpoint) -> String? {
     expectedName(of: endpoint).flatMap { NetworkAddress.isIP($0) ? nil : $0 }
   }
 

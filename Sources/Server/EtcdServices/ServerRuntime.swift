@@ -1,6 +1,7 @@
 import EtcdServer
 import GRPCWire
 import NIOCore
+import NIOPosix
 import Synchronization
 
 /// The clock and the threads of a server. While there is only one connection, its event loop commits the client's writes
@@ -21,6 +22,14 @@ public final class ServerRuntime: NodeRuntime {
   private static let slowCommit = Duration.milliseconds(10)
   private static let slowPeriod = Duration.seconds(10)
 
+  /// Not a dispatch queue, which moves from thread to thread. malloc has a heap for each of them, and each heap would in
+  /// turn grow to the size of the history between two compactions.
+  private static let commitThread = {
+    let pool = NIOThreadPool(numberOfThreads: 1)
+    pool.start()
+    return pool
+  }()
+
   public init(_ connections: OpenConnections, on threads: any NodeRuntime = SystemRuntime()) {
     self.connections = connections
     self.threads = threads
@@ -33,9 +42,9 @@ public final class ServerRuntime: NodeRuntime {
   public var commitMustYield: Bool { isCommittingOnLoop.load(ordering: .relaxed) }
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
-    guard lane == .commit, !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop,
-      now >= slowUntil.withLock({ $0 })
-    else { return threads.run(on: lane, work) }
+    guard lane == .commit else { return threads.run(on: lane, work) }
+    guard !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop, now >= slowUntil.withLock({ $0 })
+    else { return Self.commitThread.submit { _ in work() } }
     // Runs once everything that the loop has read is in the batch.
     loop.execute { [self] in
       let begun = now

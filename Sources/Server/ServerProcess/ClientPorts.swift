@@ -18,6 +18,8 @@ public struct ClientPorts: Sendable {
 
   /// One core is left for the thread that commits. Every write waits while that thread waits for a core.
   private static let loops = MultiThreadedEventLoopGroup(numberOfThreads: max(1, System.coreCount - 1))
+  /// Health checks are answered even while clients keep their event loops busy.
+  private static let metricsLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
   private init() {}
 
@@ -37,12 +39,13 @@ public struct ClientPorts: Sendable {
     let tls = try settings.reloadingClientTLS(logger)
     let log = ConnectionLog(logger)
     func bind(
-      _ url: EtcdURL, takesPlainText: Bool = false, _ calls: any CallRouter, _ http: ClientHTTP, isReading: Bool
+      _ url: EtcdURL, takesPlainText: Bool = false, _ calls: any CallRouter, _ http: ClientHTTP,
+      on group: any EventLoopGroup, isReading: Bool
     ) async throws -> ClientListener {
       let listener = try await url.bind { address in
         try await ClientListener.bind(
           address, tls: url.scheme.isTLS ? tls : nil, takesPlainText: takesPlainText, limits: settings.connectionLimits,
-          node: node, calls: calls, http: http, group: loops, isReading: isReading,
+          node: node, calls: calls, http: http, group: group, isReading: isReading,
           openConnections: connections, report: log.report)
       }
       ports.urls.append(url.withPort(listener.port))
@@ -55,11 +58,13 @@ public struct ClientPorts: Sendable {
         if let other, !url.scheme.isTLS, other.scheme.isTLS {
           ports.urls.append(url.text)
         } else {
-          ports.entrance.add(try await bind(url, takesPlainText: other != nil, calls, http, isReading: false))
+          ports.entrance.add(
+            try await bind(url, takesPlainText: other != nil, calls, http, on: loops, isReading: false))
         }
       }
       for url in settings.listenMetricsURLs {
-        ports.metricsListeners.append(try await bind(url, NoCalls(), http.withoutGateway, isReading: true))
+        ports.metricsListeners.append(
+          try await bind(url, NoCalls(), http.withoutGateway, on: metricsLoop, isReading: true))
       }
     } catch {
       await ports.close(within: .zero)

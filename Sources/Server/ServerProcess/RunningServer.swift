@@ -84,7 +84,7 @@ struct RunningServer {
   private static func environment(
     _ peers: PeerNetwork, _ connections: OpenConnections, _ termination: Termination, _ logger: Logger
   ) -> NodeEnvironment {
-    var environment = NodeEnvironment(runtime: ServerRuntime(connections, peerLoop: peers.loop), connect: peers.connect)
+    var environment = NodeEnvironment(runtime: ServerRuntime(connections), connect: peers.connect)
     environment.ended = { error in
       // Like etcd, shut down gracefully when the member was removed from the cluster.
       if error.message == EtcdError.memberRemoved.message { return termination.memberWasRemoved() }

@@ -46,7 +46,11 @@ struct MetricsTests {
       try await HTTPClient.request("GET", "/metrics", to: served.port).body.contains("mvcc_watcher_total \(count)\n")
     }
     let watches = try await RawStream.open(RPCs.watch, on: RawPeer.connect(served.address))
-    try await watches.send(.with { $0.createRequest = WatchCreateRequest(prefix: "/") })
+    var future = WatchCreateRequest(prefix: "/")
+    future.startRevision = 100
+    try await watches.send(.with { $0.createRequest = future })
+    // It can't be answered before the watch has begun, and must not be answered at the end either.
+    try await watches.send(.with { $0.progressRequest = WatchProgressRequest() })
     #expect(try await watches.next()?.created == true)
     #expect(try await hasWatches(1))
     try await watches.stream.send(ByteBuffer(bytes: [0xff]))

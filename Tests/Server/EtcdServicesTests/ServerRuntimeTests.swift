@@ -1,5 +1,6 @@
 import EtcdServer
 import EtcdServices
+import Foundation
 import GRPCWire
 import NIOCore
 import Synchronization
@@ -11,7 +12,7 @@ import Testing
   func singleConnection() async throws {
     let connections = OpenConnections()
     let served = try await ServedNode.start(openConnections: connections)
-    let runtime = ServerRuntime(connections)
+    let runtime = ServerRuntime(connections, on: HandClock())
     let first = try await RawPeer.connect(served.address)
     let loop = try #require(connections.onlyLoop)
     #expect(await loop.commitsItself(runtime))
@@ -22,6 +23,20 @@ import Testing
     #expect(await loop.commitsItself(runtime))
     first.connection.close(graceful: false)
     try await served.stop()
+  }
+
+  @Test("Other commits all run on one thread, even while the system's threads are busy")
+  func oneThread() async {
+    let runtime = ServerRuntime(OpenConnections())
+    var threads: Set<Int> = []
+    for _ in 0..<200 {
+      runtime.run(on: .reads) {}
+      threads.insert(
+        await withCheckedContinuation { done in
+          runtime.run(on: .commit) { done.resume(returning: pthread_self().hashValue) }
+        })
+    }
+    #expect(threads.count == 1)
   }
 
   @Test("A slow disk doesn't hold up the event loop again")

@@ -2,8 +2,8 @@ import BoltFile
 import DiskIO
 import EtcdAPI
 import EtcdState
-import Platform
 import MVCC
+import Platform
 
 extension EtcdNode {
   public func alarm(_ request: AlarmRequest, by caller: Caller, then: @escaping Completion<AlarmResponse>) {

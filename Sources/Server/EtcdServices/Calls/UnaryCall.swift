@@ -30,13 +30,12 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
         throw error
       }
       let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
+      let reads = function.method.effect == .reads
       function.answer(router.node, request, caller) { result in
         if bound.eventLoop.inEventLoop { return bound.value.finish(result) }
-        // Encoded here, because a large response would hold up all connections of the event loop.
-        switch result {
-        case .success(let response): bound.finish(with: response.withEncodedBytes { Array($0) })
-        case .failure(let error): bound.run { $0.finish(GRPCStatus(error)) }
-        }
+        guard reads, case .success(let response) = result else { return bound.run { $0.finish(result) } }
+        // Encoded where it was read, because a large range would hold up all connections of the event loop.
+        bound.finish(with: response.withEncodedBytes { Array($0) })
       }
     } catch {
       call.finish(GRPCStatus(error))

@@ -71,6 +71,7 @@ final class WatchCall: CallReceiver {
     watches = [:]
     ready.removeAll()
     control.removeAll()
+    isProgressWanted = false
     // Cancelling wakes a watch. If the stream still knew it, that would look as if the node had stopped.
     for watch in open { watch.cancel() }
   }

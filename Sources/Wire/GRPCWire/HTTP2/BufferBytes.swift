@@ -1,7 +1,7 @@
 import NIOCore
 import SwiftProtobuf
 
-/// Serialises messages directly into a ByteBuffer, and parses them from one.
+/// Lets SwiftProtobuf use a ByteBuffer without copying it.
 public struct BufferBytes: SwiftProtobufContiguousBytes {
   public var buffer: ByteBuffer
 
