@@ -10,13 +10,13 @@ import Synchronization
 ///
 /// Signals with other handlers are left unchanged.
 enum TerminalGuard {
-  /// Read by a signal handler, so it is plain memory, written before `isArmed` is set.
-  private struct Saved {
+  /// Read by a signal handler, which can't take a lock. Modes and descriptor are written before `isArmed` is set.
+  private struct Saved: ~Copyable {
     var modes = termios()
     var descriptor: Int32 = 0
-    var isArmed = false
-    var isInLine = false
-    var isInFullScreen = false
+    let isArmed = Atomic(false)
+    let isInLine = Atomic(false)
+    let isInFullScreen = Atomic(false)
   }
 
   private nonisolated(unsafe) static let saved = {
@@ -55,8 +55,7 @@ enum TerminalGuard {
     _ = install
     guard tcgetattr(descriptor, &saved.pointee.modes) == 0 else { return }
     saved.pointee.descriptor = descriptor
-    atomicMemoryFence(ordering: .sequentiallyConsistent)
-    saved.pointee.isArmed = true
+    saved.pointee.isArmed.store(true, ordering: .releasing)
     stopFlowControl(descriptor)
   }
 
@@ -68,28 +67,29 @@ enum TerminalGuard {
     tcsetattr(descriptor, TCSANOW, &modes)
   }
 
-  static var isTaken: Bool { saved.pointee.isArmed }
+  static var isTaken: Bool { saved.pointee.isArmed.load(ordering: .acquiring) }
 
-  static func beginFullScreen() { saved.pointee.isInFullScreen = true }
-  static func endFullScreen() { saved.pointee.isInFullScreen = false }
+  static func beginFullScreen() { saved.pointee.isInFullScreen.store(true, ordering: .releasing) }
+  static func endFullScreen() { saved.pointee.isInFullScreen.store(false, ordering: .releasing) }
 
-  static func beginLine() { saved.pointee.isInLine = true }
-  static func endLine() { saved.pointee.isInLine = false }
+  static func beginLine() { saved.pointee.isInLine.store(true, ordering: .releasing) }
+  static func endLine() { saved.pointee.isInLine.store(false, ordering: .releasing) }
 
   static func release() {
-    saved.pointee.isInLine = false
+    saved.pointee.isInLine.store(false, ordering: .releasing)
     restore()
   }
 
   /// Calls only functions that are allowed in a signal handler.
   private static func restore() {
-    guard saved.pointee.isArmed else { return }
-    saved.pointee.isArmed = false
+    guard saved.pointee.isArmed.exchange(false, ordering: .acquiringAndReleasing) else { return }
+    let errorNumber = errno
+    defer { errno = errorNumber }
     tcsetattr(saved.pointee.descriptor, TCSANOW, &saved.pointee.modes)
     let leave: StaticString
-    if saved.pointee.isInFullScreen {
+    if saved.pointee.isInFullScreen.load(ordering: .acquiring) {
       leave = FullScreen.leaving
-    } else if saved.pointee.isInLine {
+    } else if saved.pointee.isInLine.load(ordering: .acquiring) {
       leave = "\u{1b}[?2004l\u{1b}[0m\r\n"
     } else {
       return
