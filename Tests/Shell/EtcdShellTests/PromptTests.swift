@@ -335,13 +335,15 @@ struct PromptTests {
     try terminal.wait(for: "etch> ")
     terminal.type("put a 1\n")
     try terminal.wait(for: "OK")
-    for unfinished in ["put a 2", "put a 'open\nquote", "\u{3}"] {
+    try terminal.wait(for: "etch> ")
+    // Each interrupt is awaited. One that is still on its way would cancel the next command.
+    for (unfinished, shown) in [("put a 2", "a 2"), ("put a 'open\nquote", "> "), ("", nil), ("", nil)] {
       terminal.type(unfinished)
+      if let shown { try terminal.wait(for: shown) }
       terminal.type("\u{3}")
       try terminal.wait(for: "etch> ")
     }
     terminal.type("get a --print-value-only\n")
-    // Of two interrupts, the second may print its prompt only now.
     try terminal.wait(for: "1\r\n")
   }
 
