@@ -21,6 +21,8 @@ struct RealPeerTests {
     "context canceled", "failed to find remote peer in cluster",
     // On a busy machine, late heartbeats cause more than one election.
     "send out heartbeat on time", "with lower term",
+    // After five seconds, etcd may look at its first probe before that has a result, and then logs no error.
+    #""rtt":"0s"}"#,
   ]
 
   /// The lines in etcd's log about problems with a peer.
