@@ -15,7 +15,8 @@ import Testing
   func payloads(_ disk: SimulatedDisk) throws -> (LogWriter, [[UInt8]]) {
     var entries: [[UInt8]] = []
     let log = try LogWriter.open("/d/wal", on: disk, from: 0, segmentSize: Self.segmentSize) { record in
-      if record.payload.first != Self.metadata[0] { entries.append(Array(record.payload)) }
+      // A checksum record that has become another kind has no payload, unlike every entry.
+      if let first = record.payload.first, first != Self.metadata[0] { entries.append(Array(record.payload)) }
     }
     return (log, entries)
   }
