@@ -38,6 +38,13 @@ import WAL
     #expect(try entries(entries(1...9, term: 1) + entries(4...6, term: 2), checkpointTerm: 2) == [[6, 2]])
   }
 
+  @Test("Without a checkpoint, an empty snapshot record replaces no entries")
+  func emptySnapshot() throws {
+    var history = LogHistory(after: LogPosition(), folder: "a test's log")
+    for record in entries(1...3, term: 1) + [LogRecord(.snapshot, [UInt8]())] { try history.add(record) }
+    #expect(history.entries.count == 3)
+  }
+
   @Test("Refuses a log whose later snapshot is missing")
   func missingSnapshot() throws {
     var history = LogHistory(after: LogPosition(index: 5, term: 1), folder: "a test's log")

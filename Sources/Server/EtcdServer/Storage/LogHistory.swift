@@ -44,6 +44,8 @@ struct LogHistory {
       guard let snapshot = try? LogSnapshot(serializedBytes: Array(record.payload)) else {
         throw InvalidRecord("not a snapshot's place")
       }
+      // A log begins with an empty one, and a single flipped bit turns a checksum record into one.
+      if snapshot.index == 0 { return }
       if snapshot.index >= self.snapshot.index { self.snapshot = snapshot }
       // A member receives a snapshot only if its log doesn't have that entry. The rest of its log is then invalid, too.
       if snapshot.index == position.index, snapshot.term != termAtPosition {
