@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdServer
+import Synchronization
 
 /// The network between the simulated machines. Its ``conditions`` determine which messages it loses, duplicates, delays
 /// and reorders. As with real peers, a process reaches only members that its node has named or that have called it.
@@ -106,14 +107,20 @@ final class SimulatedNetwork: @unchecked Sendable {
     guard links.knows(target) else { return links.notify { $0.reportSnapshot(to: target, isDelivered: false) } }
     observer(snapshot.message)
     let transfer = world.duration(in: .milliseconds(1) ... .milliseconds(300))
+    let isReported = Atomic(false)
+    let report: @Sendable (Bool) -> Void = { isDelivered in
+      if isReported.exchange(true, ordering: .relaxed) { return }
+      links.notify { $0.reportSnapshot(to: target, isDelivered: isDelivered) }
+    }
+    // A receiver that ends while it is paused neither takes the snapshot nor refuses it. A real sender gives up, too.
+    links.runtime.perform(after: .seconds(15)) { report(false) }
     transmit(to: target, by: links, taking: transfer) { [world] end in
       end.meet(links.id)
       end.node?.receive(snapshot)
       // The confirmation can be lost even if the snapshot wasn't.
-      let isAnswered = !world.chance(0.1)
-      links.notify { $0.reportSnapshot(to: target, isDelivered: isAnswered) }
+      report(!world.chance(0.1))
     } lose: {
-      links.notify { $0.reportSnapshot(to: target, isDelivered: false) }
+      report(false)
     }
   }
 
