@@ -213,7 +213,7 @@ extension RecordTree {
   private struct LeafChange {
     var replaced: Record?
     var addedLive = 0
-    /// Whether the new record is the first below the node that was updated last.
+    /// True while the new record is the first of its subtree, on the way up from the leaf.
     var isFirst = false
   }
 
