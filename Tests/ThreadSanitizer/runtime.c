@@ -1,5 +1,5 @@
-// Tells the thread sanitizer about contended locks of Swift's Mutex. They are handled in a library that it can't see into,
-// so it would report the data behind every such lock. The linker's --wrap sends the calls here.
+// Tells the thread sanitizer about synchronization in Swift's libraries, which it can't see into. It would report the data
+// that is handed over there. The linker's --wrap sends the calls here.
 #include <stdint.h>
 
 #define METHOD __attribute__((swiftcall)) void
@@ -8,6 +8,7 @@
 void __tsan_acquire(void *address);
 void __tsan_release(void *address);
 
+// A contended Mutex.
 METHOD __real_$s15Synchronization12_MutexHandleV9_lockSlowyys6UInt32VF(uint32_t thread, SELF);
 METHOD __wrap_$s15Synchronization12_MutexHandleV9_lockSlowyys6UInt32VF(uint32_t thread, SELF) {
   __real_$s15Synchronization12_MutexHandleV9_lockSlowyys6UInt32VF(thread, self);
@@ -18,4 +19,14 @@ METHOD __real_$s15Synchronization12_MutexHandleV11_unlockSlowyyF(SELF);
 METHOD __wrap_$s15Synchronization12_MutexHandleV11_unlockSlowyyF(SELF) {
   __tsan_release(self);
   __real_$s15Synchronization12_MutexHandleV11_unlockSlowyyF(self);
+}
+
+// A continuation that is resumed before its task has suspended: the runtime reports the release, but no acquire. Freeing
+// the callee's frame is the first thing that a task does after an await.
+__attribute__((swiftcall)) void *swift_task_getCurrent(void);
+METHOD __real_swift_task_dealloc(void *frame);
+METHOD __wrap_swift_task_dealloc(void *frame) {
+  void *task = swift_task_getCurrent();
+  if (task) __tsan_acquire(task);
+  __real_swift_task_dealloc(frame);
 }
