@@ -29,7 +29,7 @@ import Testing
   /// - Parameter isClosed: whether the node was stopped. Otherwise, its log has entries that no checkpoint has.
   private func makeFolder(isClosed: Bool) async throws -> Original {
     var original = Original()
-    let node = try FolderStorageTests.boot(on: original.disk)
+    let node = try FolderStorageTests.boot(on: original.disk, runtime: SteppedRuntime())
     var keys: [String: String] = [:]
     for number in 0..<150 {
       let key = "k\(number % 40)"
@@ -41,11 +41,8 @@ import Testing
       original.states[node.revision] = keys
       if number == 100 { _ = try await node.compact(.with { $0.revision = node.revision - 20 }) }
     }
-    // Copied again if a checkpoint was written meanwhile. The node writes another when it is closed.
-    var running = SimulatedDisk()
-    repeat {
-      running = try Self.copy(original.disk)
-    } while running.paths != original.disk.paths.filter { !$0.hasSuffix("lock") }
+    // Closing writes another checkpoint.
+    let running = try Self.copy(original.disk)
     await node.close()
     if !isClosed { original.disk = running }
     return original

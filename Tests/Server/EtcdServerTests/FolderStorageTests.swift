@@ -12,13 +12,15 @@ import Testing
 
   /// Boots a node with small limits, so that a few hundred puts fill segments and need checkpoints.
   static func boot(
-    on disk: any Disk, _ folder: String = folder, checkpointLogSize: Int = 8000, segmentSize: Int = 16 << 10
+    on disk: any Disk, _ folder: String = folder, checkpointLogSize: Int = 8000, segmentSize: Int = 16 << 10,
+    runtime: any NodeRuntime = SystemRuntime()
   ) throws -> EtcdNode {
     let configuration = NodeConfiguration(.folder(folder))
     let (storage, recovered) = try FolderStorage.open(
-      folder, on: disk, identity: configuration.identity, checkpointLogSize: checkpointLogSize,
+      folder, on: disk, runtime: runtime, identity: configuration.identity, checkpointLogSize: checkpointLogSize,
       segmentSize: segmentSize)
-    return try EtcdNode.boot(configuration, on: storage, recovered: recovered)
+    return try EtcdNode.boot(
+      configuration, on: storage, recovered: recovered, in: NodeEnvironment(runtime: runtime, seed: 1))
   }
 
   static func put(_ key: String, _ value: String, on node: EtcdNode) async throws(EtcdError) {
@@ -101,7 +103,7 @@ import Testing
       TxnRequest.with { $0.success = [RequestOp.with { $0.requestTxn = nested }] }
     }
     let sent: [UInt8] = try request.serializedBytes()
-    let node = try Self.boot(on: disk)
+    let node = try Self.boot(on: disk, runtime: SteppedRuntime())
     _ = try await node.txn(try TxnRequest(serializedBytes: sent))
     try await Self.put("a", "1", on: node)
     disk.crash()
@@ -194,7 +196,7 @@ import Testing
   func failedCheckpoint() async throws {
     let disk = SimulatedDisk()
     // With one large segment, only the checkpoint renames files.
-    let node = try Self.boot(on: disk, segmentSize: 64 << 20)
+    let node = try Self.boot(on: disk, segmentSize: 64 << 20, runtime: SteppedRuntime())
     func errors() async throws -> [String] { try await node.status(StatusRequest(), at: EtcdNode.endpoint).errors }
     let filler = String(repeating: "x", count: 500)
     disk.fail(.rename, .full, systemText: "No space left on device")

@@ -56,22 +56,3 @@ import Testing
     #expect(try remaining() == 0)
   }
 }
-
-/// A clock that the test sets, and timers that fire when the test says so.
-private final class SteppedRuntime: NodeRuntime {
-  private let state = Mutex<(now: Duration, timers: [@Sendable () -> Void])>((.zero, []))
-
-  var now: Duration { state.withLock { $0.now } }
-  func after(_ delay: Duration, _ work: @escaping @Sendable () -> Void) { state.withLock { $0.timers.append(work) } }
-  func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) { work() }
-
-  func pass(_ time: Duration) { state.withLock { $0.now += time } }
-
-  func fireTimers() {
-    let timers = state.withLock { state in
-      defer { state.timers = [] }
-      return state.timers
-    }
-    for timer in timers { timer() }
-  }
-}
