@@ -5,12 +5,16 @@ import NIOCore
 extension PeerNetwork {
   /// Asks for the members of the cluster that this member joins (etcd's server/etcdserver/cluster_util.go).
   ///
-  /// - Parameter urls: peer URLs of its members. They are tried in order until one answers.
+  /// - Parameters:
+  ///   - urls: peer URLs of its members. They are tried in order until one answers.
+  ///   - added: the peer URLs of a member that was just added. A member that lags doesn't know it yet, so its answer
+  ///     is used only if no other knows it either.
   /// - Throws: the error of each URL.
   public func fetchCluster(
-    from urls: [String], timeout: Duration = .seconds(10)
+    from urls: [String], expecting added: [String]? = nil, timeout: Duration = .seconds(10)
   ) async throws(EtcdError) -> (clusterID: UInt64, members: [Member]) {
     var failures: [String] = []
+    var fallback: (clusterID: UInt64, members: [Member])?
     for text in urls {
       let (cluster, version): (PeerAnswer, PeerAnswer)
       do throws(EtcdError) {
@@ -26,8 +30,10 @@ extension PeerNetwork {
         continue
       }
       if case .versions(_, let version) = version { try Self.checkCompatibility(with: version, of: text) }
-      return (clusterID, members)
+      guard let added, !members.contains(where: { Set($0.peerUrls) == Set(added) }) else { return (clusterID, members) }
+      fallback = fallback ?? (clusterID, members)
     }
+    if let fallback { return fallback }
     throw EtcdError(
       .unavailable,
       "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs",

@@ -57,7 +57,8 @@ struct RunningServer {
       }
       return .together(initialMembers)
     case .existing(let others):
-      let cluster = try await peers.fetchCluster(from: others.flatMap(\.peerURLs))
+      let cluster = try await peers.fetchCluster(
+        from: others.flatMap(\.peerURLs), expecting: settings.advertisePeerURLs.map(\.text))
       // With an outdated list, the member could join the wrong cluster.
       guard cluster.members.count == others.count + 1 else {
         throw EtcdError.refusal(

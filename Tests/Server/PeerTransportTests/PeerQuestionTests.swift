@@ -149,6 +149,18 @@ struct PeerQuestionTests {
     #expect(ahead?.message == "incompatible with current running cluster")
   }
 
+  @Test("A joining member passes over one that doesn't know of its addition yet")
+  func passesOverLaggingMember() async throws {
+    let (joining, lagging, current) = try await (Station.start(1), Station.start(2), Station.start(3))
+    let before = [lagging.member, current.member]
+    lagging.node.answerQuestions { lagging.tell($0, members: before) }
+    for members in [before + [joining.member], before] {
+      current.node.answerQuestions { current.tell($0, members: members) }
+      let cluster = try await joining.network.fetchCluster(from: [lagging.url, current.url], expecting: [joining.url])
+      #expect(cluster.members == members)
+    }
+  }
+
   @Test("If no member can answer a joining one, the error contains the cause for each")
   func fetchFails() async throws {
     let (joining, alone) = (try await Station.start(1), try await Station.start(2))
