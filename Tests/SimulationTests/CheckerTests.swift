@@ -119,6 +119,12 @@ import Testing
     #expect(throws: Violation.self) { try other.observe(Self.append(2, term: 3, after: 3, of: 3, commit: 2)) }
   }
 
+  @Test func `Only the member that wrote entries alone may have committed them unannounced`() throws {
+    var checker = LogChecker()
+    try checker.observe(Self.append(1, term: 3, after: 0, of: 0, [(2, "a"), (2, "b")], commit: 1))
+    #expect(throws: Violation.self) { try checker.observe(Self.append(2, term: 4, after: 2, of: 2, commit: 2)) }
+  }
+
   @Test func `A leader without a committed entry and a changed entry are detected`() throws {
     var checker = LogChecker()
     try checker.observe(Self.append(1, term: 2, after: 0, of: 0, [(2, "a"), (2, "b")], commit: 1))

@@ -61,6 +61,8 @@ struct LogChecker {
 
   private mutating func observe(_ place: Place, in message: RaftMessage) throws(Violation) {
     sentTerms[message.term, default: [:]][place.index] = place.term
+    // A sole member sends no messages in its term. Only it can be the first to send that term's entries later.
+    if leaders[place.term] == nil { leaders[place.term] = message.from }
     if let known = committed[place.index], known.term != place.term, known.since <= message.term {
       throw Violation(
         "leaders have every committed entry",
