@@ -130,7 +130,8 @@ final class ClusterRegistry: Sendable {
     change { state in
       for (name, _, raftStatus) in raftStatuses {
         guard raftStatus.role == .leader else {
-          state.timeline.resign(name, in: raftStatus.term)
+          // A candidate may have won its term since its status was read.
+          state.timeline.resign(name, in: raftStatus.role == .candidate ? raftStatus.term - 1 : raftStatus.term)
           continue
         }
         let event = state.timeline.see(leader: name, term: raftStatus.term, committed: raftStatus.committed, at: time)
