@@ -1,4 +1,3 @@
-import Platform
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -51,7 +50,6 @@ public final class Listener: Sendable {
       case .host(let host, let port): try await bootstrap.bind(host: host, port: port).get()
       case .unix(let path): try await bootstrap.bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true).get()
       }
-    if case .unix(let path) = address { channel.closeFuture.whenComplete { _ in unlink(path) } }
     return Listener(channel: channel, address: channel.localAddress!, connections: connections)
   }
 
