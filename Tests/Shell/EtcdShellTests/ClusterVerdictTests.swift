@@ -94,6 +94,10 @@ struct ClusterVerdictTests {
     #expect(loss("c") == "c does not answer; 2 of 2 members must then be up for writes")
     #expect(loss("d") == "d is up and healthy, and is a learner")
     #expect(loss("x") == nil)
+
+    let alone = ClusterReport(
+      entries: [entry("a", leader: 0, errors: ["etcdserver: no leader"])], members: [Self.member("a")])
+    #expect(alone.loss(ofMember: Self.member("a").id) == "a is up, but knows no leader; it is the only voting member")
   }
 
   @Test("A cluster with a full database is unhealthy")

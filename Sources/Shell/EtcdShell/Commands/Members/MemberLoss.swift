@@ -8,6 +8,7 @@ extension ClusterReport {
     let condition =
       switch entry.status {
       case nil: "does not answer"
+      case let status? where status.leader == 0: "is up, but knows no leader"
       case let status? where !status.errors.isEmpty: "is up, with an alarm"
       case let status? where status.leader == id: "is up and healthy, and is the leader"
       default: "is up and healthy"
