@@ -15,11 +15,11 @@ import Testing
 
   /// Watches that were requested forever (80, 366, 496), a node whose disk had failed during a snapshot and whose error
   /// had no remedy (1930), a log with a gap before its last batch (32265), and new members that couldn't open their own
-  /// data folder (302814, 312975). These runs were found before the simulation had leases and the last three faults.
+  /// data folder (302814, 312975). These runs were found before the simulation had leases and the last four faults.
   @Test(arguments: [80, 366, 496, 1930, 32265, 302814, 312975] as [UInt64])
   func `Runs that found bugs in the past pass now`(seed: UInt64) {
     expectNoViolation {
-      Trial(seed: seed, leaseHolderCount: 0, faults: Fault.allCases.dropLast(3), keepsLog: $0)
+      Trial(seed: seed, leaseHolderCount: 0, faults: Fault.allCases.dropLast(4), keepsLog: $0)
     }
   }
 

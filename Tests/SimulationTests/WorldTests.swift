@@ -132,6 +132,23 @@ private final class Notes: @unchecked Sendable {
     #expect(Set(arrived).count < arrived.count)
   }
 
+  @Test func `An expired certificate blocks only new connections, until it is renewed`() {
+    let network = SimulatedNetwork(world)
+    let (nodes, links) = connect(2, on: network)
+    func send(_ index: UInt64) {
+      links[0].send(messages(index...index, to: 2))
+      world.run(for: .seconds(1))
+    }
+    network.conditions.certificateExpiry[2] = world.now
+    send(1)
+    network.conditions.cut = [.init(from: 1, to: 2)]
+    network.conditions.cut = []
+    send(2)
+    network.conditions.certificateExpiry = [:]
+    send(3)
+    #expect(nodes[1].notes == ["1", "3"])
+  }
+
   @Test func `A cut route blocks one direction, and its sender may be notified`() {
     let network = SimulatedNetwork(world)
     let (nodes, links) = connect(2, on: network)

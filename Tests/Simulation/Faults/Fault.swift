@@ -14,6 +14,7 @@ enum Fault: CaseIterable, Sendable {
   case clockJump
   /// Some members begin as older releases, for which the others write the log differently. One after the other is upgraded.
   case upgrade
+  case expiredCertificate
 
   /// How long temporary faults last.
   private static let lasting = Duration.milliseconds(50) ... .seconds(4)
@@ -57,6 +58,7 @@ enum Fault: CaseIterable, Sendable {
       world.log("\(machine.name)'s clock jumps by \(time)")
       process.runtime.setClockForward(by: time)
     case .upgrade: machine.upgrade()
+    case .expiredCertificate: expireCertificate(cluster, machine)
     }
   }
 
@@ -85,6 +87,17 @@ enum Fault: CaseIterable, Sendable {
     cluster.world.log("messages from \(machine.name) to \(other.name) take \(delay) longer")
     cluster.network.conditions.slow[route] = delay
     cluster.world.after(cluster.world.duration(in: Self.lasting)) { cluster.network.conditions.slow[route] = nil }
+  }
+
+  private func expireCertificate(_ cluster: Cluster, _ machine: Machine) {
+    let world = cluster.world
+    guard cluster.network.conditions.certificateExpiry[machine.number] == nil else { return }
+    world.log("\(machine.name)'s certificate expires")
+    cluster.network.conditions.certificateExpiry[machine.number] = world.now
+    world.after(world.duration(in: Self.lasting)) {
+      world.log("\(machine.name)'s certificate is renewed")
+      cluster.network.conditions.certificateExpiry[machine.number] = nil
+    }
   }
 
   private func degrade(_ cluster: Cluster) {

@@ -26,10 +26,15 @@ final class SimulatedNetwork: @unchecked Sendable {
     /// Additional delays.
     var slow: [Route: Duration] = [:]
     var cut: Set<Route> = []
+    /// When the certificates of some machines have expired. Their connections stay open, but new ones are refused.
+    var certificateExpiry: [Int: Duration] = [:]
   }
 
   var conditions = Conditions() {
-    didSet { for route in oldValue.cut.subtracting(conditions.cut) { openSince[route] = world.now } }
+    didSet {
+      let routes = startTimes.keys.flatMap { from in startTimes.keys.map { Route(from: from, to: $0) } }
+      for route in routes where isBlocked(route, under: oldValue) { openSince[route] = world.now }
+    }
   }
   /// Called with each message sent.
   var observer: (RaftMessage) -> Void = { _ in }
@@ -37,6 +42,8 @@ final class SimulatedNetwork: @unchecked Sendable {
   private let world: World
   /// The attached processes, by member ID.
   private var ends: [UInt64: SimulatedLinks] = [:]
+  /// When the latest process of each machine was attached.
+  private var startTimes: [Int: Duration] = [:]
   private var openSince: [Route: Duration] = [:]
   /// When the last message on a route arrives.
   private var lastArrival: [Route: Duration] = [:]
@@ -48,6 +55,7 @@ final class SimulatedNetwork: @unchecked Sendable {
   func attach(_ node: any NetworkNode, id: UInt64, machine: Int, runtime: SimulatedRuntime) -> SimulatedLinks {
     let links = SimulatedLinks(network: self, node: node, id: id, machine: machine, runtime: runtime)
     ends[id] = links
+    startTimes[machine] = now
     keepConnected(links)
     return links
   }
@@ -71,7 +79,7 @@ final class SimulatedNetwork: @unchecked Sendable {
     guard isNoticed else { return }
     for witness in ends.values.sorted(by: { $0.machine < $1.machine }) where witness.members[links.id] != nil {
       let route = Route(from: links.machine, to: witness.machine)
-      if conditions.cut.contains(route) { continue }
+      if isBlocked(route) { continue }
       world.at(arrival(by: route, leaving: world.now)) { witness.notify { $0.reportLost(links.id) } }
     }
   }
@@ -79,7 +87,15 @@ final class SimulatedNetwork: @unchecked Sendable {
   /// Whether messages arrive in both directions.
   func areConnected(_ one: Int, _ other: Int) -> Bool {
     let route = Route(from: one, to: other)
-    return !conditions.cut.contains(route) && !conditions.cut.contains(route.reversed)
+    return !isBlocked(route) && !isBlocked(route.reversed)
+  }
+
+  private func isBlocked(_ route: Route) -> Bool { isBlocked(route, under: conditions) }
+
+  private func isBlocked(_ route: Route, under conditions: Conditions) -> Bool {
+    if conditions.cut.contains(route) { return true }
+    guard let expiry = [route.from, route.to].compactMap({ conditions.certificateExpiry[$0] }).min() else { return false }
+    return [startTimes[route.from], startTimes[route.to], openSince[route]].contains { $0 ?? .zero > expiry }
   }
 
   // MARK: Links
@@ -164,9 +180,9 @@ final class SimulatedNetwork: @unchecked Sendable {
     guard ends[links.id] === links else { return }
     guard let target = ends[member] else { return lose() }
     let route = Route(from: links.machine, to: target.machine)
-    if conditions.cut.contains(route) || world.chance(conditions.loss) { return lose() }
+    if isBlocked(route) || world.chance(conditions.loss) { return lose() }
     world.at(arrival(by: route, leaving: links.runtime.freeAt) + transfer) { [self] in
-      guard let target = ends[member], !conditions.cut.contains(route) else { return lose() }
+      guard let target = ends[member], !isBlocked(route) else { return lose() }
       if target.node?.hasRemoved(links.id) == true { return links.notify { $0.reportRemoved() } }
       target.runtime.perform { deliver(target) }
     }
