@@ -2,6 +2,7 @@ import Checksums
 import DiskIO
 import EtcdAPI
 import Foundation
+import MVCC
 import NIOCore
 
 @testable import BoltFile
@@ -15,7 +16,7 @@ import NIOCore
 
 /// The readers of foreign data. Errors are expected; only a crash, a hang or too much memory is a bug.
 private enum Reader: String, CaseIterable {
-  case frames, peers, log, backend, gateway, words, yaml
+  case frames, peers, log, backend, buckets, gateway, words, yaml
 
   func read(_ bytes: [UInt8]) throws {
     switch self {
@@ -28,6 +29,7 @@ private enum Reader: String, CaseIterable {
       }
     case .log: try Self.readLog(bytes)
     case .backend: try Self.readBackend(bytes)
+    case .buckets: try Self.readBuckets(bytes)
     case .gateway:
       let methods = RPCs.all.filter { !$0.gatewayPaths.isEmpty }
       guard let first = bytes.first else { return }
@@ -64,9 +66,8 @@ private enum Reader: String, CaseIterable {
     var frames: [UInt8] = []
     Frame.encode(.checksum, [], chain: &chain, into: &frames)
     var rest = bytes[...]
-    while let kind = rest.popFirst(), let count = rest.popFirst() {
-      Frame.encode(.init(rawValue: UInt64(kind % 5) + 1)!, rest.prefix(Int(count)), chain: &chain, into: &frames)
-      rest = rest.dropFirst(Int(count))
+    while let kind = rest.popFirst(), let payload = rest.popField() {
+      Frame.encode(.init(rawValue: UInt64(kind % 5) + 1)!, payload[...], chain: &chain, into: &frames)
     }
     for segment in [bytes, frames] {
       let disk = MemoryDisk()
@@ -87,6 +88,41 @@ private enum Reader: String, CaseIterable {
     let disk = MemoryDisk()
     try disk.replace("/db", with: page + page + bytes)
     _ = try Checkpoint(disk.open("/db", .read))
+  }
+
+  /// The bytes as the pairs of a backend file whose pages are right: a bucket, a key and a value, each with its length.
+  private static func readBuckets(_ bytes: [UInt8]) throws {
+    let buckets = Checkpoint.Bucket.allCases
+    var pairs: [Checkpoint.Bucket: [[UInt8]: [UInt8]]] = [:]
+    var rest = bytes[...]
+    while let bucket = rest.popFirst(), let key = rest.popField(), let value = rest.popField(), !key.isEmpty {
+      pairs[buckets[Int(bucket) % buckets.count], default: [:]][key] = value
+    }
+    let disk = MemoryDisk()
+    let file = try disk.open("/db", .create)
+    var writer = BoltWriter(file)
+    for bucket in buckets {
+      try writer.beginBucket(bucket.rawValue)
+      let sorted = pairs[bucket, default: [:]].sorted { $0.key.lexicographicallyPrecedes($1.key) }
+      for (key, value) in sorted { try writer.add(key, value) }
+    }
+    _ = try writer.finish()
+
+    // A state that was accepted must be usable.
+    let checkpoint = try Checkpoint(file)
+    _ = try checkpoint.write(to: disk.open("/copy", .create))
+    var store = checkpoint.state.store
+    _ = try store.hash()
+    _ = store.sweep()
+  }
+}
+
+extension ArraySlice<UInt8> {
+  /// Removes a byte that gives a length, and returns as many of the following bytes.
+  fileprivate mutating func popField() -> [UInt8]? {
+    guard let length = popFirst().map(Int.init) else { return nil }
+    defer { self = dropFirst(length) }
+    return Array(prefix(length))
   }
 }
 
