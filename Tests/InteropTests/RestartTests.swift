@@ -77,7 +77,8 @@ import Testing
     let members = try await RealEtcd.startCluster(of: 3, .etch)
     _ = try await members[0].etch("put", "k", "old")
     members[2].stop()
-    _ = try await members[0].etch("put", "k", "new")
+    // A write that was on its way to a stopped leader fails.
+    try await eventually { try await members[0].etch("put", "k", "new").status == 0 }
     for member in members[..<2] { member.freeze() }
     try members[2].spawn()
     async let read = firstAnswer(of: members[2])

@@ -7,6 +7,11 @@ import Testing
   @Test("Without a quorum, members and their status are still printed")
   func members() async throws {
     let cluster = try await RealEtcd.startCluster(of: 3, .etch)
+    // The first member may learn the others' client URLs after they have begun to serve.
+    try await eventually {
+      let list = try await cluster[0].etcdctl("member", "list").text
+      return cluster.allSatisfy { list.contains($0.clientURL) }
+    }
     cluster[1].kill()
     cluster[2].kill()
     let list = try await cluster[0].etcdctl("member", "list")

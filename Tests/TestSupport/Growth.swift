@@ -6,16 +6,18 @@ import Foundation
 ///
 /// - Parameter work: must not switch threads.
 public func growth(from size: Int, _ work: (Int) async throws -> Void) async throws -> Double {
-  func fastest(_ size: Int) async throws -> Double {
-    var fastest = Double.infinity
-    for _ in 0..<3 {
-      let begun = threadTime()
-      try await work(size)
-      fastest = min(fastest, threadTime() - begun)
-    }
-    return fastest
+  func time(_ size: Int) async throws -> Double {
+    let begun = threadTime()
+    try await work(size)
+    return threadTime() - begun
   }
-  return try await fastest(size * 10) / fastest(size)
+  // The sizes take turns, because the speed of a virtual machine varies.
+  var (small, large) = (Double.infinity, Double.infinity)
+  for _ in 0..<3 {
+    small = min(small, try await time(size))
+    large = min(large, try await time(size * 10))
+  }
+  return large / small
 }
 
 private func threadTime() -> Double {

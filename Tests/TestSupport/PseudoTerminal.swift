@@ -119,6 +119,14 @@ public final class PseudoTerminal: Sendable {
     }
   }
 
+  /// Presses Tab until the cursor's row contains a text. As for a user, an answer that comes late needs another Tab.
+  public func pressTab(until text: String) throws {
+    func isShown(_ screen: Screen) -> Bool { screen.lines[screen.cursorRow].contains(text) }
+    type("\t")
+    if (try? waitForScreen(seconds: 5, where: isShown)) == nil { type("\t") }
+    try waitForScreen(where: isShown)
+  }
+
   /// Waits until the program has written `text`, and returns the output since the last wait up to there.
   @discardableResult
   public func wait(for text: String, seconds: Double = 20) throws -> String {

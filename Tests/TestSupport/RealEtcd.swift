@@ -133,8 +133,9 @@ public final class RealEtcd: Sendable {
   }
 
   private var arguments: [String] {
-    // Tests wait for several elections, and a sole member for one at each start.
-    let heartbeat = initialCluster.contains(",") ? 50 : 10
+    // Tests wait for several elections, and a sole member for one at each start. etch notices a dead leader without the
+    // timeout, so it can have one that outlasts the stalls of a busy machine.
+    let heartbeat = initialCluster.contains(",") ? (release == .etch ? 100 : 50) : 10
     var arguments = [
       "--name", name, "--data-dir", dataFolder, "--listen-client-urls", clientURL, "--advertise-client-urls",
       clientURL, "--listen-peer-urls", peerURL, "--initial-advertise-peer-urls", peerURL, "--initial-cluster",

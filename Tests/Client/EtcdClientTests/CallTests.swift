@@ -100,7 +100,9 @@ struct CallTests {
       let all = try await etcd.memberList(MemberListRequest()).members
       let other = try #require(all.first { $0.id != status.leader })
       _ = try await etcd.transferLeadership(to: other.id)
-      #expect(try await etcd.status(StatusRequest(), at: first).leader == other.id)
+      for endpoint in endpoints {
+        try await eventually { try await etcd.status(StatusRequest(), at: endpoint).leader == other.id }
+      }
     }
   }
 

@@ -23,16 +23,16 @@ struct ErrorTests {
   @Test("For several endpoints, the error has a reason for each")
   func allRefused() async throws {
     let silent = SilentListener()
-    let (a, c) = (FreePort.pick(), "no-such-host.invalid")
+    let (a, c) = (FreePort.pick(), unknownHost)
     let etcd = try RemoteEtcd("127.0.0.1:\(a)", "http://127.0.0.1:\(silent.port)", "\(c):2379", command: .seconds(2))
     let error = await get(etcd)
     #expect(
       error?.message
-        == "cannot reach etcd at any of 127.0.0.1:\(a), http://127.0.0.1:\(silent.port), no-such-host.invalid:2379")
+        == "cannot reach etcd at any of 127.0.0.1:\(a), http://127.0.0.1:\(silent.port), \(c):2379")
     #expect(
       error?.cause == "127.0.0.1:\(a): connection refused: no server is listening there; "
         + "http://127.0.0.1:\(silent.port): it accepted the connection but sent nothing; "
-        + "no-such-host.invalid:2379: the name 'no-such-host.invalid' can't be resolved")
+        + "\(c):2379: the name '\(c)' can't be resolved")
   }
 
   @Test("A missing socket file")

@@ -22,10 +22,10 @@ struct FailoverTests {
     let members = try await RealEtcd.startCluster(of: 3)
     let etcd = try RemoteEtcd(members[0].clientURL, members[1].clientURL, members[2].clientURL)
     _ = try await etcd.put(PutRequest("a", "1"))
-    #expect(etcd.connector.live?.endpoint.text == members[0].clientURL)
-    members[0].kill()
+    let current = try #require(members.first { $0.clientURL == etcd.connector.live?.endpoint.text })
+    current.kill()
     #expect(try await etcd.range(RangeRequest("a")).values == ["1"])
-    #expect(etcd.connector.live?.endpoint.text != members[0].clientURL)
+    #expect(etcd.connector.live?.endpoint.text != current.clientURL)
   }
 
   @Test("A call waits for a server that restarts", .needsEtcd35)

@@ -48,6 +48,7 @@ import Testing
     try await eventually { killed.map { $0.raftStatus.lastIndex > last } ?? true }
     try await cluster.perform(.kill(leader))
     try await eventually { killed == nil }
+    await cluster.close()
   }
 
   @Test("A proposal for one term fails in any other, and isn't forwarded")
@@ -72,6 +73,7 @@ import Testing
       #expect(await refusal(in: term) == (name == leader ? .leaseNotFound : .leaderChanged))
       #expect(await refusal(in: term - 1) == .leaderChanged)
     }
+    await cluster.close()
   }
 
   @Test("Acknowledged writes survive the death of each leader")
@@ -97,7 +99,7 @@ import Testing
     let count = 12
     let seen = Task {
       var values: [String] = []
-      while values.count < count, let response = try await watch.responses.next() {
+      while values.count < 2 * count, let response = try await watch.responses.next() {
         values += response.events.map { String(decoding: $0.kv.value, as: UTF8.self) }
       }
       return values
@@ -121,7 +123,7 @@ import Testing
       }
     }
     let expected = (0..<count).flatMap { ["\($0)", "\($0)"] }
-    #expect(try await seen.value == Array(expected.prefix(count)))
+    #expect(try await seen.value == expected)
     watch.cancel()
     await cluster.close()
   }

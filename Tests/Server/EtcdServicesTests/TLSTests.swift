@@ -260,14 +260,8 @@ struct TLSTests {
   @Test("Reads changed files at the next connection, unless they are invalid")
   func reload() async throws {
     let folder = TemporaryFolder("etch-tls")
-    let manager = FileManager.default
-    func place(_ pair: TestCertificates.Pair) throws {
-      for (source, name) in [(pair.certificate, "cert.pem"), (pair.key, "key.pem")] {
-        try? manager.removeItem(atPath: folder.file(name))
-        try manager.copyItem(atPath: source, toPath: folder.file(name))
-      }
-    }
-    try place(certificates.server)
+    let files = TestCertificates.Pair(certificate: folder.file("cert.pem"), key: folder.file("key.pem"))
+    try files.replace(with: certificates.server)
     try folder.write(String(contentsOfFile: certificates.revocationList, encoding: .utf8), to: "crl.pem")
     let secured = try await Secured(
       settings(.init(certificate: folder.file("cert.pem"), key: folder.file("key.pem"))) {
@@ -280,12 +274,12 @@ struct TLSTests {
     let request = RangeRequest("a")
     _ = try await lasting.range(request)
 
-    try place(certificates.wrongName)
+    try files.replace(with: certificates.wrongName)
     #expect(try await put(secured.url, tls(certificates.client))?.contains("'wrongname' is valid for") == true)
     #expect(secured.log.lines == ["info reloaded TLS files cert-file=\(folder.file("cert.pem"))"])
     _ = try await lasting.range(request)
 
-    try place(certificates.server)
+    try files.replace(with: certificates.server)
     #expect(try await put(secured.url, tls(certificates.client)) == nil)
     try folder.write("half a certif", to: "cert.pem")
     #expect(try await put(secured.url, tls(certificates.client)) == nil)
@@ -293,7 +287,7 @@ struct TLSTests {
       secured.log.lines.last
         == "warning failed to reload TLS files; still using the previous ones error=cannot use "
         + "'\(folder.file("cert.pem"))': it contains no certificate in PEM form")
-    try place(certificates.server)
+    try files.replace(with: certificates.server)
     #expect(try await put(secured.url, tls(certificates.revokedClient))?.contains("may be revoked") == true)
     await lasting.close()
     try await secured.served.stop()

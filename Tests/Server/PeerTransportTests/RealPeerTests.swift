@@ -49,7 +49,8 @@ struct RealPeerTests {
       #expect(output.text == "OK\n", "\(output)")
     }
     let puts = entries.withLock { $0 }.filter { $0.data.range(of: "key-19".data) != nil }
-    #expect(puts.count == 1)
+    // An entry may be sent more than once.
+    #expect(Set(puts.map(\.index)).count == 1)
     #expect(puts.first?.data.range(of: Data(repeating: UInt8(ascii: "v"), count: 19000)) != nil)
     // Both members start with the first entries. The leader may send them again or not.
     let indexes = entries.withLock { Set($0.map(\.index)) }
@@ -67,7 +68,8 @@ struct RealPeerTests {
 
   @Test("etcd answers our questions", .needsEtcd35, arguments: RealEtcd.installed)
   func answers(release: RealEtcd.Release) async throws {
-    let puppet = try await Puppet.start(release)
+    // Only a leader answers, so etcd must not step down when the puppet is slow.
+    let puppet = try await Puppet.start(release, arguments: ["--election-timeout", "2000"])
     puppet.follow()
     try puppet.etcd.spawn()
     try await puppet.etcd.waitUntilServing()

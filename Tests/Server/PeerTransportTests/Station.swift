@@ -5,8 +5,8 @@ import TransportSecurity
 
 @testable import PeerTransport
 
-/// A member on 127.0.0.1: a recording node behind a peer port.
-struct Station {
+/// A member on 127.0.0.1: a recording node behind a peer port. It stops when it is released.
+final class Station: Sendable {
   let id: UInt64
   let port: UInt16
   let scheme: String
@@ -52,6 +52,13 @@ struct Station {
       .with {
         $0.clusterID = cluster; $0.nodeID = id
       })
+  }
+
+  deinit {
+    Task { [links, network] in
+      await links.close()
+      await network.close()
+    }
   }
 
   /// Starts members that know each other, and waits until they are connected.

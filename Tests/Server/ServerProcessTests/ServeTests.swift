@@ -239,7 +239,7 @@ struct ServeTests {
   @Test("A folder in use by another process is refused")
   func lockedFolder() async throws {
     let etch = try await RealEtcd.start(.etch)
-    let output = try await serve("--data-dir", etch.dataFolder)
+    let output = try await serve("--data-dir", etch.dataFolder, "--listen-peer-urls", "http://127.0.0.1:0")
     #expect(output.status == 1)
     let last = try #require(try lines(output.errorText).last)
     #expect(last["level"] as? String == "fatal")
@@ -252,7 +252,8 @@ struct ServeTests {
     let folder = TemporaryFolder("etch-serve")
     let url = "http://127.0.0.1:\(listener.port)"
     let output = try await serve(
-      "--data-dir", folder.file("d"), "--listen-client-urls", url, "--advertise-client-urls", url)
+      "--data-dir", folder.file("d"), "--listen-client-urls", url, "--advertise-client-urls", url,
+      "--listen-peer-urls", "http://127.0.0.1:0")
     #expect(output.status == 1)
     #expect(
       try lines(output.errorText).last?["error"] as? String

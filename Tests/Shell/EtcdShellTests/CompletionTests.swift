@@ -23,7 +23,7 @@ struct CompletionTests {
 
   static func complete(_ line: String, on etcd: StubEtcd = etcd) async -> Completion {
     let session = CapturedSession(etcd, mode: .prompt).session
-    return await Completer(session: session).complete(line, cursor: line.utf8.count)
+    return await Completer(waitingFor: session).complete(line, cursor: line.utf8.count)
   }
 
   static func insertions(_ line: String) async -> [String] { await complete(line).candidates.map(\.insertion) }
@@ -99,12 +99,11 @@ struct CompletionTests {
     for key in ["/a", "/b c", "/d"] {
       _ = try await etcd.put(.with { ($0.key, $0.lease) = (Data(key.utf8), id) })
     }
-    let completer = Completer(session: CapturedSession(etcd, mode: .prompt).session)
-    var found = await completer.complete(line, cursor: line.utf8.count)
-    while found.isPartial { found = await completer.complete(line, cursor: line.utf8.count) }
+    let completer = Completer(waitingFor: CapturedSession(etcd, mode: .prompt).session)
+    let found = await completer.complete(line, cursor: line.utf8.count)
     #expect(found.candidates.count == 1)
     let description = try #require(found.candidates.first?.description)
-    #expect(description.wholeMatch(of: /(1000|999)s left, \/a, '\/b c' and 1 more/) != nil, "\(description)")
+    #expect(description.wholeMatch(of: /(1000|99\d)s left, \/a, '\/b c' and 1 more/) != nil, "\(description)")
     await etcd.close()
   }
 
@@ -113,7 +112,7 @@ struct CompletionTests {
     let session = CapturedSession(Self.etcd, mode: .prompt).session
     session.variables.keep(Array("7".utf8), revision: 3, as: "id")
     session.variables.keep(Array("x".utf8), revision: nil, as: "name")
-    let completer = Completer(session: session)
+    let completer = Completer(waitingFor: session)
     for (line, expected) in [
       ("put /a $", ["id", "id_revision", "name"]), ("put /a $na", ["name"]), ("put /a \"x ${n", ["name}"]),
       ("$i", ["id", "id_revision"]), ("get --rev=$id_", ["id_revision"]), ("put /a $no", []), ("put /a '$i", []),
@@ -142,7 +141,7 @@ struct CompletionTests {
   @Test("Completion works in the middle of a line")
   func middle() async {
     let session = CapturedSession(Self.etcd, mode: .prompt).session
-    let found = await Completer(session: session).complete("get to --prefix", cursor: 6)
+    let found = await Completer(waitingFor: session).complete("get to --prefix", cursor: 6)
     #expect(found == Completion(replacing: 4..<6, candidates: [.init(insertion: "top")]))
   }
 
@@ -154,7 +153,7 @@ struct CompletionTests {
   func steps(line: String, expected: [String]) async {
     let session = CapturedSession(Self.etcd, mode: .prompt).session
     session.viewpoint = Viewpoint(directory: Array("/app/db/".utf8))
-    let found = await Completer(session: session).complete(line, cursor: line.utf8.count)
+    let found = await Completer(waitingFor: session).complete(line, cursor: line.utf8.count)
     #expect(found.candidates.map(\.insertion) == expected)
   }
 
@@ -184,7 +183,7 @@ struct CompletionTests {
       _ = try await etcd.put(PutRequest("a", value))
     }
     _ = try await etcd.put(PutRequest("b@c"))
-    let completer = Completer(session: CapturedSession(etcd, mode: .prompt).session)
+    let completer = Completer(waitingFor: CapturedSession(etcd, mode: .prompt).session)
     for (line, expected) in [
       ("diff a@", ["a@3", "a@2"]), ("revert a@", ["a@3", "a@2"]), ("diff a ", ["3", "2", "now"]), ("at ", ["now"]),
       ("diff a@2 a@", ["a@3", "a@2"]), ("diff b@", ["b@c"]), ("diff b@c@", ["b@c@4"]),
@@ -257,7 +256,8 @@ struct CompletionTests {
 
   @Test("Completion gives up on a node that does not answer")
   func silent() async {
-    #expect(await Self.complete("get /", on: StubEtcd(delay: .seconds(3600))).candidates.isEmpty)
+    let completer = Completer(session: CapturedSession(StubEtcd(delay: .seconds(3600)), mode: .prompt).session)
+    #expect(await completer.complete("get /", cursor: 5).candidates.isEmpty)
   }
 
   @Test("A slow node's answer is offered at a later Tab")
@@ -271,7 +271,7 @@ struct CompletionTests {
   @Test("A second Tab sends no new request")
   func remembered() async {
     let etcd = StubEtcd(keys: ["/a", "/b"])
-    let completer = Completer(session: CapturedSession(etcd, mode: .prompt).session)
+    let completer = Completer(waitingFor: CapturedSession(etcd, mode: .prompt).session)
     _ = await completer.complete("get /", cursor: 5)
     let asked = etcd.asked.requests
     _ = await completer.complete("get /", cursor: 5)
@@ -280,4 +280,9 @@ struct CompletionTests {
     _ = await completer.complete("get /", cursor: 5)
     #expect(etcd.asked.requests == 2 * asked)
   }
+}
+
+extension Completer {
+  /// A completer that waits for the whole answer, however busy the machine is.
+  convenience init(waitingFor session: Session) { self.init(session: session, timeout: .seconds(60)) }
 }

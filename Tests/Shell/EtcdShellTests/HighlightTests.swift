@@ -1,5 +1,6 @@
 import Foundation
 import LineEditing
+import TestSupport
 import Testing
 
 @testable import EtcdShell
@@ -49,9 +50,10 @@ struct HighlightTests {
   }
 
   @Test("The time for a line doesn't grow with the square of its words")
-  func quick() {
-    let line = "watches " + String(repeating: "a ", count: 2000)
-    let time = ContinuousClock().measure { _ = Highlighter(table: .standard).highlights(line, Settings()) }
-    #expect(time < .seconds(2))
+  func quick() async throws {
+    let factor = try await growth(from: 200) { count in
+      _ = Highlighter(table: .standard).highlights("watches " + String(repeating: "a ", count: count), Settings())
+    }
+    #expect(factor < 30)
   }
 }

@@ -124,7 +124,7 @@ import Testing
 
   @Test("Tab completes node names, also within groups")
   func completion() async {
-    let completer = Completer(session: captured.session)
+    let completer = Completer(waitingFor: captured.session)
     func complete(_ line: String) async -> [String] {
       await completer.complete(line, cursor: line.utf8.count).candidates.map(\.insertion)
     }

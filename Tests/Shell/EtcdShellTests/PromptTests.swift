@@ -40,7 +40,11 @@ struct PromptTests {
     let terminal = try Self.start(home: home)
     terminal.type("put '/some folder/key' value\r")
     try terminal.wait(for: "OK")
-    terminal.type("get /so\t\t\r")
+    try terminal.wait(for: "\r\n")
+    terminal.type("get /so")
+    try terminal.pressTab(until: "get '/some folder/")
+    try terminal.pressTab(until: "get '/some folder/key'")
+    terminal.type("\r")
     try terminal.wait(for: "value\r\n")
   }
 
@@ -50,6 +54,7 @@ struct PromptTests {
     let terminal = try Self.start(home: home, environment: ["NO_COLOR": "1"])
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("watch a --rev 2\r")
     try terminal.wait(for: "watching a from revision 2; Ctrl-C ends it\r\n")
     #expect(try terminal.wait(for: " = 1 ").contains(/^\d\d:\d\d:\d\d PUT a = 1 $/))
@@ -66,6 +71,7 @@ struct PromptTests {
     let terminal = try Self.start(home: home)
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("watch a --rev 2 -- sh -c 'echo child $((20 + 3)); exec sleep 1000'\r")
     try terminal.wait(for: "child 23")
     terminal.type("\u{3}")
@@ -97,6 +103,7 @@ struct PromptTests {
     try terminal.wait(for: "[1] watching a")
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("half a line")
     try terminal.waitForScreen {
       $0.lines.contains("child 23") && $0.lines.contains("lost") && $0.lines.contains("end")
@@ -136,7 +143,8 @@ struct PromptTests {
     let terminal = try Self.start(home: home)
     terminal.type("fetch /app/p")
     try terminal.wait(for: "[range_end]")
-    terminal.type("\t\r")
+    try terminal.pressTab(until: "fetch /app/port")
+    terminal.type("\r")
     try terminal.wait(for: "8080\r\n")
   }
 
@@ -190,6 +198,7 @@ struct PromptTests {
     let terminal = try Self.start(["--endpoints", etcd.clientURL], home: home)
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("put b ")
     etcd.kill()
     try terminal.wait(for: "* \(etcd.clientURL) does not answer: connection refused")
@@ -235,7 +244,9 @@ struct PromptTests {
     let terminal = try Self.start(["--nodes", "3"], home: home)
     terminal.type("member add new http://new:2380 --learner\r")
     try terminal.wait(for: "ETCD_NAME=\"new\"")
-    terminal.type("member update ne\thttp://other:2380\r")
+    terminal.type("member update ne")
+    try terminal.pressTab(until: "member update new")
+    terminal.type("http://other:2380\r")
     try terminal.wait(for: "updated in cluster")
   }
 
@@ -256,6 +267,7 @@ struct PromptTests {
     let terminal = try Self.start(home: home)
     terminal.type("put a <<EOF\rone\rtwo\rEOF\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("get a --print-value-only\r")
     try terminal.wait(for: "one\r\ntwo\r\n")
   }
@@ -282,6 +294,7 @@ struct PromptTests {
     let terminal = try Self.start(home: home)
     terminal.type("put kept 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("user add joe:hunter2\r")
     try terminal.wait(for: "User joe created")
     terminal.type("history\r")
@@ -353,6 +366,7 @@ struct PromptTests {
     let terminal = try Self.start(home: home)
     terminal.type("put /a 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("top 0.2\r")
     try terminal.waitForScreen { screen in
       screen.lines[0].hasPrefix("memory") && screen.lines.contains { $0.hasPrefix("ENDPOINT  LEADER") }

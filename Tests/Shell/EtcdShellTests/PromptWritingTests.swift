@@ -48,6 +48,7 @@ struct PromptWritingTests {
     let terminal = try PromptTests.start(home: home)
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("del --from-key a\r")
     try terminal.wait(for: "[y/N]")
     terminal.type("n\r")

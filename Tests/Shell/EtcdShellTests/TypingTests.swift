@@ -63,13 +63,20 @@ struct TypingTests {
     let terminal = try PromptTests.start(home: home)
     terminal.type("put '/app/a\"b' 1\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("txn\r")
     try terminal.wait(for: "compares:")
-    terminal.type("va\t/a\t\t!\t\"2\"")
+    terminal.type("va\t/a")
+    try terminal.pressTab(until: "/app/")
+    try terminal.pressTab(until: "/app/a")
+    terminal.type("!\t\"2\"")
     try terminal.waitForScreen { line($0) == #"compares: value("/app/a\"b") != "2""# }
     terminal.type("\r\r")
     try terminal.wait(for: "success requests")
-    terminal.type("d\t/a\t\t\r\r\r")
+    terminal.type("d\t/a")
+    try terminal.pressTab(until: "/app/")
+    try terminal.pressTab(until: "/app/a")
+    terminal.type("\r\r\r")
     try terminal.waitForScreen { $0.text.hasSuffix("SUCCESS\n\n1\netch:memory>") }
     terminal.type("ech\t'do''ne'\r")
     try terminal.wait(for: "done\r\n")
@@ -83,6 +90,7 @@ struct TypingTests {
     try terminal.waitForScreen { line($0) == "> }" }
     terminal.type("\u{1b}[A\u{5}23\r")
     try terminal.wait(for: "OK")
+    try terminal.wait(for: "\r\n")
     terminal.type("put /b 'one\rtwo\u{1b}[A\u{5}!\rnew\u{1b}[B\u{5}'\r")
     try terminal.waitForScreen { $0.lines.count { $0 == "OK" } == 2 }
     terminal.type("get / --prefix --print-value-only -w simple | cat\r")

@@ -158,7 +158,8 @@ struct ValueTests {
 
   @Test("Random bytes are not taken for a message and do not crash")
   func random() {
-    var generator = SeededGenerator(seed: TestSeed.make())
+    // The seed is fixed, because random bytes are a valid message once in a long while.
+    var generator = SeededGenerator(seed: 1)
     var guessed = 0
     for _ in 0..<5000 {
       let bytes = (0..<Int.random(in: 16...64, using: &generator)).map { _ in

@@ -121,7 +121,9 @@ import Testing
       } catch let error as LogError {
         guard case .damaged(let where_, let at, _) = error else { throw error }
         #expect(paths.contains(where_))
-        #expect(where_ != path || at <= offset)
+        // Nothing precedes the log's first checksum, so only the record after it can contradict it.
+        let secondRecord = 16
+        #expect(where_ != path || at <= offset || path == paths[0] && at == secondRecord)
       }
       disk.killProcess()
       #expect(try disk.read(path) == damaged)

@@ -37,11 +37,11 @@ import Testing
   func unknownName() async {
     do {
       _ = try await GRPCConnection.connect(
-        to: GRPCTarget(.host("no-such-host.invalid", port: 2379), authority: "localhost"),
+        to: GRPCTarget(.host(unknownHost, port: 2379), authority: "localhost"),
         on: MultiThreadedEventLoopGroup.singleton.next(), timeout: .seconds(20))
       Issue.record("connected")
     } catch {
-      guard case .nameNotResolved(host: "no-such-host.invalid", _) = error else {
+      guard case .nameNotResolved(host: unknownHost, _) = error else {
         Issue.record("\(error as Any)")
         return
       }

@@ -12,6 +12,7 @@ package final class Completer: Sendable {
   typealias Candidate = Completion.Candidate
 
   let session: Session
+  private let timeout: Duration
   private let query = Mutex<CompletionQuery?>(nil)
 
   /// Possible words, before quoting.
@@ -40,9 +41,11 @@ package final class Completer: Sendable {
     }
   }
 
-  private static let timeout = Duration.milliseconds(150)
-
-  package init(session: Session) { self.session = session }
+  /// - Parameter timeout: how long a Tab waits for etcd.
+  package init(session: Session, timeout: Duration = .milliseconds(150)) {
+    self.session = session
+    self.timeout = timeout
+  }
 
   var settings: Settings { session.settings }
   var variables: Variables { session.variables }
@@ -310,6 +313,6 @@ package final class Completer: Sendable {
       query = new
       return new
     }
-    return await query.answer(within: Self.timeout)
+    return await query.answer(within: timeout)
   }
 }

@@ -2,7 +2,8 @@
 # Guide: Maintenance, https://etcd.io/docs/v3.5/op-guide/maintenance/#space-quota
 
 start n1 n2 n3 --quota-backend-bytes $((16 * 1024 * 1024))
-while dd if=/dev/urandom bs=1024 count=1024 2>/dev/null | etcdctl put key; do :; done
+put_megabyte() { dd if=/dev/urandom bs=1024 count=1024 2>/dev/null | etcdctl put key; }
+await_refusal 'database space exceeded' put_megabyte
 refuse 'database space exceeded' etcdctl put key value
 expect 'alarm:NOSPACE' etcdctl alarm list
 expect 'NOSPACE' etcdctl --write-out=table endpoint status

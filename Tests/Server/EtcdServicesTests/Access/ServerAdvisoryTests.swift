@@ -69,7 +69,10 @@ import Testing
   func enormousRecord() async throws {
     let folder = TemporaryFolder()
     let url = "http://127.0.0.1:\(FreePort.pick())"
-    let arguments = ["--data-dir", folder.file("data"), "--listen-client-urls", url, "--advertise-client-urls", url]
+    let arguments = [
+      "--data-dir", folder.file("data"), "--listen-client-urls", url, "--advertise-client-urls", url,
+      "--listen-peer-urls", "http://127.0.0.1:0",
+    ]
     _ = await (try await ServedProcess.start(arguments)).end(by: SIGKILL)
     let log = folder.file("data/member/wal/0000000000000000-0000000000000000.wal")
     let file = try #require(FileHandle(forUpdatingAtPath: log))
