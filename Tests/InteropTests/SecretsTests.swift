@@ -31,7 +31,18 @@ import Testing
     let root = ["--user", "root:\(Self.secret)"]
     #expect(try await run("put", "a", Self.secret).status == 0)
     #expect(try await run("user", "add", "root:\(Self.secret)").status == 0)
-    #expect(try await run("auth", "enable").status == 0)
+    let script = """
+      user add joe --new-user-password \(Self.secret)
+      user passwd joe --interactive=false
+      \(Self.secret)
+      watch a --prev-kv &
+      txn if value(a) = \(Self.secret) then put a \(Self.secret) else get a
+      put b \(Self.secret) --ttl 100
+      del a --prev-kv
+      auth enable
+      """
+    let scripted = try await run("-c", script)
+    #expect(scripted.status == 0, "\(scripted)")
     #expect(try await etch(["--endpoints", url] + root + ["put", "a", Self.secret]).status == 0)
     #expect(try await run("--user", "root:\(Self.secret)x", "get", "a").status != 0)
     // Through the gateway, too, with a token that is valid and one that isn't.
@@ -63,6 +74,10 @@ import Testing
       ["--user", "joe:geheim", "gett", "a"], ["--user=joe:geheim", "--nope", "get", "a"],
       ["--endpoints", "ENDPOINT", "user", "add", "joe:geheim"],
       ["--endpoints", "ENDPOINT", "user", "add", "joe", "geheim"], ["-c", "login joe:geheim"],
+      ["-c", "login joe geheim"], ["-c", "time login joe geheim"], ["-c", "user joe:geheim"],
+      ["-c", "login joe " + String(repeating: "geheim", count: 100)], ["-c", "login joe:geheim;"],
+      ["-c", "user add joe:geheim; get a"], ["-c", "user add “joe:geheim”"], ["-c", "login joe --password “geheim”"],
+      ["-c", "connect http://joe:geheim@127.0.0.1:1"], ["--endpoints", "http://joe:geheim@127.0.0.1:1", "get", "a"],
     ])
   func errors(_ arguments: [String]) async throws {
     // Nothing listens there.
@@ -70,6 +85,11 @@ import Testing
     let output = try await etch(arguments.map { $0 == "ENDPOINT" ? endpoint : $0 })
     #expect(output.status != 0)
     #expect(!output.errorText.contains(Self.secret) && !output.text.contains(Self.secret), "\(output)")
+  }
+
+  @Test("A password that is also a word of the error is hidden only where it is quoted")
+  func ordinaryWord() async throws {
+    #expect(try await etch("-c", "login joe take").errorText.contains(#"login does not take "***""#))
   }
 
   // MARK: The list of processes

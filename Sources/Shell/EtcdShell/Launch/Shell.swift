@@ -28,7 +28,8 @@ public struct Shell: Sendable {
       return try await run(launch, console, environment)
     } catch {
       let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
-      return Self.report(error, console, program)
+      let mask = PasswordMask(arguments.dropFirst().map { String(decoding: $0, as: UTF8.self) })
+      return Self.report(mask.applied(to: error), console, program)
     }
   }
 

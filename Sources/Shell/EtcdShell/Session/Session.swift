@@ -165,7 +165,16 @@ package final class Session: Sendable {
   ///
   /// - Parameter other: receives the output in place of the session's console.
   func run(_ statement: Statement, on other: Console? = nil) async throws {
-    var statement = try resolved(statement)
+    let statement = try resolved(statement)
+    do {
+      try await run(resolved: statement, on: other)
+    } catch {
+      throw PasswordMask(statement.words.map(\.text)).applied(to: error)
+    }
+  }
+
+  private func run(resolved statement: Statement, on other: Console?) async throws {
+    var statement = statement
     if let redirection = Redirection(statement, in: self, on: other) { return try await redirection.run() }
     if let tail = statement.tail {
       try replaceVariables(in: &statement.words, tail.index..<statement.words.count)
@@ -174,7 +183,8 @@ package final class Session: Sendable {
     // In a transaction a semicolon ends a request.
     if let last = statement.words.last, last.endsInSemicolon, parsed.command.readsFlags, parsed.command !== Command.txn
     {
-      console.writeErrorLine("warning: \(last.shown) includes its semicolon; a command needs none at its end")
+      let word = PasswordMask(statement.words.map(\.text)).applied(to: last.shown)
+      console.writeErrorLine("warning: \(word) includes its semicolon; a command needs none at its end")
     }
     try await run(parsed, isBackground: statement.isBackground, on: other)
   }

@@ -34,7 +34,7 @@ enum SecretDetector {
   /// Splits a text for another shell roughly into words.
   private static func pieces(_ text: String) -> [String] { text.split { " \t\"'".contains($0) }.map(String.init) }
 
-  private static func holdsSecret(_ words: [String]) -> Bool {
+  static func holdsSecret(_ words: [String]) -> Bool {
     let names = names(in: words)
     // After `--` come a key and a value, which may look like anything, or a program with its own flags.
     let runsProgram = names.first.map(runners.contains) ?? false
@@ -43,7 +43,7 @@ enum SecretDetector {
   }
 
   /// The words that are neither flags nor their values: the command and its arguments.
-  private static func names(in words: [String]) -> [String] {
+  static func names(in words: [String]) -> [String] {
     zip([""] + words, words).filter { !flagsWithValue.contains($0) && !$1.hasPrefix("-") }.map(\.1)
   }
 
@@ -59,7 +59,7 @@ enum SecretDetector {
     }
   }
 
-  private static func commandTakesSecret(_ names: ArraySlice<String>) -> Bool {
+  static func commandTakesSecret(_ names: ArraySlice<String>) -> Bool {
     // The case of a command's name doesn't matter at the prompt.
     guard let first = names.first?.lowercased() else { return false }
     let rest = names.dropFirst()
@@ -99,7 +99,7 @@ enum SecretDetector {
   }
 
   /// `name:secret`, but not `http://host`.
-  private static func isAccount(_ word: String) -> Bool {
+  static func isAccount(_ word: String) -> Bool {
     let secret = word.drop { $0 != ":" }.dropFirst()
     return !secret.isEmpty && !secret.hasPrefix("//")
   }
