@@ -103,8 +103,7 @@ extension LogCommand {
   public func hashingPassword(_ hash: (String) throws(EtcdError) -> [UInt8]) throws(EtcdError) -> LogCommand {
     switch self {
     case .userAdd(var request):
-      if request.options.noPassword { return self }
-      request.hashedPassword = Data(try hash(request.password)).base64EncodedString()
+      if !request.options.noPassword { request.hashedPassword = Data(try hash(request.password)).base64EncodedString() }
       request.password = ""
       return .userAdd(request)
     case .userChangePassword(var request):

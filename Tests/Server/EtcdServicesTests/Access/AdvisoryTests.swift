@@ -150,6 +150,8 @@ import Testing
     _ = try await guarded.login("alice")
     _ = try await guarded.served.node.userChangePassword(
       .with { ($0.name, $0.password) = ("alice", "alice's new password") })
+    _ = try await guarded.served.node.userAdd(
+      .with { ($0.name, $0.password, $0.options.noPassword) = ("robot", "an unused password", true) })
     _ = try await guarded.served.node.defragment(DefragmentRequest(), at: EtcdNode.endpoint)
     try await guarded.stop()
     let contents = try FileManager.default.subpathsOfDirectory(atPath: folder.path).compactMap {
