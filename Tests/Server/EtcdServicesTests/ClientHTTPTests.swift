@@ -15,6 +15,29 @@ struct ClientHTTPTests {
     try await served.stop()
   }
 
+  @Test("The gateway's limit is 4 MiB or follows --max-request-bytes, and a refusal names it")
+  func sizeLimit() async throws {
+    for (requestBytes, limit) in [(NodeConfiguration.inMemory.maxRequestBytes, 4 << 20), (8 << 20, 17 << 20)] {
+      var configuration = NodeConfiguration.inMemory
+      configuration.maxRequestBytes = requestBytes
+      let served = try await ServedNode.start(configuration)
+      let answer = try await HTTPClient.request(
+        "POST", "/v3/kv/put", headers: [("Content-Length", "\(limit + 1)")], to: served.port)
+      #expect(answer.status == 413)
+      #expect(answer.body == "the request's content is larger than the limit of \(limit) bytes\n")
+      try await served.stop()
+    }
+  }
+
+  @Test("A header may have up to 80 KiB", arguments: [(79, 200), (81, 400)])
+  func headerLimit(kibibytes: Int, status: Int) async throws {
+    try await serving { served in
+      let header = ("X-Filler", String(repeating: "x", count: kibibytes << 10))
+      let answer = try await HTTPClient.request("GET", "/version", headers: [header], to: served.port)
+      #expect(answer.status == status)
+    }
+  }
+
   @Test("/livez and /readyz answer like etcd 3.6, for each check")
   func checks() async throws {
     try await serving { served in

@@ -56,7 +56,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
       state = .idle
       body.writeImmutableBuffer(bytes)
       state = .receiving(head, body)
-      if body.readableBytes > service.limits.maxBodySize { refuse(head, .payloadTooLarge, context) }
+      if body.readableBytes > service.limits.maxBodySize { refuseContent(head, context) }
     case (.end, .receiving(let head, let body)):
       timer?.cancel()
       hasServed = true
@@ -78,7 +78,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
     if !receivesParts, let length = head.headers.first(name: "content-length").flatMap({ Int($0) }),
       length > service.limits.maxBodySize
     {
-      return refuse(head, .payloadTooLarge, context)
+      return refuseContent(head, context)
     }
     state = .receiving(head, ByteBuffer())
     if head.headers.first(name: "expect")?.lowercased() == "100-continue" {
@@ -92,11 +92,13 @@ final class HTTP1Handler: ChannelDuplexHandler {
   }
 
   /// Responds before the request is complete, and so closes the connection.
-  private func refuse(_ head: HTTPRequestHead, _ status: HTTPResponseStatus, _ context: ChannelHandlerContext) {
+  private func refuseContent(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
     state = .ended
-    let headers: HTTPHeaders = ["content-length": "0", "connection": "close"]
-    context.write(
-      wrapOutboundOut(.head(HTTPResponseHead(version: head.version, status: status, headers: headers))), promise: nil)
+    let text = ByteBuffer(string: service.limits.bodyRefusal + "\n")
+    let headers: HTTPHeaders = ["content-length": "\(text.readableBytes)", "connection": "close"]
+    let response = HTTPResponseHead(version: head.version, status: .payloadTooLarge, headers: headers)
+    context.write(wrapOutboundOut(.head(response)), promise: nil)
+    context.write(wrapOutboundOut(.body(.byteBuffer(text))), promise: nil)
     context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
     context.close(promise: nil)
   }

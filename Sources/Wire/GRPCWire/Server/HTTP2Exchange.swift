@@ -18,8 +18,12 @@ final class HTTP2Exchange: HTTPTransport {
   func received(_ bytes: ByteBuffer) {
     guard exchange == nil else { return }
     let limits = handler.service.limits
-    guard body.readableBytes + bytes.readableBytes <= limits.maxBodySize, handler.bodyBytes <= Self.maxBodies else {
-      return open().respond(status: 413, body: ByteBuffer())
+    guard body.readableBytes + bytes.readableBytes <= limits.maxBodySize else {
+      return open().refuse(413, limits.bodyRefusal)
+    }
+    guard handler.bodyBytes <= Self.maxBodies else {
+      return open().refuse(
+        413, "the open requests of this connection have more than \(Self.maxBodies) bytes of content")
     }
     handler.bodyBytes += bytes.readableBytes
     body.writeImmutableBuffer(bytes)
