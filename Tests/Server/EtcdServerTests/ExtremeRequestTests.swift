@@ -64,7 +64,9 @@ import Varints
 
 /// Fills messages of any type with a few values, so that they often refer to each other.
 private struct ExtremeRequests {
-  private static let numbers: [Int64] = [1, 2, 3, -1, -2, 1 << 31, 1 << 32, 9_000_000_000, .max - 1, .max, .min + 1, .min]
+  private static let numbers: [Int64] = [
+    1, 2, 3, -1, -2, 1 << 31, 1 << 32, 9_000_000_000, .max - 1, .max, .min + 1, .min,
+  ]
   private static let strings = ["", "\0", "a", "b", "a\0", "\u{e9}", "e\u{301}"].map { Array($0.utf8) }
 
   var generator: SeededGenerator

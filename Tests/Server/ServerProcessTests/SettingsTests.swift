@@ -120,6 +120,11 @@ struct SettingsTests {
     #expect(settings.autoCompaction == expected)
   }
 
+  @Test("--max-concurrent-streams limits the calls on a connection")
+  func streams() throws {
+    #expect(try settings("--max-concurrent-streams=2").connectionLimits.maxConcurrentStreams == 2)
+  }
+
   @Test("Where 0 means the default in etcd, it does here")
   func zeros() throws {
     let zeros = try settings(

@@ -22,6 +22,13 @@ struct TokenizerTests {
     return found
   }
 
+  @Test("A quote that is never closed doesn't take more than 64 MiB")
+  func statementLimit() {
+    let input = Array("put a '".utf8) + [UInt8](repeating: UInt8(ascii: "x"), count: 65 << 20)
+    let error = #expect(throws: ShellError.self) { try Self.statements(input, piece: 1 << 19) }
+    #expect(error?.message == "a statement cannot be longer than 64 MiB")
+  }
+
   @Test(
     "The text after a pipe or a redirection is kept as typed, in pieces of any size",
     arguments: [

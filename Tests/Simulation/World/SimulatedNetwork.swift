@@ -94,7 +94,9 @@ final class SimulatedNetwork: @unchecked Sendable {
 
   private func isBlocked(_ route: Route, under conditions: Conditions) -> Bool {
     if conditions.cut.contains(route) { return true }
-    guard let expiry = [route.from, route.to].compactMap({ conditions.certificateExpiry[$0] }).min() else { return false }
+    guard let expiry = [route.from, route.to].compactMap({ conditions.certificateExpiry[$0] }).min() else {
+      return false
+    }
     return [startTimes[route.from], startTimes[route.to], openSince[route]].contains { $0 ?? .zero > expiry }
   }
 

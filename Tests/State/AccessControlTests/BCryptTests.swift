@@ -35,8 +35,8 @@ import Testing
   @Test("A password of more than 72 bytes is refused")
   func tooLong() {
     var generator = SystemRandomNumberGenerator()
-    #expect(throws: BCrypt.Refusal.passwordTooLong) {
-      try BCrypt.hash(String(repeating: "p", count: 73), cost: 4, using: &generator)
+    for password in [String(repeating: "p", count: 73), String(repeating: "я", count: 37)] {
+      #expect(throws: BCrypt.Refusal.passwordTooLong) { try BCrypt.hash(password, cost: 4, using: &generator) }
     }
   }
 

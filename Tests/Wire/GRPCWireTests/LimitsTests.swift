@@ -19,7 +19,8 @@ import Testing
 
   @Test("A header list over the limit ends its stream; one far over it ends the connection")
   func headerListSize() {
-    var limits = Limits()
+    var limits = Limits(ServerLimits())
+    #expect(limits.maxHeaderListSize == 64 << 10)
     limits.maxHeaderListSize = 4096
     var test = CodecUnderTest(.server, limits: limits)
     test.feed(.request(3, requestFields + [("a", String(repeating: "x", count: 4000))]))
