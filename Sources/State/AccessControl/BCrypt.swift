@@ -18,11 +18,9 @@ public enum BCrypt {
   }
 
   /// - Parameter cost: of ``costs``.
-  public static func hash(
-    _ password: String, cost: Int, using generator: inout some RandomNumberGenerator
-  ) throws(Refusal) -> [UInt8] {
+  public static func hash(_ password: String, cost: Int) throws(Refusal) -> [UInt8] {
     if password.utf8.count > maximumPasswordByteCount { throw .passwordTooLong }
-    let salt = (0..<saltByteCount).map { _ in UInt8.random(in: .min ... .max, using: &generator) }
+    let salt = (0..<saltByteCount).map { _ in UInt8.random(in: .min ... .max) }
     return hash(Array(password.utf8), Parameters(version: "2a", cost: cost, salt: salt))
   }
 

@@ -21,22 +21,20 @@ import Testing
 
   @Test("A hash matches only its own password, and each hash is different")
   func roundTrip() throws {
-    var generator = SystemRandomNumberGenerator()
     for password in ["", "geheim", "пароль", String(repeating: "p", count: 72)] {
-      let hash = try BCrypt.hash(password, cost: 4, using: &generator)
+      let hash = try BCrypt.hash(password, cost: 4)
       #expect(hash.starts(with: "$2a$04$".utf8))
       #expect(hash.count == 60)
       #expect(BCrypt.verify(password, matches: hash))
       #expect(!BCrypt.verify("geheim ", matches: hash))
-      #expect(try BCrypt.hash(password, cost: 4, using: &generator) != hash)
+      #expect(try BCrypt.hash(password, cost: 4) != hash)
     }
   }
 
   @Test("A password of more than 72 bytes is refused")
   func tooLong() {
-    var generator = SystemRandomNumberGenerator()
     for password in [String(repeating: "p", count: 73), String(repeating: "я", count: 37)] {
-      #expect(throws: BCrypt.Refusal.passwordTooLong) { try BCrypt.hash(password, cost: 4, using: &generator) }
+      #expect(throws: BCrypt.Refusal.passwordTooLong) { try BCrypt.hash(password, cost: 4) }
     }
   }
 

@@ -29,9 +29,8 @@ extension EtcdNode {
       }
       var login = InternalAuthenticateRequest()
       login.name = request.name
-      var generator = SystemRandomNumberGenerator()
       if case .simple = stateMachine.credentials.tokens {
-        login.simpleToken = SimpleTokens.makePrefix(using: &generator)
+        login.simpleToken = SimpleTokens.makePrefix()
       }
       propose(.authenticate(login), by: .anonymous, then: { self.finish(request, $0, checkedAt: revision, then) }) {
         if case .authenticate(let response) = $0 { response } else { nil }

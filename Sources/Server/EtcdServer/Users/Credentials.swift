@@ -63,9 +63,8 @@ struct Credentials: Sendable {
 
   /// Hashes a password, which is slow.
   func hash(_ password: String) throws(EtcdError) -> [UInt8] {
-    var generator = SystemRandomNumberGenerator()
     do throws(BCrypt.Refusal) {
-      return try BCrypt.hash(password, cost: bcryptCost, using: &generator)
+      return try BCrypt.hash(password, cost: bcryptCost)
     } catch {
       switch error {
       case .passwordTooLong: throw EtcdError(.unknown, "bcrypt: password length exceeds 72 bytes")

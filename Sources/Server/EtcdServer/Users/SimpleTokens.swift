@@ -20,9 +20,9 @@ struct SimpleTokens: Sendable {
 
   init(lifetime: Duration = .seconds(300)) { self.lifetime = lifetime }
 
-  static func makePrefix(using generator: inout some RandomNumberGenerator) -> String {
+  static func makePrefix() -> String {
     let letters = Array("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
-    return String((0..<16).map { _ in letters.randomElement(using: &generator)! })
+    return String((0..<16).map { _ in letters.randomElement()! })
   }
 
   static func token(prefix: String, index: UInt64) -> String { "\(prefix).\(index)" }
