@@ -88,13 +88,11 @@ final class RawClient: Sendable {
     fileprivate let value = Mutex(State())
 
     fileprivate func wait(until condition: @escaping @Sendable (State) -> Bool) async {
-      await withCheckedContinuation { continuation in
-        let isMet = value.withLock { state in
-          if condition(state) { return true }
-          state.waiting.append((condition, continuation))
-          return false
-        }
-        if isMet { continuation.resume() }
+      await withTaskCancellationHandler {
+        await withCheckedContinuation { continuation in change { $0.waiting.append((condition, continuation)) } }
+      } onCancel: {
+        // After the test's time limit, all waits end.
+        change { $0.isClosed = true }
       }
     }
 
