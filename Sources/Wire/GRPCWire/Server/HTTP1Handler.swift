@@ -95,7 +95,9 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private func refuseContent(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
     state = .ended
     let text = ByteBuffer(string: service.limits.bodyRefusal + "\n")
-    let headers: HTTPHeaders = ["content-length": "\(text.readableBytes)", "connection": "close"]
+    let headers: HTTPHeaders = [
+      "content-type": "text/plain; charset=utf-8", "content-length": "\(text.readableBytes)", "connection": "close",
+    ]
     let response = HTTPResponseHead(version: head.version, status: .payloadTooLarge, headers: headers)
     context.write(wrapOutboundOut(.head(response)), promise: nil)
     context.write(wrapOutboundOut(.body(.byteBuffer(text))), promise: nil)
