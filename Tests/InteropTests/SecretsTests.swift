@@ -77,6 +77,10 @@ import Testing
       ["-c", "login joe geheim"], ["-c", "time login joe geheim"], ["-c", "user joe:geheim"],
       ["-c", "login joe " + String(repeating: "geheim", count: 100)], ["-c", "login joe:geheim;"],
       ["-c", "user add joe:geheim; get a"], ["-c", "user add “joe:geheim”"], ["-c", "login joe --password “geheim”"],
+      ["-c", "ETCDCTL_PASSWORD=geheim etcdctl get a"], ["-c", "ETCDCTL_USER=joe:geheim etcdctl get a"],
+      ["-c", "let password = geheim"], ["-c", "login joe –password=geheim"], ["-password=geheim", "get", "a"],
+      ["--command-timeout", "--password=geheim", "get", "a"], ["--user joe:geheim", "get", "a"],
+      ["-c", "connect joe:geheim@127.0.0.1:1"], ["-c", "connect http://joe:geheim/x@127.0.0.1:1"],
       ["-c", "connect http://joe:geheim@127.0.0.1:1"], ["--endpoints", "http://joe:geheim@127.0.0.1:1", "get", "a"],
     ])
   func errors(_ arguments: [String]) async throws {
@@ -87,9 +91,15 @@ import Testing
     #expect(!output.errorText.contains(Self.secret) && !output.text.contains(Self.secret), "\(output)")
   }
 
-  @Test("A password that is also a word of the error is hidden only where it is quoted")
-  func ordinaryWord() async throws {
-    #expect(try await etch("-c", "login joe take").errorText.contains(#"login does not take "***""#))
+  @Test(
+    "Errors keep the words that are no password",
+    arguments: [
+      ("login joe take", #"login does not take "***""#), ("login joe:x && get a", #"does not take "&&""#),
+      ("user add joe —no-password", "—no-password"), ("127.0.0.1:1", "127.0.0.1:1"),
+      ("user grant-role joe system:admin;", "system:admin;"), ("version /secrets/id=7", "/secrets/id=7"),
+    ])
+  func otherWords(line: String, kept: String) async throws {
+    #expect(try await etch("-c", line).errorText.contains(kept))
   }
 
   // MARK: The list of processes

@@ -89,7 +89,13 @@ struct Endpoint: Sendable, Hashable {
   }
 
   private static func invalid(_ text: String, _ cause: String) -> EtcdError {
-    EtcdError(
+    let rest = split(text).rest
+    if let colon = rest.firstIndex(of: ":"), let at = rest[colon...].lastIndex(of: "@") {
+      return EtcdError(
+        .invalidArgument, "'\(text[...colon])***\(text[at...])' is not a valid endpoint",
+        cause: "it contains a user and a password", remedy: "give them with --user")
+    }
+    return EtcdError(
       .invalidArgument, "'\(text)' is not a valid endpoint", cause: cause,
       remedy: "write HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix:///PATH, several separated by commas")
   }

@@ -18,6 +18,14 @@ struct ScriptTests {
     return (status, captured.sink.output, captured.sink.errors)
   }
 
+  @Test("The start file's errors hide passwords, also after a line has failed")
+  func startFilePasswords() async throws {
+    let captured = CapturedSession(StubEtcd(), mode: .prompt)
+    let reader = ScriptReader(name: "script", text: Array("user joe:one\nuser joe:two\n".utf8))
+    _ = try await ScriptRunner(session: captured.session, reader: reader, isStartFile: true).run()
+    #expect(captured.sink.errors.ranges(of: "user joe:***").count == 2)
+  }
+
   @Test("A script stops at the first error")
   func stops() async throws {
     let (status, output, errors) = try await Self.run("put a 1\nget nothing\nput b 2\n")

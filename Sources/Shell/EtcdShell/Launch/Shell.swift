@@ -28,8 +28,7 @@ public struct Shell: Sendable {
       return try await run(launch, console, environment)
     } catch {
       let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
-      let mask = PasswordMask(arguments.dropFirst().map { String(decoding: $0, as: UTF8.self) })
-      return Self.report(mask.applied(to: error), console, program)
+      return Self.report(PasswordMask(arguments.dropFirst()).applied(to: error), console, program)
     }
   }
 

@@ -8,44 +8,72 @@ struct PasswordMask {
 
   private var replacements: [(secret: String, shown: String)] = []
 
-  init(_ words: [String]) {
-    guard SecretDetector.holdsSecret(words) else { return }
-    for (previous, word) in zip([""] + words, words) {
+  init(_ statement: Statement) { self.init(statement.words.map(\.bytes)) }
+
+  init(_ bytes: some Sequence<[UInt8]>) {
+    // No error quotes a large value in full, and searching it would take long.
+    let words = bytes.map { String(decoding: $0.prefix(4096), as: UTF8.self) }
+    for (word, next) in zip(words, words.dropFirst() + [""]) {
       for address in word.split(separator: "://").dropFirst() {
         guard let colon = address.firstIndex(of: ":"), let at = address[colon...].lastIndex(of: "@") else { continue }
         replacements.append((String(address[colon...at]), ":\(Self.mask)@"))
       }
-      let parts = word.hasPrefix("--") ? word.split(separator: "=", maxSplits: 1).map(String.init) : [previous, word]
-      guard parts.count == 2, parts[0].hasPrefix("--") else { continue }
-      let flag = String(parts[0].dropFirst(2))
-      if SecretDetector.passwords.contains(flag) { hide(password: parts[1]) }
-      if SecretDetector.users.contains(flag) { hide(account: parts[1]) }
+      hideValue(of: word, next: next)
     }
+    hideArguments(SecretDetector.names(in: words))
+  }
 
-    let names = SecretDetector.names(in: words)
+  /// `--password x`, `-password=x`, `"--user joe:x"`, `ETCDCTL_PASSWORD=x`
+  private mutating func hideValue(of word: String, next: String) {
+    let parts = word.drop(while: Self.isDash).split(maxSplits: 1) { $0 == "=" || $0 == " " }.map(String.init)
+    guard let name = parts.first else { return }
+    let isAssignment = word.hasPrefix("\(name)=") && name.allSatisfy { Self.isAlphanumeric($0) || $0 == "_" }
+    guard isAssignment || Self.isDash(word.first!) else { return }
+    let value = parts.count == 2 ? parts[1] : next
+    if SecretDetector.users.contains(name) { hide(account: value) }
+    if SecretDetector.isSecretName(name), !name.hasPrefix("no-") { hide(password: value) }
+  }
+
+  /// `login joe:x`, `login joe x`, `user add joe x`, `let password = x`
+  private mutating func hideArguments(_ names: [String]) {
     guard SecretDetector.commandTakesSecret(names[...]) else { return }
-    for name in names { hide(account: name) }
-    // Words after the user's name: `login joe x`, `user add joe x`.
+    if names.count == 4, names[0] == "let" { return hide(password: names[3]) }
     let command = names.drop { !["login", "user"].contains($0.lowercased()) }
-    for name in command.dropFirst(command.first?.lowercased() == "login" ? 2 : 3) { hide(password: name) }
+    // The other commands for users take names that may contain colons.
+    if let known = CommandTable.standard[command.prefix(2).joined(separator: " ")], known.parameters.count > 1 {
+      return
+    }
+    for name in names { hide(account: name) }
+    let extra = command.dropFirst(command.first?.lowercased() == "login" ? 2 : 3)
+    for name in extra.prefix(while: { $0.contains(where: Self.isAlphanumeric) && !Self.isDash($0.first!) }) {
+      hide(password: name)
+    }
   }
 
   private mutating func hide(account: String) {
-    if SecretDetector.isAccount(account) { replace(account, with: "\(account.prefix { $0 != ":" }):\(Self.mask)") }
+    let name = account.prefix { $0 != ":" }
+    let isAddress = name.contains(".") && name.allSatisfy { $0.isNumber || $0 == "." }
+    if SecretDetector.isAccount(account), !name.isEmpty, !isAddress { replace(account, with: "\(name):\(Self.mask)") }
   }
 
   private mutating func hide(password: String) {
+    if password.isEmpty { return }
     // An ordinary word may also be one of the error's own, and hiding it there would give it away.
-    let quote = password.count < 4 || password.allSatisfy { $0.isLetter || $0.isNumber } ? "\"" : ""
-    replace(password, with: Self.mask, between: quote)
-  }
-
-  private mutating func replace(_ word: String, with shown: String, between quote: String = "") {
-    // Errors shorten long words, and escape unprintable ones.
-    for form in [word, Quoting.shown(Array(word.utf8))] {
-      replacements.append((quote + form + quote, quote + shown + quote))
+    let isOrdinary = password.count < 4 || password.allSatisfy(Self.isAlphanumeric)
+    for (before, after) in isOrdinary ? [("\"", "\""), ("=", ""), ("echo ", ""), ("-password ", "")] : [("", "")] {
+      replace(password, with: Self.mask, between: before, after)
     }
   }
+
+  private mutating func replace(_ word: String, with shown: String, between before: String = "", _ after: String = "") {
+    // Errors shorten long words, and escape unprintable ones.
+    for form in [word, Quoting.shown(Array(word.utf8))] {
+      replacements.append((before + form + after, before + shown + after))
+    }
+  }
+
+  private static func isDash(_ character: Character) -> Bool { character.unicodeScalars.first!.properties.isDash }
+  private static func isAlphanumeric(_ character: Character) -> Bool { character.isLetter || character.isNumber }
 
   func applied(to text: String) -> String {
     replacements.reduce(text) { $0.replacing($1.secret, with: $1.shown) }

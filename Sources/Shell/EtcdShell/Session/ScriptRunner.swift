@@ -31,7 +31,7 @@ struct ScriptRunner {
           )
         }
         guard let statement else { return status }
-        if isStartFile, status != ExitStatus.success, !session.settings.keepsGoing, try session.mayWrite(statement) {
+        if isStartFile, status != ExitStatus.success, !session.settings.keepsGoing, try mayWrite(statement) {
           throw ShellError("not run, because an earlier line failed")
         }
         try await run(statement)
@@ -51,6 +51,10 @@ struct ScriptRunner {
   }
 
   private var goesOn: Bool { isStartFile || session.settings.keepsGoing }
+
+  private func mayWrite(_ statement: Statement) throws -> Bool {
+    do { return try session.mayWrite(statement) } catch { throw PasswordMask(statement).applied(to: error) }
+  }
 
   private func run(_ statement: Statement) async throws {
     guard let interrupts else { return try await session.run(statement) }

@@ -34,7 +34,7 @@ enum SecretDetector {
   /// Splits a text for another shell roughly into words.
   private static func pieces(_ text: String) -> [String] { text.split { " \t\"'".contains($0) }.map(String.init) }
 
-  static func holdsSecret(_ words: [String]) -> Bool {
+  private static func holdsSecret(_ words: [String]) -> Bool {
     let names = names(in: words)
     // After `--` come a key and a value, which may look like anything, or a program with its own flags.
     let runsProgram = names.first.map(runners.contains) ?? false
@@ -93,7 +93,7 @@ enum SecretDetector {
   }
 
   /// True for the name of a variable that probably holds a password: `dbPassword`, `api_token`.
-  private static func isSecretName(_ word: String) -> Bool {
+  static func isSecretName(_ word: String) -> Bool {
     let name = word.prefix { $0 != "=" }.lowercased()
     return ["pass", "secret", "token"].contains(where: name.contains)
   }

@@ -169,7 +169,7 @@ package final class Session: Sendable {
     do {
       try await run(resolved: statement, on: other)
     } catch {
-      throw PasswordMask(statement.words.map(\.text)).applied(to: error)
+      throw PasswordMask(statement).applied(to: error)
     }
   }
 
@@ -183,7 +183,7 @@ package final class Session: Sendable {
     // In a transaction a semicolon ends a request.
     if let last = statement.words.last, last.endsInSemicolon, parsed.command.readsFlags, parsed.command !== Command.txn
     {
-      let word = PasswordMask(statement.words.map(\.text)).applied(to: last.shown)
+      let word = PasswordMask(statement).applied(to: last.shown)
       console.writeErrorLine("warning: \(word) includes its semicolon; a command needs none at its end")
     }
     try await run(parsed, isBackground: statement.isBackground, on: other)
