@@ -27,7 +27,7 @@ struct Contents {
   }
 
   func write(to server: RealEtcd) async throws -> Summary {
-    let etcd = try RemoteEtcd(RemoteEtcd.Configuration(endpoints: [server.clientURL]))
+    let etcd = try Self.client(of: server)
     // An earlier alarm would prevent writes.
     for alarm in try await etcd.alarm(AlarmRequest()).alarms {
       _ = try await etcd.alarm(
@@ -45,6 +45,13 @@ struct Contents {
       })
     await etcd.close()
     return try await Self.read(from: server)
+  }
+
+  /// Hashing all keys takes long under a sanitizer.
+  private static func client(of server: RealEtcd) throws -> RemoteEtcd {
+    var configuration = RemoteEtcd.Configuration(endpoints: [server.clientURL])
+    configuration.commandTimeout = .seconds(60)
+    return try RemoteEtcd(configuration)
   }
 
   private func writeKeys(_ etcd: RemoteEtcd) async throws {
@@ -105,7 +112,7 @@ struct Contents {
   }
 
   static func read(from server: RealEtcd) async throws -> Summary {
-    let etcd = try RemoteEtcd(RemoteEtcd.Configuration(endpoints: [server.clientURL]))
+    let etcd = try Self.client(of: server)
     let range = try await etcd.range(
       .with {
         $0.key = Data([0]); $0.rangeEnd = Data([0]); $0.countOnly = true

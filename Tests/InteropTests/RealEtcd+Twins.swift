@@ -7,6 +7,7 @@ extension RealEtcd {
   /// Starts a server that has the same IDs as all others started by this function.
   static func startTwin(_ release: Release, _ flags: [String] = []) async throws -> RealEtcd {
     let identity = ["--initial-advertise-peer-urls", twinPeerURL, "--initial-cluster", "node-a=\(twinPeerURL)"]
-    return try await start(release, Options(arguments: identity + flags))
+    // Under a sanitizer, a login with the usual cost takes longer than etcdctl waits.
+    return try await start(release, Options(arguments: identity + ["--bcrypt-cost", "4"] + flags))
   }
 }

@@ -1,7 +1,7 @@
 # Users and roles are added, and authentication is enabled while clients write
 # Guide: Role-based access control, https://etcd.io/docs/v3.5/op-guide/authentication/rbac/
 
-start n1 n2 n3
+start n1 n2 n3 --bcrypt-cost 4
 write_steadily
 printf 'rootpw\nrootpw\n' | etcdctl user add root
 echo 'writerpw' | etcdctl user add writer --interactive=false
