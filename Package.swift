@@ -128,6 +128,7 @@ let package = Package(
         name: "etch",
         dependencies: [
           "Platform", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices", "EtcdServer", "EtcdAPI",
+          "DiskIO",
         ],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
         linkerSettings: [

@@ -1,3 +1,4 @@
+import DiskIO
 import EmbeddedCluster
 import EtcdAPI
 import EtcdServer
@@ -16,7 +17,7 @@ extension LocalNodes {
     case .copy(let snapshot): return try await .opened(try EtcdNode.boot(copying: snapshot), at: urls)
     }
   } restore: { restore in
-    let restored = try restore.run()
+    let restored = try restore.run(on: PosixDisk(keepingOwnerOf: restore.folder))
     return (restored.memberID, restored.clusterID)
   } hash: { file, revision in
     try HashKVResponse(ofFile: file, at: revision)
@@ -35,7 +36,13 @@ extension LocalNodes.Node {
       configuration.clientURLs = try ClientPorts.check(urls)
       configuration.publishesAttributes = true
     }
-    return try await opened(try EtcdNode.boot(configuration), at: urls)
+    let disk = if case .folder(let folder) = durability { PosixDisk(keepingOwnerOf: folder) } else { PosixDisk() }
+    let booted = try EtcdNode.boot(configuration, in: NodeEnvironment(disk: disk))
+    var node = try await opened(booted, at: urls)
+    node.notice = booted.brokenLogCopy.map {
+      "cut off an incomplete write at the end of the log; \($0) is a copy from before"
+    }
+    return node
   }
 
   /// Opens ports for other clients, and closes the node if that fails.

@@ -59,7 +59,7 @@ public final class EmbeddedCluster: Sendable {
   /// Creates a cluster, or starts the nodes of the one in the folder.
   public static func boot(_ configuration: Configuration) async throws(EtcdError) -> EmbeddedCluster {
     let folder =
-      configuration.folder.map { ClusterFolder(path: $0, disk: PosixDisk()) }
+      configuration.folder.map { ClusterFolder(path: $0, disk: PosixDisk(keepingOwnerOf: $0)) }
       ?? ClusterFolder(path: "/cluster", disk: MemoryDisk())
     let found = try folder.names()
     if found == nil, try folder.holdsSingleNode() {

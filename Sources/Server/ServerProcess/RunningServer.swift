@@ -1,3 +1,4 @@
+import DiskIO
 import EtcdAPI
 import EtcdServer
 import EtcdServices
@@ -39,7 +40,7 @@ struct RunningServer {
       }
       var configuration = settings.nodeConfiguration(logger)
       if !isInitialized { configuration.bootstrap = try await bootstrap(settings, peers) }
-      let node = try EtcdNode.recover(configuration, in: environment(peers, connections, termination, logger))
+      let node = try EtcdNode.recover(configuration, in: environment(folder, peers, connections, termination, logger))
       return try await serve(node, isNew: !isInitialized, settings, peers, connections, termination, logger)
     } catch {
       await peers.close()
@@ -83,9 +84,10 @@ struct RunningServer {
   }
 
   private static func environment(
-    _ peers: PeerNetwork, _ connections: OpenConnections, _ termination: Termination, _ logger: Logger
+    _ folder: String, _ peers: PeerNetwork, _ connections: OpenConnections, _ termination: Termination, _ logger: Logger
   ) -> NodeEnvironment {
-    var environment = NodeEnvironment(runtime: ServerRuntime(connections), connect: peers.connect)
+    var environment = NodeEnvironment(
+      runtime: ServerRuntime(connections), disk: PosixDisk(keepingOwnerOf: folder), connect: peers.connect)
     environment.ended = { error in
       // Like etcd, shut down gracefully when the member was removed from the cluster.
       if error.message == EtcdError.memberRemoved.message { return termination.memberWasRemoved() }

@@ -12,6 +12,7 @@ extension ServerSettings {
     configuration.walFolder = walFolder
     configuration.publishesAttributes = true
     configuration.forcesNewCluster = values.bool("force-new-cluster")
+    configuration.dropsV2Keys = ["write-only-drop-data", "write-only-skip-check"].contains(values["v2-deprecation"])
     configuration.name = name
     configuration.peerURLs = advertisePeerURLs.map(\.text)
     configuration.clientURLs = advertiseClientURLs.map(\.text)

@@ -1,3 +1,4 @@
+import DiskIO
 import EtcdAPI
 import GoText
 import Logging
@@ -63,7 +64,7 @@ extension ServerSettings {
     }
     let urls = ports == .clients ? listenClientURLs : listenPeerURLs
     var settings = try TLSSettings.generated(
-      in: "\(dataFolder)/fixtures/\(ports == .clients ? "client" : "peer")",
+      in: "\(dataFolder)/fixtures/\(ports == .clients ? "client" : "peer")", on: PosixDisk(keepingOwnerOf: dataFolder),
       for: urls.map { $0.host.isEmpty ? "localhost" : $0.host }, years: values.unsigned("self-signed-cert-validity"),
       ports, logger)
     try setProtocol(of: &settings)

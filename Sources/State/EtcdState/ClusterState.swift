@@ -13,7 +13,7 @@ public struct ClusterState: Sendable {
   public internal(set) var store = Store()
   public internal(set) var leases: LeaseBook
   public internal(set) var alarms = AlarmSet()
-  public internal(set) var membership = Membership()
+  public var membership = Membership()
   public internal(set) var access = AccessRules()
   /// etcd's `--max-learners`. It decides whether an entry of the log is refused, so all members need the same.
   public var maxLearners = 1

@@ -111,8 +111,22 @@ public struct V2Request {
     case ("SYNC", _), ("QGET", _): return nil
     default: break
     }
-    throw EtcdError(
-      .unimplemented, "the log contains a write to etcd's v2 store, which this node doesn't support",
-      cause: "\(method) \(path)", remedy: "serve the folder with etcd, or restore a snapshot of it into a new folder")
+    throw .v2Keys(in: "the cluster").explained(cause: "its log contains \(method) \(path)")
+  }
+
+  /// True unless the request changes nothing, or publishes a member's attributes or the cluster version.
+  public var isClientWrite: Bool {
+    do { _ = try command() } catch { return true }
+    return false
+  }
+}
+
+extension EtcdError {
+  /// A member would lose these keys, and its snapshots would delete them on the members that run etcd.
+  public static func v2Keys(in place: String) -> EtcdError {
+    EtcdError(
+      .unimplemented, "\(place) has keys in etcd's v2 store, which etch would lose",
+      remedy: "run this member with etcd 3.5 or older. Only if no client needs these keys, let "
+        + "`etch serve --v2-deprecation write-only-drop-data` delete them for good")
   }
 }

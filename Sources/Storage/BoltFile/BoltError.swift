@@ -17,10 +17,13 @@ extension BoltError: CustomStringConvertible {
     }
   }
 
+  public static let damageRemedy =
+    "keep the file, which was not changed; use another snapshot, or see `help clusters` if it is a member's"
+
   public var remedy: String? {
     switch self {
     case .disk(let error): error.remedy
-    case .notBackendFile, .damaged: "restore it from a snapshot or a backup; nothing in it was changed"
+    case .notBackendFile, .damaged: Self.damageRemedy
     }
   }
 }

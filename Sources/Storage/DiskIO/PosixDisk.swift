@@ -2,7 +2,20 @@ import Platform
 
 /// The file systems of this machine.
 public struct PosixDisk: Disk {
+  /// The owner of new files and folders; nil for the user of this process.
+  private var owner: (user: uid_t, group: gid_t)?
+
   public init() {}
+
+  /// A disk for work in a data folder. What root creates there belongs to the folder's owner, whose server could not
+  /// start again otherwise.
+  public init(keepingOwnerOf folder: String) {
+    var information = stat()
+    guard geteuid() == 0, stat("\(folder)/member", &information) == 0 || stat(folder, &information) == 0,
+      information.st_uid != 0
+    else { return }
+    owner = (information.st_uid, information.st_gid)
+  }
 
   /// Reads a whole file, which may also be a pipe.
   public func read(_ path: String) throws(DiskError) -> [UInt8] {
@@ -18,6 +31,14 @@ public struct PosixDisk: Disk {
       case .create: O_RDWR | O_CREAT | O_TRUNC
       case .openOrCreate: O_RDWR | O_CREAT
       }
+    if owner != nil, flags & O_CREAT != 0 {
+      // Only a new file is given away: an existing name may be a link to any file of root's.
+      let created = retrying { systemOpen(path, flags | O_EXCL | O_CLOEXEC, 0o600) }
+      if created >= 0 {
+        giveToOwner(created)
+        return PosixFile(path: path, descriptor: created)
+      }
+    }
     let descriptor = retrying { systemOpen(path, flags | O_CLOEXEC, 0o600) }
     guard descriptor >= 0 else {
       throw DiskError(flags & O_CREAT == 0 ? .open : .create, path, errno: errno)
@@ -26,7 +47,7 @@ public struct PosixDisk: Disk {
   }
 
   public func createDirectory(_ path: String) throws(DiskError) {
-    if mkdir(path, 0o700) == 0 { return }
+    if makeDirectory(path) { return }
     let number = errno
     switch number {
     case EEXIST:
@@ -34,7 +55,7 @@ public struct PosixDisk: Disk {
       guard isDirectory(path) else { throw DiskError(.createDirectory, path, errno: ENOTDIR) }
     case ENOENT where PosixDisk.folder(of: path) != path:
       try createDirectory(PosixDisk.folder(of: path))
-      guard mkdir(path, 0o700) == 0 || errno == EEXIST else {
+      guard makeDirectory(path) || errno == EEXIST else {
         throw DiskError(.createDirectory, path, errno: errno)
       }
     default:
@@ -77,6 +98,21 @@ public struct PosixDisk: Disk {
     let folder = try open(path, .read)
     defer { folder.close() }
     try folder.sync()
+  }
+
+  private func makeDirectory(_ path: String) -> Bool {
+    guard mkdir(path, 0o700) == 0 else { return false }
+    if owner != nil, case let folder = systemOpen(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC, 0), folder >= 0
+    {
+      giveToOwner(folder)
+      close(folder)
+    }
+    return true
+  }
+
+  /// Some file systems and containers allow no change of owner. A server must still run there.
+  private func giveToOwner(_ descriptor: Int32) {
+    if let owner { _ = fchown(descriptor, owner.user, owner.group) }
   }
 
   private func isDirectory(_ path: String) -> Bool {

@@ -24,11 +24,4 @@ extension LogError: CustomStringConvertible {
     case .missingSegment(let folder, let what): "the log in \(folder) is incomplete: \(what)"
     }
   }
-
-  public var remedy: String? {
-    switch self {
-    case .disk(let error): error.remedy
-    case .damaged, .missingSegment: "restore the folder from a snapshot or a backup; nothing in it was changed"
-    }
-  }
 }

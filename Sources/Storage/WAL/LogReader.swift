@@ -3,7 +3,7 @@ import DiskIO
 
 /// Reads the log of a node that doesn't run, and changes nothing.
 public enum LogReader {
-  /// Calls `body` for each record in order. A torn tail, which ``LogWriter`` would cut off, ends the log.
+  /// Calls `body` for each record in order. A torn tail, which ``RecoveredLog`` would cut off, ends the log.
   public static func forEachRecord(
     in folder: String, on disk: any Disk, _ body: (LogRecord) throws -> Void
   ) throws {

@@ -22,7 +22,7 @@ public final class LogWriter {
   /// Bytes of records appended since it was opened.
   public private(set) var byteCount = 0
   let disk: any Disk
-  private let segmentSize: Int
+  let segmentSize: Int
   /// Oldest first. The last one is the tail.
   private var segments: [Segment]
   private var tail: any DiskFile
@@ -50,6 +50,25 @@ public final class LogWriter {
     self.chain = chain
     self.metadata = metadata
     self.state = state
+  }
+
+  /// Whether the folder contains a log.
+  public static func exists(_ folder: String, on disk: any Disk) throws(LogError) -> Bool {
+    try logErrors { () throws(DiskError) in
+      guard try disk.exists(folder) else { return false }
+      return try disk.list(folder).contains { Segment(fileName: $0) != nil }
+    }
+  }
+
+  /// The folder's segments, oldest first; throws if there is a gap.
+  static func segments(in folder: String, on disk: any Disk) throws(LogError) -> [Segment] {
+    let names = try logErrors { () throws(DiskError) in try disk.list(folder) }
+    let segments = names.compactMap { Segment(fileName: $0) }
+    for (before, after) in zip(segments, segments.dropFirst()) where after.sequence != before.sequence + 1 {
+      throw .missingSegment(
+        folder: folder, what: "a segment is missing between \(before.fileName) and \(after.fileName)")
+    }
+    return segments
   }
 
   /// Creates a log. After a crash, its first segment exists with its contents or not at all. The folder may exist already:

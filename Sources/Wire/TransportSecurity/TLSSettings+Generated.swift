@@ -12,11 +12,10 @@ extension TLSSettings {
   ///   - hosts: the DNS names and addresses for which the certificate is valid.
   ///   - years: the number of years for which the certificate is valid.
   public static func generated(
-    in folder: String, for hosts: [String], years: UInt64, _ ports: Ports, _ logger: Logger
+    in folder: String, on disk: any Disk, for hosts: [String], years: UInt64, _ ports: Ports, _ logger: Logger
   ) throws(EtcdError) -> TLSSettings {
     var settings = TLSSettings(certificateFile: "\(folder)/cert.pem", keyFile: "\(folder)/key.pem", for: ports)
     settings.verifiesServers = false
-    let disk = PosixDisk()
     do {
       if try disk.exists(settings.certificateFile), try disk.exists(settings.keyFile) { return settings }
       guard (1...1000).contains(years) else {

@@ -26,7 +26,7 @@ import Testing
 
     var configuration = NodeConfiguration(.folder(cluster[1].dataFolder))
     #expect { try EtcdNode.boot(configuration) } throws: { error in
-      (error as? EtcdError)?.remedy?.contains("--force-new-cluster") == true
+      (error as? EtcdError)?.message.contains("a cluster of several members") == true
     }
     configuration.forcesNewCluster = true
     let node = try EtcdNode.boot(configuration)

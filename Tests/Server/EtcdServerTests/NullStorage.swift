@@ -22,6 +22,7 @@ final class NullStorage: Storage {
     if isBlocked.load(ordering: .sequentiallyConsistent) { gate.wait() }
   }
 
+  func beginWriting() {}
   func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {}
   var logByteCount: Int { 0 }
   var lastCheckpoint: LastCheckpoint { LastCheckpoint(size: 0) }

@@ -14,11 +14,11 @@ import Testing
   /// of record. Only the log's owner can detect that. This counts all records that may have been entries.
   func payloads(_ disk: SimulatedDisk) throws -> (LogWriter, [[UInt8]]) {
     var entries: [[UInt8]] = []
-    let log = try LogWriter.open("/d/wal", on: disk, from: 0, segmentSize: Self.segmentSize) { record in
+    let log = try RecoveredLog.read("/d/wal", on: disk, from: 0, segmentSize: Self.segmentSize) { record in
       // A checksum record that has become another kind has no payload, unlike every entry.
       if let first = record.payload.first, first != Self.metadata[0] { entries.append(Array(record.payload)) }
     }
-    return (log, entries)
+    return (try log.resume(), entries)
   }
 
   static let metadata: [UInt8] = [77]

@@ -18,10 +18,10 @@ import Testing
   /// Opens the log and returns it with the payloads of its entries.
   func open(from index: UInt64 = 0) throws -> (log: LogWriter, entries: [[UInt8]]) {
     var entries: [[UInt8]] = []
-    let log = try LogWriter.open("/d/wal", on: disk, from: index, segmentSize: Self.segmentSize) { record in
+    let log = try RecoveredLog.read("/d/wal", on: disk, from: index, segmentSize: Self.segmentSize) { record in
       if record.kind == .entry { entries.append(Array(record.payload)) }
     }
-    return (log, entries)
+    return (try log.resume(), entries)
   }
 
   /// Creates entry `index`. Its payload is the number, followed by noise without a sector of zeros.
@@ -79,7 +79,9 @@ import Testing
     try log.append([entry(2)], nextIndex: 2)
     log.close()
     var records: [LogRecord] = []
-    let reopened = try LogWriter.open("/d/wal", on: disk, from: 5, segmentSize: Self.segmentSize) { records.append($0) }
+    let reopened = try RecoveredLog.read("/d/wal", on: disk, from: 5, segmentSize: Self.segmentSize) {
+      records.append($0)
+    }.resume()
     reopened.close()
     #expect(records == [LogRecord(.metadata, Array("me".utf8)), LogRecord(.state, [7]), entry(2)])
     #expect(disk.paths.last == "/d/wal/0000000000000001-0000000000000002.wal")

@@ -50,7 +50,8 @@ extension EtcdNode {
       let metrics = NodeMetrics()
       let (storage, recovered) = try FolderStorage.open(
         folder, walFolder: configuration.walFolder, on: environment.disk, runtime: environment.runtime,
-        identity: try configuration.identity, checkpointEntryCount: configuration.snapshotCount,
+        identity: try configuration.identity, dropsV2Keys: configuration.dropsV2Keys,
+        checkpointEntryCount: configuration.snapshotCount,
         logger: configuration.logger, metrics: metrics)
       return try recover(configuration, on: storage, recovered, in: environment, metrics: metrics)
     }
@@ -59,19 +60,24 @@ extension EtcdNode {
       in: environment)
   }
 
-  /// Begins to take part in the cluster.
+  /// Begins to take part in the cluster. An existing folder is unchanged until then, but for `--force-new-cluster`.
   public func start() throws(EtcdError) {
+    try checkReachability()
     if let replicator { try replicator.start(with: links) }
-    let members = stateMachine.core.withLock { $0.state.membership.members }
-    guard links != nil || members.map(\.id) == [memberID] else {
-      throw EtcdError(
-        .failedPrecondition, "etcdserver: the folder belongs to a cluster of several members",
-        cause: "its members are \(members.map { StoredMember.key(of: $0.id) }.joined(separator: ", "))",
-        remedy:
-          "start it with that member's settings, restore a snapshot of it into a new folder, or continue with this "
-          + "member alone: etch serve --force-new-cluster")
-    }
+    // The start commits the end of the log, which may add a member.
+    try checkReachability()
     beginDuties()
+  }
+
+  /// Refuses a node that has other members, but no network.
+  private func checkReachability() throws(EtcdError) {
+    let members = stateMachine.core.withLock { $0.state.membership.members }
+    guard links == nil, members.map(\.id) != [memberID] else { return }
+    throw EtcdError(
+      .failedPrecondition, "etcdserver: the folder belongs to a cluster of several members",
+      cause: "its members are \(members.map { StoredMember.key(of: $0.id) }.joined(separator: ", "))",
+      remedy: "connect to the cluster with --endpoints, or start this member with `etch serve` and its usual flags. "
+        + "If the others are gone for good, see `help clusters`")
   }
 
   /// Creates a node in memory from a state that has no members yet.
@@ -136,7 +142,9 @@ extension EtcdNode {
     let replicator = Replicator(
       Replica(raft, timeouts: configuration.timeouts, seed: environment.seed), applyingTo: stateMachine,
       storage: storage)
-    let node = EtcdNode(stateMachine, replicator: replicator, identity: identity, environment: environment)
+    let node = EtcdNode(
+      stateMachine, replicator: replicator, identity: identity, environment: environment,
+      brokenLogCopy: recovered.brokenLogCopy)
     try replicator.recover { [weak node] notice in node?.follow(notice) }
     if let connect = environment.connect {
       let links = connect(node, identity)

@@ -34,10 +34,14 @@ public final class EtcdNode: Sendable {
   let term: Atomic<UInt64>
   let ended: @Sendable (EtcdError) -> Void
   public let metrics: NodeMetrics
+  /// The copy of the log from before the start cut off its torn end; nil if it was whole.
+  public let brokenLogCopy: String?
 
   init(
-    _ stateMachine: StateMachine, replicator: Replicator?, identity: LogMetadata, environment: NodeEnvironment
+    _ stateMachine: StateMachine, replicator: Replicator?, identity: LogMetadata, environment: NodeEnvironment,
+    brokenLogCopy: String? = nil
   ) {
+    self.brokenLogCopy = brokenLogCopy
     self.stateMachine = stateMachine
     self.replicator = replicator
     configuration = stateMachine.configuration

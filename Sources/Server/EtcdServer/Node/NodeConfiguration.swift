@@ -27,6 +27,8 @@ public struct NodeConfiguration: Sendable {
   public var publishesAttributes = false
   /// Whether to remove all other members from the cluster: etcd's `--force-new-cluster`.
   public var forcesNewCluster = false
+  /// Whether keys in etcd's v2 store may be lost. Otherwise the node refuses a folder or a cluster that has any.
+  public var dropsV2Keys = false
 
   // MARK: Timing
 

@@ -36,6 +36,8 @@ public struct SnapshotMessage: Sendable {
   public var message: RaftMessage
   /// The state at the snapshot's position in the log.
   public var checkpoint: Checkpoint
+  /// Whether the sender also has keys in etcd's v2 store, which the checkpoint lacks.
+  var hasV2Keys = false
 
   public init(message: RaftMessage, checkpoint: Checkpoint) {
     self.message = message

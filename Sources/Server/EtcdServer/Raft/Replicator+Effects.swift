@@ -128,6 +128,7 @@ extension Replicator.Deciding {
     guard let message = received.last(where: { $0.message.snapshot.metadata.index == metadata.index }) else {
       preconditionFailure("Raft installs a snapshot that wasn't received")
     }
+    if message.hasV2Keys, !stateMachine.configuration.dropsV2Keys { throw .v2Keys(in: "the cluster") }
     var checkpoint = message.checkpoint
     // etcd before 3.5 doesn't write the term into the file.
     checkpoint.position.term = max(checkpoint.position.term, metadata.term)
@@ -147,9 +148,11 @@ extension Replicator.Deciding {
     var entries: [AppliedEntry] = []
     entries.reserveCapacity(committed.count)
     for item in committed {
+      let position = LogPosition(index: item.entry.index, term: item.entry.term)
       if let proposal = item.request {
-        let position = LogPosition(index: item.entry.index, term: item.entry.term)
         entries.append(AppliedEntry(position: position, command: proposal.command, caller: proposal.caller))
+      } else if stateMachine.configuration.dropsV2Keys, item.entry.isClientWriteToV2Store {
+        entries.append(AppliedEntry(position: position))
       } else {
         let entry = try AppliedEntry(item.entry, hashingPasswordsWith: stateMachine.credentials.hash)
         if entry.announcesDowngrade {
@@ -220,6 +223,6 @@ extension EtcdError {
     EtcdError(
       .dataLoss, "the member has lost a part of its log",
       cause: "it had acknowledged entries up to \(index), but its log ends at \(last)",
-      remedy: "remove it from the cluster, add it again, and start it with an empty folder")
+      remedy: Remedy.replaceMember)
   }
 }

@@ -29,6 +29,14 @@ extension SnapshotMessage {
     // etcd's file names the last entry that changed the file.
     let metadata = head.snapshot.metadata
     checkpoint.position = LogPosition(index: metadata.index, term: metadata.term)
+    // The members in the file may be outdated; see ``ClusterLog``.
+    let store = V2Store(of: head.snapshot)
+    do throws(MembershipConflict) {
+      checkpoint.state.membership = try (store?.membership ?? checkpoint.state.membership).following(metadata.confState)
+    } catch {
+      throw EtcdError(.dataLoss, "cannot use the snapshot", cause: "it \(error.what)")
+    }
     self.init(message: message, checkpoint: checkpoint)
+    hasV2Keys = store?.hasClientContent ?? false
   }
 }

@@ -19,8 +19,7 @@ extension Checkpoint {
     } catch let error as BoltError {
       throw EtcdError(message, error)
     } catch let error as Malformed {
-      throw EtcdError(
-        .dataLoss, message, cause: error.what, remedy: "restore it from a snapshot or a backup; nothing was changed")
+      throw EtcdError(.dataLoss, message, cause: error.what, remedy: BoltError.damageRemedy)
     } catch {
       preconditionFailure("reading a checkpoint fails in one of three ways, not by \(error)")
     }

@@ -19,7 +19,7 @@ extension EtcdError {
   init(_ message: String, _ error: LogError) {
     switch error {
     case .disk(let error): self.init(message, error)
-    case .damaged, .missingSegment: self.init(.dataLoss, message, cause: "\(error)", remedy: error.remedy)
+    case .damaged, .missingSegment: self.init(.dataLoss, message, cause: "\(error)", remedy: Remedy.damagedFolder)
     }
   }
 
@@ -29,4 +29,16 @@ extension EtcdError {
     case .notBackendFile, .damaged: self.init(.dataLoss, message, cause: "\(error)", remedy: error.remedy)
     }
   }
+}
+
+func diskCall<Result>(
+  _ message: String, _ body: () throws(DiskError) -> Result
+) throws(EtcdError) -> Result {
+  do throws(DiskError) { return try body() } catch { throw EtcdError(message, error) }
+}
+
+func logCall<Result>(
+  _ message: String, _ body: () throws(LogError) -> Result
+) throws(EtcdError) -> Result {
+  do throws(LogError) { return try body() } catch { throw EtcdError(message, error) }
 }

@@ -14,12 +14,13 @@ extension FolderStorage {
 
   /// Opens or creates a data folder, and recovers its content.
   ///
-  /// A torn write at the end of the log was never acknowledged, and is cut off. Any other damage, or files that don't
-  /// belong together, are refused, and the folder is left unchanged.
+  /// An existing folder is only read. A torn write at the end of its log was never acknowledged, and is cut off by
+  /// ``beginWriting()``. Any other damage, or files that don't belong together, are refused.
   ///
   /// - Parameters:
   ///   - walFolder: the log's folder, if it isn't in the data folder.
   ///   - identity: the member and cluster that a new folder belongs to.
+  ///   - dropsV2Keys: whether to accept a folder with keys in etcd's v2 store, which are then lost.
   ///   - checkpointEntryCount: the number of entries after which a checkpoint is due, however small they are; nil for
   ///     no limit.
   ///   - logger: receives a line for each checkpoint.
@@ -27,64 +28,84 @@ extension FolderStorage {
   ///   - segmentSize: for tests.
   public static func open(
     _ folder: String, walFolder: String? = nil, on disk: any Disk = PosixDisk(),
-    runtime: any NodeRuntime = SystemRuntime(), identity: LogMetadata, checkpointEntryCount: Int? = nil,
+    runtime: any NodeRuntime = SystemRuntime(), identity: LogMetadata, dropsV2Keys: Bool = false,
+    checkpointEntryCount: Int? = nil,
     logger: Logger = NodeConfiguration.silentLogger, metrics: NodeMetrics = NodeMetrics(),
     checkpointLogSize: Int = FolderStorage.checkpointLogSize,
     segmentSize: Int = LogWriter.segmentSize
   ) throws(EtcdError) -> (storage: FolderStorage, recovered: RecoveredState) {
-    let message = "cannot open the data folder \(folder)"
+    let message = openingFailure(folder)
     let ownLogFolder = "\(folder)/member/wal"
     let logFolder = walFolder ?? ownLogFolder
-    let lock = try diskCall(message) { () throws(DiskError) in
-      try disk.createDirectory(snapshotFolder(folder))
-      // Prevents a second process from opening the folder. etcd fails on the log's own lock.
-      let lock = try disk.open("\(folder)/member/lock", .openOrCreate)
-      try lock.lock()
-      return lock
+    var lock = try diskCall(message) { () throws(DiskError) in
+      try disk.exists(lockPath(folder)) ? Self.lock(folder, on: disk) : nil
     }
-    let checkpoint = try readCheckpoint(folder, message, on: disk)
+    var checkpoint = try readCheckpoint(folder, message, on: disk)
     let hasLog = try holdsLog(logFolder, message, on: disk)
     if !hasLog, walFolder != nil, try holdsLog(ownLogFolder, message, on: disk) {
       throw EtcdError(
         .failedPrecondition, message, cause: "its log is in \(ownLogFolder), not in \(logFolder)",
-        remedy: "move the log's files to \(logFolder), or omit --wal-dir")
+        remedy: "omit --wal-dir, or move the log's files to \(logFolder) while the member is stopped")
     }
     if !hasLog && checkpoint != nil {
       throw EtcdError(
         .dataLoss, message, cause: "it has \(checkpointPath(folder)), but no log in \(logFolder)",
-        remedy: "restore the folder from a snapshot or a backup; nothing in it was changed")
+        remedy: "if the log is elsewhere, give `etch serve` its --wal-dir. Otherwise: \(Remedy.damagedFolder)")
     }
     var history = LogHistory(after: checkpoint?.position ?? LogPosition(), folder: logFolder)
-    let log: LogWriter
-    if !hasLog {
-      let records = [
-        LogRecord(.metadata, serialized(identity)),
-        Self.emptySnapshotRecord,
-      ]
-      log = try logCall(message) { () throws(LogError) in
-        try LogWriter.create(logFolder, on: disk, records, segmentSize: segmentSize)
+    var clusterLog = ClusterLog(upTo: history.position.index)
+    var brokenCopy: String?
+    let log: Log
+    if hasLog {
+      let recovered = try logCall(message) { () throws(LogError) in
+        try RecoveredLog.read(logFolder, on: disk, from: history.position.index, segmentSize: segmentSize) {
+          record throws(InvalidRecord) in
+          if let entry = try history.add(record) { clusterLog.add(entry) } else { clusterLog.add(record) }
+        }
       }
-      try? history.add(records[0])
-    } else {
-      log = try readLog(logFolder, message, on: disk, segmentSize, into: &history)
       try history.finish()
+      // etcd's last snapshot can lie segments before the position of its backend file.
+      if !clusterLog.isComplete {
+        clusterLog = try ClusterLog(reading: logFolder, upTo: history.position.index, on: disk, message)
+      }
+      (log, brokenCopy) = (.recovered(recovered), recovered.brokenCopy)
+    } else {
+      try diskCall(message) { () throws(DiskError) in
+        try disk.createDirectory(snapshotFolder(folder))
+        if lock == nil { lock = try Self.lock(folder, on: disk) }
+      }
+      let metadata = LogRecord(.metadata, serialized(identity))
+      log = .open(try createLog(logFolder, with: metadata, message, on: disk, segmentSize))
+      _ = try? history.add(metadata)
     }
     guard let found = history.identity else {
       throw EtcdError(.dataLoss, message, cause: "the log in \(logFolder) doesn't name its member")
     }
-    try checkBelonging(checkpoint, to: found, folder, message)
+    let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.v2Store(in: folder, on: disk) }
+    if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty { throw .v2Keys(in: "the data folder \(folder)") }
+    if let stored = checkpoint?.state.membership {
+      // etcd 3.4 leaves the members of the old cluster in a file that it restores.
+      if !clusterLog.endsAtRestore { try checkBelonging(stored, to: found, message) }
+      do throws(MembershipConflict) {
+        checkpoint?.state.membership = try clusterLog.membership(backend: stored, v2Store: v2Store)
+      } catch {
+        throw EtcdError(
+          .dataLoss, message, cause: "the log in \(logFolder) \(error.what)", remedy: Remedy.damagedFolder)
+      }
+    }
     let checkpoints = CheckpointWriter(
       folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics,
       index: checkpoint?.position.index ?? 0, size: checkpoint?.size ?? 0)
     let storage = FolderStorage(
-      folder: folder, disk: disk, runtime: runtime, log: log, lock: lock, history: history, checkpoints: checkpoints,
+      folder: folder, disk: disk, runtime: runtime, logger: logger, log: log, lock: lock, history: history,
+      checkpoints: checkpoints,
       checkpointLogSize: checkpointLogSize, checkpointEntryCount: checkpointEntryCount)
     let recovered = RecoveredState(
       state: checkpoint?.state ?? ClusterState(), position: history.position, entries: history.entries,
       earlierEntries: history.earlierEntries,
       hardState: history.hardState, identity: found,
       // A log without an entry was written by a process that stopped before it began the cluster.
-      isFresh: checkpoint == nil && history.entries.isEmpty)
+      isFresh: checkpoint == nil && history.entries.isEmpty, brokenLogCopy: brokenCopy)
     return (storage, recovered)
   }
 
@@ -92,7 +113,17 @@ extension FolderStorage {
   public static func isInitialized(
     _ folder: String, walFolder: String? = nil, on disk: any Disk = PosixDisk()
   ) throws(EtcdError) -> Bool {
-    try holdsLog(walFolder ?? "\(folder)/member/wal", "cannot open the data folder \(folder)", on: disk)
+    try holdsLog(walFolder ?? "\(folder)/member/wal", openingFailure(folder), on: disk)
+  }
+
+  static func openingFailure(_ folder: String) -> String { "cannot open the data folder \(folder)" }
+
+  /// Prevents a second process from opening the folder. etcd fails on the log's own lock.
+  static func lock(_ folder: String, on disk: any Disk) throws(DiskError) -> any DiskFile {
+    try disk.createDirectory(PosixDisk.folder(of: lockPath(folder)))
+    let lock = try disk.open(lockPath(folder), .openOrCreate)
+    try lock.lock()
+    return lock
   }
 
   private static func holdsLog(_ folder: String, _ message: String, on disk: any Disk) throws(EtcdError) -> Bool {
@@ -101,12 +132,10 @@ extension FolderStorage {
 
   /// Refuses a folder that was put together from the data of different members.
   private static func checkBelonging(
-    _ checkpoint: (state: ClusterState, position: LogPosition, size: Int)?, to identity: LogMetadata, _ folder: String,
+    _ membership: Membership, to identity: LogMetadata,
     _ message: String
   ) throws(EtcdError) {
-    guard let membership = checkpoint?.state.membership, !membership.members.isEmpty,
-      membership[identity.nodeID] == nil, !membership.removed.contains(identity.nodeID)
-    else { return }
+    guard !membership.members.isEmpty, !membership.knows(identity.nodeID) else { return }
     let members = membership.members.map { StoredMember.key(of: $0.id) }.joined(separator: ", ")
     throw EtcdError(
       .failedPrecondition, message,
@@ -120,10 +149,6 @@ extension FolderStorage {
   ) throws(EtcdError) -> (state: ClusterState, position: LogPosition, size: Int)? {
     let path = checkpointPath(folder)
     let opened = try diskCall(message) { () throws(DiskError) -> (any DiskFile, Int)? in
-      // Left by a crash, or by a reader of a snapshot.
-      for name in try disk.list(snapshotFolder(folder)) where name.hasSuffix(".tmp") {
-        try disk.remove("\(snapshotFolder(folder))/\(name)")
-      }
       guard try disk.exists(path) else { return nil }
       let file = try disk.open(path, .read)
       let size = try file.size()
@@ -132,29 +157,23 @@ extension FolderStorage {
     }
     guard let (file, size) = opened else { return nil }
     defer { file.close() }
-    let checkpoint = try Checkpoint(file)
-    return (checkpoint.state, checkpoint.position, size)
-  }
-
-  private static func readLog(
-    _ logFolder: String, _ message: String, on disk: any Disk, _ segmentSize: Int, into history: inout LogHistory
-  ) throws(EtcdError) -> LogWriter {
-    try logCall(message) { () throws(LogError) in
-      try LogWriter.open(logFolder, on: disk, from: history.position.index, segmentSize: segmentSize) {
-        record throws(InvalidRecord) in try history.add(record)
-      }
+    do throws(EtcdError) {
+      let checkpoint = try Checkpoint(file)
+      return (checkpoint.state, checkpoint.position, size)
+    } catch {
+      throw error.code == .dataLoss ? error.explained(remedy: Remedy.damagedFolder) : error
     }
   }
-}
 
-private func diskCall<Result>(
-  _ message: String, _ body: () throws(DiskError) -> Result
-) throws(EtcdError) -> Result {
-  do throws(DiskError) { return try body() } catch { throw EtcdError(message, error) }
-}
-
-private func logCall<Result>(
-  _ message: String, _ body: () throws(LogError) -> Result
-) throws(EtcdError) -> Result {
-  do throws(LogError) { return try body() } catch { throw EtcdError(message, error) }
+  private static func createLog(
+    _ logFolder: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int
+  ) throws(EtcdError) -> LogWriter {
+    // A new folder had no lock yet when it was found empty.
+    if try holdsLog(logFolder, message, on: disk) {
+      throw EtcdError(.failedPrecondition, message, cause: "another process has just created it", remedy: "try again")
+    }
+    return try logCall(message) { () throws(LogError) in
+      try LogWriter.create(logFolder, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize)
+    }
+  }
 }

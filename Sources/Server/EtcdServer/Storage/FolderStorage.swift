@@ -2,6 +2,7 @@ import BoltFile
 import DiskIO
 import EtcdAPI
 import EtcdState
+import Logging
 import Synchronization
 import Varints
 import WAL
@@ -9,6 +10,7 @@ import WAL
 /// A node's data folder, with etcd's layout:
 ///
 ///     member/wal/*.wal            the log
+///     member/wal/*.wal.broken     a segment as it was before its torn end was cut off
 ///     member/snap/db              the last checkpoint
 ///     member/snap/*.snap          which entry that was, for etcd
 ///     member/lock                 held by the process that has the folder open
@@ -16,11 +18,19 @@ import WAL
 /// A checkpoint is written to `db.tmp` while writes continue, then renamed to `db`. After that, the log gets a record
 /// of it, and segments that are no longer needed are removed. A snapshot from the leader is stored the same way.
 public final class FolderStorage: Storage, @unchecked Sendable {
+  enum Log {
+    /// Nothing in the folder has been changed yet, so the node can still refuse to start without leaving a trace.
+    case recovered(RecoveredLog)
+    case open(LogWriter)
+  }
+
   // Everything but `checkpoints` is used by the deciding thread only.
   let folder: String
   let disk: any Disk
-  private let log: LogWriter
-  private let lock: any DiskFile
+  private var log: Log
+  /// Nil until the first write if the folder has no such file yet. The log has a lock of its own.
+  private var lock: (any DiskFile)?
+  private let logger: Logger
   private let checkpoints: CheckpointWriter
   private var hardState: RaftHardState
   private var nextIndex: UInt64
@@ -40,12 +50,14 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private let temporaryNumber = Atomic<Int>(0)
 
   init(
-    folder: String, disk: any Disk, runtime: any NodeRuntime, log: LogWriter, lock: any DiskFile, history: LogHistory,
+    folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, log: Log, lock: (any DiskFile)?,
+    history: LogHistory,
     checkpoints: CheckpointWriter, checkpointLogSize: Int, checkpointEntryCount: Int?
   ) {
     self.runtime = runtime
     self.folder = folder
     self.disk = disk
+    self.logger = logger
     self.log = log
     self.lock = lock
     self.checkpoints = checkpoints
@@ -62,6 +74,33 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// The folder of the checkpoint. Files whose names end in `.tmp` are unfinished, and are removed at the next start.
   public static func snapshotFolder(_ folder: String) -> String { "\(folder)/member/snap" }
   static func checkpointPath(_ folder: String) -> String { "\(snapshotFolder(folder))/db" }
+  static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
+
+  public func beginWriting() throws(EtcdError) { _ = try writer() }
+
+  /// Returns the open log. The first call repairs what a crash has left in the folder.
+  private func writer() throws(EtcdError) -> LogWriter {
+    switch log {
+    case .open(let writer): return writer
+    case .recovered(let recovered):
+      let message = Self.openingFailure(folder)
+      let snapshotFolder = Self.snapshotFolder(folder)
+      try diskCall(message) { () throws(DiskError) in
+        if lock == nil { lock = try Self.lock(folder, on: disk) }
+        try disk.createDirectory(snapshotFolder)
+        // A snapshot that is arriving removes its own file.
+        for name in try disk.list(snapshotFolder) where name.hasSuffix(".tmp") {
+          try? disk.remove("\(snapshotFolder)/\(name)")
+        }
+      }
+      let writer = try logCall(message) { () throws(LogError) in try recovered.resume() }
+      if let copy = recovered.brokenCopy {
+        logger.warning("cut off an incomplete write at the end of the log", metadata: ["copy": "\(copy)"])
+      }
+      log = .open(writer)
+      return writer
+    }
+  }
 
   public func append(_ entries: [RaftEntry], hardState: RaftHardState?) throws(EtcdError) {
     var records: [LogRecord] = []
@@ -89,17 +128,19 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   private func append(_ records: [LogRecord], nextIndex: UInt64) throws(EtcdError) {
+    let writer = try writer()
     do throws(LogError) {
-      try log.append(records, nextIndex: nextIndex)
+      try writer.append(records, nextIndex: nextIndex)
     } catch {
       throw EtcdError("the node cannot write to its log and takes no more writes", error)
     }
   }
 
-  public var logByteCount: Int { log.byteCount }
+  public var logByteCount: Int { if case .open(let writer) = log { writer.byteCount } else { 0 } }
   public var lastCheckpoint: LastCheckpoint { checkpoints.last }
 
   public func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {
+    guard case .open = log else { return }
     recordCheckpoint()
     guard !checkpoints.isWriting else { return }
     let isDue =
@@ -150,7 +191,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       try append(
         [LogRecord(.state, serialized(hardState)), LogRecord(.snapshot, serialized(marker.logRecord))],
         nextIndex: nextIndex)
-      try log.release(upTo: marker.position.index)
+      try writer().release(upTo: marker.position.index)
       try removeMarkers(except: marker)
     } catch {
       // The next append reports the error. Surplus files do no harm.
@@ -174,10 +215,14 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   public func close(with checkpoint: Checkpoint?, then: @escaping @Sendable () -> Void) {
     // Runs after a checkpoint that is being written. The deciding thread no longer uses the storage.
     runtime.run(on: .checkpoint) { [self] in
-      if let checkpoint, checkpoints.placedIndex < lastChangeIndex { checkpoints.write(checkpoint) }
-      recordCheckpoint()
-      log.close()
-      lock.close()
+      switch log {
+      case .recovered(let recovered): recovered.close()
+      case .open(let writer):
+        if let checkpoint, checkpoints.placedIndex < lastChangeIndex { checkpoints.write(checkpoint) }
+        recordCheckpoint()
+        writer.close()
+      }
+      lock?.close()
       then()
     }
   }

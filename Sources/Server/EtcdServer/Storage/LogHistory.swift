@@ -32,20 +32,27 @@ struct LogHistory {
     self.folder = folder
   }
 
-  mutating func add(_ record: LogRecord) throws(InvalidRecord) {
+  /// - Returns: the record's entry, if it is one.
+  @discardableResult
+  mutating func add(_ record: LogRecord) throws(InvalidRecord) -> RaftEntry? {
     switch record.kind {
     case .metadata:
       guard let metadata = try? LogMetadata(serializedBytes: Array(record.payload)), metadata.unknownFields.data.isEmpty
       else { throw InvalidRecord("not the name of a member") }
       identity = metadata
-    case .entry: try addEntry(record)
+    case .entry:
+      guard let entry = try? RaftEntry(serializedBytes: Array(record.payload)), entry.unknownFields.data.isEmpty,
+        entry.index > 0, entry.term > 0
+      else { throw InvalidRecord("not an entry") }
+      try add(entry, size: record.payload.count)
+      return entry
     case .state: try addState(record)
     case .snapshot:
       guard let snapshot = try? LogSnapshot(serializedBytes: Array(record.payload)) else {
         throw InvalidRecord("not a snapshot's place")
       }
       // A log begins with an empty one, and a single flipped bit turns a checksum record into one.
-      if snapshot.index == 0 { return }
+      if snapshot.index == 0 { break }
       if snapshot.index >= self.snapshot.index { self.snapshot = snapshot }
       // A member receives a snapshot only if its log doesn't have that entry. The rest of its log is then invalid, too.
       if snapshot.index == position.index, snapshot.term != termAtPosition {
@@ -56,6 +63,7 @@ struct LogHistory {
       if let last = lastIndex { lastIndex = max(last, snapshot.index) }
     case .checksum: break
     }
+    return nil
   }
 
   /// Checks everything that requires the whole log.
@@ -88,10 +96,7 @@ struct LogHistory {
     }
   }
 
-  private mutating func addEntry(_ record: LogRecord) throws(InvalidRecord) {
-    guard let entry = try? RaftEntry(serializedBytes: Array(record.payload)), entry.unknownFields.data.isEmpty,
-      entry.index > 0, entry.term > 0
-    else { throw InvalidRecord("not an entry") }
+  private mutating func add(_ entry: RaftEntry, size: Int) throws(InvalidRecord) {
     // A new leader may overwrite entries that were never committed, but never skip any.
     if let lastIndex, entry.index - 1 > lastIndex {
       throw InvalidRecord("entry \(entry.index) follows entry \(lastIndex)")
@@ -117,7 +122,7 @@ struct LogHistory {
       throw InvalidRecord("entry \(entry.index) is of term \(entry.term), the one before of term \(last.term)")
     }
     entries.append(entry)
-    byteCount += record.payload.count
+    byteCount += size
   }
 
   private mutating func keep(_ entry: RaftEntry) {
@@ -146,8 +151,6 @@ struct LogHistory {
   }
 
   private func damaged(_ what: String) -> EtcdError {
-    EtcdError(
-      .dataLoss, "cannot recover from the log in \(folder)", cause: what,
-      remedy: "restore the folder from a snapshot or a backup; nothing in it was changed")
+    EtcdError(.dataLoss, "cannot recover from the log in \(folder)", cause: what, remedy: Remedy.damagedFolder)
   }
 }

@@ -8,9 +8,8 @@ import WAL
 
 /// The small file `member/snap/TERM-INDEX.snap`, in which etcd up to 3.6 finds the beginning of the log.
 ///
-/// etch doesn't need it. etcd does as soon as the first log segments have been removed: it reads the members from the
-/// newest of these files that the log has a record of. They have the form of its v2 store (server/etcdserver/api/snap,
-/// api/v2store).
+/// etcd reads the members from the newest of these files that the log has a record of, and so does ``ClusterLog``. They
+/// have the form of its v2 store (server/etcdserver/api/snap, api/v2store).
 struct SnapshotMarker {
   static let suffix = ".snap"
 
@@ -45,11 +44,11 @@ struct SnapshotMarker {
       let count = rest.popVarint(), count == rest.count, checksum == UInt64(CRC32C.checksum(rest)),
       let snapshot = try? RaftSnapshot(serializedBytes: Array(rest))
     else { return nil }
-    return try? JSONDecoder().decode(V2Store.self, from: snapshot.data)
+    return V2Store(of: snapshot)
   }
 
   /// The membership in the form of etcd's v2 store.
-  var data: Data { Data(json(store)) }
+  var data: Data { Data(json(V2Store(membership))) }
 
   /// The record in the log that makes the file valid.
   var logRecord: LogSnapshot {
@@ -58,32 +57,5 @@ struct SnapshotMarker {
     record.term = position.term
     record.confState = membership.confState
     return record
-  }
-
-  private var store: V2Store {
-    struct RaftAttributes: Encodable {
-      var peerURLs: [String]
-      var isLearner: Bool?
-    }
-    struct Attributes: Encodable {
-      var name: String
-      var clientURLs: [String]
-    }
-    let members = membership.members.map { member in
-      let path = "/0/members/\(StoredMember.key(of: member.id))"
-      return V2Store.Node.folder(
-        path,
-        [
-          .file(
-            "\(path)/raftAttributes",
-            json(RaftAttributes(peerURLs: member.peerUrls, isLearner: member.isLearner ? true : nil))),
-          .file("\(path)/attributes", json(Attributes(name: member.name, clientURLs: member.clientUrls))),
-        ])
-    }
-    let removed = membership.removed.map { V2Store.Node.file("/0/removed_members/\(StoredMember.key(of: $0))", []) }
-    var cluster = [V2Store.Node.folder("/0/members", members), .folder("/0/removed_members", removed)]
-    let version = membership.clusterVersion
-    if !version.isEmpty { cluster.append(.file("/0/version", Array(version.utf8))) }
-    return V2Store(root: .folder("/", [.folder("/0", cluster), .folder("/1", [])]))
   }
 }

@@ -10,6 +10,10 @@ import EtcdState
 ///
 /// Called by the deciding thread, one call at a time.
 public protocol Storage: AnyObject, Sendable {
+  /// Makes what was recovered durable. Until this call or the first append, the storage changes nothing, even when it is
+  /// closed.
+  func beginWriting() throws(EtcdError)
+
   /// Writes entries and the hard state, if it changed, to the log, in one write and one fdatasync. The first entry
   /// replaces everything from its index on.
   ///
@@ -87,4 +91,6 @@ public struct RecoveredState: Sendable {
   public var identity: LogMetadata
   /// Whether nothing was ever appended, so that the node has to bootstrap its cluster.
   public var isFresh: Bool
+  /// Where the log is copied before its torn end is cut off; nil if it is whole.
+  public var brokenLogCopy: String?
 }

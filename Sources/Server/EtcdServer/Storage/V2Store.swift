@@ -1,6 +1,9 @@
+import Essentials
+import EtcdAPI
+
 /// etcd's v2 store as JSON (server/etcdserver/api/v2store).
 ///
-///     /0        members and the cluster version, which the backend file has, too
+///     /0        members and the cluster version
 ///     /1        keys of clients
 ///     /2        users and roles
 struct V2Store: Codable {
@@ -45,5 +48,13 @@ struct V2Store: Codable {
       default: node.hasChildren
       }
     }
+  }
+}
+
+extension V2Store {
+  /// Nil if the snapshot has no store.
+  init?(of snapshot: RaftSnapshot) {
+    guard let store = try? JSONDecoder().decode(Self.self, from: snapshot.data) else { return nil }
+    self = store
   }
 }

@@ -141,7 +141,7 @@ enum FlagTable {
     ServerFlag(
       "v2-deprecation", .oneOf(["not-yet", "write-only", "write-only-drop-data", "write-only-skip-check", "gone"]),
       "not-yet",
-      "the phase of the v2 store's removal", noV2),
+      "write-only-drop-data and write-only-skip-check delete the keys of the v2 store; the others refuse them"),
   ]
 
   private static let security = [

@@ -10,8 +10,8 @@ final class OfflineBackend {
   private let fileLock: BackendLock
 
   /// - Parameter deadline: when to stop waiting for a running etcd; nil for never.
-  init(folder: String, disk: any Disk = PosixDisk(), until deadline: ContinuousClock.Instant?) async throws {
-    self.disk = disk
+  init(folder: String, until deadline: ContinuousClock.Instant?) async throws {
+    disk = PosixDisk(keepingOwnerOf: folder)
     path = "\(folder)/member/snap/db"
     let lockPath = "\(folder)/member/lock"
     folderLock = try disk.exists(lockPath) ? disk.open(lockPath, .update) : nil

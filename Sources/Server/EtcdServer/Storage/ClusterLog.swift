@@ -1,0 +1,142 @@
+import Essentials
+import DiskIO
+import EtcdAPI
+import EtcdState
+import WAL
+
+/// The parts of a log from which etcd up to 3.5 rebuilds its members and its v2 store at each start: the last snapshot,
+/// and the entries after it that aren't about keys.
+///
+///     log    … | snapshot 900 | add n4 | promote n4 | …   | 950 | 951 …
+///                `-> .snap file with the v2 store            `-> position of the backend file
+///
+/// These releases never read the members in the backend file, so mistakes there went unnoticed. Before 3.5.20 the file
+/// misses promotions and changed URLs, and it can keep the members from before a restore or `--force-new-cluster`.
+struct ClusterLog {
+  /// The last entry that the backend file has applied.
+  private let position: UInt64
+  /// The last snapshot up to `position`. Index 0 is the beginning of the log.
+  private var snapshot = LogSnapshot()
+  private var entries: [RaftEntry] = []
+  /// The last entries up to `position` that the log has without a gap.
+  private var indices: ClosedRange<UInt64>?
+
+  init(upTo position: UInt64) { self.position = position }
+
+  /// Reads all segments of a log.
+  /// - Parameter message: the operation that fails if they can't be read.
+  init(reading folder: String, upTo position: UInt64, on disk: any Disk, _ message: String) throws(EtcdError) {
+    self.init(upTo: position)
+    do {
+      try LogReader.forEachRecord(in: folder, on: disk) { record in
+        if record.kind == .entry { add(try RaftEntry(serializedBytes: Array(record.payload))) } else { add(record) }
+      }
+    } catch let error as LogError {
+      throw EtcdError(message, error)
+    } catch {
+      throw EtcdError(.dataLoss, message, cause: "an entry in \(folder) cannot be read", remedy: Remedy.damagedFolder)
+    }
+  }
+
+  /// Adds a record other than an entry.
+  mutating func add(_ record: LogRecord) {
+    guard record.kind == .snapshot, let next = try? LogSnapshot(serializedBytes: Array(record.payload)),
+      next.index > snapshot.index, next.index <= position
+    else { return }
+    snapshot = next
+    entries.removeAll { $0.index <= next.index }
+  }
+
+  mutating func add(_ entry: RaftEntry) {
+    // A new leader may have replaced entries that were never committed.
+    while let last = entries.last, last.index >= entry.index { entries.removeLast() }
+    if entry.index > snapshot.index, !entry.isAboutKeys { entries.append(entry) }
+    guard entry.index <= position else { return }
+    if let known = indices, entry.index > known.lowerBound, entry.index - 1 <= known.upperBound {
+      indices = known.lowerBound...entry.index
+    } else {
+      indices = entry.index...entry.index
+    }
+  }
+
+  /// Whether all entries between the snapshot and the position were added.
+  var isComplete: Bool {
+    snapshot.index == position || indices.map { $0.contains(snapshot.index + 1) && $0.upperBound == position } ?? false
+  }
+
+  /// Whether the backend file is still as a restore wrote it. Elected leaders have later terms.
+  var endsAtRestore: Bool { snapshot.term == 1 && snapshot.index == position }
+
+  /// Whether a client has written to the v2 store since the snapshot.
+  var hasV2Writes: Bool { entries.contains { $0.isClientWriteToV2Store } }
+
+  /// The v2 store at the snapshot; nil if its file is missing or damaged.
+  func v2Store(in folder: String, on disk: any Disk) throws(DiskError) -> V2Store? {
+    if snapshot.index == 0 { return V2Store(Membership()) }
+    let name = SnapshotMarker.fileName(of: LogPosition(index: snapshot.index, term: snapshot.term))
+    let path = "\(FolderStorage.snapshotFolder(folder))/\(name)"
+    return try disk.exists(path) ? SnapshotMarker.store(inFile: disk.read(path)) : nil
+  }
+
+  // MARK: Members
+
+  /// The members at the position.
+  /// - Parameter backend: the members in the backend file.
+  func membership(backend: Membership, v2Store: V2Store?) throws(MembershipConflict) -> Membership {
+    guard isComplete else {
+      throw MembershipConflict("lacks entries between \(snapshot.index) and \(position), so the members are unknown")
+    }
+    // etcd 3.4 doesn't write the voters into the log's record.
+    guard
+      let start = snapshot.hasConfState ? try? v2Store?.membership?.following(snapshot.confState) : v2Store?.membership
+    else { return try backend.following(confState(knowing: backend)) }
+    var state = ClusterState()
+    state.membership = start
+    for command in commands {
+      // The log also has additions that `--max-learners` refused, whose value then is unknown.
+      if case .membership(let change) = command { state.maxLearners = backend.knows(change.nodeID) ? .max : 1 }
+      _ = state.apply(command, by: .root)
+    }
+    return Membership(
+      members: state.membership.members, removed: state.membership.removed, clusterVersion: backend.clusterVersion)
+  }
+
+  /// The voters and learners at the position, if the v2 store doesn't have them.
+  private func confState(knowing backend: Membership) throws(MembershipConflict) -> RaftConfState {
+    guard snapshot.hasConfState else {
+      throw MembershipConflict("names a snapshot at entry \(snapshot.index), whose .snap file is missing or damaged")
+    }
+    var (voters, learners) = (Set(snapshot.confState.voters), Set(snapshot.confState.learners))
+    // The log also has changes that were refused. The backend file shows which.
+    for case .membership(let change) in commands {
+      let id = change.nodeID
+      switch (change.type, backend[id] != nil) {
+      case (.confChangeAddNode, true): voters.insert(id)
+      case (.confChangeAddLearnerNode, true): learners.insert(id)
+      case (.confChangeRemoveNode, _) where voters != [id] || backend[id] == nil:
+        voters.remove(id)
+        learners.remove(id)
+      default: break
+      }
+    }
+    return .with { ($0.voters, $0.learners) = (voters.sorted(), learners.subtracting(voters).sorted()) }
+  }
+
+  /// The changes of members between the snapshot and the position.
+  private var commands: [LogCommand] {
+    entries.prefix { $0.index <= position }.compactMap { entry in
+      let command = try? AppliedEntry(entry, hashingPasswordsWith: { _ in [] }).command
+      switch command {
+      case .membership?, .memberAttributes?: return command
+      default: return nil
+      }
+    }
+  }
+}
+
+extension RaftEntry {
+  /// Recognises most entries without decoding them: a request for keys or leases begins with one of the fields 3 to 15.
+  fileprivate var isAboutKeys: Bool { type == .entryNormal && data.first.map { (3...15).contains($0 >> 3) } ?? true }
+
+  var isClientWriteToV2Store: Bool { type == .entryNormal && V2Request(data)?.isClientWrite == true }
+}

@@ -1,0 +1,125 @@
+import Checksums
+import DiskIO
+
+/// A log that has been read and locked. Its files are unchanged until ``resume()``.
+public struct RecoveredLog {
+  /// Where ``resume()`` keeps a copy of the last segment before it cuts off a torn batch; nil if there is none.
+  public let brokenCopy: String?
+  private let writer: LogWriter
+  private let tail: any DiskFile
+  /// The position of the last batch in the tail, up to its last complete record.
+  private let lastBatch: Range<Int>
+
+  /// Reads the records of a log. Throws for any damage other than a torn tail.
+  /// - Parameters:
+  ///   - index: the last entry that the caller doesn't need. Older segments are skipped.
+  ///   - each: called for each record in order, including some before `index`.
+  public static func read(
+    _ folder: String, on disk: any Disk, from index: UInt64, segmentSize: Int = LogWriter.segmentSize,
+    each: (LogRecord) throws(InvalidRecord) -> Void
+  ) throws(LogError) -> RecoveredLog {
+    let all = try LogWriter.segments(in: folder, on: disk)
+    let first = try position(of: index, in: all, folder)
+    var state: LogRecord?
+    var metadata: LogRecord?
+    var chain: CRC32C?
+    for (number, segment) in all.enumerated() where number >= first {
+      let path = "\(folder)/\(segment.fileName)"
+      let isTail = number == all.count - 1
+      let file = try logErrors { () throws(DiskError) in try disk.open(path, isTail ? .update : .read) }
+      if isTail { try logErrors { () throws(DiskError) in try file.lock() } }
+      var reader = try logErrors { () throws(DiskError) in try SegmentReader(file, continuing: chain) }
+      var step = try logErrors { () throws(DiskError) in try reader.next() }
+      while case .record(let record) = step {
+        if record.kind == .metadata {
+          guard metadata == nil || metadata == record else {
+            throw .damaged(path: path, offset: reader.recordOffset, what: "the log of another member starts here")
+          }
+          metadata = record
+        }
+        if record.kind == .state { state = record }
+        do throws(InvalidRecord) {
+          try each(record)
+        } catch {
+          throw .damaged(path: path, offset: reader.recordOffset, what: error.what)
+        }
+        step = try logErrors { () throws(DiskError) in try reader.next() }
+      }
+      chain = reader.chain
+      guard isTail else {
+        if case .damage(let what) = step { throw .damaged(path: path, offset: reader.offset, what: what) }
+        continue
+      }
+      var brokenCopy: String?
+      switch try logErrors({ () throws(DiskError) in try reader.tail(after: step) }) {
+      case .damage(let what): throw .damaged(path: path, offset: reader.offset, what: what)
+      case .torn: brokenCopy = path + ".broken"
+      case .nothing: break
+      }
+      let writer = LogWriter(
+        folder: folder, disk: disk, segmentSize: segmentSize, segments: all, tail: file, position: reader.offset,
+        chain: reader.chain, metadata: metadata, state: state)
+      return RecoveredLog(
+        brokenCopy: brokenCopy, writer: writer, tail: file, lastBatch: reader.batchOffset..<reader.offset)
+    }
+    preconditionFailure("the last segment ends the loop")
+  }
+
+  /// Cuts off a batch that a crash left incomplete, and opens the log for appending.
+  public func resume() throws(LogError) -> LogWriter {
+    try logErrors { () throws(DiskError) in
+      if let brokenCopy {
+        do throws(DiskError) {
+          try copyTail(from: 0, to: brokenCopy)
+        } catch {
+          // A full disk is often what tore the batch. The earlier ones stay in the segment itself.
+          guard error.reason == .full else { throw error }
+          try copyTail(from: lastBatch.lowerBound, to: brokenCopy)
+        }
+        try tail.truncate(to: lastBatch.upperBound)
+        try tail.sync()
+      }
+      // If there is no space for it, the log can still be read, and an append reports the reason.
+      if lastBatch.upperBound < writer.segmentSize { try? tail.preallocate(writer.segmentSize) }
+      try secureLastBatch()
+    }
+    return writer
+  }
+
+  /// Releases the lock of a log that wasn't resumed.
+  public func close() { tail.close() }
+
+  /// Damage can look like a torn batch, so what is cut off must not be lost. Zeros take no space in the copy.
+  private func copyTail(from first: Int, to path: String) throws(DiskError) {
+    let copy = try writer.disk.open(path, .create)
+    defer { copy.close() }
+    let zeros = [UInt8](repeating: 0, count: 64 << 10)
+    let size = try tail.size()
+    var offset = first
+    while offset < size, let start = try tail.nextWritten(from: offset) {
+      let bytes = try tail.read(zeros.count, at: start)
+      if bytes != zeros { try copy.write(bytes, at: start) }
+      offset = start + zeros.count
+    }
+    try copy.truncate(to: size)
+    try copy.sync()
+    try writer.disk.syncDirectory(writer.folder)
+  }
+
+  /// Makes the last batch durable, since its writer may have crashed before syncing it, or because syncing failed. It
+  /// is written again, because after a failed sync Linux treats unwritten pages as clean.
+  private func secureLastBatch() throws(DiskError) {
+    try tail.write(try tail.read(lastBatch.count, at: lastBatch.lowerBound), at: lastBatch.lowerBound)
+    try tail.sync()
+  }
+
+  /// The segment in which to start reading: the last one that begins at or before an index.
+  private static func position(of index: UInt64, in segments: [Segment], _ folder: String) throws(LogError) -> Int {
+    guard let oldest = segments.first else { throw .missingSegment(folder: folder, what: "it has no segments") }
+    guard let found = segments.lastIndex(where: { $0.firstIndex <= index }) else {
+      throw .missingSegment(
+        folder: folder, what: "its oldest segment is \(oldest.fileName), which begins after entry \(index)")
+    }
+    return found
+  }
+}
