@@ -21,7 +21,12 @@ extension RemoteEtcd {
       }
       do throws(GRPCStatus) {
         try await stream.send(message)
-        if let answer = try await stream.next() { return answer }
+        if let answer = try await stream.next() {
+          // etcd counts a stream that is reset as a failed request, which raises its alerts.
+          stream.finish()
+          _ = try? await stream.next()
+          return answer
+        }
       } catch {
         throw timer.hasFired ? .deadlineExceeded : error
       }

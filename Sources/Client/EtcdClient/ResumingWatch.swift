@@ -24,6 +24,8 @@ final class ResumingWatch: Sendable {
     var failures = 0
     var hasRenewedToken = false
     var wantsProgress = false
+    /// Whether the stream's server is known to take progress requests; see ``ResumingWatch/watchID``.
+    var takesProgressRequests = false
     /// Keeps the position up to date while there are no events.
     var following: Task<Void, Never>?
     var isOver = false
@@ -61,7 +63,7 @@ final class ResumingWatch: Sendable {
       }
       let (stream, first) = opened.result
       watch.use(stream, opened.live)
-      let response = try WatchResponse.decoded(from: first, of: opened.live.endpoint)
+      let response = try await watch.response(in: first)
       switch watch.state.withLock({ $0.position.received(response) }) {
       case .deliver(let response), .last(let response):
         watch.state.withLock { $0.pending = response }
@@ -92,7 +94,7 @@ final class ResumingWatch: Sendable {
         continue
       }
       guard let message = try await message(from: stream) else { continue }
-      let response = try WatchResponse.decoded(from: message, of: state.withLock { $0.live!.endpoint })
+      let response = try await response(in: message)
       switch state.withLock({ $0.position.received(response) }) {
       case .deliver(let response):
         state.withLock { state in
@@ -121,12 +123,12 @@ final class ResumingWatch: Sendable {
   }
 
   func requestProgress() async throws(EtcdError) {
-    // Without a stream, the request is sent when the next one is opened.
+    // Otherwise the request is sent when the watch is next created at a server that takes it.
     guard
       let stream = state.withLock({ state -> GRPCStream? in
-        state.wantsProgress = state.stream == nil
+        state.wantsProgress = state.stream == nil || !state.takesProgressRequests
         state.position.willAskForCaller()
-        return state.stream
+        return state.wantsProgress ? nil : state.stream
       })
     else { return }
     // If this fails, the stream is broken, and next() opens another.
@@ -141,7 +143,7 @@ final class ResumingWatch: Sendable {
       while (try? await Task.sleep(for: interval)) != nil {
         guard let self else { return }
         let stream = state.withLock { state in
-          state.stream != nil && state.position.willAskForItself() ? state.stream : nil
+          state.stream != nil && state.takesProgressRequests && state.position.willAskForItself() ? state.stream : nil
         }
         try? await stream?.send(Self.progressRequest)
       }
@@ -150,6 +152,10 @@ final class ResumingWatch: Sendable {
   }
 
   // MARK: Streams
+
+  /// Tells members from etcd's gRPC proxy. A member gives a watch the ID that its client asks for, while the proxy counts
+  /// from 0. The proxy answers no progress request: it logs an error, and up to 3.4.18 it crashes.
+  private static let watchID: Int64 = 1
 
   private static let progressRequest: ByteBuffer = {
     var request = WatchRequest()
@@ -162,16 +168,30 @@ final class ResumingWatch: Sendable {
   ) async throws(GRPCStatus) -> GRPCStream {
     let stream = try await live.connection.open(
       path: RPCs.watch.path, metadata: metadata + RemoteEtcd.leaderDemand)
-    let (create, wantsProgress) = state.withLock { state in
-      state.position.reconnected()
-      defer { state.wantsProgress = false }
-      return (state.position.request, state.wantsProgress)
-    }
     var request = WatchRequest()
-    request.createRequest = create
+    request.createRequest = state.withLock { state in
+      state.position.reconnected()
+      state.takesProgressRequests = false
+      return state.position.request
+    }
+    request.createRequest.watchID = Self.watchID
     try await stream.send(request.encoded())
-    if wantsProgress { try await stream.send(Self.progressRequest) }
     return stream
+  }
+
+  /// Decodes a response, and gives it the caller's watch ID. Sends a progress request that has waited for it.
+  private func response(in message: ByteBuffer) async throws(EtcdError) -> WatchResponse {
+    let (endpoint, callersID) = state.withLock { ($0.live!.endpoint, $0.position.request.watchID) }
+    var response = try WatchResponse.decoded(from: message, of: endpoint)
+    guard response.watchID == Self.watchID else { return response }
+    response.watchID = callersID
+    guard response.created else { return response }
+    let wantsProgress = state.withLock { state in
+      state.takesProgressRequests = true
+      return state.wantsProgress
+    }
+    if wantsProgress { try await requestProgress() }
+    return response
   }
 
   private func use(_ stream: GRPCStream, _ live: Connector.Live) {

@@ -205,12 +205,12 @@ struct CompletionTests {
   }
 
   @Test("Completion reads no more keys than it shows, however many there are")
-  func frugal() async {
+  func frugal() async throws {
     let folders = StubEtcd(keys: (0..<10_000).map { "/d\($0 % 10)/\($0)" })
     let listing = await Self.list("/", on: folders)
     #expect(listing.entries.count == 10 && !listing.isCut)
     #expect(folders.asked.keys <= KeyLister.limit + 20)
-    #expect(folders.asked.requests <= 4)
+    #expect(try await folders.roundTrips(toList: "/") <= 4)
 
     let flat = StubEtcd(keys: (0..<10_000).map { "/flat/\($0)" })
     let many = await Self.list("/flat/", on: flat)

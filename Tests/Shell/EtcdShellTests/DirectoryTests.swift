@@ -72,8 +72,8 @@ import Testing
   func deep(names: [String]) async throws {
     let etcd = StubEtcd(keys: names.flatMap { name in (0..<1000).map { "/registry/\(name)/\($0)" } })
     #expect(try await list(etcd, "/registry") == names.map { "/registry/\($0)/" }.sorted())
-    #expect(etcd.asked.requests <= 5)
     #expect(etcd.asked.keys <= 200)
+    #expect(try await etcd.roundTrips(toList: "/registry/") <= 5)
   }
 
   @Test("A directory of ten thousand keys is read once")

@@ -27,6 +27,17 @@ final class StubEtcd: Etcd {
   }
 
   var asked: (requests: Int, keys: Int) { counts.withLock { $0 } }
+
+  /// The number of times that listing a prefix waits for the reads that it has sent together.
+  func roundTrips(toList prefix: String) async throws -> Int {
+    var (level, count) = (DirectoryLister(below: Data(prefix.utf8), on: self), 0)
+    while level.frontier != nil {
+      _ = try await level.read()
+      count += 1
+    }
+    return count
+  }
+
   var endpoints: [String] { ["stub"] }
 
   func call<Request: Message, Response: Message>(
@@ -35,7 +46,6 @@ final class StubEtcd: Etcd {
     let response: any Message =
       switch request {
       case let request as RangeRequest: try await read(request)
-      case let request as TxnRequest: read(request)
       case is MemberListRequest: MemberListResponse.with { $0.members = members }
       case is LeaseLeasesRequest:
         LeaseLeasesResponse.with { $0.leases = [0x1234, 0x694d_7b2f].map { id in .with { $0.id = id } } }
@@ -48,27 +58,12 @@ final class StubEtcd: Etcd {
     if delay > .zero {
       do { try await Task.sleep(for: delay) } catch { throw EtcdError(.cancelled, "cancelled") }
     }
-    return answer([request])[0]
-  }
-
-  /// Supports only reads.
-  private func read(_ request: TxnRequest) -> TxnResponse {
-    let ranges = answer(request.success.map(\.requestRange))
-    return .with {
-      $0.succeeded = true
-      $0.header.revision = 7
-      $0.responses = ranges.map { range in .with { $0.responseRange = range } }
-    }
-  }
-
-  /// Counts these reads as one request.
-  private func answer(_ requests: [RangeRequest]) -> [RangeResponse] {
-    let responses = requests.map(find)
+    let response = find(request)
     counts.withLock {
       $0.requests += 1
-      $0.keys += responses.reduce(0) { $0 + $1.kvs.count }
+      $0.keys += response.kvs.count
     }
-    return responses
+    return response
   }
 
   private func find(_ request: RangeRequest) -> RangeResponse {

@@ -221,7 +221,9 @@ package final class Completer: Sendable {
     // Only `.` and `..` don't end like the key they stand for: its slash is still missing.
     let typed = typed.isEmpty || typed.last == prefix.last ? typed : typed + [DirectoryPath.separator]
     return await search("key \(prefix)") { [session] query in
-      let hasMore = await KeyLister.list(prefix, on: session.etcd, at: viewpoint.revision) { entry in
+      let hasQuorum = session.node.lab?.quorum.isReached ?? (session.outage == nil)
+      let hasMore = await KeyLister.list(prefix, on: session.etcd, at: viewpoint.revision, hasQuorum: hasQuorum) {
+        entry in
         // Continues what was typed, relative to the session's directory.
         let word = Matches.Word(
           typed + entry.dropFirst(prefix.count),

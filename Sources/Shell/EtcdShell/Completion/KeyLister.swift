@@ -6,14 +6,18 @@ enum KeyLister {
   /// The maximum length of a list; `ls` and `find` show more.
   static let limit = 100
 
-  /// - Parameter show: called once with each key, and with each segment that ends in `/`, in key order.
+  /// - Parameters:
+  ///   - hasQuorum: false if the cluster is known to have none. A member's own data is the second choice only, because
+  ///     etcd's gRPC proxy answers such reads from a cache that never expires.
+  ///   - show: called once with each key, and with each segment that ends in `/`, in key order.
   /// - Returns: true if there may be more.
   static func list(
-    _ prefix: [UInt8], on etcd: any Etcd, at revision: Int64 = 0, limit: Int = limit, _ show: ([UInt8]) -> Void
+    _ prefix: [UInt8], on etcd: any Etcd, at revision: Int64 = 0, limit: Int = limit, hasQuorum: Bool = true,
+    _ show: ([UInt8]) -> Void
   ) async -> Bool {
-    var level = DirectoryLister(below: Data(prefix), on: etcd, at: revision, isSerializable: true)
+    var level = DirectoryLister(below: Data(prefix), on: etcd, at: revision, isSerializable: !hasQuorum)
     var count = 0
-    do {
+    do throws(EtcdError) {
       while let entry = try await level.next() {
         if count == limit { return true }
         count += 1
@@ -21,7 +25,8 @@ enum KeyLister {
       }
       return false
     } catch {
-      return true
+      guard hasQuorum, count == 0, error.message == EtcdError.notSupportedForLearner.message else { return true }
+      return await list(prefix, on: etcd, at: revision, limit: limit, hasQuorum: false, show)
     }
   }
 }

@@ -11,7 +11,7 @@ import ShellLanguage
 ///
 /// A small level is read in one request. In a large one, the keys after a directory are split into gaps: one for each
 /// letter or digit that may follow at the position where the directory's name differs from the previous entry, or in the
-/// number at its end. One transaction reads many gaps, so that the cost depends on the number of entries, not on the keys
+/// number at its end. Many gaps are read at once, so that the cost depends on the number of entries, not on the keys
 /// below them: twenty directories take four or five round trips. (etcd counts all keys of each range that it reads; small
 /// gaps keep that short as well.)
 struct DirectoryLister {
@@ -33,7 +33,7 @@ struct DirectoryLister {
 
   /// Enough for most levels, and cheap to read.
   private static let firstLimit: Int64 = 100
-  /// Less than the 128 operations that etcd allows in a transaction.
+  /// Less than the 128 calls that nginx allows at once on a connection.
   private static let gapsMax = 100
   /// The number of digits at the end of a name that are expected to count up.
   private static let digitsMax = 3

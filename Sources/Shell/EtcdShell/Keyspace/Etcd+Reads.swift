@@ -1,38 +1,62 @@
 import Essentials
 import EtcdAPI
+import ShellLanguage
 
 extension Etcd {
-  /// Sends several reads as one request, so that they see the same revision. A transaction takes at most 128.
+  /// Makes several reads at once. Those without a revision all see the same one, which their headers name.
+  ///
+  /// A transaction would take fewer calls, but etcd 3.5.0 to 3.5.4 crash if the client of one that only reads goes away
+  /// (etcd#14149), and releases up to 3.5.6 refuse it when the database is full.
   func ranges(_ requests: [RangeRequest]) async throws(EtcdError) -> [RangeResponse] {
-    if requests.count == 1 { return [try await range(requests[0])] }
-    let response = try await withoutCancelling { () async throws(EtcdError) in
-      try await txn(.with { $0.success = requests.map { request in .with { $0.requestRange = request } } })
-    }
-    return response.responses.map { operation in
-      var range = operation.responseRange
-      range.header = response.header
-      return range
-    }
+    let newest = requests.indices.filter { requests[$0].revision == 0 }
+    guard newest.count > 1 else { return try await separateRanges(requests) }
+    let first = try await range(requests[newest[0]])
+    var rest = requests
+    for index in newest { rest[index].revision = first.header.revision }
+    rest.remove(at: newest[0])
+    var responses = try await separateRanges(rest)
+    responses.insert(first, at: newest[0])
+    for index in newest { responses[index].header = first.header }
+    return responses
   }
 
-  /// Stops waiting when the caller is cancelled, but lets the call end by itself.
+  private func separateRanges(_ requests: [RangeRequest]) async throws(EtcdError) -> [RangeResponse] {
+    if requests.count == 1 { return [try await range(requests[0])] }
+    return try await askAll(orFail: requests) { request async throws(EtcdError) in try await range(request) }
+  }
+
+  /// Reads the keys that exist among the given ones. Neighbours in the store take one call together.
   ///
-  /// etcd 3.5.0 to 3.5.4 crash if a client cancels a transaction that only reads (etcd#14149), such as when Tab has taken
-  /// too long.
-  private func withoutCancelling<Response: Sendable>(
-    _ call: @escaping @Sendable () async throws(EtcdError) -> Response
-  ) async throws(EtcdError) -> Response {
-    let (results, continuation) = AsyncStream<Result<Response, EtcdError>>.makeStream()
-    Task {
-      do throws(EtcdError) {
-        continuation.yield(.success(try await call()))
-      } catch {
-        continuation.yield(.failure(error))
-      }
-      continuation.finish()
+  /// - Parameter revision: 0 for the newest, which may change between the calls.
+  func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> [Data: KeyValue] {
+    let ranges = try await runs(of: keys, at: revision)
+    let responses = try await separateRanges(
+      ranges.map { range in .with { ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision) } })
+    return Dictionary(responses.flatMap(\.kvs).map { ($0.key, $0) }) { first, _ in first }
+  }
+
+  /// Ranges that contain these keys, as far as they exist, and no others.
+  private func runs(of keys: [Data], at revision: Int64) async throws(EtcdError) -> [KeyRange] {
+    // etcd counts all keys in a range. For keys in no order, that would be most of the store each time.
+    guard keys.count > 2, zip(keys, keys.dropFirst()).allSatisfy({ $0.lexicographicallyPrecedes($1) }) else {
+      return keys.map { KeyRange(key: $0) }
     }
-    for await result in results { return try result.get() }
-    throw EtcdError(.cancelled, "cancelled")
+    let span: RangeResponse
+    do throws(EtcdError) {
+      span = try await range(
+        .with {
+          ($0.key, $0.rangeEnd, $0.revision) = (keys[0], keys[keys.count - 1] + [0], revision)
+          ($0.keysOnly, $0.limit) = (true, Int64(2 * keys.count))
+        })
+    } catch {
+      // A user may be allowed to read these keys, but not those between them.
+      guard error.code == .permissionDenied else { throw error }
+      return keys.map { KeyRange(key: $0) }
+    }
+    let (wanted, found) = (Set(keys), span.kvs.map(\.key))
+    let runs = found.split { !wanted.contains($0) }.map { KeyRange(key: $0.first!, end: $0.last! + [0]) }
+    guard span.more, let last = found.last else { return runs }
+    return runs + keys.filter(last.lexicographicallyPrecedes).map { KeyRange(key: $0) }
   }
 
   /// The newest revision of the store.

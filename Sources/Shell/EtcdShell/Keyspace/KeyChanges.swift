@@ -34,8 +34,8 @@ struct KeyChanges {
     }
   }
 
-  /// One transaction reads the values of both sides.
-  private static let changesMax = WriteBatch.defaultOperationsMax / 2
+  /// The values of this many changes are in memory at once.
+  private static let changesMax = 64
 
   private let etcd: any Etcd
   private var old: Side
@@ -74,17 +74,15 @@ struct KeyChanges {
 
   /// Reads the values, and drops changes that cancelled each other out.
   private func withValues(_ changes: [KeyChange]) async throws(EtcdError) -> [KeyChange] {
-    var requests: [RangeRequest] = []
-    for change in changes {
-      for (side, revision) in [(change.old, revisions.old), (change.new, revisions.new)] where side != nil {
-        requests.append(.with { ($0.key, $0.revision) = (change.key, revision) })
-      }
+    let (etcd, revisions) = (etcd, revisions)
+    let sides = [
+      (changes.compactMap(\.old?.key), revisions.old), (changes.compactMap(\.new?.key), revisions.new),
+    ]
+    let values = try await askAll(orFail: sides) { side async throws(EtcdError) in
+      try await etcd.pairs(of: side.0, at: side.1)
     }
-    var values = try await etcd.ranges(requests).map(\.kvs.first)[...]
     return changes.compactMap { change in
-      var change = change
-      if change.old != nil { change.old = values.removeFirst() }
-      if change.new != nil { change.new = values.removeFirst() }
+      let change = KeyChange(key: change.key, old: values[0][change.key], new: values[1][change.key])
       return change.isNone ? nil : change
     }
   }

@@ -32,7 +32,7 @@ struct KubernetesClock {
   /// The time of the last renewal up to a revision; nil if it can't be read.
   func time(of revision: Int64) async -> ClockTime? { await times(of: [revision])[revision] }
 
-  /// The same for many revisions, a hundred of them in one request.
+  /// The same for many revisions, a hundred of them at a time.
   func times(of revisions: [Int64]) async -> [Int64: ClockTime] {
     var times: [Int64: ClockTime] = [:]
     for start in stride(from: 0, to: revisions.count, by: 100) {

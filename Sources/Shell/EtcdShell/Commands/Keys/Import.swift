@@ -104,11 +104,11 @@ private struct Import {
   private static func put(
     _ batch: [KeyValue], on etcd: any Etcd, _ preview: (@Sendable (KeyValue, _ isNew: Bool) -> Void)?
   ) async throws -> Tally {
-    let found = try await etcd.ranges(batch.map { kv in .with { $0.key = kv.key } })
+    let found = try await etcd.pairs(of: batch.map(\.key))
     var tally = Tally()
     var writes = WriteBatch()
-    for (kv, response) in zip(batch, found) {
-      let current = response.kvs.first
+    for kv in batch {
+      let current = found[kv.key]
       if let current, current.value == kv.value, current.lease == kv.lease {
         tally.same += 1
         continue

@@ -36,16 +36,15 @@ struct Listing {
   private func longRecords() async throws -> Records {
     let ages = invocation.knownAges
     var long = Records(["size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + records.names)
-    // Values may be large, so one request reads only a few.
+    // Values may be large, so only a few are read at a time.
     let step = 16
     for start in stride(from: 0, to: records.rows.count, by: step) {
       let rows = records.rows[start..<min(start + step, records.rows.count)]
       let keys = rows.compactMap { if case .key(let key) = $0[0] { key } else { nil } }
-      let found = try await invocation.etcd.ranges(
-        keys.map { key in .with { ($0.key, $0.revision) = (key, invocation.viewpoint.revision) } })
-      for (key, response) in zip(keys, found) {
+      let found = try await invocation.etcd.pairs(of: keys, at: invocation.viewpoint.revision)
+      for key in keys {
         // A directory is no key.
-        let kv = response.kvs.first
+        let kv = found[key]
         var row: [Records.Field] = [
           kv.map { .size(Int64($0.value.count)) } ?? .nothing, kv.map { .count($0.modRevision) } ?? .nothing,
           kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing,

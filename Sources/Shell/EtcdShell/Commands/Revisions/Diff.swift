@@ -48,7 +48,7 @@ extension Command {
     }
     let responses = try await invocation.etcd.ranges(
       [old, new].map { side in .with { ($0.key, $0.revision) = (side.key, side.revision) } })
-    let revision = responses[0].header.revision
+    let revision = responses[old.revision == 0 ? 0 : 1].header.revision
     let revisions = (old.revision == 0 ? revision : old.revision, new.revision == 0 ? revision : new.revision)
     let change = KeyChange(key: old.key, old: responses[0].kvs.first, new: responses[1].kvs.first)
     if change.old == nil, change.new == nil {
