@@ -105,11 +105,11 @@ extension EtcdError {
     leaderChanged.message: ("another member became leader during the request", "try again"),
     noSpace.message: (
       "the backend file reached its quota (--quota-backend-bytes), so the cluster accepts no more writes",
-      "`fix nospace` frees space: it compacts the history, defragments, and disarms the alarm"
+      Remedy.noSpace
     ),
     corrupt.message: (
       "a member found that its data differs from the others', and raised the CORRUPT alarm",
-      "see `alarm list`; replace that member, then `alarm disarm`"
+      Remedy.differingData()
     ),
     compacted.message: (
       "the requested revision was compacted", "use a later revision, or omit it to read the newest"
@@ -124,7 +124,7 @@ extension EtcdError {
     ),
     tooManyOps.message: (
       "transactions are limited by the server's --max-txn-ops, 128 operations by default",
-      "use several transactions"
+      "raise that limit, or use several transactions if they need not succeed together"
     ),
     leaseNotFound.message: ("the lease expired, was revoked, or never existed", "`lease list` shows the existing ones"),
     authNotEnabled.message: ("authentication is disabled in this cluster", "leave out --user"),

@@ -48,7 +48,7 @@ extension EtcdURL {
 
   private func remedy(_ number: Int32) -> String? {
     switch number {
-    case EADDRINUSE: "stop the process that listens there, or choose another address"
+    case EADDRINUSE: "choose another address; a server may already be running at this one"
     case EADDRNOTAVAIL: "choose an address of this machine"
     case EACCES: "choose a port above 1023, or a folder that this user may write to"
     default: nil

@@ -10,6 +10,6 @@ func checkPermissions(of folder: String, _ logger: Logger) {
     "check file permission",
     metadata: [
       "error": "directory \"\(folder)\" exists with the permissions \(mode), so other users may read the data",
-      "remedy": "chmod 700 '\(folder)'",
+      "remedy": "if nothing but this server uses the folder: chmod 700 '\(folder)'",
     ])
 }

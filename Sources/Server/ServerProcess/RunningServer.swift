@@ -79,8 +79,8 @@ struct RunningServer {
     guard let member = members.first(where: { Set($0.peerUrls) == own }), !member.clientUrls.isEmpty else { return }
     throw EtcdError.refusal(
       "member \(String(member.id, radix: 16)) has already been bootstrapped",
-      remedy: "start it with its old data folder; if that is lost, remove the member from the cluster, add it again, "
-        + "and start it with the flags that `member add` prints")
+      remedy: "start it with its old data folder; if that is lost and the other members have a quorum, "
+        + "remove the member, add it again, and start it with the flags that `member add` prints")
   }
 
   private static func environment(

@@ -57,11 +57,10 @@ public struct DiskError: Error, Sendable, Equatable {
   /// How to resolve the error, if known.
   public var remedy: String? {
     switch reason {
-    case .full: "free some space on the file system of \(path)"
-    case .notPermitted: "choose a folder that this user may write to, or change its owner or permissions"
+    case .full: "free some space on the file system of \(path), but delete nothing in a data folder"
+    case .notPermitted: "run etch as the owner of the folder, or choose one that this user may write to"
     case .missing: operation == .open ? "check the path" : nil
-    case .locked(let processID?): "stop process \(processID), or choose another folder"
-    case .locked(nil): "stop the process that uses it, or choose another folder"
+    case .locked: "choose another folder, or reach the server that uses this one with --endpoints"
     case .deviceFailed: "check the kernel log; the disk may be failing"
     case .tooManyFiles: "raise the limit of open files (ulimit -n)"
     case .other: nil

@@ -177,14 +177,14 @@ import Testing
       error.description == """
         cannot open the data folder /data
           cause:  cannot create the folder /data/member/snap: Permission denied
-          remedy: choose a folder that this user may write to, or change its owner or permissions
+          remedy: run etch as the owner of the folder, or choose one that this user may write to
         """)
     disk.isReadOnly = false
     let node = try Self.boot(on: disk)
     error = try #require(throws: EtcdError.self) { try Self.boot(on: disk) }
     #expect(error.code == .failedPrecondition)
     #expect(error.cause == "/data/member/lock is in use by process 4711")
-    #expect(error.remedy == "stop process 4711, or choose another folder")
+    #expect(error.remedy == "choose another folder, or reach the server that uses this one with --endpoints")
     for index in 0..<200 { try await Self.put("k\(index)", String(repeating: "x", count: 300), on: node) }
     await node.close()
     for path in disk.paths where path.hasSuffix(".wal") { try disk.remove(path) }

@@ -33,7 +33,8 @@ struct ClusterVerdictTests {
       text(entry("a", size: 900, quota: 1000)) == """
         cluster is healthy
           the database of a has reached 90% of its quota
-            remedy: `compaction REVISION` and `defrag` make room; --quota-backend-bytes allows more
+            remedy: `compaction REVISION`, which deletes the history before it, and `defrag` make room; \
+        --quota-backend-bytes allows more
         """)
   }
 
@@ -94,6 +95,11 @@ struct ClusterVerdictTests {
     #expect(loss("c") == "c does not answer; 2 of 2 members must then be up for writes")
     #expect(loss("d") == "d is up and healthy, and is a learner")
     #expect(loss("x") == nil)
+
+    let cutOff = [a, entry("b"), entry("c", leader: 0)]
+    #expect(
+      ClusterReport(entries: cutOff, members: cutOff.compactMap(\.member)).loss(ofMember: Self.member("b").id)
+        == "b is up and healthy; 2 of 2 members must then be up for writes, and only 1 would be")
 
     let alone = ClusterReport(
       entries: [entry("a", leader: 0, errors: ["etcdserver: no leader"])], members: [Self.member("a")])

@@ -59,7 +59,7 @@ import Testing
       let own = Int(ProcessInfo.processInfo.processIdentifier)
       #expect(refusal.reason == .locked(processID: own))
       #expect(refusal.description == "\(folder.file("a")) is in use by process \(own)")
-      #expect(refusal.remedy == "stop process \(own), or choose another folder")
+      #expect(refusal.remedy == "choose another folder, or reach the server that uses this one with --endpoints")
     #endif
     first.close()
     try second.lock()

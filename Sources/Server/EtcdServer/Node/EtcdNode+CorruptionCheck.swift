@@ -27,7 +27,7 @@ extension EtcdNode {
       throw EtcdError(
         .dataLoss, "\(id) found data inconsistency with peers",
         cause: "at revision \(own.header.revision) its keys differ from those of \(names)",
-        remedy: "remove this member, empty its data folder, and add it again")
+        remedy: "the others may be the wrong ones; " + Remedy.differingData(at: own.header.revision))
     }
     logger.info("initial corruption checking passed; no corruption", metadata: ["local-member-id": "\(id)"])
   }

@@ -82,8 +82,8 @@ extension EtcdNode {
     }
     if isKnown { return }
     let error = EtcdError.memberRemoved.explained(
-      cause: "member \(StoredMember.key(of: memberID)) was removed with member remove",
-      remedy: "to use it again, remove its data folder, and add it as a new member")
+      cause: "member \(StoredMember.key(of: memberID)) was removed by `member remove` or --force-new-cluster",
+      remedy: "keep its data folder until you know that this was intended; a new member needs a new folder")
     logger.warning("\(error.message)", metadata: ["local-member-id": "\(StoredMember.key(of: memberID))"])
     // The other members have yet to learn from this one that the removal is committed.
     runtime.after(configuration.electionTimeout) { [ended] in ended(error) }

@@ -18,7 +18,8 @@ extension NodeConfiguration {
           throw EtcdError(
             .failedPrecondition, "the cluster has no member with the peer URLs \(peerURLs.joined(separator: ","))",
             cause: "it has \(members.map { $0.peerUrls.joined(separator: ",") }.joined(separator: " "))",
-            remedy: "add it first: member add \(name) \(peerURLs.joined(separator: ","))")
+            remedy: "check --initial-advertise-peer-urls; if it was never added: "
+              + "member add \(name) \(peerURLs.joined(separator: ","))")
         }
         identity.nodeID = own.id
         identity.clusterID = clusterID

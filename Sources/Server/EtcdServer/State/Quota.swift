@@ -67,6 +67,6 @@ extension EtcdError {
   static func noSpace(_ quota: Quota) -> EtcdError {
     .noSpace.explained(
       cause: "the database is limited to \(quota.limit ?? 0) bytes (--quota-backend-bytes)",
-      remedy: "delete keys, compact their history, then disarm the alarm")
+      remedy: Remedy.noSpace)
   }
 }

@@ -14,6 +14,7 @@ struct ClusterReport: Sendable {
     var quota: Int64?
 
     var status: StatusResponse? { try? answer.get() }
+    var knowsLeader: Bool { (status?.leader ?? 0) != 0 }
     var name: String { member.map { $0.name.isEmpty ? memberText($0.id) : $0.name } ?? endpoint }
   }
 
@@ -22,6 +23,14 @@ struct ClusterReport: Sendable {
   var members: [Member]
   /// The quorum of an embedded cluster. Its members still name their leader for a moment after they have lost it.
   var quorum: LabQuorum?
+
+  /// The members that the alarm CORRUPT names. Each member reports all alarms, and some releases name no member.
+  var suspects: [Entry] {
+    let alarms: [String] = entries.compactMap(\.status).flatMap(\.errors).filter { $0.contains("CORRUPT") }
+    return entries.filter { entry in
+      entry.member.map { member in alarms.contains { $0.contains("memberID:\(member.id) ") } } ?? false
+    }
+  }
 
   /// The voting members; nil if no endpoint returned the member list.
   var voters: Voters? {

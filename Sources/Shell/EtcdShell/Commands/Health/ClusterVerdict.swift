@@ -64,9 +64,10 @@ struct ClusterVerdict: Equatable {
       find(.unhealthy, "a database is full (alarm NOSPACE), so nothing can be written", remedy: "fix nospace")
     }
     if errors.contains(where: { $0.contains("CORRUPT") }) {
+      let names = report.suspects.map(\.name).joined(separator: ", ")
       find(
-        .unhealthy, "the members' data differ (alarm CORRUPT)",
-        remedy: "see `endpoint hashkv --cluster`, replace the member that differs, then `alarm disarm`")
+        .unhealthy, "the members' data differ (alarm CORRUPT\(names.isEmpty ? "" : " for \(names)"))",
+        remedy: Remedy.differingData(at: report.entries.compactMap(\.status?.header.revision).min()))
     }
   }
 
@@ -102,12 +103,14 @@ struct ClusterVerdict: Equatable {
       let percent = status.dbSize * 100 / quota
       find(
         .healthy, "the database of \(entry.name) has reached \(percent)% of its quota",
-        remedy: "`compaction REVISION` and `defrag` make room; --quota-backend-bytes allows more")
+        remedy: "`compaction REVISION`, which deletes the history before it, and `defrag` make room; "
+          + "--quota-backend-bytes allows more")
     }
     if status.dbSize > Self.sparseSize, status.dbSizeInUse > 0, status.dbSizeInUse < status.dbSize / 2 {
       let free = sizeText(status.dbSize - status.dbSizeInUse)
       find(
-        .healthy, "\(free) of the database of \(entry.name) are free", remedy: "`defrag` gives them back to the disk")
+        .healthy, "\(free) of the database of \(entry.name) are free",
+        remedy: "`defrag` gives them back to the disk; etcd serves no clients meanwhile")
     }
   }
 

@@ -29,11 +29,15 @@ extension Records {
       "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version",
     ])
     let newest = report.entries.compactMap(\.status?.raftIndex).max() ?? 0
+    let suspects = report.suspects.map(\.endpoint)
     rows = report.entries.map { entry in
       guard let status = entry.status else {
         return [.text(entry.endpoint), .text("no answer")] + Array(repeating: .nothing, count: names.count - 2)
       }
-      let alarms = ["NOSPACE", "CORRUPT"].filter { alarm in status.errors.contains { $0.contains(alarm) } }
+      let isSuspect = suspects.isEmpty || suspects.contains(entry.endpoint)
+      let alarms = (isSuspect ? ["NOSPACE", "CORRUPT"] : ["NOSPACE"]).filter { alarm in
+        status.errors.contains { $0.contains(alarm) }
+      }
       let role: Field = status.isLearner ? .text("learner") : .flag(status.leader == status.header.memberID)
       return [
         .text(entry.endpoint), role, .count(status.raftTerm),

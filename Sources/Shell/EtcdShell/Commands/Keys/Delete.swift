@@ -11,8 +11,8 @@ extension Command {
       Prints the number of keys deleted. Refuses two keys without --range: `del a b` usually means these two keys, but
       etcd would delete everything between them.
 
-      At the prompt, shows what a range contains and asks before deleting it, and then prints the command that brings the
-      keys back. Scripts are never asked.
+      At the prompt, shows what a range contains and asks before deleting it, and then says how to get the keys
+      back. Scripts are never asked.
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], writes: true,
     wordsMessage: "del command needs one argument as key and an optional argument as range_end"
@@ -59,10 +59,18 @@ enum DeleteFlags {
 extension Invocation {
   /// Prints the command that brings back what was deleted, as long as the history is kept.
   fileprivate func showWayBack(from request: DeleteRangeRequest, _ response: DeleteRangeResponse) {
-    let name = Quoting.argument(nameHere(Data(words[0].bytes)) + Data("@\(response.header.revision - 1)".utf8))
-    let isSingle = request.rangeEnd.isEmpty
-    let command = self[DeleteFlags.prefix] ? "revert --prefix \(name)" : isSingle ? "revert \(name)" : "undo"
-    console.writeErrorLine("\(command) brings \(response.deleted == 1 ? "it" : "them") back")
+    let revision = response.header.revision - 1
+    let name = Quoting.argument(nameHere(Data(words[0].bytes)) + Data("@\(revision)".utf8))
+    // `revert --prefix` would also take back what other clients have written there since.
+    let hint =
+      if request.rangeEnd.isEmpty {
+        "revert \(name) brings it back"
+      } else if response.deleted <= WriteBatch.defaultOperationsMax {
+        "undo brings \(response.deleted == 1 ? "it" : "them") back"
+      } else {
+        "revision \(revision) still has them: `at \(revision)` reads it"
+      }
+    console.writeErrorLine(hint)
   }
 
   /// The request of a `del`, on its own or in a transaction.

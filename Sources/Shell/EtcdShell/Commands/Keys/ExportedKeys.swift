@@ -133,6 +133,11 @@ struct ExportedKeys {
     if firstLine == 1, let file = ForeignFile(head: text) {
       return ShellError("\(name) \(file.kind)", remedy: file.remedy, status: ExitStatus.invalidInput)
     }
+    if firstLine == 1, SnapshotFile.isDatabase(head: text) {
+      return ShellError(
+        "\(name) is a snapshot", remedy: "open it with `etch --from-snapshot`, and `export` the keys that you need",
+        status: ExitStatus.invalidInput)
+    }
     if text.prefix(2).contains(0) {
       return flaw("is not JSON", cause: "this looks like UTF-16 without a byte order mark; save the file as UTF-8")
     }

@@ -14,17 +14,21 @@ extension Command {
     wordsMessage: "alarm disarm command accepts no arguments"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
-    // As etcdctl does, disarms each alarm separately, and shows the result without a header.
+    let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
+    try await invocation.show(.alarm(try await invocation.etcd.disarm(raised)))
+  }
+}
+
+extension Etcd {
+  /// As etcdctl does, disarms each alarm separately, and returns the result without a header.
+  func disarm(_ alarms: [AlarmMember]) async throws(EtcdError) -> AlarmResponse {
     var disarmed = AlarmResponse()
-    for raised in try await invocation.etcd.alarm(.with { $0.action = .get }).alarms {
-      let response = try await invocation.etcd.alarm(
-        .with {
-          $0.action = .deactivate
-          $0.memberID = raised.memberID
-          $0.alarm = raised.alarm
-        })
-      disarmed.alarms += response.alarms
+    for raised in alarms {
+      let request = AlarmRequest.with {
+        ($0.action, $0.memberID, $0.alarm) = (.deactivate, raised.memberID, raised.alarm)
+      }
+      disarmed.alarms += try await alarm(request).alarms
     }
-    try await invocation.show(.alarm(disarmed))
+    return disarmed
   }
 }

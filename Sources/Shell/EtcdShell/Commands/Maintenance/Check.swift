@@ -119,6 +119,12 @@ extension Invocation {
       })
     if !found.kvs.isEmpty {
       let shown = String(decoding: prefix, as: UTF8.self)
+      // Only the default prefix is known to hold nothing but the keys of an earlier run.
+      guard prefix == flag.fallback else {
+        throw ShellError(
+          "prefix \"\(shown)\" has keys", remedy: "give a --prefix that nothing uses: its keys are deleted afterwards",
+          status: ExitStatus.invalidInput)
+      }
       throw ShellError(
         "prefix \"\(shown)\" has keys. Delete with \(quote)etcdctl del --prefix \(shown)\(quote) first",
         status: ExitStatus.invalidInput)

@@ -29,7 +29,9 @@ extension Command {
       }
     if !message.isEmpty {
       throw ShellError(
-        message, remedy: "start etcd 3.5 with the folder, delete these keys, and wait for its next snapshot")
+        message,
+        remedy: "with etcd 3.5, move these keys and their clients to the v3 API; then delete the v2 keys, and wait for "
+          + "its next snapshot")
     }
     invocation.showLine("No custom content found in both v2store and WAL records.")
   }

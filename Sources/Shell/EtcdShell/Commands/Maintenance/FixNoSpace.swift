@@ -11,17 +11,18 @@ extension Command {
       three commands: compact the history, defragment to return the free space to the disk, and disarm the alarm. They
       are shown first and then run; the prompt asks before it runs them.
 
-      Older values can no longer be read afterwards. Keys and their current values stay.
+      Older values can no longer be read afterwards. Keys and their current values stay. Stops if the alarm CORRUPT is
+      raised, too.
       """,
     examples: ["fix nospace"], writes: true
   ) { invocation in
     let etcd = invocation.etcd
-    let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms
-    guard alarms.contains(where: { $0.alarm == .nospace }) else {
+    guard try await !etcd.spaceAlarms().isEmpty else {
       return invocation.showLine("there is no alarm NOSPACE: nothing to fix")
     }
     let steps = try await invocation.roomMakingSteps()
     for (step, purpose) in steps { invocation.console.writeErrorLine("\(step)  # \(purpose)") }
+    invocation.console.writeErrorLine("alarm disarm  # allow writes again")
     if invocation[DryRun.flag] { return }
     guard try await invocation.isConfirmed("run these?") else { return }
 
@@ -33,6 +34,8 @@ extension Command {
         // A previous run has compacted already; continue with the next step.
       }
     }
+    // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
+    try await invocation.show(.alarm(try await etcd.disarm(etcd.spaceAlarms())))
     let after = await etcd.largestDatabase()
     invocation.showLine("the database had \(sizeText(before)) and has \(sizeText(after)) now")
     var report = await ClusterReport.gather(from: etcd)
@@ -56,7 +59,6 @@ extension Invocation {
     return [
       ("compaction \(revision) --physical \(Self.timeoutFlag)", "drop old revisions"),
       ("defrag \(scope)\(Self.timeoutFlag)", "return free space to the disk, one member after another"),
-      ("alarm disarm", "allow writes again"),
     ]
   }
 }
@@ -68,6 +70,19 @@ extension ClusterReport {
 }
 
 extension Etcd {
+  /// The NOSPACE alarms. Throws if CORRUPT is raised beside them: a compaction would delete the history that shows which
+  /// member is right.
+  fileprivate func spaceAlarms() async throws -> [AlarmMember] {
+    let alarms = try await alarm(.with { $0.action = .get }).alarms
+    let full = alarms.filter { $0.alarm == .nospace }
+    if !full.isEmpty, alarms.contains(where: { $0.alarm == .corrupt }) {
+      throw ShellError(
+        "the alarm CORRUPT is raised, too, and must be resolved first", cause: "no alarm was disarmed",
+        remedy: Remedy.differingData())
+    }
+    return full
+  }
+
   /// The size of the largest database among the endpoints.
   fileprivate func largestDatabase() async -> Int64 {
     await askAll(endpoints) { endpoint in (try? await self.status(StatusRequest(), at: endpoint).dbSize) ?? 0 }.max()

@@ -58,7 +58,7 @@ private struct StorageMigration {
     guard target <= Self.newest || isForced else {
       throw ShellError(
         "version \"\(target.text)\" is not supported", cause: "the newest release known here is 3.\(Self.newest.minor)",
-        remedy: "--force sets the version without any other change")
+        remedy: "use the etcdutl of that release")
     }
     var changed = meta
     changed[Self.versionKey] = target < .etcd36 ? nil : Array(target.text.utf8)

@@ -119,8 +119,7 @@ extension SnapshotFile {
     if skippingHash { return }
     let size = try file.size()
     guard try verifiedSize(of: file) == size else { return }
-    // A database begins with a page header of 16 bytes and this number.
-    guard try file.read(4, at: 16) == [0xed, 0xda, 0x0c, 0xed] else {
+    guard Self.isDatabase(head: try file.read(ForeignFile.headSize, at: 0)) else {
       throw ShellError("\(path) is not a snapshot of etcd", remedy: "`snapshot save` writes one")
     }
     // The file in a data folder consists of whole pages.
@@ -130,8 +129,13 @@ extension SnapshotFile {
       cause: isWhole
         ? "\(path) has no SHA-256 at its end, like a database copied from a data folder"
         : "\(path) was cut short: it ends within a page, after \(size) bytes",
-      remedy: isWhole ? "`snapshot restore --skip-hash-check` restores such a copy" : "copy the whole file again")
+      remedy: isWhole
+        ? "`snapshot restore --skip-hash-check` restores such a copy, without the writes that only the log has"
+        : "copy the whole file again")
   }
+
+  /// A database begins with a page header of 16 bytes and this number.
+  static func isDatabase(head: [UInt8]) -> Bool { head.dropFirst(16).starts(with: [0xed, 0xda, 0x0c, 0xed]) }
 
   /// Throws if the file holds something other than a database.
   private func checkKind(of file: any DiskFile) throws {
@@ -165,7 +169,8 @@ extension SnapshotFile {
     }
     guard try file.read(Self.digestSize, at: size).elementsEqual(digest.finalize()) else {
       throw ShellError(
-        "\(path) does not match its SHA-256: it is damaged or was cut short", remedy: "save a snapshot again")
+        "\(path) does not match its SHA-256: it is damaged or was cut short",
+        remedy: "save a new snapshot under another name")
     }
     return size
   }

@@ -24,7 +24,7 @@ extension Command {
       // etcdctl exits with status 1 here, unlike for other file errors.
       throw ShellError(error.description, remedy: error.remedy)
     } catch let error as BoltError {
-      throw ShellError("\(error)", remedy: "save a snapshot again")
+      throw ShellError("\(error)", remedy: "save a new snapshot under another name")
     }
   }
 }

@@ -17,7 +17,8 @@ extension ClusterReport {
     let others = members.filter { !$0.isLearner && $0.id != id }
     if others.isEmpty { return "\(entry.name) \(condition); it is the only voting member" }
     let quorum = others.count / 2 + 1
-    let up = others.count { other in entries.contains { $0.member?.id == other.id && $0.status != nil } }
+    // A member that is cut off from the others still answers clients, but its vote arrives nowhere.
+    let up = others.count { other in entries.contains { $0.member?.id == other.id && $0.knowsLeader } }
     let shortage = up < quorum ? ", and only \(up) would be" : ""
     return "\(entry.name) \(condition); \(quorum) of \(others.count) members must then be up for writes\(shortage)"
   }

@@ -29,7 +29,7 @@ extension Command {
         try await invocation.keyAtRevision(invocation.words[0])
       }
     guard let revision = typed, revision != 0 else {
-      let flag = invocation[prefix] ? "--prefix " : ""
+      let flag = invocation[prefix] ? "--dry-run --prefix " : ""
       throw ShellError.badArguments(
         "revert needs a revision", remedy: "for example revert \(flag)\(Quoting.argument(key))@-1",
         at: invocation.words[0])

@@ -17,7 +17,8 @@ extension Command {
     }
     let tooLarge = ShellError(
       "\(write.title) wrote too many keys for one transaction",
-      remedy: "revert --prefix PREFIX@\(max(1, (write.revisions.min() ?? 1) - 1)) takes several")
+      remedy: "revert --prefix PREFIX@\(max(1, (write.revisions.min() ?? 1) - 1)) --dry-run shows a way back, "
+        + "which also takes back what others have written there since")
     if write.isTooLarge { throw tooLarge }
     var leases = LeaseCache(etcd: invocation.etcd)
     var batch = WriteBatch()
