@@ -110,6 +110,7 @@ let package = Package(
     wing(
       "Shell",
       .systemLibrary(name: "CEditline"),
+      .systemLibrary(name: "CSpawn"),
       .target(name: "LineEditing", dependencies: ["Platform", "CEditline"]),
       .target(name: "ManualPages"),
       .target(name: "ShellLanguage", dependencies: ["Essentials", "GoText", "EtcdAPI"]),
@@ -120,7 +121,7 @@ let package = Package(
         name: "EtcdShell",
         dependencies: [
           "Essentials", "Platform", "GoText", "ManPages", "EtcdAPI", "EtcdClient", "AccessControl", "LineEditing",
-          "ShellLanguage", "ShellOutput", "ManualPages", "DiskIO", "BoltFile", crypto, protobuf,
+          "ShellLanguage", "ShellOutput", "ManualPages", "DiskIO", "BoltFile", "CSpawn", crypto, protobuf,
         ])
     ),
     [

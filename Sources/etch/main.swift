@@ -26,6 +26,7 @@ if isEtcd || words.dropFirst().first == "serve" {
   exit(await command.run())
 }
 
+InheritedDescriptors.record()
 ProcessArguments.hide(SecretArguments.starts(in: arguments), in: arguments)
 let shell = Shell(localNodes: .embedded) { ServeFlag.all }
 exit(await shell.run(arguments: arguments, environment: environment))

@@ -34,6 +34,7 @@ struct HistoryFile {
 
   /// Reads new entries. A missing file is an empty history.
   mutating func refresh() throws(Failure) -> Update {
+    if isDeviceOrPipe { return .added([]) }
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else {
       if errno == ENOENT { return .added([]) }
@@ -46,6 +47,7 @@ struct HistoryFile {
 
   /// Appends an entry, and returns new entries of other sessions.
   mutating func append(_ entry: String) throws(Failure) -> Update {
+    if isDeviceOrPipe { return .added([]) }
     let descriptor = try openLocked()
     defer { close(descriptor) }
     let update = try readUpdate(descriptor)
@@ -58,6 +60,13 @@ struct HistoryFile {
     entriesRead += 1
     if entriesRead > limit + max(limit / 4, 16) { try trim(descriptor) }
     return update
+  }
+
+  /// People turn a history off with a link to /dev/null. Others need that device, so it must get no other mode, and must
+  /// not be replaced by a trimmed file.
+  private var isDeviceOrPipe: Bool {
+    var status = stat()
+    return stat(path, &status) == 0 && ![S_IFREG, S_IFDIR].contains(status.st_mode & S_IFMT)
   }
 
   /// Opens the file for appending, creates it if necessary, and locks it.
@@ -114,15 +123,18 @@ struct HistoryFile {
     let text = ([HistoryText.header] + kept.map { String(decoding: $0, as: UTF8.self) }).joined(separator: "\n") + "\n"
 
     let temporary = path + ".\(getpid()).new"
-    let replacement = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+    unlink(temporary)
+    let replacement = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard replacement >= 0 else { throw failure() }
     defer { close(replacement) }
+    // Under sudo, this may be another user's history.
+    var status = stat()
+    if fstat(descriptor, &status) == 0 { _ = fchown(replacement, status.st_uid, status.st_gid) }
     guard SystemCalls.write(text, to: replacement), fsync(replacement) == 0, rename(temporary, path) == 0 else {
       let failure = failure()
       unlink(temporary)
       throw failure
     }
-    var status = stat()
     fstat(replacement, &status)
     readFile = status.st_ino
     readOffset = text.utf8.count

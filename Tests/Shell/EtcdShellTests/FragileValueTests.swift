@@ -33,9 +33,11 @@ struct FragileValueTests {
     try FileManager.default.removeItem(atPath: file)
   }
 
-  @Test("An encrypted value of Kubernetes is not opened in an editor")
-  func encrypted() async throws {
-    let output = try await edit("k8s:enc:aescbc:v1:key1:x", "touch")
+  @Test(
+    "A value of Kubernetes that is encrypted or in CBOR is not opened in an editor",
+    arguments: ["k8s:enc:aescbc:v1:key1:red", #"$'\xd9\xd9\xf7\xa1\x45color\x43red'"#])
+  func opaque(value: String) async throws {
+    let output = try await edit(value, "sed -i s/red/green/")
     #expect(output.status == 4)
     #expect(output.errorText.hasSuffix(" in a form that cannot be read here\n  remedy: change it with kubectl\n"))
   }

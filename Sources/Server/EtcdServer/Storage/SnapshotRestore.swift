@@ -121,7 +121,10 @@ extension SnapshotRestore {
     }
     let latest = last.prefix(8).reduce(Int64(0)) { $0 << 8 | Int64($1) }
     let (main, isTooHigh) = latest.addingReportingOverflow(revisionBump)
-    if isTooHigh { throw EtcdError(.invalidArgument, "revision \(latest) cannot be raised by \(revisionBump)") }
+    // Later writes need revisions, too.
+    if isTooHigh || main > .max - 1 << 48 {
+      throw EtcdError(.invalidArgument, "revision \(latest) cannot be raised by \(revisionBump)")
+    }
     let bumped = Revision(main: main, sub: 0)
     var key: [UInt8] = []
     Record.revisionBump(to: bumped).encodeRevision(into: &key)

@@ -1,3 +1,4 @@
+import CSpawn
 import Dispatch
 import Platform
 import ShellLanguage
@@ -133,6 +134,17 @@ enum ChildProcess {
         posix_spawn_file_actions_adddup2(&actions, output, stream)
       }
     }
+    // NIO's sockets stay open across exec. A program would keep a node's port taken, and could use the connections.
+    let inherited = InheritedDescriptors.all
+    #if canImport(Darwin)
+      let closesOthers = POSIX_SPAWN_CLOEXEC_DEFAULT
+      for descriptor in inherited { posix_spawn_file_actions_addinherit_np(&actions, descriptor) }
+    #else
+      let closesOthers: Int32 = 0
+      let end = (inherited.max() ?? STDERR_FILENO) + 1
+      for own in 0..<end where !inherited.contains(own) { posix_spawn_file_actions_addclose(&actions, own) }
+      posix_spawn_file_actions_addclosefrom_np(&actions, end)
+    #endif
     posix_spawnattr_init(&attributes)
     defer { posix_spawnattr_destroy(&attributes) }
     var signals = sigset_t()
@@ -141,7 +153,7 @@ enum ChildProcess {
     // Ignored in this process, but programs expect SIGPIPE to end them when their reader has gone.
     sigaddset(&signals, SIGPIPE)
     posix_spawnattr_setsigdefault(&attributes, &signals)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
+    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | closesOthers))
     var pid: pid_t = 0
     let code = posix_spawnp(&pid, words[0], &actions, &attributes, &arguments, &variables)
     guard code == 0 else { throw ShellError("cannot run \(words[0]): \(String(cString: strerror(code)))") }

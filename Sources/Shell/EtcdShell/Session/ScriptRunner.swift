@@ -53,7 +53,9 @@ struct ScriptRunner {
   private var goesOn: Bool { isStartFile || session.settings.keepsGoing }
 
   private func mayWrite(_ statement: Statement) throws -> Bool {
-    do { return try session.mayWrite(statement) } catch { throw PasswordMask(statement).applied(to: error) }
+    do { return try session.innermost(of: statement).command.writes } catch {
+      throw PasswordMask(statement).applied(to: error)
+    }
   }
 
   private func run(_ statement: Statement) async throws {

@@ -205,13 +205,13 @@ package final class Session: Sendable {
     try variables.replace(in: &words, range)
   }
 
-  /// True if the statement's command may write, or the one that it runs: `time put /a 1`.
-  func mayWrite(_ statement: Statement) throws(ShellError) -> Bool {
+  /// The command that does a statement's work: `put /a 1` of `time put /a 1`. Guards must ask this one.
+  func innermost(of statement: Statement) throws(ShellError) -> CommandTable.Parsed {
     let parsed = try table.parse(try resolved(statement), Settings())
-    guard [Command.time, .repeat, .let].contains(where: { $0 === parsed.command }), let words = parsed.innerWords else {
-      return parsed.command.writes
-    }
-    return try mayWrite(Statement(words: words))
+    guard [Command.time, .repeat, .let, .every].contains(where: { $0 === parsed.command }),
+      let words = parsed.innerWords
+    else { return parsed }
+    return try innermost(of: Statement(words: words))
   }
 
   /// - Parameters:
@@ -227,6 +227,7 @@ package final class Session: Sendable {
     let console = other ?? console
     if command.writes, !parsed.flags[DryRun.flag] {
       try settings.checkWrite(by: command, at: viewpoint.revision, mode)
+      try parsed.refuseEmptyVariable()
     }
     if isBackground, !command.runsInBackground {
       throw ShellError.badArguments(

@@ -58,3 +58,20 @@ struct Variables: Sendable {
     }
   }
 }
+
+extension CommandTable.Parsed {
+  /// The flags that make a command's first key the beginning of many.
+  private static let wideningFlags = ["prefix", "from-key", "range", "recursive"].map { Flag.bool($0, "") }
+
+  /// Refuses a write to all keys that is caused by an empty variable: `del --prefix $name`.
+  func refuseEmptyVariable() throws(ShellError) {
+    guard words.contains(where: { $0.origin == .variable }),
+      let (parameter, word) = zip(command.parameters, words).first(where: \.0.isKey), word.origin == .variable,
+      word.bytes.isEmpty || parameter.kind == .pastKey && word.bytes.lastIndex(of: UInt8(ascii: "@")) == 0,
+      Self.wideningFlags.contains(where: { flags[$0] })
+    else { return }
+    throw .badArguments(
+      "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",
+      remedy: "check the `let` that sets it", at: word)
+  }
+}

@@ -3,14 +3,17 @@ import ShellLanguage
 
 /// A kind of value that is easily damaged in an editor, so that programs can no longer read it.
 public enum FragileForm: Sendable {
-  /// A binary value of Kubernetes' API server: protobuf, or encrypted.
+  /// A binary value of Kubernetes' API server: protobuf, CBOR, or encrypted.
   case kubernetes
   case protobuf
   case json
 
+  /// The tag by which CBOR describes itself (RFC 8949, 3.4.6).
+  private static let cborMark: [UInt8] = [0xd9, 0xd9, 0xf7]
+
   /// Nil for plain text, and for bytes of unknown meaning.
   public init?(of value: Data) {
-    if value.starts(with: "k8s\0".utf8) || value.starts(with: "k8s:enc:".utf8) {
+    if value.starts(with: "k8s\0".utf8) || value.starts(with: "k8s:enc:".utf8) || value.starts(with: Self.cborMark) {
       self = .kubernetes
     } else if PrettyJSON.isObjectOrArray(value) {
       self = .json

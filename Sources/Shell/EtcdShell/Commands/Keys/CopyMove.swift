@@ -49,7 +49,7 @@ extension Invocation {
         for kv in page {
           let name = new + kv.key.dropFirst(old.count)
           let condition: Compare? = replaced.map { revision in
-            .with { ($0.key, $0.target, $0.result, $0.modRevision) = (name, .mod, .less, revision + 1) }
+            .with { ($0.key, $0.target, $0.result, $0.modRevision) = (name, .mod, .less, min(revision, .max - 1) + 1) }
           }
           try await writer.write(
             operations(kv, name), for: kv, ifModifiedAt: kv.modRevision, and: condition.map { [$0] } ?? [])

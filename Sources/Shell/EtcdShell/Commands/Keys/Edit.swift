@@ -11,7 +11,7 @@ extension Command {
       Creates a missing key, and keeps the key's lease. Refuses changes that make a protobuf message unreadable.
 
       An object that Kubernetes keeps as protobuf is edited as `get` shows it. Its values can be changed; anything else is
-      refused. kubectl is the better way while the API server works.
+      refused, as are objects in CBOR and encrypted ones. kubectl is the better way while the API server works.
       """,
     examples: ["set /app/port 8080", "edit /app/port"], writes: true
   ) { invocation in

@@ -176,7 +176,14 @@ struct TransactionReader {
       }
       operation.requestPut = try await nested.putRequest()
     case "get": operation.requestRange = try await nested.rangeRequest()
-    default: operation.requestDeleteRange = try nested.deleteRequest()
+    default:
+      if nested[DeleteFlags.dryRun] {
+        throw ShellError(
+          "del --dry-run cannot be part of a transaction", remedy: "run it by itself to see the keys",
+          at: nested.word(of: DeleteFlags.dryRun))
+      }
+      try parsed.refuseEmptyVariable()
+      operation.requestDeleteRange = try nested.deleteRequest()
     }
     return operation
   }

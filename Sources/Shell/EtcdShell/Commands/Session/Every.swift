@@ -16,7 +16,7 @@ extension Command {
     let session = invocation.session
     let parsed = try session.table.parse(
       session.resolved(Statement(words: Array(invocation.words.dropFirst()))).words)
-    if parsed.command.writes {
+    if try session.innermost(of: Statement(words: Array(invocation.words.dropFirst()))).command.writes {
       throw ShellError.badArguments(
         "every is for commands that only read", remedy: "repeat COUNT PAUSE COMMAND runs any command",
         at: invocation.words[1])

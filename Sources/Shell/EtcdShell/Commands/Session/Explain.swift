@@ -13,13 +13,14 @@ extension Command {
     let session = invocation.session
     let words = try session.resolved(Statement(words: invocation.words)).words
     let parsed = try session.table.parse(words)
-    let command = parsed.command
+    let inner = try session.innermost(of: Statement(words: invocation.words))
+    let command = inner.command
     let runsAnother = command.parameters.last?.kind == .command
     guard command.place != .session || runsAnother, command.name != "explain" else {
       throw ShellError("\(command.name) only affects this session, and sends nothing to etcd", at: words[0])
     }
-    let hasFile = command.flags.contains { $0.kind == .file && parsed.flags.isGiven($0) }
-    guard !hasFile, !command.parameters.contains(where: { $0.kind == .file }), parsed.wordsBeforeDashes == nil else {
+    let hasFile = command.flags.contains { $0.kind == .file && inner.flags.isGiven($0) }
+    guard !hasFile, !command.parameters.contains(where: { $0.kind == .file }), inner.wordsBeforeDashes == nil else {
       throw ShellError(
         "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
     }
