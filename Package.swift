@@ -94,7 +94,8 @@ let package = Package(
       .target(
         name: "ServerProcess",
         dependencies: [
-          "Platform", "GoText", "PeerTransport", "EtcdServices", "EtcdServer", "TransportSecurity", "EtcdAPI",
+          "Essentials", "Platform", "GoText", "PeerTransport", "EtcdServices", "EtcdServer", "TransportSecurity",
+          "EtcdAPI",
           "GRPCWire", "DiskIO", "Metrics", "ManPages", nioCore, nioPosix, nioSSL, logging,
         ])
     ),

@@ -6,7 +6,7 @@ function __etch_words
     for word in (commandline -opc)[2..]
         if test $skip = 1
             set skip 0
-        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --nodes --listen --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --rev --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --lease --ttl --if-rev --depth -L --count --timeout --peer-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --metrics --logger --log-outputs --log-level --log-format --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --log-output
+        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --nodes --listen --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --rev --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --lease --ttl --if-rev --depth -L --count --timeout --peer-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
             set skip 1
         else if not string match -q -- '-*' $word
             echo $word
@@ -191,6 +191,9 @@ complete -c etch -n '__etch_at serve' -l max-concurrent-streams -x -d 'the maxim
 complete -c etch -n '__etch_at serve' -l grpc-keepalive-min-time -x -d 'the minimum time between a client\'s pings'
 complete -c etch -n '__etch_at serve' -l grpc-keepalive-interval -x -d 'the time after which a silent client is pinged; 0 for never'
 complete -c etch -n '__etch_at serve' -l grpc-keepalive-timeout -x -d 'the time that a client has to answer a ping; 0 for no limit'
+complete -c etch -n '__etch_at serve' -l socket-reuse-port -d 'set SO_REUSEPORT on listeners'
+complete -c etch -n '__etch_at serve' -l raft-read-timeout -x -d 'the read timeout of connections to peers; at least 5s'
+complete -c etch -n '__etch_at serve' -l raft-write-timeout -x -d 'the write timeout of connections to peers; at least 5s'
 complete -c etch -n '__etch_at serve' -l initial-advertise-peer-urls -x -d 'the URLs at which peers reach this member; its ID derives from them'
 complete -c etch -n '__etch_at serve' -l initial-cluster -x -d 'the first members as NAME=PEER-URL,NAME=PEER-URL, the same for each of them'
 complete -c etch -n '__etch_at serve' -l initial-cluster-state -x -a 'new existing' -d 'new to start a cluster, existing to join one'
@@ -201,6 +204,7 @@ complete -c etch -n '__etch_at serve' -l max-learners -x -d 'the largest number 
 complete -c etch -n '__etch_at serve' -l pre-vote -d 'start an election only if a majority would vote for this member'
 complete -c etch -n '__etch_at serve' -l auto-compaction-retention -x -d 'the history to keep: a time such as 30m, a number of hours, or a number of revisions; 0 for all'
 complete -c etch -n '__etch_at serve' -l auto-compaction-mode -x -d 'periodic to keep history for a time, revision to keep a number'
+complete -c etch -n '__etch_at serve' -l v2-deprecation -x -a 'not-yet write-only write-only-drop-data write-only-skip-check gone' -d 'write-only-drop-data and write-only-skip-check delete the keys of the v2 store; the others refuse them'
 complete -c etch -n '__etch_at serve' -l cert-file -r -F -d 'the server\'s certificate for clients (PEM)'
 complete -c etch -n '__etch_at serve' -l key-file -r -F -d 'the key of that certificate (PEM)'
 complete -c etch -n '__etch_at serve' -l client-cert-auth -d 'require a certificate from clients'
@@ -228,20 +232,25 @@ complete -c etch -n '__etch_at serve' -l auth-token -x -d 'the kind of token: si
 complete -c etch -n '__etch_at serve' -l bcrypt-cost -x -d 'the cost of hashing a password, from 4 to 31'
 complete -c etch -n '__etch_at serve' -l auth-token-ttl -x -d 'seconds after which an unused simple token expires'
 complete -c etch -n '__etch_at serve' -l listen-metrics-urls -x -d 'additional URLs for /metrics and /health'
+complete -c etch -n '__etch_at serve' -l listen-client-http-urls -x -d 'additional URLs for the gateway, /metrics and /health'
 complete -c etch -n '__etch_at serve' -l metrics -x -d 'basic, or extensive for histograms of calls'
 complete -c etch -n '__etch_at serve' -l enable-grpc-gateway -d 'serve the JSON gateway'
 complete -c etch -n '__etch_at serve' -l logger -x -d 'only zap is supported'
 complete -c etch -n '__etch_at serve' -l log-outputs -x -d 'stderr, stdout, or files, separated by commas; default is stderr'
 complete -c etch -n '__etch_at serve' -l log-level -x -d 'debug, info, warn, error, panic or fatal'
 complete -c etch -n '__etch_at serve' -l log-format -x -a 'json console' -d 'json, or console for readable lines'
+complete -c etch -n '__etch_at serve' -l enable-log-rotation -d 'rotate the files of --log-outputs'
+complete -c etch -n '__etch_at serve' -l log-rotation-config-json -x -d 'the options of the rotation; compress has no effect'
 complete -c etch -n '__etch_at serve' -l feature-gates -x -d 'features to enable or disable, such as InitialCorruptCheck=true,CompactHashCheck=true'
 complete -c etch -n '__etch_at serve' -l experimental-initial-corrupt-check -d 'compare the data with peers before serving'
 complete -c etch -n '__etch_at serve' -l experimental-corrupt-check-time -x -d 'the time between comparisons of data with peers'
-complete -c etch -n '__etch_at serve' -l experimental-compact-hash-check-enabled -d 'keep hashes of compacted data, and compare them with peers'
+complete -c etch -n '__etch_at serve' -l experimental-compact-hash-check-enabled -d 'compare the hashes of compacted data with peers'
 complete -c etch -n '__etch_at serve' -l experimental-compact-hash-check-time -x -d 'the time between these comparisons'
+complete -c etch -n '__etch_at serve' -l experimental-enable-lease-checkpoint -d 'tell peers every 5 minutes how long leases have left, so that elections don\'t renew them'
 complete -c etch -n '__etch_at serve' -l experimental-peer-skip-client-san-verification -d 'accept peers whose certificate doesn\'t contain the address they connect from'
 complete -c etch -n '__etch_at serve' -l experimental-watch-progress-notify-interval -x -d 'the time between progress notifications on a watch without events'
 complete -c etch -n '__etch_at serve' -l experimental-warning-apply-duration -x -d 'the time after which a slow request is logged'
+complete -c etch -n '__etch_at serve' -l experimental-warning-unary-request-duration -x -d 'the time after which a slow call is logged'
 complete -c etch -n '__etch_at serve' -l force-new-cluster -d 'make this member the only one of its cluster'
 complete -c etch -n '__etch_at serve' -l debug -d 'etcd 3.4\'s name for --log-level debug'
 complete -c etch -n '__etch_at serve' -l log-output -x -d 'etcd 3.4\'s name for --log-outputs'

@@ -79,7 +79,7 @@ private final class Target {
         "\"\($0.1)\":\"…\""
       }
       // etcd has this field since 3.6.
-      .replacing(#/,"dbSizeQuota":"\d+"/#, with: "")
+      .replacing(#/,"(dbSizeQuota|storageVersion|hash_revision)":"[\d.]+"/#, with: "")
       .replacing(#/"token":"[^"]+"/#, with: "\"token\":\"…\"")
       // Member IDs differ. Lease IDs don't, because the requests contain them.
       .replacing(#/"ID":"\d{12,}"/#, with: "\"ID\":\"…\"")

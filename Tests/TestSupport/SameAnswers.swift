@@ -69,7 +69,9 @@ extension RandomOperations.Operation {
         response.leases.sort { $0.id < $1.id }
         return Answer(response)
       case .hash(let request):
-        let response = try await etcd.hashKV(request, at: etcd.endpoints[0])
+        var response = try await etcd.hashKV(request, at: etcd.endpoints[0])
+        // A field of etcd 3.6.
+        response.hashRevision = 0
         // etcd refused the compacted revision itself until 3.5.6.
         if request.revision != 0, request.revision == response.compactRevision { throw .compacted }
         return Answer(response)

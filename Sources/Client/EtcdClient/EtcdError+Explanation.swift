@@ -57,6 +57,7 @@ extension EtcdError {
         cause: "the token has expired, or the server's key doesn't fit its signature",
         remedy: "give a new one with --auth-jwt-token")
     }
+    if message == EtcdError.downgradeUnsupported.message { return .downgradeUnsupported }
     if let (cause, remedy) = EtcdError.explanations[key] { return explained(cause: cause, remedy: remedy) }
     switch (message, facts.user) {
     case (EtcdError.userEmpty.message, _):

@@ -13,12 +13,14 @@ public struct ClientListener: Sendable {
   ///   - takesPlainText: whether clients may connect without TLS.
   ///   - limits: per-connection limits; the node sets the maximum message size.
   ///   - http: answers requests that are not gRPC.
+  ///   - sharesPort: whether other processes may listen on the same port.
   ///   - isReading: whether connections are accepted at once. Otherwise they wait for ``setReading(_:)``.
   ///   - openConnections: lists the connections, also those of other ports.
   ///   - report: called for connections that ended with an error.
   public static func bind(
     _ address: NetworkAddress, tls: ServerTLS? = nil, takesPlainText: Bool = false, limits: ServerLimits = .etcd,
-    node: EtcdNode, calls: any CallRouter, http: any HTTPRouter, group: any EventLoopGroup, isReading: Bool = true,
+    node: EtcdNode, calls: any CallRouter, http: any HTTPRouter, group: any EventLoopGroup, sharesPort: Bool = false,
+    isReading: Bool = true,
     openConnections: OpenConnections = OpenConnections(),
     report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in }
   ) async throws -> ClientListener {
@@ -29,7 +31,7 @@ public struct ClientListener: Sendable {
     return ClientListener(
       listener: try await .bind(
         address, tls: tls, takesPlainText: takesPlainText, limits: limits, calls: calls, http: http, group: group,
-        isReading: isReading, openConnections: openConnections, report: report))
+        sharesPort: sharesPort, isReading: isReading, openConnections: openConnections, report: report))
   }
 
   /// The address of the port.

@@ -76,9 +76,9 @@ final class IncomingStream: ResponseReceiver {
 
   /// Closes the connection if nothing arrives for too long.
   private func watchSilence() {
-    timer = context.loop.assumeIsolated().scheduleTask(deadline: lastHeard + OutgoingStream.silence) { [weak self] in
+    timer = context.loop.assumeIsolated().scheduleTask(deadline: lastHeard + context.timeouts.read) { [weak self] in
       guard let self else { return }
-      if .now() - lastHeard >= OutgoingStream.silence { connection?.close() } else { watchSilence() }
+      if .now() - lastHeard >= context.timeouts.read { connection?.close() } else { watchSilence() }
     }
   }
 

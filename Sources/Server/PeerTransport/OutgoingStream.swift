@@ -12,11 +12,11 @@ final class OutgoingStream {
   private static let maxWaiting = (messages: 4096, bytes: 64 << 20)
   /// The bytes passed to the socket at a time, while it accepts them.
   private static let portion = 256 << 10
-  /// The time without data after which the other member considers the stream broken.
-  static let silence = TimeAmount.seconds(5)
 
   let kind: StreamKind
   private let exchange: HTTPExchange
+  /// How long the other member may read nothing.
+  private let timeout: TimeAmount
   private let sentBytes: (Int) -> Void
   private var encoder: StreamEncoder
   private var buffer = ByteBuffer()
@@ -29,10 +29,12 @@ final class OutgoingStream {
 
   /// - Parameter exchange: the request for the stream, which gets its response head here.
   init(
-    _ kind: StreamKind, _ exchange: HTTPExchange, sentBytes: @escaping (Int) -> Void, whenEnded: @escaping () -> Void
+    _ kind: StreamKind, _ exchange: HTTPExchange, timeout: TimeAmount, sentBytes: @escaping (Int) -> Void,
+    whenEnded: @escaping () -> Void
   ) {
     self.kind = kind
     self.exchange = exchange
+    self.timeout = timeout
     self.sentBytes = sentBytes
     self.whenEnded = whenEnded
     encoder = StreamEncoder(kind)
@@ -83,14 +85,16 @@ final class OutgoingStream {
   }
 
   private func scheduleHeartbeat() {
-    heartbeat = exchange.eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(Self.silence.nanoseconds / 3)) {
+    heartbeat = exchange.eventLoop.assumeIsolated().scheduleTask(
+      in: .nanoseconds(PeerTimeouts.shortest.nanoseconds / 3)
+    ) {
       [weak self] in self?.beat()
     }
   }
 
   private func beat() {
     if let blockedSince {
-      if .now() - blockedSince > Self.silence {
+      if .now() - blockedSince > timeout {
         exchange.abort()
         return ended()
       }

@@ -12,6 +12,7 @@ final class PeerContext {
   let metrics: PeerMetrics
   let logger: Logger
   let files: TemporaryFiles
+  let timeouts: PeerTimeouts
   let connectedSince: ConnectionTimes
   /// Nil once the node is gone. Messages are then dropped.
   private(set) var node: (any NetworkNode)?
@@ -20,7 +21,7 @@ final class PeerContext {
   init(
     _ node: any NetworkNode, identity: PeerIdentity, caller: HTTPCaller, metrics: PeerMetrics,
     connectedSince: ConnectionTimes, logger: Logger,
-    files: TemporaryFiles
+    files: TemporaryFiles, timeouts: PeerTimeouts
   ) {
     self.node = node
     self.identity = identity
@@ -29,6 +30,7 @@ final class PeerContext {
     self.connectedSince = connectedSince
     self.logger = logger
     self.files = files
+    self.timeouts = timeouts
   }
 
   var loop: any EventLoop { caller.dialer.loop }

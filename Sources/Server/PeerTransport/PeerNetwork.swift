@@ -28,6 +28,9 @@ public final class PeerNetwork: Sendable {
     public var tls: TLSSettings?
     /// The folder for snapshots in transit, which are files without names; nil to keep them in memory.
     public var snapshotFolder: String?
+    /// Whether other processes may listen on the same ports: etcd's `--socket-reuse-port`.
+    public var sharesPorts = false
+    public var timeouts = PeerTimeouts()
     public var logger = Logger(label: "etch.peers") { _ in SwiftLogNoOpLogHandler() }
 
     public init(peerURLs: [String]) { self.peerURLs = peerURLs }
@@ -70,10 +73,10 @@ public final class PeerNetwork: Sendable {
     }
     var limits = ServerLimits()
     limits.maxBodySize = StreamDecoder.maxMessageSize
-    let (log, throttle) = (ConnectionLog(configuration.logger), LogThrottle())
+    let (log, throttle) = (ConnectionLog(configuration.logger, for: .peers), LogThrottle())
     let port = try await Listener.bind(
       address, tls: usesTLS ? tls?.serverTLS : nil, limits: limits, calls: NoCalls(),
-      http: PeerRouter(connections: connections), group: loop
+      http: PeerRouter(connections: connections), group: loop, sharesPort: configuration.sharesPorts
     ) { problem, peer in
       if throttle.isDue("\(peer.address?.ipAddress ?? "") \(problem)") { log.report(problem, peer) }
     }
@@ -90,7 +93,8 @@ public final class PeerNetwork: Sendable {
     loop.execute { [self] in
       let context = PeerContext(
         node, identity: identity, caller: HTTPCaller(Dialer(loop: loop, tls: tls)), metrics: counts,
-        connectedSince: times, logger: configuration.logger, files: TemporaryFiles(in: configuration.snapshotFolder))
+        connectedSince: times, logger: configuration.logger, files: TemporaryFiles(in: configuration.snapshotFolder),
+        timeouts: configuration.timeouts)
       links.begin(PeerConnections(context), at: connections)
     }
     return links

@@ -86,7 +86,7 @@ final class RemoteMember {
   func attach(_ kind: StreamKind, _ exchange: HTTPExchange) {
     outgoing[kind]?.end()
     outgoing[kind] = OutgoingStream(
-      kind, exchange, sentBytes: { [sentBytes] in sentBytes.add($0) },
+      kind, exchange, timeout: context.timeouts.write, sentBytes: { [sentBytes] in sentBytes.add($0) },
       whenEnded: { [weak self] in
         guard let self else { return }
         outgoing[kind] = nil

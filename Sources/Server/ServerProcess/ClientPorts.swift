@@ -29,7 +29,9 @@ public struct ClientPorts: Sendable {
     _ settings: ServerSettings, for node: EtcdNode, connections: OpenConnections = OpenConnections(), _ logger: Logger
   ) async throws -> ClientPorts {
     ProcessMetrics.register(in: node.metrics.registry)
-    let services = ServiceRouter(node, certificatesNameUsers: settings.values.bool("client-cert-auth"))
+    let services = ServiceRouter(
+      node, certificatesNameUsers: settings.values.bool("client-cert-auth"),
+      slowCalls: SlowCallLog(logger, limit: settings.slowCallDuration))
     let calls = AdmissionRouter(
       MetricsRouter(
         services, metrics: node.metrics.registry, measuresTime: settings.values["metrics"] == "extensive"),
@@ -37,7 +39,7 @@ public struct ClientPorts: Sendable {
     let http = ClientHTTP(node, calls: calls, configuration: settings.httpConfiguration)
     var ports = ClientPorts()
     let tls = try settings.reloadingClientTLS(logger)
-    let log = ConnectionLog(logger)
+    let log = ConnectionLog(logger, for: .clients)
     func bind(
       _ url: EtcdURL, takesPlainText: Bool = false, _ calls: any CallRouter, _ http: ClientHTTP,
       on group: any EventLoopGroup, isReading: Bool
@@ -45,15 +47,18 @@ public struct ClientPorts: Sendable {
       let listener = try await url.bind { address in
         try await ClientListener.bind(
           address, tls: url.scheme.isTLS ? tls : nil, takesPlainText: takesPlainText, limits: settings.connectionLimits,
-          node: node, calls: calls, http: http, group: group, isReading: isReading,
+          node: node, calls: calls, http: http, group: group, sharesPort: settings.values.bool("socket-reuse-port"),
+          isReading: isReading,
           openConnections: connections, report: log.report)
       }
       ports.urls.append(url.withPort(listener.port))
       return listener
     }
     do {
-      for url in settings.listenClientURLs {
-        let other = settings.listenClientURLs.first { $0 != url && $0.address == url.address && $0.port != 0 }
+      let urls = settings.listenClientURLs + settings.listenClientHTTPURLs
+      for (index, url) in urls.enumerated() {
+        let calls: any CallRouter = index < settings.listenClientURLs.count ? calls : NoCalls()
+        let other = urls.first { $0 != url && $0.address == url.address && $0.port != 0 }
         // One port serves both `http` and `https`.
         if let other, !url.scheme.isTLS, other.scheme.isTLS {
           ports.urls.append(url.text)
@@ -156,7 +161,9 @@ extension ServerSettings {
   fileprivate func reloadingClientTLS(_ logger: Logger) throws -> ServerTLS? {
     warnOfUnusedTLS(logger)
     let settings = try clientTLS(logger)
-    guard let url = (listenClientURLs + listenMetricsURLs).first(where: \.scheme.isTLS) else { return nil }
+    guard let url = (listenClientURLs + listenClientHTTPURLs + listenMetricsURLs).first(where: \.scheme.isTLS) else {
+      return nil
+    }
     guard let settings else {
       throw EtcdError.refusal(
         "TLS key/cert (--cert-file, --key-file) must be provided for client url \(url.text) with HTTPS scheme",

@@ -54,7 +54,10 @@ struct RunningServer {
       let others = initialMembers.filter { $0.name != settings.name }.flatMap(\.peerURLs)
       // When a whole cluster starts, the other members usually don't respond yet.
       if !others.isEmpty, let running = try? await peers.fetchCluster(from: others, timeout: .seconds(1)) {
-        try checkNewness(settings, in: running.members)
+        // With another token, this is another cluster, even at the same addresses.
+        let id = MemberIdentity.memberID(
+          peerURLs: settings.advertisePeerURLs.map(\.text), clusterToken: settings.clusterToken)
+        try checkNewness(of: running.members.first { $0.id == id })
       }
       return .together(initialMembers)
     case .existing(let others):
@@ -67,16 +70,16 @@ struct RunningServer {
           remedy: "the cluster has \(cluster.members.count) members, but --initial-cluster names \(others.count + 1): "
             + "use the list that `member add` printed")
       }
-      try checkNewness(settings, in: cluster.members)
+      let own = Set(settings.advertisePeerURLs.map(\.text))
+      try checkNewness(of: cluster.members.first { Set($0.peerUrls) == own })
       return .joining(clusterID: cluster.clusterID, members: cluster.members)
     }
   }
 
   /// Refuses to start a known member with an empty folder: it would have forgotten its votes, and could vote twice in a
   /// term.
-  private static func checkNewness(_ settings: ServerSettings, in members: [Member]) throws(EtcdError) {
-    let own = Set(settings.advertisePeerURLs.map(\.text))
-    guard let member = members.first(where: { Set($0.peerUrls) == own }), !member.clientUrls.isEmpty else { return }
+  private static func checkNewness(of member: Member?) throws(EtcdError) {
+    guard let member, !member.clientUrls.isEmpty else { return }
     throw EtcdError.refusal(
       "member \(String(member.id, radix: 16)) has already been bootstrapped",
       remedy: "start it with its old data folder; if that is lost and the other members have a quorum, "
@@ -136,7 +139,7 @@ struct RunningServer {
 
   private static func logReadiness(_ settings: ServerSettings, _ logger: Logger) {
     logger.info("ready to serve client requests")
-    for url in settings.listenClientURLs {
+    for url in settings.listenClientURLs + settings.listenClientHTTPURLs {
       let message: Logger.Message =
         url.scheme.isTLS
         ? "serving client traffic securely" : "serving client traffic insecurely; this is strongly discouraged!"

@@ -153,9 +153,13 @@ public struct ServeCommand: Sendable {
         "unrecognized level: \(GoValue.quoted(name))", remedy: "give debug, info, warn, error, panic or fatal")
     }
     let outputs = values.list(values.isSet("log-output") ? "log-output" : "log-outputs")
-    let sink = try LogSink(outputs: outputs.isEmpty ? ["default"] : outputs)
+    let sink = try LogSink(outputs: outputs.isEmpty ? ["default"] : outputs, rotation: rotation(values))
     let format = ZapLogHandler.Format(rawValue: values["log-format"])!
     return Logger(label: "etch") { _ in ZapLogHandler(to: sink, format: format, logLevel: level) }
+  }
+
+  private static func rotation(_ values: FlagValues) -> LogRotation? {
+    values.bool("enable-log-rotation") ? LogRotation(json: values["log-rotation-config-json"]) : nil
   }
 
   private static func logFlagsWithoutEffect(_ values: FlagValues, _ logger: Logger) {
@@ -165,6 +169,11 @@ public struct ServeCommand: Sendable {
     }
     for (flag, text) in values.flags {
       if case .none(let reason) = flag.effect, !flag.isStandard(text) { log(flag.name, flag.logged(text), reason) }
+    }
+    if values.bool("enable-log-rotation"), rotation(values) == nil {
+      log("enable-log-rotation", "true", "--log-rotation-config-json is not valid")
+    } else if rotation(values)?.compresses == true {
+      log("log-rotation-config-json", "compress", "rotated files are not compressed")
     }
     for (feature, reason) in FeatureGates.fixed(in: values["feature-gates"]) { log("feature-gates", feature, reason) }
   }

@@ -30,7 +30,9 @@ extension ServerSettings {
     let progressInterval = values.duration("experimental-watch-progress-notify-interval")
     // etcd's shortest interval.
     if progressInterval > .zero { configuration.progressNotifyInterval = max(progressInterval, .milliseconds(100)) }
-    configuration.warningApplyDuration = values.duration("experimental-warning-apply-duration")
+    let slowApply = values.duration("experimental-warning-apply-duration")
+    if slowApply > .zero { configuration.warningApplyDuration = slowApply }
+    if values.bool("experimental-enable-lease-checkpoint") { configuration.leaseCheckpointInterval = .seconds(300) }
     configuration.quotaBackendBytes = values.integer("quota-backend-bytes")
     // Larger limits are derived from this one.
     configuration.maxRequestBytes = min(Int(clamping: values.unsigned("max-request-bytes")), Int.max / 4)
@@ -50,6 +52,9 @@ extension ServerSettings {
     var configuration = PeerNetwork.Configuration(peerURLs: advertisePeerURLs.map(\.text))
     configuration.tls = try peerTLS(logger)
     configuration.logger = logger
+    configuration.sharesPorts = values.bool("socket-reuse-port")
+    configuration.timeouts = PeerTimeouts(
+      read: values.duration("raft-read-timeout"), write: values.duration("raft-write-timeout"))
     configuration.snapshotFolder = FolderStorage.snapshotFolder(dataFolder)
     return configuration
   }
@@ -68,6 +73,11 @@ extension ServerSettings {
       limits.keepAliveTimeout = timeout
     }
     return limits
+  }
+
+  var slowCallDuration: Duration {
+    let given = values.duration("experimental-warning-unary-request-duration")
+    return given > .zero ? given : .milliseconds(300)
   }
 
   var httpConfiguration: ClientHTTP.Configuration {

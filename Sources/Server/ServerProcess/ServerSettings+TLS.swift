@@ -62,7 +62,7 @@ extension ServerSettings {
           + "--\(prefix)trusted-ca-file requires",
         remedy: "give --\(prefix)cert-file and --\(prefix)key-file instead, or leave the others out")
     }
-    let urls = ports == .clients ? listenClientURLs : listenPeerURLs
+    let urls = ports == .clients ? listenClientURLs + listenClientHTTPURLs : listenPeerURLs
     var settings = try TLSSettings.generated(
       in: "\(dataFolder)/fixtures/\(ports == .clients ? "client" : "peer")", on: PosixDisk(keepingOwnerOf: dataFolder),
       for: urls.map { $0.host.isEmpty ? "localhost" : $0.host }, years: values.unsigned("self-signed-cert-validity"),

@@ -10,6 +10,8 @@ struct ServerSettings: Sendable {
   /// A separate folder for the write-ahead log.
   var walFolder: String?
   var listenClientURLs: [EtcdURL]
+  /// Further ports for everything but gRPC.
+  var listenClientHTTPURLs: [EtcdURL]
   var advertiseClientURLs: [EtcdURL]
   var listenPeerURLs: [EtcdURL]
   var advertisePeerURLs: [EtcdURL]
@@ -29,6 +31,9 @@ struct ServerSettings: Sendable {
     listenPeerURLs = values.urls("listen-peer-urls")
     advertisePeerURLs = values.urls("initial-advertise-peer-urls")
     listenMetricsURLs = values.urls("listen-metrics-urls")
+    // The other ports serve HTTP already.
+    let taken = (listenClientURLs + listenMetricsURLs).map(\.address)
+    listenClientHTTPURLs = values.urls("listen-client-http-urls").filter { $0.port == 0 || !taken.contains($0.address) }
     clusterToken = values["initial-cluster-token"]
     initialCluster = values["initial-cluster"]
     if initialCluster.isEmpty { initialCluster = advertisePeerURLs.map { "\(name)=\($0.text)" }.joined(separator: ",") }
@@ -66,7 +71,7 @@ struct ServerSettings: Sendable {
   }
 
   private func checkURLs() throws(EtcdError) {
-    for url in listenPeerURLs + listenClientURLs + listenMetricsURLs {
+    for url in listenPeerURLs + listenClientURLs + listenClientHTTPURLs + listenMetricsURLs {
       if let problem = url.bindProblem {
         throw .refusal(problem, remedy: "listen on an address of this machine, on 0.0.0.0 or on localhost")
       }

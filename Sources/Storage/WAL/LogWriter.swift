@@ -93,13 +93,17 @@ public final class LogWriter {
   }
 
   /// Writes a batch of records and syncs it. The batch is durable when this returns.
-  /// - Parameter nextIndex: the index of the batch's first entry, or of the next one if it has none. A new segment is
-  ///   named after it.
-  public func append(_ records: [LogRecord], nextIndex: UInt64) throws(LogError) {
+  /// - Parameters:
+  ///   - nextIndex: the index of the batch's first entry, or of the next one if it has none. A new segment is named
+  ///     after it.
+  ///   - written: called between the write and the sync.
+  public func append(_ records: [LogRecord], nextIndex: UInt64, written: () -> Void = {}) throws(LogError) {
     if let failure { throw failure }
     do throws(DiskError) {
       if position >= segmentSize { try beginSegment(firstIndex: nextIndex) }
       try write(records)
+      written()
+      try tail.sync()
     } catch {
       failure = .disk(error)
       throw .disk(error)
@@ -134,7 +138,6 @@ public final class LogWriter {
       buffer.append(contentsOf: [UInt8](repeating: 0, count: zeroedEnd - end))
     }
     try tail.write(buffer, at: position)
-    try tail.sync()
     byteCount += end - position
     position = end
   }

@@ -92,3 +92,11 @@ extension EtcdError {
     }
   }
 }
+
+extension EtcdError {
+  /// The answer of a member that runs etch. etcd has no such error.
+  public static let downgradeUnsupported = EtcdError(
+    .unimplemented, "etcdserver: this node cannot be downgraded",
+    cause: "a cluster can't be downgraded while any of its members runs etch",
+    remedy: "first move those members to the cluster's current release of etcd: see `help clusters`")
+}

@@ -10,18 +10,19 @@ struct KnownDifference: Sendable {
 
   /// The differences between the servers.
   static let ofServer =
-    (RealEtcd.newest == .v35 ? closedHoles : since31)
+    (RealEtcd.newest == .v35 ? closedHoles + [hashAtCompaction] : since31)
     + ["etcdctl member list -w simple", "etcdctl member add node-c"].map {
       KnownDifference(session: "members.txt", command: $0, reason: "etcd takes a learner that was updated for a voter")
     }
     + [
       KnownDifference(
         session: "cluster.txt", command: "etcdctl snapshot status",
-        reason: "the hash is of all that is in the file, the log's position among it"),
-      KnownDifference(
-        session: "cluster.txt", command: "etcdctl endpoint hashkv --rev 4",
-        reason: "later releases compute the hash at the compacted revision, too"),
+        reason: "the hash is of all that is in the file, the log's position among it")
     ]
+
+  private static let hashAtCompaction = KnownDifference(
+    session: "cluster.txt", command: "etcdctl endpoint hashkv --rev 4",
+    reason: "later releases compute the hash at the compacted revision, too")
 
   /// Requests that etcd 3.5.30 still leaves to administrators.
   private static let since31 = [

@@ -55,4 +55,32 @@ import Testing
     #expect(try await node.leaseKeepAlive(.with { $0.id = 7 }).ttl == 60)
     #expect(try remaining() == 0)
   }
+
+  @Test("With checkpoints, a restart doesn't give a long lease its full time again")
+  func checkpoints() async throws {
+    var configuration = NodeConfiguration(.folder("/data"))
+    configuration.leaseCheckpointInterval = .seconds(300)
+    let environment = NodeEnvironment(runtime: runtime, disk: SimulatedDisk())
+    let first = try EtcdNode.boot(configuration, in: environment)
+    _ = try await first.leaseGrant(.with { ($0.id, $0.ttl) = (8, 1000) })
+    runtime.pass(.seconds(300))
+    runtime.fireTimers()
+    await first.close()
+    let second = try EtcdNode.boot(configuration, in: environment)
+    // A new leader adds an election timeout.
+    #expect(try await second.leaseTimeToLive(.with { $0.id = 8 }).ttl == 701)
+  }
+
+  @Test("A renewal waits for a checkpoint that is under way, and then clears it")
+  func renewalDuringCheckpoint() throws {
+    runtime.pass(.seconds(50))
+    let checkpoints = node.stateMachine.beginLeaseCheckpoints(every: .seconds(10))
+    #expect(checkpoints.map(\.remainingTtl) == [10])
+    let answer = Mutex<Int64?>(nil)
+    node.leaseKeepAlive(.with { $0.id = 7 }, by: .root) { result in answer.withLock { $0 = try? result.get().ttl } }
+    node.propose(.leaseCheckpoint(.with { $0.checkpoints = checkpoints }), by: .root) { _ in }
+    node.stateMachine.finish(checkpoints)
+    #expect(answer.withLock { $0 } == 60)
+    #expect(try node.stateMachine.snapshot().leases[7]?.remaining == 0)
+  }
 }

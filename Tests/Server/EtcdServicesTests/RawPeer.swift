@@ -46,6 +46,8 @@ struct RawPeer: Sendable {
   static func text(of message: some Message) -> String {
     message.textFormatString()
       .replacing(/(cluster_id|member_id|memberID|leader|ID): \d{10,}/) { "\($0.output.1): …" }
+      // A field of etcd 3.6.
+      .replacing(/hash_revision: \d+\n/, with: "")
   }
 }
 

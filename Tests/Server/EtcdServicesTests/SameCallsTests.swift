@@ -177,7 +177,6 @@ import Testing
         }
       }
       await downgrade(.validate, "")
-      await downgrade(.validate, "3.4.0")
       await downgrade(.validate, "3.3.0")
       await downgrade(.validate, "x")
       await downgrade(.cancel, "")

@@ -22,7 +22,7 @@ struct TLSTests {
       scheme = settings == nil ? "http" : "https"
       let log = LogLines()
       self.log = log
-      let connections = ConnectionLog(log.logger)
+      let connections = ConnectionLog(log.logger, for: .clients)
       served = try await .start(
         tls: try settings.map { try ReloadingTLS($0, logger: log.logger).serverTLS },
         report: { connections.report($0, $1) })

@@ -55,13 +55,14 @@ struct PeerTLSTests {
   @Test("Refuses a missing or wrong certificate, and logs the reason")
   func refused() async throws {
     try await refuse(settings(certificates.strangeClient)) { _, log in
-      try await log.wait(for: "rejected connection", "which is not trusted here")
+      try await log.wait(for: "rejected connection on peer endpoint", "which is not trusted here")
     }
     try await refuse(settings { $0.allowedCommonName = "node" }) { log, _ in
       try await log.wait(for: "cannot reach remote peer", "the peer's certificate has the name 'server', not 'node'")
     }
     try await refuse(nil) { _, log in
-      try await log.wait(for: "rejected connection", "the client does not trust this server's certificate")
+      try await log.wait(
+        for: "rejected connection on peer endpoint", "the client does not trust this server's certificate")
     }
   }
 
@@ -97,7 +98,8 @@ struct PeerTLSTests {
         == "the peer's certificate 'localhost' is valid for localhost, not for 10.0.0.9, from which the peer connects")
 
     try await refuse(settings(certificates.wrongName)) { _, log in
-      try await log.wait(for: "rejected connection", "'wrongname' is valid for elsewhere.example, 127.9.9.9")
+      try await log.wait(
+        for: "rejected connection on peer endpoint", "'wrongname' is valid for elsewhere.example, 127.9.9.9")
     }
     let lenient = try await Station.start(1, tls: settings { $0.checksPeerAddresses = false })
     let other = try await Station.start(2, tls: settings(certificates.wrongName))
@@ -121,7 +123,7 @@ struct PeerTLSTests {
       2, tls: settings(.init(certificate: folder.file("cert.pem"), key: folder.file("key.pem"))))
     one.links.setMembers([other.member])
     other.links.setMembers([one.member])
-    try await one.log.wait(for: "rejected connection", "which is not trusted here")
+    try await one.log.wait(for: "rejected connection on peer endpoint", "which is not trusted here")
     try await one.log.wait(for: "cannot reach remote peer")
     try place(certificates.server)
     try await one.connected(to: 2)

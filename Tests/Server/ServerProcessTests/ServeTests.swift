@@ -155,7 +155,7 @@ struct ServeTests {
     #expect(try await etch.etcdctl("get", "a", client: certificates.strangeClient).status == 1)
     #expect(try await etch.etcdctl("get", "a").status == 1)
     #expect(try messages(etch.log).contains("serving client traffic securely"))
-    #expect(try messages(etch.log).contains("rejected connection"))
+    #expect(try messages(etch.log).contains("rejected connection on client endpoint"))
   }
 
   @Test("Members of etcd and etch form a cluster with generated certificates, and use them again", .needsEtcd35)

@@ -12,7 +12,7 @@ import Testing
   /// Commands that need a lease, a member or a downgrade that a fresh node doesn't have. etcd refuses them.
   static let needingOthers = [
     "lease revoke", "lease keep-alive", "member add", "member remove", "member update", "member promote", "move-leader",
-    "downgrade enable", "downgrade cancel",
+    "downgrade validate", "downgrade enable", "downgrade cancel",
   ]
   /// Commands that end the session, leave this node, need another one, a prompt or a terminal, read a missing file, take a minute,
   /// or wait for Ctrl-C.

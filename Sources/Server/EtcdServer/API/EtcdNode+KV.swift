@@ -5,6 +5,15 @@ extension EtcdNode {
   public func range(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<RangeResponse>) {
     do throws(EtcdError) { try request.validate() } catch { return then(.failure(error)) }
     metrics.countRange()
+    let then: Completion<RangeResponse> = { [self, begun = now] result in
+      let (took, count) = (now - begun, try? result.get().kvs.count)
+      (count == nil ? metrics.failedRangeTime : metrics.rangeTime).observe(took)
+      if took > configuration.warningApplyDuration {
+        stateMachine.reportSlow(
+          request, took: took, prefix: "read-only range ", response: count.map { "range_response_count:\($0)" } ?? "")
+      }
+      then(result)
+    }
     whenCurrent(isStaleFine: request.serializable, or: then) { [self] in
       if request.isShort {
         answer(then) { core throws(EtcdError) in try core.state.range(request, by: caller) }
@@ -41,6 +50,13 @@ extension EtcdNode {
       return then(.failure(error))
     }
     if request.isReadOnly {
+      let then: Completion<TxnResponse> = { [self, begun = now] result in
+        let took = now - begun
+        if took > configuration.warningApplyDuration {
+          stateMachine.reportSlow(request, took: took, prefix: "read-only txn ")
+        }
+        then(result)
+      }
       whenCurrent(isStaleFine: request.isSerializable, or: then) { [self] in
         answerInBackground(then) { [metrics] state throws(EtcdError) in
           let response = try state.readOnlyTxn(request, by: caller)

@@ -52,6 +52,9 @@ extension EtcdNode {
         if core.isClosed { throw .stopped }
         if !core.isPrimary { return nil }
         let renewal = core.renew(id, now: now)
+        if case .checkpointing = renewal {
+          core.awaitingCheckpoint[id]?.append(Waker { [weak self] in self?.renew(response, then: then) })
+        }
         if case .expired = renewal {
           // While this alarm is raised, leases can't be revoked.
           if core.state.alarms.contains(.corrupt) { throw .corrupt }
@@ -69,7 +72,7 @@ extension EtcdNode {
       return response
     }
     switch renewal {
-    case .expired: break
+    case .expired, .checkpointing: break
     case .gone: then(.success(respond(0)))
     case .renewed(let grant):
       metrics.leasesRenewed.add()

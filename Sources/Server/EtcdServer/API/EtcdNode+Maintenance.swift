@@ -25,7 +25,8 @@ extension EtcdNode {
       response.isLearner = raftStatus.isLearner
       response.dbSize = databaseSize
       response.dbSizeInUse = core.databaseSize
-      // Added by etcd 3.6; older clients ignore it.
+      // Added by etcd 3.6; older clients ignore them.
+      response.storageVersion = NodeConfiguration.clusterVersion
       response.dbSizeQuota = quota.limit ?? 0
       if raftStatus.leader == 0 { response.errors = [EtcdError.noLeader.message] }
       response.errors += core.state.alarms.alarms.map(\.text)
@@ -56,12 +57,21 @@ extension EtcdNode {
   }
 
   public func hashKV(_ request: HashKVRequest, by caller: Caller, then: @escaping Completion<HashKVResponse>) {
+    hashKV(request, by: caller, usesKept: true, then: then)
+  }
+
+  /// - Parameter usesKept: whether to answer for the revision of a compaction with its ``CompactionHash``.
+  func hashKV(_ request: HashKVRequest, by caller: Caller, usesKept: Bool, then: @escaping Completion<HashKVResponse>) {
     answerInBackground(then) { [self] state throws(EtcdError) in
       let begun = now
       defer { metrics.hashTime.observe(now - begun) }
       try state.checkMaintenance(caller)
       let kept = stateMachine.core.withLock { $0.compactionHashes.last { $0.revision == request.revision } }
-      if let kept { return .with { ($0.hash, $0.compactRevision) = (kept.hash, kept.compactedRevision) } }
+      if usesKept, let kept {
+        return .with {
+          ($0.hash, $0.compactRevision, $0.hashRevision) = (kept.hash, kept.compactedRevision, kept.revision)
+        }
+      }
       var response = try HashKVResponse(of: state.store, at: request.revision)
       response.header.revision = state.store.revision
       return response
@@ -75,11 +85,17 @@ extension EtcdNode {
   ) {
     do throws(EtcdError) { try stateMachine.snapshot().checkMaintenance(caller) } catch { return then(.failure(error)) }
     let begun = now
+    logger.info("starting defragment")
     metrics.defragmentations.add(1)
     let answer: @Sendable (EtcdError?) -> Void = { [self] failure in
       Heap.releaseUnusedPages()
       metrics.defragmentations.add(-1)
       metrics.defragmentationTime.observe(now - begun)
+      if let failure {
+        logger.warning("failed to defragment", metadata: ["error": "\(failure.message)"])
+      } else {
+        logger.info("finished defragment", metadata: ["took": .stringConvertible(now - begun)])
+      }
       then(failure.map { .failure($0) } ?? .success(DefragmentResponse()))
     }
     stateMachine.whenSwept { [self] in
@@ -112,25 +128,17 @@ extension EtcdNode {
     }
   }
 
-  /// Checks a downgrade and answers like etcd, but never begins one: no older version of this node could take over its
-  /// data.
+  /// Refuses every downgrade. The cluster's version would stay, and members of the older release could then serve nothing.
   public func downgrade(_ request: DowngradeRequest, by caller: Caller, then: Completion<DowngradeResponse>) {
     answer(then) { core throws(EtcdError) in
       try core.state.checkAdministrator(caller)
-      let version = core.state.membership.clusterVersion
       switch request.action {
-      case .validate: try Self.checkDowngrade(to: request.version, from: version)
-      case .enable:
-        try Self.checkDowngrade(to: request.version, from: version)
-        throw EtcdError(
-          .unimplemented, "etcdserver: this node cannot be downgraded", cause: "no older release can open its data",
-          remedy: "save a snapshot, and restore it with the older etcd")
+      case .validate, .enable:
+        try Self.checkDowngrade(to: request.version, from: core.state.membership.clusterVersion)
+        throw .downgradeUnsupported
       case .cancel: throw .noInflightDowngrade
       case .UNRECOGNIZED: throw EtcdError(.unknown, "etcdserver: unknown method")
       }
-      var response = DowngradeResponse()
-      response.version = version
-      return response
     }
   }
 
@@ -157,7 +165,7 @@ extension EtcdNode {
       then(
         Result { () throws(EtcdError) in
           let file = try replicator?.temporaryFile() ?? MemoryFile("the snapshot")
-          return try SnapshotSender(checkpoint, through: file, time: metrics.snapshotTime)
+          return try SnapshotSender(checkpoint, through: file, time: metrics.snapshotTime, logger: logger)
         })
     }
   }

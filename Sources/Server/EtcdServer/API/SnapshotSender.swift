@@ -3,6 +3,7 @@ import BoltFile
 import Crypto
 import DiskIO
 import EtcdAPI
+import Logging
 import Metrics
 import Synchronization
 
@@ -24,10 +25,11 @@ public final class SnapshotSender: Sendable {
   private let progress = Mutex(Progress())
   private let begun = ContinuousClock.now
   private let time: Histogram
+  private let logger: Logger
 
   /// Writes the file on the calling thread.
   /// - Parameter time: receives the time until everything was sent.
-  init(_ checkpoint: Checkpoint, through file: any DiskFile, time: Histogram) throws(EtcdError) {
+  init(_ checkpoint: Checkpoint, through file: any DiskFile, time: Histogram, logger: Logger) throws(EtcdError) {
     do throws(BoltError) {
       size = try checkpoint.write(to: file)
     } catch {
@@ -35,6 +37,8 @@ public final class SnapshotSender: Sendable {
     }
     self.file = file
     self.time = time
+    self.logger = logger
+    logger.info("sending database snapshot to client", metadata: ["total-bytes": .stringConvertible(size)])
   }
 
   /// Stops sending: the next response is nil.
@@ -47,7 +51,11 @@ public final class SnapshotSender: Sendable {
       var response = SnapshotResponse()
       if progress.offset == size {
         progress.isDone = true
-        time.observe(begun.duration(to: .now))
+        let took = begun.duration(to: .now)
+        time.observe(took)
+        logger.info(
+          "successfully sent database snapshot to client",
+          metadata: ["total-bytes": .stringConvertible(size), "took": .stringConvertible(took)])
         response.blob = Data(progress.hash.finalize())
         return response
       }

@@ -159,6 +159,7 @@ extension EtcdNode {
   private func beginDuties() {
     if let expiry = stateMachine.core.withLock({ $0.expiryToSchedule() }) { scheduleExpiry(at: expiry) }
     if stateMachine.core.withLock({ $0.beginSweep() }) { stateMachine.sweep() }
+    beginLeaseCheckpoints()
     beginAutoCompaction(configuration.autoCompaction)
     if links != nil {
       tick()

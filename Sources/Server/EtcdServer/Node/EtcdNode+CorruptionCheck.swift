@@ -35,16 +35,8 @@ extension EtcdNode {
   /// Compares the members' data from time to time while this member leads, and raises the CORRUPT alarm if it differs:
   /// etcd's `--experimental-corrupt-check-time` and `--experimental-compact-hash-check-enabled`.
   func beginCorruptChecks() {
-    if let interval = configuration.corruptCheckInterval { check(every: interval) { $0.checkFollowers() } }
-    if let interval = configuration.compactionHashInterval { check(every: interval) { $0.checkCompactions() } }
-  }
-
-  private func check(every interval: Duration, _ check: @escaping @Sendable (EtcdNode) -> Void) {
-    runtime.after(interval) { [weak self] in
-      guard let self, !stateMachine.core.withLock({ $0.isClosed }) else { return }
-      if raftStatus.role == .leader { check(self) }
-      self.check(every: interval, check)
-    }
+    if let interval = configuration.corruptCheckInterval { whileLeading(every: interval) { $0.checkFollowers() } }
+    if let interval = configuration.compactionHashInterval { whileLeading(every: interval) { $0.checkCompactions() } }
   }
 
   /// Compares the newest hash of a compacted revision that all other members have, too.
@@ -59,8 +51,8 @@ extension EtcdNode {
     askForHashes(at: own.revision) { [weak self] others in
       guard let self else { return }
       let comparable = others.filter { $0.hash.compactRevision == own.compactedRevision }
-      if let different = comparable.first(where: { $0.hash.hash != own.hash }) {
-        raiseCorruption(because: different.member, at: own.revision)
+      if comparable.contains(where: { $0.hash.hash != own.hash }) {
+        raiseCorruption(own: own.hash, comparable, at: own.revision)
       } else if comparable.count == stateMachine.core.withLock({ $0.state.membership.members.count }) - 1 {
         duties.withLock { $0.checkedCompaction = own.revision }
       } else {
@@ -87,23 +79,29 @@ extension EtcdNode {
     let (revision, compacted) = stateMachine.core.withLock {
       ($0.state.store.revision, $0.state.store.compactedRevision)
     }
-    let differing = others.first { _, other in
-      let isDifferent = other.compactRevision == own.compactRevision && other.hash != own.hash
-      // No member can be ahead of the leader.
-      return isDifferent || other.header.revision > revision || other.compactRevision > compacted
+    let comparable = others.filter { $0.hash.compactRevision == own.compactRevision }
+    // No member can be ahead of the leader.
+    let ahead = others.filter { $0.hash.header.revision > revision || $0.hash.compactRevision > compacted }
+    if !ahead.isEmpty || comparable.contains(where: { $0.hash.hash != own.hash }) {
+      raiseCorruption(own: own.hash, comparable, ahead: ahead, at: own.header.revision)
     }
-    if let differing { raiseCorruption(because: differing.member, at: own.header.revision) }
   }
 
-  /// Raises the alarm for no particular member, as etcd 3.5 does: the wrong data may as well be the leader's.
-  private func raiseCorruption(because member: UInt64, at revision: Int64) {
-    logger.error(
-      "found hash mismatch; raising alarm",
-      metadata: ["revision": "\(revision)", "remote-peer-id": "\(StoredMember.key(of: member))"])
-    var request = AlarmRequest()
-    request.action = .activate
-    request.alarm = .corrupt
-    propose(.alarm(request), by: .root) { _ in }
+  /// Raises the alarm for the members that differ from a majority, which may include the leader. Without a majority it
+  /// names none: an operator will replace the member that it names.
+  private func raiseCorruption(own: UInt32, _ comparable: Hashes, ahead: Hashes = [], at revision: Int64) {
+    for (member, _) in comparable.filter({ $0.hash.hash != own }) + ahead {
+      logger.error(
+        "found hash mismatch; raising alarm",
+        metadata: ["revision": "\(revision)", "remote-peer-id": "\(StoredMember.key(of: member))"])
+    }
+    let all = [(member: memberID, hash: own)] + comparable.map { (member: $0.member, hash: $0.hash.hash) }
+    let memberCount = stateMachine.knownMembers.count
+    let majority = all.first { one in all.count { $0.hash == one.hash } > memberCount / 2 }
+    let outvoted = majority.map { majority in all.filter { $0.hash != majority.hash }.map(\.member) } ?? []
+    for member in outvoted.isEmpty ? [0] : outvoted {
+      propose(.alarm(.with { ($0.action, $0.alarm, $0.memberID) = (.activate, .corrupt, member) }), by: .root) { _ in }
+    }
   }
 
   /// - Parameter then: receives the hashes of the members that answered.

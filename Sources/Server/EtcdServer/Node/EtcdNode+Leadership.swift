@@ -61,6 +61,15 @@ extension EtcdNode {
     if isPrimary && before.role != .leader { decideClusterVersion() }
   }
 
+  /// Performs a duty at intervals, whenever this member leads.
+  func whileLeading(every interval: Duration, _ duty: @escaping @Sendable (EtcdNode) -> Void) {
+    runtime.after(interval) { [weak self] in
+      guard let self, !stateMachine.core.withLock({ $0.isClosed }) else { return }
+      if raftStatus.role == .leader { duty(self) }
+      whileLeading(every: interval, duty)
+    }
+  }
+
   private func logLeaderChange(_ before: RaftStatus, _ now: RaftStatus) {
     if now.leader == before.leader { return }
     let (id, leader) = (StoredMember.key(of: memberID), StoredMember.key(of: now.leader))

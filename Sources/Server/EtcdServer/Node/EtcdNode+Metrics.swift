@@ -33,6 +33,12 @@ extension EtcdNode {
     of(.gauge, "etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.") { node in
       node.raftStatus.isLearner ? 1 : 0
     }
+    metrics.registry.computedSamples(.gauge, "etcd_network_known_peers", "1 for each member that this one knows.") {
+      [weak self] in
+      guard let self else { return [] }
+      let local = Label("Local", StoredMember.key(of: memberID))
+      return stateMachine.knownMembers.map { Sample(1, labels: [local, Label("Remote", StoredMember.key(of: $0.id))]) }
+    }
     for (name, help) in [
       (
         "etcd_server_heartbeat_send_failures_total",

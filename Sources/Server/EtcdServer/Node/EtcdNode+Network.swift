@@ -34,7 +34,8 @@ extension EtcdNode: NetworkNode {
     case .hashKV(let revision):
       var request = HashKVRequest()
       request.revision = revision
-      hashKV(request, by: .root) { then($0.map { .hashKV($0) }) }
+      // The other checks compare current data, and would pass over a cluster whose last revision is compacted.
+      hashKV(request, by: .root, usesKept: configuration.compactionHashInterval != nil) { then($0.map { .hashKV($0) }) }
     case .members:
       then(.success(.members(clusterID: clusterID, stateMachine.core.withLock { $0.state.membership.members })))
     case .versions: then(.success(.versions(server: EtcdRelease.version, cluster: clusterVersion)))

@@ -2,9 +2,9 @@ import Crypto
 
 /// Computes IDs by etcd's rule, so that nodes of etch and etcd with the same settings have the same IDs
 /// (server/etcdserver/api/membership).
-enum MemberIdentity {
+public enum MemberIdentity {
   /// The first 8 bytes of SHA-1 over the sorted peer URLs and the cluster's token.
-  static func memberID(peerURLs: [String], clusterToken: String) -> UInt64 {
+  public static func memberID(peerURLs: [String], clusterToken: String) -> UInt64 {
     prefix(of: Array((peerURLs.sorted().joined() + clusterToken).utf8))
   }
 

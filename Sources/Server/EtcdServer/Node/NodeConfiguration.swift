@@ -46,9 +46,11 @@ public struct NodeConfiguration: Sendable {
 
   /// How often the leader compares its data with that of the other members; nil: never.
   public var corruptCheckInterval: Duration?
-  /// How often the leader compares the hashes of compacted history with those of the other members; nil: never, and
-  /// this member keeps none.
+  /// How often the leader compares the hashes of compacted history with those of the other members; nil: never.
   public var compactionHashInterval: Duration?
+
+  /// How often the leader writes into the log how long leases have left; nil: never.
+  public var leaseCheckpointInterval: Duration?
 
   // MARK: Limits
 

@@ -26,6 +26,9 @@ public final class NodeMetrics: Sendable {
   let leaseTimesToLive: Histogram
   let leaderChanges: Counter
   let logSync: Histogram
+  let logWrite: Histogram
+  let rangeTime: Histogram
+  let failedRangeTime: Histogram
   let logBytes: Gauge
   let failedProposals: Counter
   let pendingProposals: Gauge
@@ -79,6 +82,13 @@ public final class NodeMetrics: Sendable {
       "etcd_server_leader_changes_seen_total", "The number of leader changes seen.")
     logSync = registry.histogram(
       "etcd_disk_wal_fsync_duration_seconds", "The latency distributions of fsync called by WAL.", bounds: Self.sync)
+    logWrite = registry.histogram(
+      "etcd_disk_wal_write_duration_seconds", "The time to write a batch to the log, without syncing it.",
+      bounds: Self.sync)
+    let rangeTimes = registry.histograms(
+      "etcd_server_range_duration_seconds", "The time to answer a range, with the wait for the leader's confirmation.",
+      labels: ["success"], bounds: .doubling(from: 0.0001, count: 20))
+    (rangeTime, failedRangeTime) = (rangeTimes["true"], rangeTimes["false"])
     logBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.")
     failedProposals = registry.counter(
       "etcd_server_proposals_failed_total", "The total number of failed proposals seen.")
@@ -232,7 +242,7 @@ public final class NodeMetrics: Sendable {
 
 extension LogCommand {
   /// The name of the request in etcd's metrics.
-  fileprivate var operation: String {
+  var operation: String {
     switch self {
     case .put: "Put"
     case .deleteRange: "DeleteRange"

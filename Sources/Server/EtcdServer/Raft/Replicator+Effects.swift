@@ -177,9 +177,7 @@ extension Replicator.Deciding {
         proposal?.completion(result)
       }
     }
-    let took = stateMachine.now - begun
-    metrics.commitTime.observe(took)
-    logSlowApply(took, requests: committed.count)
+    metrics.commitTime.observe(stateMachine.now - begun)
     if let checkpoint = stateMachine.checkpoint {
       storage.checkpointIfDue(checkpoint.state, at: checkpoint.position)
     }
@@ -203,18 +201,6 @@ extension Replicator.Deciding {
         "applied a configuration change through raft", metadata: ["raft-conf-change-node-id": "\(key)"])
       if change.type == .confChangeRemoveNode && change.nodeID == stateMachine.memberID { notify(.removed) }
     }
-  }
-
-  /// Logs etcd's warning about requests that took long to apply.
-  private func logSlowApply(_ took: Duration, requests: Int) {
-    let usual = stateMachine.configuration.warningApplyDuration
-    guard took > usual else { return }
-    logger.warning(
-      "apply request took too long",
-      metadata: [
-        "took": .stringConvertible(took), "expected-duration": .stringConvertible(usual),
-        "requests": .stringConvertible(requests),
-      ])
   }
 }
 

@@ -1,8 +1,8 @@
 import EtcdState
 import MVCC
 
-/// The hash of the history up to a compacted revision, from before it was compacted. The leader compares it with those
-/// of the other members, which may have compacted since (etcd's `--experimental-compact-hash-check-enabled`).
+/// The hash of the history up to a compacted revision, from before it was compacted. As in etcd, it answers
+/// requests for that revision, and the leader can compare it with those of members that have compacted again since.
 struct CompactionHash: Sendable {
   /// The revision that was compacted.
   var revision: Int64
@@ -18,7 +18,10 @@ extension StateMachine {
   /// Computes the hash of a store that is being compacted at a revision, and keeps it.
   /// - Parameter store: as it was before.
   func keepHash(of store: Store, compactedAt revision: Int64) {
-    runtime.run(on: .reads) { [self] in
+    // A request for the hash at revision 0 means the newest.
+    guard revision > 0 else { return }
+    // Ahead of the sweep, so that the hash is there when a physical compaction is answered.
+    runtime.run(on: .sweep) { [self] in
       guard let hash = try? store.hash(at: revision) else { return }
       let kept = CompactionHash(revision: revision, compactedRevision: store.compactedRevision, hash: hash)
       core.withLock { core in

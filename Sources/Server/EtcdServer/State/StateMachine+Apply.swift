@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdState
+import MVCC
 
 extension StateMachine {
   /// Applies committed entries.
@@ -24,13 +25,16 @@ extension StateMachine {
         }
         guard let command = entry.command else { return .success(.none) }
         let keyCount = core.state.store.keyCount
-        if case .compaction(let request) = command, configuration.compactionHashInterval != nil {
-          let store = core.state.store
-          awoken.append(Waker { [self] in keepHash(of: store, compactedAt: request.revision) })
-        }
+        let uncompacted = if case .compaction = command { core.state.store } else { Store?.none }
         let result = core.apply(command, by: entry.caller, now: begun, awoken: &awoken)
+        if let uncompacted, case .success = result {
+          let revision = core.state.store.compactedRevision
+          awoken.append(Waker { [self] in keepHash(of: uncompacted, compactedAt: revision) })
+        }
         let end = now
-        if end - begun > configuration.warningApplyDuration { metrics.slowApplies.add() }
+        if end - begun > configuration.warningApplyDuration {
+          awoken.append(Waker { [self, begun] in reportSlow(command, took: end - begun) })
+        }
         metrics.count(command, result, took: end - begun, removedKeys: keyCount - core.state.store.keyCount)
         begun = end
         return result

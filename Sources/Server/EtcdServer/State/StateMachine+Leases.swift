@@ -15,6 +15,31 @@ extension StateMachine {
       return (core.expiry.takeExpired(now: now, limit: 500), core.expiryToSchedule())
     }
   }
+
+  /// The time that leases have left, if they were granted for longer than the interval. Their renewals wait until
+  /// ``finish(_:)``.
+  func beginLeaseCheckpoints(every interval: Duration) -> [LeaseCheckpoint] {
+    let now = now
+    return core.withLock { core in
+      guard core.isPrimary, core.awaitingCheckpoint.isEmpty else { return [] }
+      return core.state.leases.ids.compactMap { id in
+        guard let granted = core.state.leases[id]?.timeToLive, .seconds(granted) > interval,
+          let remaining = core.expiry.remaining(id, now: now), remaining > .zero
+        else { return nil }
+        let seconds = Int64((remaining / .seconds(1)).rounded(.up))
+        guard seconds < granted else { return nil }
+        core.awaitingCheckpoint[id] = []
+        return .with { ($0.id, $0.remainingTtl) = (id, seconds) }
+      }
+    }
+  }
+
+  func finish(_ checkpoints: [LeaseCheckpoint]) {
+    let renewals = core.withLock { core in
+      checkpoints.flatMap { core.awaitingCheckpoint.removeValue(forKey: $0.id) ?? [] }
+    }
+    for renew in renewals { renew() }
+  }
 }
 
 extension StateMachine.Core {
@@ -34,6 +59,8 @@ extension StateMachine.Core {
     case renewed(LeaseBook.Grant)
     /// The lease is past its deadline, and about to be revoked. It can't be renewed.
     case expired
+    /// A checkpoint of the lease is on its way into the log. It would shorten a renewal that came first.
+    case checkpointing
     case gone
   }
 
@@ -41,6 +68,7 @@ extension StateMachine.Core {
   mutating func renew(_ id: Int64, now: Duration) -> Renewal {
     guard let grant = state.leases[id], let remaining = expiry.remaining(id, now: now) else { return .gone }
     if remaining <= .zero { return .expired }
+    if awaitingCheckpoint[id] != nil { return .checkpointing }
     // A later deadline needs no timer of its own: the timer for the old deadline finds it.
     expiry.set(id, deadline: now + .seconds(grant.timeToLive))
     return .renewed(grant)

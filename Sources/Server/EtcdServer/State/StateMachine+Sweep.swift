@@ -38,6 +38,12 @@ extension StateMachine {
       _ = consume removed
       guard let waiters else { continue }
       metrics.countCompaction(took: now - begun)
+      let revision = core.withLock { $0.isClosed ? nil : $0.state.store.sweptRevision }
+      if let revision {
+        logger.info(
+          "finished scheduled compaction",
+          metadata: ["compact-revision": .stringConvertible(revision), "took": .stringConvertible(now - begun)])
+      }
       for answer in waiters { answer() }
       return
     }

@@ -41,7 +41,9 @@ final class StateMachine: Sendable {
     var excludesEtcd34 = false
     /// Called when an expired lease has been revoked, or when this member no longer leads.
     var awaitingRevocation: [Int64: [Waker]] = [:]
-    /// Ascending by revision; empty unless they are to be kept.
+    /// The leases whose checkpoint is being proposed, each with the renewals that wait for it.
+    var awaitingCheckpoint: [Int64: [Waker]] = [:]
+    /// Ascending by revision.
     var compactionHashes: [CompactionHash] = []
     /// Whether compacted revisions are being removed, and the calls to make when that is done.
     var isSweeping = false

@@ -97,7 +97,8 @@ extension FolderStorage {
       folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics,
       index: checkpoint?.position.index ?? 0, size: checkpoint?.size ?? 0)
     let storage = FolderStorage(
-      folder: folder, disk: disk, runtime: runtime, logger: logger, log: log, lock: lock, history: history,
+      folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics, log: log, lock: lock,
+      history: history,
       checkpoints: checkpoints,
       checkpointLogSize: checkpointLogSize, checkpointEntryCount: checkpointEntryCount)
     let recovered = RecoveredState(

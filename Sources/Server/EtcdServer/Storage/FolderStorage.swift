@@ -31,6 +31,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// Nil until the first write if the folder has no such file yet. The log has a lock of its own.
   private var lock: (any DiskFile)?
   private let logger: Logger
+  private let metrics: NodeMetrics
   private let checkpoints: CheckpointWriter
   private var hardState: RaftHardState
   private var nextIndex: UInt64
@@ -50,7 +51,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private let temporaryNumber = Atomic<Int>(0)
 
   init(
-    folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, log: Log, lock: (any DiskFile)?,
+    folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, log: Log,
+    lock: (any DiskFile)?,
     history: LogHistory,
     checkpoints: CheckpointWriter, checkpointLogSize: Int, checkpointEntryCount: Int?
   ) {
@@ -58,6 +60,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     self.folder = folder
     self.disk = disk
     self.logger = logger
+    self.metrics = metrics
     self.log = log
     self.lock = lock
     self.checkpoints = checkpoints
@@ -130,7 +133,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private func append(_ records: [LogRecord], nextIndex: UInt64) throws(EtcdError) {
     let writer = try writer()
     do throws(LogError) {
-      try writer.append(records, nextIndex: nextIndex)
+      let begun = runtime.now
+      try writer.append(records, nextIndex: nextIndex) { metrics.logWrite.observe(runtime.now - begun) }
     } catch {
       throw EtcdError("the node cannot write to its log and takes no more writes", error)
     }

@@ -12,7 +12,6 @@ extension HashKVResponse {
     defer { file.close() }
     let store = try Checkpoint(file).state.store
     try self.init(of: store, at: revision)
-    hashRevision = revision == 0 ? store.revision : revision
   }
 
   init(of store: Store, at revision: Int64) throws(EtcdError) {
@@ -25,6 +24,7 @@ extension HashKVResponse {
       case .future: throw .futureRevision
       }
     }
+    hashRevision = revision == 0 ? store.revision : revision
     compactRevision = store.compactedRevision
   }
 }

@@ -11,11 +11,13 @@ import NIOCore
 ///     event loop   bytes <- response <-------'
 public final class ServiceRouter: CallRouter {
   let node: EtcdNode
+  let slowCalls: SlowCallLog?
   private let certificatesNameUsers: Bool
 
   /// - Parameter certificatesNameUsers: whether a client without a token is the user in the common name of its verified
   ///   certificate (etcd's `--client-cert-auth`).
-  public init(_ node: EtcdNode, certificatesNameUsers: Bool = false) {
+  public init(_ node: EtcdNode, certificatesNameUsers: Bool = false, slowCalls: SlowCallLog? = nil) {
+    self.slowCalls = slowCalls
     self.node = node
     self.certificatesNameUsers = certificatesNameUsers
   }

@@ -31,7 +31,11 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
       }
       let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
       let reads = function.method.effect == .reads
+      let (slowCalls, begun) = (router.slowCalls, NIODeadline.now())
       function.answer(router.node, request, caller) { result in
+        if let slowCalls, case let took = Duration(.now() - begun), took > slowCalls.limit {
+          bound.run { slowCalls.report(request, of: $0, took: took) }
+        }
         if bound.eventLoop.inEventLoop { return bound.value.finish(result) }
         guard reads, case .success(let response) = result else { return bound.run { $0.finish(result) } }
         // Encoded where it was read, because a large range would hold up all connections of the event loop.

@@ -36,14 +36,12 @@ enum FlagTable {
 
   private static let fixed = ServerFlag.Effect.none(because: "it always has etcd's default value")
   private static let noDowngrade = ServerFlag.Effect.none(because: "downgrades are not supported")
-  private static let noLeaseCheckpoints = ServerFlag.Effect.none(because: "a new leader renews all leases")
   private static let noBackend = ServerFlag.Effect.none(
     because: "the store is in memory; there is no bbolt backend to tune")
   private static let noDiscovery = ServerFlag.Effect.refused(
     because: "there is no discovery",
     remedy: "start each member with the same list of all members: --initial-cluster NAME=PEER-URL,NAME=PEER-URL")
   private static let unusedWithoutDiscovery = ServerFlag.Effect.none(because: "there is no discovery")
-  private static let noRotation = ServerFlag.Effect.none(because: "use logrotate with copytruncate")
   private static let noTracing = ServerFlag.Effect.none(because: "no traces are exported")
   private static let noV2 = ServerFlag.Effect.none(because: "the v2 API is not served")
   private static let noProxy = ServerFlag.Effect.none(because: "there is no v2 proxy")
@@ -84,12 +82,11 @@ enum FlagTable {
     ServerFlag(
       "grpc-keepalive-timeout", .duration, "20s", "the time that a client has to answer a ping; 0 for no limit"),
     ServerFlag(
-      "socket-reuse-port", .bool, "false", "set SO_REUSEPORT on listeners",
-      .none(because: "ports are never shared between processes")),
+      "socket-reuse-port", .bool, "false", "set SO_REUSEPORT on listeners"),
     ServerFlag(
       "socket-reuse-address", .bool, "false", "set SO_REUSEADDR on listeners", .none(because: "it is always set")),
-    ServerFlag("raft-read-timeout", .duration, "5s", "the read timeout of connections to peers", fixed),
-    ServerFlag("raft-write-timeout", .duration, "5s", "the write timeout of connections to peers", fixed),
+    ServerFlag("raft-read-timeout", .duration, "5s", "the read timeout of connections to peers; at least 5s"),
+    ServerFlag("raft-write-timeout", .duration, "5s", "the write timeout of connections to peers; at least 5s"),
   ]
 
   private static let clustering = [
@@ -185,8 +182,7 @@ enum FlagTable {
   private static let monitoring = [
     ServerFlag("listen-metrics-urls", .urls, "", "additional URLs for /metrics and /health"),
     ServerFlag(
-      "listen-client-http-urls", .urls, "", "separate URLs for the gateway",
-      .none(because: "it is served on every client URL")),
+      "listen-client-http-urls", .urls, "", "additional URLs for the gateway, /metrics and /health"),
     ServerFlag("metrics", .text, "basic", "basic, or extensive for histograms of calls"),
     ServerFlag(
       "enable-pprof", .bool, "false", "serve Go profiles", .none(because: "there is no Go runtime to profile")),
@@ -195,11 +191,11 @@ enum FlagTable {
     ServerFlag("log-outputs", .list, "default", "stderr, stdout, or files, separated by commas; default is stderr"),
     ServerFlag("log-level", .text, "info", "debug, info, warn, error, panic or fatal"),
     ServerFlag("log-format", .oneOf(["json", "console"]), "json", "json, or console for readable lines"),
-    ServerFlag("enable-log-rotation", .bool, "false", "rotate the log file", noRotation),
+    ServerFlag("enable-log-rotation", .bool, "false", "rotate the files of --log-outputs"),
     ServerFlag(
       "log-rotation-config-json", .text,
       #"{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}"#,
-      "the options of the rotation", noRotation),
+      "the options of the rotation; compress has no effect"),
     ServerFlag(
       "experimental-enable-distributed-tracing", since36: "enable-distributed-tracing", .bool, "false", "export traces",
       noTracing),
@@ -228,17 +224,17 @@ enum FlagTable {
       "the time between comparisons of data with peers"),
     ServerFlag(
       "experimental-compact-hash-check-enabled", .bool, "false",
-      "keep hashes of compacted data, and compare them with peers"),
+      "compare the hashes of compacted data with peers"),
     ServerFlag(
       "experimental-compact-hash-check-time", since36: "compact-hash-check-time", .duration, "1m0s",
       "the time between these comparisons"),
     ServerFlag("experimental-enable-v2v3", .text, "", "serve the v2 API over v3 data", noV2),
     ServerFlag(
-      "experimental-enable-lease-checkpoint", .bool, "false", "send the remaining time of leases to peers",
-      noLeaseCheckpoints),
+      "experimental-enable-lease-checkpoint", .bool, "false",
+      "tell peers every 5 minutes how long leases have left, so that elections don't renew them"),
     ServerFlag(
       "experimental-enable-lease-checkpoint-persist", .bool, "false", "store the remaining time of leases",
-      noLeaseCheckpoints),
+      .none(because: "checkpoints of leases are always stored")),
     ServerFlag(
       "experimental-compaction-batch-limit", since36: "compaction-batch-limit", .integer, "1000",
       "revisions to delete in a batch", noBackend),
@@ -259,9 +255,10 @@ enum FlagTable {
       "the time after which a slow request is logged"),
     ServerFlag(
       "experimental-warning-unary-request-duration", since36: "warning-unary-request-duration", .duration, "300ms",
-      "the time after which a slow call is logged", .none(because: "only --warning-apply-duration is supported")),
+      "the time after which a slow call is logged"),
     ServerFlag(
-      "experimental-memory-mlock", since36: "memory-mlock", .bool, "false", "keep bbolt's pages in memory", noBackend),
+      "experimental-memory-mlock", since36: "memory-mlock", .bool, "false", "keep bbolt's pages in memory",
+      .none(because: "all data is in memory; turn swap off to keep it there")),
     ServerFlag("experimental-txn-mode-write-with-shared-buffer", .bool, "true", "share bbolt's buffer", noBackend),
     ServerFlag(
       "experimental-bootstrap-defrag-threshold-megabytes", since36: "bootstrap-defrag-threshold-megabytes", .unsigned,

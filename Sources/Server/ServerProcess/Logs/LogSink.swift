@@ -4,30 +4,61 @@ import Synchronization
 
 /// Writes log lines to files or standard streams, each in one write, so that lines never mix.
 final class LogSink: Sendable {
-  private let descriptors: Mutex<[Int32]>
+  private struct Output {
+    var descriptor: Int32
+    /// Nil for a standard stream.
+    var path: String?
+  }
 
-  init(descriptors: [Int32] = [STDERR_FILENO]) { self.descriptors = Mutex(descriptors) }
+  private let outputs: Mutex<[Output]>
+  private let rotation: LogRotation?
+
+  init(descriptors: [Int32] = [STDERR_FILENO]) {
+    outputs = Mutex(descriptors.map { Output(descriptor: $0) })
+    rotation = nil
+  }
 
   /// Opens the outputs of `--log-outputs`. `default` and `systemd/journal` are stderr, which systemd copies to its
   /// journal.
-  convenience init(outputs: [String]) throws(EtcdError) {
-    var descriptors: [Int32] = []
-    for output in outputs {
-      let descriptor: Int32
-      switch output {
-      case "default", "stderr", "systemd/journal": descriptor = STDERR_FILENO
-      case "stdout": descriptor = STDOUT_FILENO
-      default:
-        descriptor = open(output, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o644)
-        if descriptor < 0 { throw .refusal("open \(output): \(String(cString: strerror(errno)))") }
-      }
-      if !descriptors.contains(descriptor) { descriptors.append(descriptor) }
+  init(outputs names: [String], rotation: LogRotation? = nil) throws(EtcdError) {
+    var opened: [Output] = []
+    for name in names {
+      let output =
+        switch name {
+        case "default", "stderr", "systemd/journal": Output(descriptor: STDERR_FILENO)
+        case "stdout": Output(descriptor: STDOUT_FILENO)
+        default: Output(descriptor: Self.openFile(name), path: name)
+        }
+      if output.descriptor < 0 { throw .refusal("open \(name): \(String(cString: strerror(errno)))") }
+      if !opened.contains(where: { $0.descriptor == output.descriptor }) { opened.append(output) }
     }
-    self.init(descriptors: descriptors)
+    outputs = Mutex(opened)
+    self.rotation = rotation
   }
 
+  private static func openFile(_ path: String, mode: mode_t = 0o644) -> Int32 {
+    open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, mode)
+  }
+
+  /// A log that can't be written or rotated must not stop the server.
   func write(_ line: [UInt8]) {
-    // A log that can't be written must not stop the server.
-    descriptors.withLock { for descriptor in $0 { SystemCalls.write(line, to: descriptor, waits: false) } }
+    outputs.withLock { outputs in
+      for index in outputs.indices {
+        rotate(&outputs[index], toFit: line.count)
+        SystemCalls.write(line, to: outputs[index].descriptor, waits: false)
+      }
+    }
+  }
+
+  private func rotate(_ output: inout Output, toFit count: Int) {
+    var status = stat()
+    // A device, or a link such as /dev/stderr, must keep its name.
+    guard let rotation, let path = output.path, lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
+      Int(status.st_size) + count > rotation.maxSize, rotation.setAside(path, at: .now)
+    else { return }
+    let next = Self.openFile(path, mode: status.st_mode & 0o777)
+    if next < 0 { return }
+    close(output.descriptor)
+    output.descriptor = next
   }
 }

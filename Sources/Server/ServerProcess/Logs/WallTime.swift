@@ -13,15 +13,26 @@ struct WallTime {
 
   /// The time in the local time zone, such as `2021-11-24T16:07:19.123Z` or `2021-11-24T17:07:19.123+0100`.
   var text: String {
-    var seconds = time_t(milliseconds / 1000)
-    var parts = tm()
-    localtime_r(&seconds, &parts)
-    let date = "\(parts.tm_year + 1900)-\(two(parts.tm_mon + 1))-\(two(parts.tm_mday))"
-    let clock = "\(two(parts.tm_hour)):\(two(parts.tm_min)):\(two(parts.tm_sec))"
-    let fraction = String(1000 + milliseconds % 1000).dropFirst()
+    let parts = parts(isLocal: true)
     let minutes = Int32(parts.tm_gmtoff / 60)
     let zone = minutes == 0 ? "Z" : "\(minutes < 0 ? "-" : "+")\(two(abs(minutes) / 60))\(two(abs(minutes) % 60))"
-    return "\(date)T\(clock).\(fraction)\(zone)"
+    return text(parts, separator: ":") + zone
+  }
+
+  /// The time in the name of a rotated log: `2021-11-24T16-07-19.123`.
+  func inFileName(isLocal: Bool) -> String { text(parts(isLocal: isLocal), separator: "-") }
+
+  private func parts(isLocal: Bool) -> tm {
+    var seconds = time_t(milliseconds / 1000)
+    var parts = tm()
+    if isLocal { localtime_r(&seconds, &parts) } else { gmtime_r(&seconds, &parts) }
+    return parts
+  }
+
+  private func text(_ parts: tm, separator: String) -> String {
+    let date = "\(parts.tm_year + 1900)-\(two(parts.tm_mon + 1))-\(two(parts.tm_mday))"
+    let clock = [parts.tm_hour, parts.tm_min, parts.tm_sec].map(two).joined(separator: separator)
+    return "\(date)T\(clock).\(String(1000 + milliseconds % 1000).dropFirst())"
   }
 
   private func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }

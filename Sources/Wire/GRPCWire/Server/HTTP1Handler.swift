@@ -29,6 +29,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private var context: ChannelHandlerContext?
   private var isContentPaused = false
   private var isReadDeferred = false
+  fileprivate var holdsResponse = false
 
   init(service: Service, peer: Peer) {
     self.service = service
@@ -122,16 +123,19 @@ final class HTTP1Handler: ChannelDuplexHandler {
   // MARK: Responses
 
   fileprivate func respond(_ head: HTTPResponseHead) {
-    context?.writeAndFlush(wrapOutboundOut(.head(head)), promise: nil)
+    context?.write(wrapOutboundOut(.head(head)), promise: nil)
+    if !holdsResponse { context?.flush() }
   }
 
   fileprivate func write(_ bytes: ByteBuffer) -> Bool {
     guard let context else { return true }
-    context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(bytes))), promise: nil)
+    context.write(wrapOutboundOut(.body(.byteBuffer(bytes))), promise: nil)
+    if !holdsResponse { context.flush() }
     return context.channel.isWritable
   }
 
   fileprivate func end(isLast: Bool) {
+    holdsResponse = false
     guard let context else { return }
     context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
     if case .streaming = state {
@@ -254,6 +258,10 @@ private struct HTTP1Transport: HTTPTransport {
 
   func write(_ bytes: ByteBuffer) -> Bool {
     handler.write(bytes)
+  }
+
+  func holdUntilEnd() {
+    handler.holdsResponse = true
   }
 
   func end() {

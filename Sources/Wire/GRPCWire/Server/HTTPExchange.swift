@@ -42,6 +42,7 @@ public final class HTTPExchange {
 
   /// Sends a complete response.
   public func respond(status: Int, headers: [(String, String)] = [], body: ByteBuffer) {
+    transport?.holdUntilEnd()
     respond(status: status, headers: headers + [("content-length", "\(body.readableBytes)")])
     write(body)
     end()
@@ -101,9 +102,15 @@ protocol HTTPTransport {
   func respond(status: Int, headers: [(String, String)])
   /// Returns false if nothing more should be written for now.
   func write(_ bytes: ByteBuffer) -> Bool
+  /// Sends the whole response in one write. Some clients cancel their request once they have the head.
+  func holdUntilEnd()
   func end()
   /// Closes the connection or, in HTTP/2, the stream.
   func abort()
   /// Pauses or resumes reading the request's content.
   func pauseContent(_ holds: Bool)
+}
+
+extension HTTPTransport {
+  func holdUntilEnd() {}
 }

@@ -1,5 +1,6 @@
 import NIOCore
 import NIOPosix
+import Platform
 import Synchronization
 
 /// A server's socket and its connections. One port serves gRPC, other HTTP/2, and HTTP/1.1.
@@ -21,19 +22,20 @@ public final class Listener: Sendable {
   /// - Parameters:
   ///   - tls: plain text if nil.
   ///   - takesPlainText: whether clients may connect without TLS, too.
+  ///   - sharesPort: whether other processes may listen on the same port.
   ///   - isReading: whether to accept connections at once. Otherwise they wait until ``setReading(_:)``.
   ///   - openConnections: lists the connections, also those of other listeners.
   ///   - report: called for connections that ended with a problem, on their event loops.
   public static func bind(
     _ address: NetworkAddress, tls: ServerTLS? = nil, takesPlainText: Bool = false,
     limits: ServerLimits = ServerLimits(), calls: any CallRouter, http: any HTTPRouter, group: any EventLoopGroup,
-    isReading: Bool = true, openConnections: OpenConnections = OpenConnections(),
+    sharesPort: Bool = false, isReading: Bool = true, openConnections: OpenConnections = OpenConnections(),
     report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in }
   ) async throws -> Listener {
     let service = Service(
       limits: limits, calls: calls, http: http, check: tls?.check ?? ServerTLS.acceptAll, report: report)
     let connections = Connections()
-    let bootstrap = ServerBootstrap(group: group)
+    var bootstrap = ServerBootstrap(group: group)
       .serverChannelOption(.backlog, value: 1024)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelOption(.autoRead, value: isReading)
@@ -45,6 +47,9 @@ public final class Listener: Sendable {
         openConnections.add(channel)
         return channel.eventLoop.makeCompletedFuture { try setUp(channel, service, tls, takesPlainText) }
       }
+    if sharesPort, case .host = address {
+      bootstrap = bootstrap.serverChannelOption(.socketOption(.init(rawValue: SO_REUSEPORT)), value: 1)
+    }
     let channel =
       switch address {
       case .host(let host, let port): try await bootstrap.bind(host: host, port: port).get()

@@ -25,3 +25,11 @@ public struct Peer: Sendable {
     }
   }
 }
+
+extension Peer {
+  /// The address and port for a log, such as `10.0.0.7:52344`.
+  public var addressText: String {
+    guard let host = address?.ipAddress, let port = address?.port else { return address?.pathname ?? "" }
+    return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+  }
+}

@@ -64,14 +64,28 @@ extension Command {
     let revision = try await invocation.revision(of: revision)
     let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointHashKV, EndpointFailure> in
       do throws(EtcdError) {
-        let hash = try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint)
+        var hash = try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint)
+        // The output follows the server's release. etch sends this field of 3.6, but scripts expect the columns of 3.5.
+        if hash.hashRevision != 0, let status = try? await etcd.status(StatusRequest(), at: endpoint),
+          MinorVersion(status.version) == .etcd35
+        {
+          hash.hashRevision = 0
+        }
         return .success(EndpointHashKV(endpoint: endpoint, hash: hash))
       } catch {
         return .failure(EndpointFailure(endpoint: endpoint, error: error))
       }
     }
     let failures = invocation.reportFailures("hash", of: results)
-    try await invocation.show(.endpointHashKV(results.compactMap { try? $0.get() }))
+    let hashes = results.compactMap { try? $0.get() }
+    try await invocation.show(.endpointHashKV(hashes))
+    // Someone may replace the member whose hash differs.
+    let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
+    if spans.count > 1, invocation.session.program == .etch {
+      let other = revision == 0 ? "give --rev" : "leave out --rev, or give a later one"
+      invocation.console.writeErrorLine(
+        "warning: these hashes cover different revisions, so they can't be compared; \(other)")
+    }
     if let failure = failures.last { throw failure }
   }
 }
