@@ -158,7 +158,7 @@ let package = Package(
           "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",
           "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Released", "Tours",
           "Guides/README.md",
-          "Guides/stories", "Guides/tell",
+          "Guides/hazards", "Guides/stories", "Guides/tell",
         ]),
     ],
     tests(

@@ -40,7 +40,7 @@ extension RealEtcd {
 
   private static let folderEtch: TemporaryFolder = {
     let folder = TemporaryFolder("etch-names")
-    for name in ["etcd", "etcdctl", "etcdutl"] {
+    for name in ["etch", "etcd", "etcdctl", "etcdutl"] {
       do {
         try FileManager.default.createSymbolicLink(atPath: folder.file(name), withDestinationPath: Program.etch)
       } catch {

@@ -6,33 +6,40 @@ import Testing
 struct GuideStory: Sendable, CustomTestStringConvertible {
   private static let folder = URL(filePath: #filePath).deletingLastPathComponent()
 
-  static let all: [GuideStory] = {
-    do {
-      let names = try FileManager.default.contentsOfDirectory(atPath: folder.appending(path: "stories").path)
-      return try names.sorted().map(GuideStory.init)
-    } catch {
-      fatalError("cannot read the stories: \(error)")
-    }
-  }()
+  static let all = stories(in: "stories")
+  static let hazards = stories(in: "hazards")
 
   let name: String
   let isSlow: Bool
+  private let path: String
   private let needs: [String]
+  /// The value of `$RELEASE`, for a story that runs once for each of several.
+  private let pastRelease: String?
 
-  private var path: String { Self.folder.appending(path: "stories/\(name)").path }
-
-  private init(name: String) throws {
-    let text = try String(contentsOf: Self.folder.appending(path: "stories/\(name)"), encoding: .utf8)
-    self.name = name
-    isSlow = text.contains("\n# Slow\n")
-    needs = text.matches(of: /\n# Needs: (.*)/).map { String($0.1) }
+  private static func stories(in subfolder: String) -> [GuideStory] {
+    let folder = folder.appending(path: subfolder).path
+    do {
+      return try FileManager.default.contentsOfDirectory(atPath: folder).sorted().flatMap { name -> [GuideStory] in
+        let path = "\(folder)/\(name)"
+        let text = try String(contentsOfFile: path, encoding: .utf8)
+        let needs = text.matches(of: /\n# Needs: (.*)/).map { String($0.1) }
+        let releases: [String?]? = text.firstMatch(of: /\n# Releases: (.*)/)?.1.split(separator: " ").map { String($0) }
+        return (releases ?? [nil]).map { release in
+          GuideStory(
+            name: name, isSlow: text.contains("\n# Slow\n"), path: path, needs: needs + [release].compactMap(\.self),
+            pastRelease: release)
+        }
+      }
+    } catch {
+      fatalError("cannot read the stories: \(error)")
+    }
   }
 
   /// Runs the story with the programs of a release, or skips it if it needs something that is missing.
   func tell(with release: RealEtcd.Release) async throws {
     for need in needs where !Self.isThere(need) { try Test.cancel("\(name) needs \(need)") }
     let folders = RealEtcd.installed.map { ($0.folderVariable, RealEtcd.folder(of: $0)!) }
-    let environment = RealEtcd.environment.merging(folders) { $1 }
+    let environment = RealEtcd.environment.merging(folders + [("RELEASE", pastRelease ?? "")]) { $1 }
     let arguments = [Self.folder.appending(path: "tell").path, path, RealEtcd.folder(of: release)!]
     try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in
       let thread = Thread {
@@ -58,5 +65,5 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
     }
   }
 
-  var testDescription: String { name }
+  var testDescription: String { name + (pastRelease.map { " after \($0)" } ?? "") }
 }

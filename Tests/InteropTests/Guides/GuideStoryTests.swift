@@ -16,4 +16,7 @@ import Testing
     "The guide works with etcd", .needsEtcd35, arguments: GuideStory.all.filter { tellsAll || proofs.contains($0.name) }
   )
   func etcd(story: GuideStory) async throws { try await story.tell(with: .v35) }
+
+  @Test("etch does no harm", arguments: GuideStory.hazards)
+  func hazard(story: GuideStory) async throws { try await story.tell(with: .etch) }
 }
