@@ -7,6 +7,7 @@ import random
 import socket
 import threading
 import time
+import traceback
 
 from history import Operation, Violation
 from members import Refused, ask, decoded, encoded
@@ -29,6 +30,8 @@ class Client(threading.Thread):
                 self.act()
         except Violation as violation:
             self.violation = violation
+        except Exception:
+            self.violation = Violation(f"a client died: {traceback.format_exc()}")
 
     def call(self, path, body, timeout=None):
         """The response with its times, or None instead of the response if there is none."""
@@ -147,7 +150,8 @@ class Leases(Client):
         while time.monotonic() < end and not self.stops.is_set():
             time.sleep(self.random.uniform(0, 1))
             called, renewed, returned = self.call("lease/keepalive", {"ID": lease["ID"]})
-            if not renewed:
+            # A stream reports its error after the status 200.
+            if not renewed or "error" in renewed:
                 continue
             if int(renewed["result"].get("TTL", 0)) > 0:
                 self.certain[key] = called + self.time_to_live
@@ -184,6 +188,8 @@ class Watch(threading.Thread):
                 self.violation = violation
             except (OSError, ValueError, AttributeError, http.client.HTTPException):
                 time.sleep(0.05)
+            except Exception:
+                self.violation = Violation(f"a watch died: {traceback.format_exc()}")
             finally:
                 self.connection.close()
             self.resumed += 1
@@ -194,7 +200,10 @@ class Watch(threading.Thread):
         response = self.connection.getresponse()
         self.connection.sock.settimeout(None)
         while line := response.readline():
-            self.receive(json.loads(line)["result"])
+            message = json.loads(line)
+            if "error" in message:
+                return
+            self.receive(message["result"])
 
     def receive(self, result):
         for event in result.get("events", []):

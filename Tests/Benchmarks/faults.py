@@ -133,12 +133,16 @@ def run(options, seed, folder):
             raise Violation(f"a watch of {watch.member.name} ended at revision {len(watch.changes) + 1} of {last}")
     operations = [operation for client in clients for operation in client.operations]
     revisions = check(operations, watches)
+    # Without any, there was nothing to lose.
+    puts = sum(operation.what[0] == "put" and operation.revision is not None for operation in operations)
+    if puts == 0:
+        raise Violation("no write was acknowledged")
     for client in leases:
         client.check(revisions)
     cluster.end()
     answered = sum(operation.revision is not None for operation in operations)
-    return (f"{answered:,} of {len(operations):,} operations answered, {last:,} revisions, {faults.counts}, "
-            f"{sum(watch.resumed for watch in watches)} watches resumed")
+    return (f"{answered:,} of {len(operations):,} operations answered, {puts:,} of them puts, {last:,} revisions, "
+            f"{faults.counts}, {sum(watch.resumed for watch in watches)} watches resumed")
 
 
 def main():
