@@ -60,6 +60,16 @@ public final class LogWriter {
     }
   }
 
+  /// Throws if another process has the log open.
+  public static func checkUnused(_ folder: String, on disk: any Disk) throws(LogError) {
+    guard let last = try segments(in: folder, on: disk).last else { return }
+    try logErrors { () throws(DiskError) in
+      let tail = try disk.open("\(folder)/\(last.fileName)", .update)
+      defer { tail.close() }
+      try tail.lock()
+    }
+  }
+
   /// The folder's segments, oldest first; throws if there is a gap.
   static func segments(in folder: String, on disk: any Disk) throws(LogError) -> [Segment] {
     let names = try logErrors { () throws(DiskError) in try disk.list(folder) }

@@ -115,6 +115,8 @@ import Testing
   @Test("The folder of a running etcd is refused, with its process in the error", .needsEtcd35)
   func runningEtcd() async throws {
     let etcd = try await RealEtcd.start()
+    // As if it were read in the middle of a write. etcd keeps its own file open.
+    try PosixDisk().replace(etcd.dataFolder + "/member/snap/db", with: [1, 2, 3])
     let error = try #require(throws: EtcdError.self) { try boot(etcd.dataFolder, checkpointLogSize: .max) }
     #expect(error.code == .failedPrecondition)
     #expect(error.message == "cannot open the data folder \(etcd.dataFolder)")

@@ -40,8 +40,10 @@ extension FolderStorage {
     var lock = try diskCall(message) { () throws(DiskError) in
       try disk.exists(lockPath(folder)) ? Self.lock(folder, on: disk) : nil
     }
-    var checkpoint = try readCheckpoint(folder, message, on: disk)
     let hasLog = try holdsLog(logFolder, message, on: disk)
+    // The backend file of a running etcd can look damaged.
+    if hasLog { try logCall(message) { () throws(LogError) in try LogWriter.checkUnused(logFolder, on: disk) } }
+    var checkpoint = try readCheckpoint(folder, message, on: disk)
     if !hasLog, walFolder != nil, try holdsLog(ownLogFolder, message, on: disk) {
       throw EtcdError(
         .failedPrecondition, message, cause: "its log is in \(ownLogFolder), not in \(logFolder)",
@@ -57,17 +59,7 @@ extension FolderStorage {
     var brokenCopy: String?
     let log: Log
     if hasLog {
-      let recovered = try logCall(message) { () throws(LogError) in
-        try RecoveredLog.read(logFolder, on: disk, from: history.position.index, segmentSize: segmentSize) {
-          record throws(InvalidRecord) in
-          if let entry = try history.add(record) { clusterLog.add(entry) } else { clusterLog.add(record) }
-        }
-      }
-      try history.finish()
-      // etcd's last snapshot can lie segments before the position of its backend file.
-      if !clusterLog.isComplete {
-        clusterLog = try ClusterLog(reading: logFolder, upTo: history.position.index, on: disk, message)
-      }
+      let recovered = try readLog(logFolder, message, on: disk, segmentSize, into: &history, &clusterLog)
       (log, brokenCopy) = (.recovered(recovered), recovered.brokenCopy)
     } else {
       try diskCall(message) { () throws(DiskError) in
@@ -98,9 +90,8 @@ extension FolderStorage {
       index: checkpoint?.position.index ?? 0, size: checkpoint?.size ?? 0)
     let storage = FolderStorage(
       folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics, log: log, lock: lock,
-      history: history,
-      checkpoints: checkpoints,
-      checkpointLogSize: checkpointLogSize, checkpointEntryCount: checkpointEntryCount)
+      history: history, checkpoints: checkpoints, checkpointLogSize: checkpointLogSize,
+      checkpointEntryCount: checkpointEntryCount)
     let recovered = RecoveredState(
       state: checkpoint?.state ?? ClusterState(), position: history.position, entries: history.entries,
       earlierEntries: history.earlierEntries,
@@ -164,6 +155,24 @@ extension FolderStorage {
     } catch {
       throw error.code == .dataLoss ? error.explained(remedy: Remedy.damagedFolder) : error
     }
+  }
+
+  private static func readLog(
+    _ logFolder: String, _ message: String, on disk: any Disk, _ segmentSize: Int, into history: inout LogHistory,
+    _ clusterLog: inout ClusterLog
+  ) throws(EtcdError) -> RecoveredLog {
+    let log = try logCall(message) { () throws(LogError) in
+      try RecoveredLog.read(logFolder, on: disk, from: history.position.index, segmentSize: segmentSize) {
+        record throws(InvalidRecord) in
+        if let entry = try history.add(record) { clusterLog.add(entry) } else { clusterLog.add(record) }
+      }
+    }
+    try history.finish()
+    // etcd's last snapshot can lie segments before the position of its backend file.
+    if !clusterLog.isComplete {
+      clusterLog = try ClusterLog(reading: logFolder, upTo: history.position.index, on: disk, message)
+    }
+    return log
   }
 
   private static func createLog(
