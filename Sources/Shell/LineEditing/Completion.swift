@@ -15,6 +15,9 @@ public struct Completion: Sendable, Equatable {
   }
 
   public struct Candidate: Sendable, Equatable {
+    /// The display of a last candidate that stands for all those not listed.
+    public static let ellipsis = "…"
+
     /// The text to insert, quoted if necessary.
     public var insertion: String
     /// The text in the list of candidates; by default the insertion.

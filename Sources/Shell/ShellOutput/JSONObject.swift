@@ -102,7 +102,7 @@ extension ByteWriter {
   mutating func json(_ body: (inout JSONObject) -> Void) {
     var output = ByteWriter()
     swap(&output, &self)
-    var json = JSONObject(into: output)
+    var json = JSONObject(into: consume output)
     json.root(body)
     self = json.close()
   }
@@ -110,7 +110,7 @@ extension ByteWriter {
   mutating func json<Value>(_ values: [Value], _ body: (Value, inout JSONObject) -> Void) {
     var output = ByteWriter()
     swap(&output, &self)
-    var json = JSONObject(into: output)
+    var json = JSONObject(into: consume output)
     json.root(values, body)
     self = json.close()
   }

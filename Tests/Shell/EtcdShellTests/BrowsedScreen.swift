@@ -19,7 +19,7 @@ final class BrowsedScreen {
   init(_ directory: String, of session: Session, columns: Int = 80, rows: Int = 24) async throws {
     let parsed = try session.table.parse([Word("browse")])
     cluster = BrowsedCluster(
-      Invocation(parsed, session: session, viewpoint: session.viewpoint, console: session.console))
+      Invocation(parsed, session: session, viewpoint: session.viewpoint, console: session.console, etcd: session.etcd))
     let revision = session.viewpoint.revision
     browser = Browser(directory.data, place: "test", at: revision == 0 ? nil : revision)
     arriving = answers.stream.makeAsyncIterator()

@@ -11,7 +11,7 @@ import Testing
 struct EventLimitTests {
   /// Writes many keys at once, so that the watch reports them together.
   private func write(to etcd: EtcdNode) async throws {
-    _ = try await etcd.txn(.with { $0.success = (0..<120).map { .put("/a/\($0)".data, "1".data) } })
+    _ = try await etcd.txn(.with { $0.success = (0..<120).map { .put("/a/\($0)", "1") } })
   }
 
   @Test("A person sees the first changes of a second, and the number of the others")

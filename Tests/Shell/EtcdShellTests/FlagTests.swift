@@ -22,7 +22,7 @@ struct FlagTests {
     Command("lease grant", group: .leases, summary: "", parameters: [Parameter("ttl", .integer)], run: { _ in }),
     Command("lease list", group: .leases, summary: "", run: { _ in }),
     Command(
-      "echo", group: .session, summary: "", parameters: [Parameter("w", .text, repeated: true)], readsFlags: false,
+      "echo", group: .session, summary: "", parameters: [Parameter("w", .text, repeated: true)], syntax: .literal,
       run: { _ in }),
     .help,
   ])

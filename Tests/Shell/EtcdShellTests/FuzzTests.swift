@@ -45,7 +45,7 @@ struct FuzzTests {
       _ = hinter.hint(text)
       #expect(highlighter.highlights(text, Settings()).allSatisfy { $0.range.upperBound <= text.utf8.count })
       _ = Tokenizer.isIncomplete(text)
-      _ = SecretDetector.holdsSecret(text)
+      _ = SecretDetector(table: .standard).holdsSecret(text)
       if let typed = TypedLine(text) {
         #expect((0...text.utf8.count).contains(typed.start))
         _ = CommandTable.standard.expectation(at: typed)

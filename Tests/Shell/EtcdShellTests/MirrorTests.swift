@@ -60,7 +60,7 @@ struct MirrorTests {
     let destination = try EtcdNode.boot(configuration)
     for number in 0..<5 { try await put(source, "old\(number)", "1") }
     _ = try await source.txn(
-      .with { $0.success = (0..<5).map { RequestOp.put("new\($0)".data, "1".data) } })
+      .with { $0.success = (0..<5).map { RequestOp.put("new\($0)", "1") } })
     let mirror = Mirror(from: source, Data(), startingAt: 6, to: destination, Data(), operationsMax: 2)
     let running = Task { try await mirror.run() }
     while mirror.count < 6 { await Task.yield() }

@@ -29,7 +29,7 @@ struct SecretDetectorTests {
   func held(_ line: String) throws {
     var settings = Settings()
     settings.aliases["ua"] = try Tokenizer.statements(in: "user add").flatMap(\.words)
-    #expect(SecretDetector.holdsSecret(line, settings: settings))
+    #expect(SecretDetector(table: .standard).holdsSecret(line, settings: settings))
   }
 
   @Test(arguments: [
@@ -42,7 +42,7 @@ struct SecretDetectorTests {
     "put a -- --password b", "! ls -passwd", "! echo user add new person", "make-mirror --dest 1", "user add --new 1",
     "let password", "let user = get /user", "let port = echo 8080", "port=8080",
   ])
-  func notHeld(_ line: String) { #expect(!SecretDetector.holdsSecret(line)) }
+  func notHeld(_ line: String) { #expect(!SecretDetector(table: .standard).holdsSecret(line)) }
 
   @Test(
     "On the program's command line, passwords are found after any other flags",

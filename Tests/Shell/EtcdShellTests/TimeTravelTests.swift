@@ -1,3 +1,4 @@
+import EtcdAPI
 import EtcdServer
 import Foundation
 import TestSupport
@@ -246,13 +247,13 @@ struct TimeTravelTests {
   func concurrent() async throws {
     let shell = Shell()
     _ = try await shell.run("put a 1\nput b 1")
-    var writer = ConditionalBatchWriter(etcd: shell.captured.session.etcd)
-    for (key, seen) in [("a", Int64(2)), ("b", 1)] {
-      let key = key.data
-      try await writer.write([.put(key, "2".data)], for: .with { $0.key = key }, ifModifiedAt: seen)
+    var writer = ChangeWriter(etcd: shell.captured.session.etcd) { _, _ in }
+    for (key, seen) in [("a".data, Int64(2)), ("b".data, 1)] {
+      try await writer.add(
+        .guarded(KeyChange(key: key, old: .with { $0.modRevision = seen }, new: KeyValue(key, "2".data))))
     }
-    let error = await #expect(throws: ShellError.self) { try await writer.finish() }
-    #expect(error?.cause == "nothing was written")
+    await #expect(throws: ChangeWriter.Conflict.self) { try await writer.flush() }
+    #expect(writer.writtenCount == 0)
     #expect(try await shell.contents() == ["a": "1", "b": "1"])
     await shell.captured.session.end()
   }

@@ -81,7 +81,7 @@ struct UndoTests {
   @Test("It restores what another client wrote between two transactions of the command")
   func between() async throws {
     let etcd = etcd
-    let command = Command("both", group: .keys, summary: "", writes: true) { invocation in
+    let command = Command("both", group: .keys, summary: "", effects: .writesKeys) { invocation in
       _ = try await invocation.etcd.put(PutRequest("/a", "1"))
       _ = try await etcd.put(PutRequest("/b", "theirs"))
       _ = try await invocation.etcd.put(PutRequest("/b", "2"))
@@ -96,7 +96,7 @@ struct UndoTests {
     let etcd = etcd
     _ = try await etcd.put(PutRequest("/a", "old"))
     _ = try await etcd.put(PutRequest("/b", "old"))
-    let command = Command("twice", group: .keys, summary: "", writes: true) { invocation in
+    let command = Command("twice", group: .keys, summary: "", effects: .writesKeys) { invocation in
       for value in ["1", "2", "3"] {
         _ = try await invocation.etcd.put(PutRequest("/a", value))
         _ = try await invocation.etcd.put(PutRequest("/b", value))

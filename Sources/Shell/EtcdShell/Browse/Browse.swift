@@ -13,7 +13,7 @@ extension Command {
       Reads only what the screen shows, so that it is as quick with millions of keys. The size of a large directory is
       estimated from its first keys.
       """,
-    examples: ["browse", "browse /app"]
+    examples: ["browse", "browse /app"], effects: .keepsRunning
   ) { invocation in
     let session = invocation.session
     let loop = try ScreenLoop<Browser>(for: invocation, remedy: "`ls` and `tree` print the keys")
@@ -27,7 +27,7 @@ extension Command {
         await cluster.perform(request, lendTerminal: { try await loop.lendTerminal(to: $0) }, answer)
       }
       guard let selection = left.selection else { return }
-      if session.mode == .prompt {
+      if session.conventions.givesAdvice {
         let command = left.isDirectory(selection) ? "ls" : "get"
         session.input.suggest("\(command) \(Quoting.argument(selection))")
       } else {

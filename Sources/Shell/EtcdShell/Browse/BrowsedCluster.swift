@@ -15,7 +15,7 @@ actor BrowsedCluster {
 
   init(_ invocation: Invocation) {
     self.invocation = invocation
-    etcd = invocation.etcd
+    etcd = ReadOnlyEtcd(invocation.session.permittedEtcd)
     revision = invocation.viewpoint.revision
   }
 
@@ -57,7 +57,7 @@ actor BrowsedCluster {
         return .past(
           try await etcd.range(.with { ($0.key, $0.revision) = (key, revision) }).kvs.first, isCompacted: false)
       } catch {
-        guard error.message == EtcdError.compacted.message else { throw error }
+        guard error.isCompacted else { throw error }
         return .past(nil, isCompacted: true)
       }
     case .leases: return .leases(try await etcd.leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
@@ -81,7 +81,8 @@ actor BrowsedCluster {
       }
       // Keep a value that another client has written there meanwhile.
       try await run(
-        ["cp", "--if-rev", "\(replaced)"] + (copy.isDirectory ? ["--prefix"] : []), [copy.source, copy.target],
+        ["cp", "--yes", "--if-rev", "\(replaced)"] + (copy.isDirectory ? ["--prefix"] : []),
+        [copy.source, copy.target],
         CollectedText())
       return .done("copied to \(Quoting.quoted(copy.target))")
     }
@@ -90,7 +91,7 @@ actor BrowsedCluster {
   private func names(below prefix: Data, _ number: Int) async throws -> Browser.Reply {
     var lister =
       listers[number]
-      ?? DirectoryLister(below: prefix, on: etcd, at: revision, isLive: revision == 0, limitMax: 1000)
+      ?? DirectoryLister(below: prefix, on: etcd, at: revision, isLive: revision == 0)
     let names = try await lister.read()
     // Readings that the browser has left are not continued.
     listers = listers.filter { $0.key > number - 8 }
@@ -104,8 +105,15 @@ actor BrowsedCluster {
   ) async throws -> Browser.Reply {
     watch?.cancel()
     let range = KeyRange(prefix: prefix)
-    let stream = try await etcd.watch(
-      .with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, start) })
+    let stream: WatchStream
+    do throws(EtcdError) {
+      stream = try await etcd.watch(.with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, start) })
+    } catch {
+      guard error.code == .permissionDenied else { throw error }
+      // The user may read only a part of this directory, which is read again in a while instead.
+      try await Task.sleep(for: .seconds(3))
+      return .watchEnded(hasMissedSome: false)
+    }
     watch = stream
     return try await withTaskCancellationHandler {
       var second = ContinuousClock.now

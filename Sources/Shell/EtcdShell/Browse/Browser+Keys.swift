@@ -9,7 +9,7 @@ extension Browser {
       isFinished = true
       return
     }
-    message = nil
+    (message, seeksEnd) = (nil, false)
     switch mode {
     case .list: pressInList(key)
     case .value: pressInValue(key)
@@ -29,7 +29,7 @@ extension Browser {
 
   private mutating func pressInList(_ key: Key) {
     if cursor.move(by: key, count: rows.count, height: bodyHeight) {
-      selected = selection
+      (selected, seeksEnd) = (selection, key == .end || key == .scalar("G"))
       return
     }
     switch key {

@@ -45,9 +45,10 @@ extension Browser {
     return [header] + body + [status.fitted(to: size.columns), footer.fitted(to: size.columns)]
   }
 
+  private var isWhole: Bool { level.isComplete && search?.isComplete != false }
+
   private var header: ScreenLine {
     let revision = pastRevision ?? (newestRevision > 0 ? newestRevision : nil)
-    let isWhole = search?.isComplete ?? level.isComplete
     let count = "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
     let right = ScreenLine(revision.map { "\(count)  @\($0)" } ?? "reading")
     var left = ScreenLine("\(place)  ", Style.dim)
@@ -78,7 +79,8 @@ extension Browser {
 
   private var entries: [ScreenLine] {
     if rows.isEmpty {
-      return [level.isComplete || search?.isComplete == true ? "  nothing here" : "  reading"].map { ScreenLine($0) }
+      let progress = filter.text.isEmpty ? "  reading" : "  none in the first \(level.knownCount) entries"
+      return [ScreenLine(isWhole ? "  nothing here" : progress)]
     }
     return cursor.visible(count: rows.count, height: bodyHeight).map { entry(rows[$0], isSelected: $0 == cursor.row) }
   }

@@ -67,6 +67,8 @@ struct Browser: ScreenView {
   var cursor = ListCursor()
   /// The entry that the user has chosen. It stays selected when others appear above it.
   var selected: Data?
+  /// True after End, until the last entry has been read or another key is pressed.
+  var seeksEnd = false
   var facts: [Data: KeyFacts] = [:]
   var marks: [Data: Mark] = [:]
   /// The value of the selected key, laid out.
@@ -172,14 +174,12 @@ struct Browser: ScreenView {
 
   /// Updates the rows, the cursor and the document, which depend on several parts of the state.
   private mutating func settle() {
-    rows = level.names
+    let sought = Array(filter.text.utf8)
+    rows = sought.isEmpty ? level.names : level.names.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
     if let search, !search.names.isEmpty {
       rows = Set(rows).union(search.names).sorted { $0.lexicographicallyPrecedes($1) }
     }
-    if !filter.text.isEmpty {
-      let sought = Array(filter.text.utf8)
-      rows = rows.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
-    }
+    if seeksEnd { (selected, seeksEnd) = (rows.last, !level.isComplete) }
     if let selected { cursor.row = rows.sortedPosition(of: selected) }
     cursor.fit(count: rows.count, height: bodyHeight)
     if facts.count > Self.factsMax {
@@ -221,7 +221,9 @@ struct Browser: ScreenView {
     if time < pauseEnd { return [] }
     var requests: [Request] = []
     let rowsNeeded = cursor.top + 2 * bodyHeight
-    if !level.isComplete, level.knownCount < (filter.text.isEmpty ? rowsNeeded : 1) {
+    // A filter matches anywhere in a name, so the directory is read on until the screen is full.
+    let known = filter.text.isEmpty || level.knownCount == 0 ? level.knownCount : rows.count
+    if !level.isComplete, known < rowsNeeded || seeksEnd {
       requests.append(.list(level.prefix, number: level.number))
     }
     if let search, !search.isComplete, search.knownCount < rowsNeeded {

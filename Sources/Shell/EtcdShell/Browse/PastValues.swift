@@ -34,7 +34,7 @@ struct PastValues: Sendable, Equatable {
 
   mutating func add(_ kv: KeyValue?) {
     if let kv { values.append(kv) }
-    if kv == nil || kv?.version == 1 { end = "the key was created here" }
+    if kv == nil || kv?.version == 1 { end = "created here; `log` looks further" }
   }
 
   mutating func endAtCompaction() { end = "older revisions were compacted" }

@@ -75,7 +75,9 @@ package final class Completer: Sendable {
     if hasMore {
       // The words that aren't listed have only the typed text in common.
       candidates.append(
-        Candidate(insertion: String(line.utf8.dropFirst(typed.start).prefix(cursor - typed.start))!, display: "…"))
+        Candidate(
+          insertion: String(line.utf8.dropFirst(typed.start).prefix(cursor - typed.start))!, display: Candidate.ellipsis
+        ))
     }
     var completion = Completion(replacing: typed.start..<cursor, candidates: candidates, isPartial: found.isPartial)
     if !hasMore, typed.quote == nil {
@@ -167,7 +169,7 @@ package final class Completer: Sendable {
       var found = await keys(line.typed)
       found.words.removeAll { $0.bytes.last != DirectoryPath.separator }
       return found
-    case .member: return await members()
+    case .member: return await members(withAllIDs: !line.typed.isEmpty)
     case .node: return Matches(words: nodes().map { .init($0.name, $0.condition.rawValue) })
     case .nodeGroups: return nodeGroups(line.typed)
     case .lease: return await leases()
@@ -222,7 +224,9 @@ package final class Completer: Sendable {
     let typed = typed.isEmpty || typed.last == prefix.last ? typed : typed + [DirectoryPath.separator]
     return await search("key \(prefix)") { [session] query in
       let hasQuorum = session.node.lab?.quorum.isReached ?? (session.outage == nil)
-      let hasMore = await KeyLister.list(prefix, on: session.etcd, at: viewpoint.revision, hasQuorum: hasQuorum) {
+      let hasMore = await KeyLister.list(
+        prefix, on: session.permittedEtcd, at: viewpoint.revision, hasQuorum: hasQuorum
+      ) {
         entry in
         // Continues what was typed, relative to the session's directory.
         let word = Matches.Word(
@@ -234,17 +238,19 @@ package final class Completer: Sendable {
     }
   }
 
-  private func members() async -> Matches {
-    await search("members") { [session] query in
+  /// - Parameter withAllIDs: false lists each member once, by its name if it has one.
+  private func members(withAllIDs: Bool) async -> Matches {
+    await search("members \(withAllIDs)") { [session] query in
       guard let members = try? await session.etcd.memberList(.init()).members else { return }
       let added = session.addedMembers
       let named = members.compactMap { member in
         (member.name.isEmpty ? added[member.id] : member.name).map { (name: $0, id: member.id) }
       }
+      let numbered = members.filter { member in withAllIDs || !named.contains { $0.id == member.id } }
       query.learn {
         $0.words =
           named.map { .init($0.name, memberText($0.id)) }
-          + members.map { .init(memberText($0.id), $0.name.isEmpty ? "not started" : $0.name) }
+          + numbered.map { .init(memberText($0.id), $0.name.isEmpty ? "not started" : $0.name) }
       }
     }
   }

@@ -59,7 +59,7 @@ extension CommandTable {
       if next.kind == .command || isLeftOut { return .command }
     }
     let isFlagFirst = rest.first?.looksLikeFlag ?? (typed.first == UInt8(ascii: "-"))
-    if command === Command.txn, !isFlagFirst {
+    if command.syntax == .requests, !isFlagFirst {
       return expectation(inTransaction: rest, typed: typed)
     }
     return expectation(of: command, after: rest, typed: typed)

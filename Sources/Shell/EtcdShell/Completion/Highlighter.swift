@@ -67,7 +67,7 @@ struct Highlighter: Sendable {
   private func readsOwnLines(_ statement: Statement, _ settings: Settings) -> Bool {
     let words = settings.expanded(statement.words)
     guard let command = table[table.fullFirst(words[0].text)] else { return false }
-    return (command === Command.txn || command === Command.watch) && words.dropFirst().allSatisfy(\.looksLikeFlag)
+    return [.requests, .programAfterDashes].contains(command.syntax) && words.dropFirst().allSatisfy(\.looksLikeFlag)
   }
 
   private func styles(
@@ -94,7 +94,7 @@ struct Highlighter: Sendable {
       if isKnown { return Style.command }
       return isTyped && names.contains { $0.hasPrefix(word.text.lowercased()) } ? nil : Style.bad
     }
-    if let first = words.first, table[table.fullFirst(first.text)] === Command.txn,
+    if let first = words.first, table[table.fullFirst(first.text)]?.syntax == .requests,
       OneLineTransaction.keywords.contains(where: word.isKeyword)
     {
       return Style.command
@@ -117,7 +117,7 @@ struct Highlighter: Sendable {
       return isFlag(word, of: command, isTyped: isTyped) ? Style.flag : Style.bad
     case .keyword(Comparison.signs): return nil
     case .keyword(let names): return style(names.contains(word.text), among: names)
-    case .parameter(let parameter, let command, _) where command === Command.txn:
+    case .parameter(let parameter, let command, _) where command.syntax == .requests:
       guard case .choice(let names) = parameter.kind else { return nil }
       return style(names.contains(word.text), among: names)
     case .flagValue(_, let prefix): return prefix.isEmpty ? nil : Style.flag

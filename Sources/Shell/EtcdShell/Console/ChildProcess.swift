@@ -94,11 +94,11 @@ enum ChildProcess {
       guard count > 0 else { break }
       held += buffer[..<count]
       if let end = held.lastIndex(of: UInt8(ascii: "\n")) {
-        console.write(Array(held[...end]))
+        console.writeRaw(Array(held[...end]))
         held.removeSubrange(...end)
       }
     }
-    if !held.isEmpty { console.write(held + [UInt8(ascii: "\n")]) }
+    if !held.isEmpty { console.writeRaw(held + [UInt8(ascii: "\n")]) }
   }
 
   /// - Parameters:

@@ -1,9 +1,10 @@
+import ShellOutput
 import Synchronization
 
 /// Writes results to standard output, and everything else to standard error.
 ///
 /// Output is buffered, and flushed before the shell waits for input, before anything goes to standard error, and
-/// immediately on a terminal.
+/// immediately on a terminal. Control characters are escaped there, because a server's names and values may be in any text.
 package final class Console: Sendable {
   /// Receives the bytes: the process's files, a test's memory, or the line editor.
   package protocol Sink: Sendable {
@@ -21,48 +22,47 @@ package final class Console: Sendable {
   /// Takes the result that a command has beside its output, for `let`; nil if nothing keeps it.
   let result: KeptResult?
   private let sink: any Sink
+  private let passesControls: Bool
   private let buffer = Mutex<[UInt8]>([])
   /// Output held back while another program has the terminal; nil if none has.
   private let kept = Mutex<[(bytes: [UInt8], toErrors: Bool)]?>(nil)
   private static let bufferSize = 64 << 10
 
-  package convenience init(
-    sink: any Sink, isTerminal: Bool = false, isColored: Bool = false, isRedirected: Bool = false
+  /// - Parameter passesControls: writes control characters as they are, like etcdctl.
+  package init(
+    sink: any Sink, isTerminal: Bool = false, isColored: Bool = false, isRedirected: Bool = false,
+    passesControls: Bool = false
   ) {
-    self.init(sink: sink, isTerminal: isTerminal, isColored: isColored, isRedirected: isRedirected, result: nil)
-  }
-
-  /// Collects the output of a command whose result is kept.
-  convenience init(keeping result: KeptResult) {
-    self.init(sink: result, isTerminal: false, isColored: false, isRedirected: true, result: result)
-  }
-
-  private init(sink: any Sink, isTerminal: Bool, isColored: Bool, isRedirected: Bool, result: KeptResult?) {
     self.sink = sink
     self.isTerminal = isTerminal
     self.isColored = isColored
     self.isRedirected = isRedirected
-    self.result = result
+    self.passesControls = passesControls
+    result = sink as? KeptResult
   }
 
-  func write(_ bytes: [UInt8]) {
-    buffer.withLock { buffer in
-      buffer.append(contentsOf: bytes)
-      if isTerminal || buffer.count >= Self.bufferSize { drain(&buffer) }
-    }
-  }
+  private var escapesOutput: Bool { isTerminal && !passesControls }
 
-  func write(_ text: String) {
-    buffer.withLock { buffer in
-      buffer.append(contentsOf: text.utf8)
-      if isTerminal || buffer.count >= Self.bufferSize { drain(&buffer) }
-    }
-  }
+  func write(_ bytes: [UInt8]) { writeRaw(escapesOutput ? bytes.escapingControls : bytes) }
+
+  func write(_ text: String) { writeRaw(escapesOutput ? text.escapingControls : text) }
+
+  /// Writes control sequences as they are. The caller has escaped all that came from a server.
+  func writeRaw(_ bytes: [UInt8]) { append { $0 += bytes } }
+
+  func writeRaw(_ text: String) { append { $0 += text.utf8 } }
 
   func writeLine(_ text: String) { write(text + "\n") }
 
   /// Appends to the output without creating an array first.
   func write(_ body: (inout [UInt8]) -> Void) {
+    guard escapesOutput else { return append(body) }
+    var bytes: [UInt8] = []
+    body(&bytes)
+    write(bytes)
+  }
+
+  private func append(_ body: (inout [UInt8]) -> Void) {
     buffer.withLock { buffer in
       body(&buffer)
       if isTerminal || buffer.count >= Self.bufferSize { drain(&buffer) }
@@ -71,7 +71,8 @@ package final class Console: Sendable {
 
   /// Writes a line that isn't a result: a warning, an error, a note.
   func writeErrorLine(_ text: String) {
-    let text = fitted(text)
+    // Standard error may be a terminal even if the output is not.
+    let text = fitted(passesControls ? text : text.escapingControls)
     buffer.withLock { buffer in
       drain(&buffer)
       send(Array(text.utf8) + [UInt8(ascii: "\n")], toErrors: true)
@@ -83,7 +84,7 @@ package final class Console: Sendable {
     isTerminal ? Terminal.size.map { text.wrapped(to: $0.columns) } ?? text : text
   }
 
-  /// Writes a partial line to standard error, such as a progress bar that is redrawn in place.
+  /// Writes to standard error without escaping, such as a progress bar that is redrawn in place.
   func writeError(_ text: String) {
     buffer.withLock { buffer in
       drain(&buffer)

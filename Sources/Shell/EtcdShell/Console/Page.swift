@@ -59,7 +59,7 @@ final class Page: Console.Sink {
       switch state {
       case .holding(let held, let rows):
         if toErrors {
-          screen.write(held)
+          screen.writeRaw(held)
           screen.writeError(String(decoding: bytes, as: UTF8.self))
           state = .holding([], rows: rows)
           return
@@ -74,7 +74,7 @@ final class Page: Console.Sink {
         state = .paging(pager)
       case .paging(let pager): pager.write(bytes)
       case .passing:
-        if toErrors { screen.writeError(String(decoding: bytes, as: UTF8.self)) } else { screen.write(bytes) }
+        if toErrors { screen.writeError(String(decoding: bytes, as: UTF8.self)) } else { screen.writeRaw(bytes) }
       }
     }
   }
@@ -82,7 +82,7 @@ final class Page: Console.Sink {
   func flush() {
     state.withLock { state in
       guard case .holding(let held, _) = state else { return }
-      screen.write(held)
+      screen.writeRaw(held)
       state = .passing
     }
   }

@@ -6,19 +6,20 @@ import Synchronization
 final class ProgressBar: Sendable {
   private struct State {
     var count = 0
-    /// The percentage that was drawn last.
+    /// The step that was drawn last: a percentage, or without a total a fifth of a second.
     var drawn = -1
   }
 
   private let console: Console
-  private let total: Int
+  private let total: Int?
   private let start = ContinuousClock.now
   private let state = Mutex(State())
   private static let width = 40
 
-  init(on console: Console, total: Int) {
+  /// - Parameter total: nil shows only the count.
+  init(on console: Console, total: Int?) {
     self.console = console
-    self.total = max(1, total)
+    self.total = total.map { max(1, $0) }
   }
 
   /// May be called from any thread.
@@ -33,13 +34,15 @@ final class ProgressBar: Sendable {
   private func draw(advancingBy step: Int) {
     guard console.isTerminal else { return }
     let count: Int? = state.withLock { state in
-      state.count = min(total, state.count + step)
-      let percent = state.count * 100 / total
-      guard percent != state.drawn, .now - start > .seconds(1) else { return nil }
-      state.drawn = percent
+      state.count = min(total ?? .max, state.count + step)
+      let elapsed = ContinuousClock.now - start
+      let mark = total.map { state.count * 100 / $0 } ?? Int(elapsed / .milliseconds(200))
+      guard mark != state.drawn, elapsed > .seconds(1) else { return nil }
+      state.drawn = mark
       return state.count
     }
     guard let count else { return }
+    guard let total else { return console.writeError("\r \(count) so far") }
     let filled = count * Self.width / total
     let bar = String(repeating: "=", count: filled) + (filled < Self.width ? ">" : "")
     let padded = bar + String(repeating: " ", count: max(0, Self.width - bar.count))

@@ -16,8 +16,20 @@ func askAll<Question: Sendable, Answer: Sendable>(
 func askAll<Question: Sendable, Answer: Sendable>(
   orFail questions: [Question], _ ask: @escaping @Sendable (Question) async throws(EtcdError) -> Answer
 ) async throws(EtcdError) -> [Answer] {
-  let results = await askAll(questions) { question -> Result<Answer, EtcdError> in
-    do throws(EtcdError) { return .success(try await ask(question)) } catch { return .failure(error) }
+  let results = await askAll(questions) { question in
+    await outcome { () async throws(EtcdError) in try await ask(question) }
   }
   return try results.map { result throws(EtcdError) in try result.get() }
+}
+
+/// The answer to a call, or its error.
+func outcome<Answer>(of call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
+  do throws(EtcdError) { return .success(try await call()) } catch { return .failure(error) }
+}
+
+extension Array {
+  /// The elements in order, in groups of at most this many.
+  func chunks(of size: Int) -> [[Element]] {
+    stride(from: 0, to: count, by: size).map { Array(self[$0..<Swift.min($0 + size, count)]) }
+  }
 }

@@ -44,7 +44,7 @@ struct DirectoryLister {
   /// Reads the newest keys each time, not all at the revision of the first read.
   private let isLive: Bool
   /// The largest number of keys to request at once.
-  private let limitMax: Int64
+  private var limitMax: Int64 = 10_000
   /// In key order; entries before `position` have been returned.
   private var parts: [Part]
   private var position = 0
@@ -57,15 +57,13 @@ struct DirectoryLister {
   ///   - isSerializable: lets any member answer, even one that is behind.
   ///   - isLive: for a list that stays open and follows changes. An old revision may be compacted meanwhile.
   init(
-    below prefix: Data, on etcd: any Etcd, at revision: Int64 = 0, isSerializable: Bool = false, isLive: Bool = false,
-    limitMax: Int64 = 10_000
+    below prefix: Data, on etcd: any Etcd, at revision: Int64 = 0, isSerializable: Bool = false, isLive: Bool = false
   ) {
     self.etcd = etcd
     self.prefix = prefix
     self.revision = revision
     self.isSerializable = isSerializable
     self.isLive = isLive
-    self.limitMax = limitMax
     let range = KeyRange(prefix: prefix)
     parts = [.gap(Gap(from: range.key, end: range.end, limit: Self.firstLimit))]
   }
@@ -119,13 +117,21 @@ struct DirectoryLister {
       RangeRequest.with {
         $0.key = gap.from
         $0.rangeEnd = gap.end
-        $0.limit = gap.limit
+        $0.limit = min(gap.limit, limitMax)
         $0.keysOnly = true
         $0.revision = isLive ? 0 : revision
         $0.serializable = isSerializable
       }
     }
-    let responses = try await etcd.ranges(requests)
+    let responses: [RangeResponse]
+    do throws(EtcdError) {
+      responses = try await etcd.ranges(requests)
+    } catch {
+      let largest = requests.map(\.limit).max() ?? 0
+      guard largest > 2, await etcd.suggestsSmallerRead(after: error) else { throw error }
+      limitMax = max(2, largest / 16)
+      return try await read(gaps)
+    }
     if revision == 0 || isLive { revision = responses[0].header.revision }
     return responses
   }

@@ -22,17 +22,31 @@ extension Etcd {
 
   private func separateRanges(_ requests: [RangeRequest]) async throws(EtcdError) -> [RangeResponse] {
     if requests.count == 1 { return [try await range(requests[0])] }
-    return try await askAll(orFail: requests) { request async throws(EtcdError) in try await range(request) }
+    var responses: [RangeResponse] = []
+    // nginx allows 128 calls at once on a connection.
+    for some in requests.chunks(of: 128) {
+      responses += try await askAll(orFail: some) { request async throws(EtcdError) in try await range(request) }
+    }
+    return responses
   }
 
   /// Reads the keys that exist among the given ones. Neighbours in the store take one call together.
   ///
   /// - Parameter revision: 0 for the newest, which may change between the calls.
   func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> [Data: KeyValue] {
-    let ranges = try await runs(of: keys, at: revision)
-    let responses = try await separateRanges(
-      ranges.map { range in .with { ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision) } })
-    return Dictionary(responses.flatMap(\.kvs).map { ($0.key, $0) }) { first, _ in first }
+    do throws(EtcdError) {
+      let ranges = try await runs(of: keys, at: revision)
+      let responses = try await separateRanges(
+        ranges.map { range in .with { ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision) } })
+      return Dictionary(responses.flatMap(\.kvs).map { ($0.key, $0) }) { first, _ in first }
+    } catch {
+      guard keys.count > 1, await suggestsSmallerRead(after: error) else { throw error }
+    }
+    var found: [Data: KeyValue] = [:]
+    for some in keys.chunks(of: max(1, keys.count / 16)) {
+      found.merge(try await pairs(of: some, at: revision)) { first, _ in first }
+    }
+    return found
   }
 
   /// Ranges that contain these keys, as far as they exist, and no others.
@@ -74,9 +88,11 @@ extension Etcd {
   /// The oldest revision that can still be read; nil if the store was never compacted.
   ///
   /// etcd reports it only to a watch that asks for an older revision.
-  func oldestRevision() async -> Int64? {
+  ///
+  /// - Parameter key: one that the user may read.
+  func oldestRevision(watching key: Data = Data([0])) async -> Int64? {
     let request = WatchCreateRequest.with {
-      $0.key = Data([0])
+      $0.key = key
       $0.startRevision = 1
     }
     guard let stream = try? await watch(request) else { return nil }

@@ -2,16 +2,6 @@ import Essentials
 import EtcdAPI
 import ShellLanguage
 
-/// A key whose value or lease differs between two revisions, or that exists at only one of them.
-struct KeyChange: Sendable {
-  var key: Data
-  var old: KeyValue?
-  var new: KeyValue?
-
-  /// True if both sides are the same.
-  var isNone: Bool { old?.value == new?.value && old?.lease == new?.lease }
-}
-
 /// Finds the keys of a range that differ between two revisions, in key order.
 ///
 ///     old    /a=1 (3)   /b=1 (4)   /d=1 (5)            the revision each was last modified at
@@ -22,7 +12,7 @@ struct KeyChange: Sendable {
 struct KeyChanges {
   /// One of the two revisions.
   private struct Side {
-    var pages: KeyPages
+    var pages: KeyScan
     var page: ArraySlice<KeyValue> = []
 
     mutating func first() async throws(EtcdError) -> KeyValue? {
@@ -45,12 +35,15 @@ struct KeyChanges {
   ///   - oldRevision: 0 for the newest; the same goes for `newRevision`.
   init(_ range: KeyRange, on etcd: any Etcd, from oldRevision: Int64, to newRevision: Int64) {
     self.etcd = etcd
-    old = Side(pages: KeyPages(range, on: etcd, at: oldRevision, keysOnly: true))
-    new = Side(pages: KeyPages(range, on: etcd, at: newRevision, keysOnly: true))
+    old = Side(pages: KeyScan(range, on: etcd, at: oldRevision, keysOnly: true))
+    new = Side(pages: KeyScan(range, on: etcd, at: newRevision, keysOnly: true))
   }
 
   /// The revisions that are compared; known after the first call of ``next()``.
   var revisions: (old: Int64, new: Int64) { (old.pages.revision, new.pages.revision) }
+
+  /// True if the range has no keys at either revision; known after the first call of ``next()``.
+  var isEmpty: Bool { old.pages.count == 0 && new.pages.count == 0 }
 
   /// Returns the next changes; nil after the last.
   mutating func next() async throws(EtcdError) -> [KeyChange]? {

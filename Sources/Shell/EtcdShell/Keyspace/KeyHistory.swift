@@ -8,7 +8,7 @@ import ShellLanguage
 ///     ----+---------+-----------+-----------+---------+--> revisions
 ///      the state    the events of a watch from there on
 ///
-/// Only a watch reports deleted keys, and it doesn't mark where the past ends; see ``replay(from:upTo:_:)``.
+/// Only a watch reports deleted keys, and it doesn't mark where the past ends; see ``Replay``.
 struct KeyHistory {
   /// A value of a key, or its deletion.
   struct Entry {
@@ -18,74 +18,46 @@ struct KeyHistory {
     var revision: Int64
   }
 
-  let range: KeyRange
-  let etcd: any Etcd
-  /// The last revision to report; 0 for the newest.
-  var last: Int64 = 0
-
-  /// - Parameter show: called with each change, the oldest first.
-  /// - Returns: the revision up to which history was compacted, 0 if all of it is kept; and the last revision that was
-  ///   read.
-  func read(_ show: (Entry) async throws -> Void) async throws -> (compacted: Int64, last: Int64) {
-    let now = try await etcd.range(
-      .with { ($0.key, $0.rangeEnd, $0.limit, $0.keysOnly, $0.revision) = (range.key, range.end, 1, true, last) })
-    let newest = last == 0 ? now.header.revision : last
-    // An existing key knows its last revision.
-    let end = range.isSingleKey ? now.kvs.first?.modRevision ?? newest : newest
-    guard let compacted = try await replay(from: 1, upTo: end, show) else { return (0, newest) }
-    var pages = KeyPages(range, on: etcd, at: compacted)
-    while let page = try await pages.next() {
-      for kv in page { try await show(Entry(kv: kv, revision: compacted)) }
-    }
-    if end > compacted, try await replay(from: compacted + 1, upTo: end, show) != nil {
-      throw EtcdError.compacted.explained(cause: "the history was compacted while it was read", remedy: "try again")
-    }
-    return (compacted, newest)
+  /// How much of the history was read.
+  struct Extent {
+    /// The revision up to which history was compacted; 0 if all of it is kept.
+    var compacted: Int64 = 0
+    var last: Int64
+    /// False if the server couldn't confirm that no more changes follow.
+    var isCertain = true
   }
 
-  /// Reports the past events of a watch.
-  ///
-  /// The end is known for an existing key: its last modification. Otherwise the watch ends after a silence. etcd
-  /// replays history a thousand revisions at a time, at least every tenth of a second, and opens no new watch
-  /// meanwhile; so if two watches open one after the other without another event, the past is complete. (A progress
-  /// request would be simpler, but etcd before 3.5.8 answers it too early.)
-  ///
-  /// - Returns: the revision up to which history was compacted, if `first` is older.
-  private func replay(
-    from first: Int64, upTo last: Int64, _ show: (Entry) async throws -> Void
-  ) async throws -> Int64? {
-    let request = WatchCreateRequest.with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, first) }
-    let stream = try await etcd.watch(request)
-    var silence: Task<Void, any Error>?
-    defer {
-      silence?.cancel()
-      stream.cancel()
-    }
-    return try await withTaskCancellationHandler {
-      while let response = try await stream.responses.next() {
-        silence?.cancel()
-        if response.canceled {
-          guard response.compactRevision > 0 else { throw EtcdError(.cancelled, response.cancelReason) }
-          return response.compactRevision
-        }
-        for event in response.events where event.kv.modRevision <= last {
-          try await show(Entry(type: event.type, kv: event.kv, revision: event.kv.modRevision))
-        }
-        if let newest = response.events.last?.kv.modRevision, newest >= last { return nil }
-        silence = Task { [etcd, range] in
-          for _ in 0..<2 {
-            try await Task.sleep(for: .milliseconds(150))
-            let other = try await etcd.watch(.with { $0.key = range.key })
-            _ = try await other.responses.next()
-            other.cancel()
-          }
-          stream.cancel()
-        }
+  private let range: KeyRange
+  private let etcd: any Etcd
+  private let last: Int64
+
+  /// - Parameter last: the last revision to report; 0 for the newest.
+  init(range: KeyRange, etcd: any Etcd, last: Int64 = 0) {
+    self.range = range
+    self.etcd = etcd
+    self.last = last
+  }
+
+  /// - Parameter show: called with each change, the oldest first.
+  func read(_ show: (Entry) async throws -> Void) async throws -> Extent {
+    let now = try await etcd.range(
+      .with { ($0.key, $0.rangeEnd, $0.limit, $0.keysOnly, $0.revision) = (range.key, range.end, 1, true, last) })
+    var extent = Extent(last: last == 0 ? now.header.revision : last)
+    let known = now.kvs.first?.modRevision ?? 0
+    let replay = Replay(
+      range: range, etcd: etcd, known: known, last: range.isSingleKey && known > 0 ? known : extent.last)
+    var end = try await replay.run(from: 1, show)
+    if case .compacted(let revision) = end {
+      if revision > extent.last { throw EtcdError.compacted }
+      extent.compacted = revision
+      var scan = KeyScan(range, on: etcd, at: revision)
+      while let page = try await scan.next() {
+        for kv in page { try await show(Entry(kv: kv, revision: revision)) }
       }
-      try Task.checkCancellation()
-      return nil
-    } onCancel: {
-      stream.cancel()
+      end = replay.last > revision ? try await replay.run(from: revision + 1, show) : .complete
+      if case .compacted = end { throw EtcdError.compacted }
     }
+    extent.isCertain = end == .complete
+    return extent
   }
 }

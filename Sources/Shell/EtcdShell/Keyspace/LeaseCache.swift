@@ -10,11 +10,12 @@ struct LeaseCache {
   /// - Parameter lease: 0 stands for no lease, and always exists.
   mutating func contains(_ lease: Int64) async throws(EtcdError) -> Bool {
     if let isAlive = known[lease] { return isAlive }
-    let isAlive = try await etcd.leaseTimeToLive(.with { $0.id = lease }).ttl > 0
+    // The time left is 0 in a lease's last second, and less until the leader has revoked it.
+    let isAlive = try await etcd.leaseTimeToLive(.with { $0.id = lease }).grantedTtl > 0
     known[lease] = isAlive
     return isAlive
   }
 
-  /// Adds a lease that has just been granted.
+  /// Adds a lease that is about to be granted.
   mutating func add(_ lease: Int64) { known[lease] = true }
 }

@@ -18,7 +18,7 @@ struct RevisionTimes: Sendable {
   /// A day with a new revision every second.
   private static let sightingsMax = 86_400
   /// A longer time without news makes a time uncertain.
-  private static let gapMax = 60
+  private static let gapMax = 5
 
   /// In order.
   private var sightings: [Sighting] = []

@@ -36,8 +36,11 @@ enum TypedRevision: Equatable {
     return .last(hour: numbers[0], minute: numbers[1], second: numbers.count > 2 ? numbers[2] : 0)
   }
 
-  /// `5m`, `1h30m`
+  /// `5m`, `1h30m`, `2d`
   private static func earlierTime(_ text: String) -> ClockTime? {
+    if text.last == "d", isNumber(text.dropLast()), let days = Int16(text.dropLast()), days > 0 {
+      return .now - Int(days) * 86_400
+    }
     guard let first = text.utf8.first, (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first),
       let duration = try? GoValue.duration(text), duration > .zero
     else { return nil }

@@ -89,7 +89,8 @@ struct Launch: Sendable {
     }
     try connection.apply(flags)
     connection.takePassword(from: credentials)
-    settings.isReadOnly = connection.isReadOnly
+    settings.staysReadOnly = flags[GlobalFlags.readOnly]
+    settings.isReadOnly = settings.staysReadOnly || connection.readOnlyContext != nil
     try apply(variables)
     try apply(flags)
     try chooseWay(flags, rest, isInteractive)
@@ -260,7 +261,7 @@ struct Launch: Sendable {
   var readsStandardInput: Bool {
     switch way {
     case .standardInput: true
-    case .oneShot(let words): (try? table.parse(words))?.readsStandardInput ?? false
+    case .oneShot(let words): (try? table.parse(words))?.effects.contains(.readsInput) ?? false
     default: false
     }
   }
@@ -269,7 +270,9 @@ struct Launch: Sendable {
   /// parsed won't run at all.
   var needsNoNode: Bool {
     guard case .oneShot(let words) = way else { return false }
-    return (try? table.parse(words))?.needsNoNode ?? true
+    guard let parsed = try? table.parse(words) else { return true }
+    return parsed.command.place == .offline
+      || parsed.command.place == .nodeOrFile && parsed.effects.contains(.usesFiles)
   }
 
   // MARK: Variables
@@ -299,19 +302,5 @@ struct Launch: Sendable {
     }
     let near = NearMiss.best(for: variable, among: Self.variableFlags.map(\.variable))
     warnings.append("warning: \(variable) is not a known variable" + (near.map { "; did you mean \($0)?" } ?? ""))
-  }
-}
-
-extension CommandTable.Parsed {
-  fileprivate var needsNoNode: Bool {
-    command.place == .offline || command === Command.defrag && flags.isGiven(Command.defragmentedFolder)
-  }
-
-  /// Whether this one-shot reads standard input: a value, a transaction's lines, exported keys, watches.
-  fileprivate var readsStandardInput: Bool {
-    if command === Command.put { return words.count == 1 && !flags[PutFlags.ignoresValue] }
-    if command === Command.txn { return words.isEmpty }
-    if command === Command.import { return words[0].text == "-" }
-    return command === Command.watch && flags[Command.watchesInteractively]
   }
 }

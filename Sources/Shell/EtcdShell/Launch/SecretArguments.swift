@@ -2,8 +2,7 @@
 ///
 ///     --password x   --user joe:x   login joe:x   user add joe:x   -c 'login joe:x'
 public enum SecretArguments {
-  /// Commands with an account as their argument.
-  private static let commands = ["login", "user"]
+  private static let detector = SecretDetector(table: .standard)
   /// The flags with a whole line of the shell.
   private static let lines = ["c", "command"]
 
@@ -18,7 +17,7 @@ public enum SecretArguments {
       awaiting = nil
       if flag == nil, bytes.first == UInt8(ascii: "-") {
         let (name, joined) = split(bytes)
-        guard (SecretDetector.passwords + SecretDetector.users + lines).contains(name) else { continue }
+        guard (detector.passwords + detector.users + lines).contains(name) else { continue }
         guard let joined else {
           awaiting = name
           continue
@@ -28,10 +27,10 @@ public enum SecretArguments {
       let text = String(decoding: value, as: UTF8.self)
       let colon = value.firstIndex(of: UInt8(ascii: ":"))
       switch flag {
-      case let name? where SecretDetector.passwords.contains(name): starts.append((index, value.startIndex))
+      case let name? where detector.passwords.contains(name): starts.append((index, value.startIndex))
       case let name? where lines.contains(name):
-        if SecretDetector.holdsSecret(text) { starts.append((index, value.startIndex)) }
-      case nil where !takesAccount: takesAccount = commands.contains(text)
+        if detector.holdsSecret(text) { starts.append((index, value.startIndex)) }
+      case nil where !takesAccount: takesAccount = detector.accountCommands.contains(text)
       default: if let colon { starts.append((index, colon + 1)) }
       }
     }

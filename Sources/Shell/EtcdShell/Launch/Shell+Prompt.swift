@@ -15,9 +15,10 @@ extension Shell {
     let hinter = Hinter(table: launch.table)
     var configuration = LineEditor.Configuration(programName: "etch")
     configuration.historyFile = environment["HOME"].map { "\($0)/.etch_history" }
+    let secrets = SecretDetector(table: launch.table)
     // Answers to questions don't belong in the history.
     configuration.isSecret = { line in
-      SecretDetector.holdsSecret(line, settings: completing.withLock { $0 }?.settings ?? Settings())
+      secrets.holdsSecret(line, settings: completing.withLock { $0 }?.settings ?? Settings())
         || Answer(line) != nil
     }
     let suggestions = SuggestionFilter(table: launch.table)
@@ -63,7 +64,7 @@ extension Shell {
       if let notice = event.kind.notice { sink.announce(style.paint(notice, TerminalStyle.dim)) }
       sink.promptChanged()
     }
-    var monitor = ClusterMonitor(session: session) { sink.announce(console.fitted($0)) }
+    var monitor = ClusterMonitor(session: session) { sink.announce(console.fitted($0.escapingControls)) }
     monitor.promptChanged = sink.promptChanged
     let monitoring = await start(monitor)
     await runStartFile(session, interrupts)
@@ -86,14 +87,17 @@ extension Shell {
   private func runPlainPrompt(_ node: Session.Node, _ launch: Launch, _ console: Console) async -> Int32 {
     let interrupts = InterruptSource()
     let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
+    // The session needs the reader, which shows the session's prompt.
+    let prompted = Mutex<Session?>(nil)
     let showPrompt: @Sendable (String?) -> Void = { prompt in
-      console.write(prompt ?? "etch> ")
+      console.write(prompt ?? prompted.withLock { $0 }.map { PromptText($0, isColored: false).prompt.text } ?? "")
       console.flush()
     }
     let reader = ScriptReader(name: "stdin", isTyped: true) { prompt in
       try await file.next { showPrompt(prompt) }
     }
     let session = session(node, launch, console, .prompt, reader)
+    prompted.withLock { $0 = session }
     session.change { $0.keepsGoing = true }
     console.write(console.fitted(await Banner.text(node, launch)))
     // Notices would end up within the line being typed.

@@ -20,15 +20,17 @@ public struct Shell: Sendable {
   /// - Returns: the exit status.
   public func run(arguments: [[UInt8]], environment: [String: String]) async -> Int32 {
     let terminal = Terminal(environment: environment)
-    let console = Console(sink: FileSink(), isTerminal: terminal.isOutputTerminal, isColored: terminal.isColored)
+    let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
+    let console = Console(
+      sink: FileSink(), isTerminal: terminal.isOutputTerminal, isColored: terminal.isColored,
+      passesControls: program != .etch)
     do {
       let launch = try Launch(
         arguments: arguments, environment: environment, isInteractive: terminal.isInputTerminal)
       for warning in launch.warnings { console.writeErrorLine(warning) }
       return try await run(launch, console, environment)
     } catch {
-      let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
-      return Self.report(PasswordMask(arguments.dropFirst()).applied(to: error), console, program)
+      return Self.report(PasswordMask(arguments.dropFirst(), table: .standard).applied(to: error), console, program)
     }
   }
 
@@ -96,6 +98,7 @@ public struct Shell: Sendable {
     } catch {
       _ = Self.report(error, session.console, session.program)
     }
+    await session.guardFirstCluster()
   }
 
   private func runToEnd(_ script: ScriptRunner) async -> Int32 {

@@ -42,6 +42,7 @@ struct ClusterMonitor: Sendable {
     var notices = ClusterNotices()
     var names: [UInt64: String] = [:]
     var looks = 0
+    if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
       var look = ClusterNotices.Look(time: .now, answers: await answers(of: etcd))
       let leaders = Set(look.answers.compactMap { try? $0.status.get().leader })
@@ -52,6 +53,10 @@ struct ClusterMonitor: Sendable {
       if session.connection != connection { break }
       report(notices.sentences(after: look))
       noteRevision(in: look.answers)
+      // Recent releases give their status to root only, but every user may send an empty transaction.
+      if look.isDenied, let header = try? await etcd.txn(TxnRequest()).header, session.connection == connection {
+        session.noteRevision(header.revision)
+      }
       show(await outage(of: etcd, after: look, notices))
       looks += 1
       if looks % looksPerConnection == 0, connection.usesTLS,
@@ -62,6 +67,13 @@ struct ClusterMonitor: Sendable {
       try? await Task.sleep(for: pause)
     }
     await etcd.close()
+  }
+
+  private func reportAccess(of user: String, on etcd: any Etcd) async {
+    guard let ranges = try? await etcd.readableRanges(of: user), ranges != [.all],
+      (try? await etcd.authStatus(AuthStatusRequest()).enabled) != false
+    else { return }
+    report([ranges.accessText(of: user)])
   }
 
   private func open(_ connection: Connection) -> (any Etcd)? {

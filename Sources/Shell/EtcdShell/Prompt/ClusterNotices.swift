@@ -20,6 +20,10 @@ struct ClusterNotices {
     /// The names of the members by ID, as far as they are known.
     var names: [UInt64: String] = [:]
 
+    var isDenied: Bool {
+      answers.contains { if case .failure(let error) = $0.status { error.code == .permissionDenied } else { false } }
+    }
+
     /// True if no node answered. An error, such as a missing login, is an answer.
     var isSilent: Bool {
       answers.allSatisfy { if case .failure(let error) = $0.status { error.isSilence } else { false } }
@@ -112,9 +116,4 @@ struct ClusterNotices {
         + (failure.remedy.map { "\n  remedy: \($0)" } ?? "")
     ]
   }
-}
-
-extension EtcdError {
-  /// True if nothing answered. A refusal is an answer.
-  var isSilence: Bool { code == .unavailable || code == .deadlineExceeded }
 }

@@ -1,3 +1,4 @@
+import ShellOutput
 import Essentials
 import LineEditing
 import ShellLanguage
@@ -16,7 +17,7 @@ struct PromptLoop {
       let typed = await input.read(prompt(), start: start)
       start = nil
       switch typed {
-      case .endOfFile: return ExitStatus.success
+      case .endOfFile: if await isLeavingConfirmed() { return ExitStatus.success }
       case .editor(let text): start = await edit(text)
       case .interrupted: continue
       case .line(let text):
@@ -27,6 +28,16 @@ struct PromptLoop {
         }
         completer.forget()
       }
+    }
+  }
+
+  /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
+  private func isLeavingConfirmed() async -> Bool {
+    guard let loss = await session.lossOnLeaving() else { return true }
+    return switch await input.read(Prompt("\(loss). exit? [y/N] ")) {
+    case .endOfFile: true
+    case .line(let text): Answer(text)?.isYes == true
+    case .editor, .interrupted: false
     }
   }
 
@@ -85,22 +96,17 @@ struct PromptLoop {
     // After Ctrl-C at a question there is nothing to explain.
     if failure is ExitAfterReport || failure is CancellationError { return }
     let error = ShellError(any: failure)
-    let label = paint("Error:", "1;31")
-    session.console.writeErrorLine("\(label) \(error.text(forPerson: true))")
+    let text = session.console.fitted("Error: \(error.text(forPerson: true).escapingControls)")
+    let label = TerminalStyle(color: isColored).paint("Error:", "1;31")
+    session.console.writeError(text.replacing("Error:", with: label, maxReplacements: 1) + "\n")
   }
 
   private func prompt() -> Prompt {
-    PromptText(
-      node: session.node, settings: session.settings, viewpoint: session.viewpoint, outage: session.outage,
-      isColored: isColored
-    ).prompt
+    PromptText(session, isColored: isColored).prompt
   }
 
   private var isColored: Bool { session.console.isColored && session.settings.isColored }
 
-  private func paint(_ text: String, _ sgr: String) -> String {
-    isColored ? "\u{1b}[\(sgr)m\(text)\u{1b}[m" : text
-  }
 }
 
 /// Input for a command in an entry: the lines pasted below it, and then what is typed.

@@ -39,3 +39,11 @@ struct PromptText {
 
   private func paint(_ text: String, _ sgr: String) -> String { isColored ? "\u{1b}[\(sgr)m\(text)\u{1b}[m" : text }
 }
+
+extension PromptText {
+  init(_ session: Session, isColored: Bool) {
+    self.init(
+      node: session.node, settings: session.settings, viewpoint: session.viewpoint, outage: session.outage,
+      isColored: isColored)
+  }
+}

@@ -17,6 +17,9 @@ extension Connection {
     return complete
   }
 
+  static let authenticationIsDisabled =
+    "authentication is disabled: every client has full access until `auth enable`"
+
   /// The line that etcdctl logs if the server ignores the user.
   private static func etcdctlWarning() -> String {
     let time = Date.now.formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
@@ -66,7 +69,7 @@ extension Connection {
         console.writeErrorLine(failure.map { "waiting: \($0.message): \($0.cause ?? "")" } ?? "connected")
       }
       configuration.userIsIgnored = { [followsEtcdctl] in
-        console.writeErrorLine(followsEtcdctl ? Self.etcdctlWarning() : Invocation.authenticationIsDisabled)
+        console.writeErrorLine(followsEtcdctl ? Self.etcdctlWarning() : Connection.authenticationIsDisabled)
       }
     }
     if isDebugging { configuration.observer = { console.writeErrorLine("debug: \($0.text)") } }

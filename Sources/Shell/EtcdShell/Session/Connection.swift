@@ -7,9 +7,9 @@ package struct Connection: Sendable, Equatable {
   /// Empty if neither the flag nor the variable was given.
   var endpoints: [String] = []
   /// The name of the `context` that the endpoints come from, and what marks its cluster.
-  var context: String? { didSet { if context == nil { (isReadOnly, color) = (false, nil) } } }
-  /// True if sessions on this cluster begin read-only.
-  var isReadOnly = false
+  var context: String? { didSet { if context == nil { color = nil } } }
+  /// The name of the context, if sessions on its cluster begin read-only. `--endpoints` beside `--context` leaves it.
+  var readOnlyContext: String?
   /// The background of the cluster's name at the prompt.
   var color: ClusterColor?
   /// Where to look up the endpoints, if they aren't given.

@@ -48,14 +48,19 @@ final class InputFile: Sendable {
       }
       if isDone { return nil }
       beforeWaiting()
-      await withCheckedContinuation { continuation in
-        let isReady = state.withLock { state in
-          if !state.pieces.isEmpty || state.isAtEnd { return true }
-          state.waiter = continuation
-          return false
+      await withTaskCancellationHandler {
+        await withCheckedContinuation { continuation in
+          let isReady = state.withLock { state in
+            if !state.pieces.isEmpty || state.isAtEnd || Task.isCancelled { return true }
+            state.waiter = continuation
+            return false
+          }
+          if isReady { continuation.resume() }
         }
-        if isReady { continuation.resume() }
+      } onCancel: {
+        state.withLock { $0.waiter.take() }?.resume()
       }
+      if Task.isCancelled { throw ShellError(any: CancellationError()) }
     }
   }
 

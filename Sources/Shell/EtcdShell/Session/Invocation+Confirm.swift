@@ -1,3 +1,4 @@
+import EtcdAPI
 import GoText
 import ShellLanguage
 import ShellOutput
@@ -15,7 +16,8 @@ extension Invocation {
   func isConfirmed(_ question: String) async throws -> Bool {
     guard let person else { return true }
     // A long question is wrapped between words. The line editor shows a prompt of one line.
-    var lines = console.fitted(question + " [y/N] ").split(separator: "\n", omittingEmptySubsequences: false)
+    var lines = console.fitted(question.escapingControls + " [y/N] ").split(
+      separator: "\n", omittingEmptySubsequences: false)
     let prompt = String(lines.removeLast())
     for line in lines { tell(String(line)) }
     console.flush()
@@ -24,32 +26,14 @@ extension Invocation {
   }
 
   /// Prints a line that belongs to a question. The person sees it even if a file or a program gets the output.
-  private func tell(_ line: String) {
+  func tell(_ line: String) {
     if console.isRedirected { session.console.writeAtOnce(line + "\n") } else { showLine(line) }
-  }
-
-  /// Lists the first keys that a deletion of several keys would remove, and asks.
-  func isDeletionConfirmed(of ranges: [KeyRange]) async throws -> Bool {
-    guard person != nil, !ranges.allSatisfy(\.isSingleKey) else { return true }
-    let shownMax = 5
-    let found = try await etcd.ranges(
-      ranges.map { range in
-        .with { ($0.key, $0.rangeEnd, $0.keysOnly, $0.limit) = (range.key, range.end, true, Int64(shownMax)) }
-      })
-    let count = found.reduce(0) { $0 + Int($1.count) }
-    if count == 0 { return true }
-    for kv in found.flatMap(\.kvs).prefix(shownMax) { tell(terminalStyle.text(ofKey: kv.key)) }
-    if count > shownMax { tell("… and \(count - shownMax) more") }
-    return try await isConfirmed("delete \(keyCount(count))?")
   }
 
   /// Asks before an in-memory node is left with the keys that it holds.
   func isLeavingConfirmed() async throws -> Bool {
-    guard asks, session.node.isInMemory else { return true }
-    let all = KeyRange.all
-    let found = try? await etcd.range(.with { ($0.key, $0.rangeEnd, $0.countOnly) = (all.key, all.end, true) })
-    guard let count = found?.count, count > 0 else { return true }
-    return try await isConfirmed("this loses the in-memory node and its \(keyCount(Int(count))). continue?")
+    guard asks, let loss = await session.lossOnLeaving() else { return true }
+    return try await isConfirmed("\(loss). continue?")
   }
 
   /// Asks before a remote cluster is put under load.
@@ -61,7 +45,22 @@ extension Invocation {
 
   /// The person to ask; nil in scripts and with `--yes`.
   private var person: (any LineInput)? {
-    session.mode == .prompt && !flags[Confirmation.yes] ? session.input.person : nil
+    session.conventions.asksQuestions && !flags[Confirmation.yes] ? session.input.person : nil
+  }
+}
+
+extension Session {
+  /// A sentence on the keys that end with the node in use; nil if none do.
+  func lossOnLeaving() async -> String? {
+    guard node.isInMemory else { return nil }
+    let all = KeyRange.all
+    // An embedded cluster may have no quorum.
+    let request = RangeRequest.with {
+      ($0.key, $0.rangeEnd, $0.countOnly, $0.serializable) = (all.key, all.end, true, true)
+    }
+    let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await etcd.range(request) }
+    guard let count = found?.count, count > 0 else { return nil }
+    return "this loses the in-memory node and its \(keyCount(Int(count)))"
   }
 }
 

@@ -1,3 +1,4 @@
+import Synchronization
 import LineEditing
 import Platform
 import ShellLanguage
@@ -13,6 +14,43 @@ extension Invocation {
     return failure
   }
 
+  /// Runs a task that must say how far it came. A signal that would end the process cancels the task first.
+  func accountingForSignals<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value
+  {
+    if session.conventions.survivesInterrupts { return try await body() }
+    let canceller = TaskCanceller<Value, any Error>()
+    let received = Mutex<Int32?>(nil)
+    let stop: @Sendable (Int32) -> Void = { number in
+      // A second signal doesn't wait.
+      if received.withLock({ exchange(&$0, with: number) }) != nil { SignalWatch.endProcess(by: number) }
+      canceller.cancel()
+    }
+    defer {
+      if let number = received.withLock({ $0 }) {
+        session.console.flush()
+        SignalWatch.endProcess(by: number)
+      }
+    }
+    return try await run(body, by: canceller, onSignal: stop)
+  }
+
+  private func run<Value: Sendable>(
+    _ body: @escaping @Sendable () async throws -> Value, by canceller: TaskCanceller<Value, any Error>,
+    onSignal: @escaping @Sendable (Int32) -> Void
+  ) async throws -> Value {
+    let interrupt: @Sendable () -> Void = { onSignal(SIGINT) }
+    let terminate: @Sendable () -> Void = { onSignal(SIGTERM) }
+    return try await withTaskCancellationHandler {
+      try await Termination.interrupt.handling(interrupt) {
+        try await Termination.request.handling(terminate) {
+          try await canceller.start { Task(executorPreference: session.node.executor) { try await body() } }.value
+        }
+      }
+    } onCancel: {
+      canceller.cancel()
+    }
+  }
+
   /// Runs a task that ends with Ctrl-C or SIGTERM, and is cancelled then so that it can clean up. Its output is never
   /// paged.
   ///
@@ -20,18 +58,10 @@ extension Invocation {
   /// throws a ``ShellError``.
   func untilInterrupted(_ body: @escaping @Sendable () async throws -> Void) async throws {
     console.flush()
-    if session.mode == .prompt { return try await body() }
+    if session.conventions.survivesInterrupts { return try await body() }
     let canceller = TaskCanceller<Void, any Error>()
     do {
-      try await withTaskCancellationHandler {
-        try await Termination.interrupt.handling(canceller.cancel) {
-          try await Termination.request.handling(canceller.cancel) {
-            try await canceller.start { Task(executorPreference: session.node.executor) { try await body() } }.value
-          }
-        }
-      } onCancel: {
-        canceller.cancel()
-      }
+      try await run(body, by: canceller) { _ in canceller.cancel() }
     } catch  where canceller.isCancelled && session.mode == .oneShot && !(error is ShellError) {}
   }
 }

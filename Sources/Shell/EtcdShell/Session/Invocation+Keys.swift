@@ -1,3 +1,4 @@
+import EtcdAPI
 import Essentials
 import ShellLanguage
 
@@ -73,13 +74,20 @@ extension Invocation {
           ?? "etcd keeps no times, and this session hasn't noted any yet",
         remedy: "`log KEY` shows the revisions of a key", at: word)
     }
-    let doubt = lastSeen.map { ", as far as is known: the cluster didn't answer after \($0)" } ?? ""
-    console.writeErrorLine("revision \(revision) was the newest at about \(time)\(doubt)")
+    if let lastSeen {
+      throw ShellError(
+        "no revision is known for \(time)", cause: "the cluster didn't answer this session then",
+        remedy: "revision \(revision) was the newest at \(lastSeen); `log KEY` shows what followed", at: word)
+    }
+    console.writeErrorLine("revision \(revision) was the newest at about \(time)")
     return revision
   }
 
   /// The flag's revision, counted back from the newest if it is negative.
   func revision(of flag: TypedFlag<Int64>) async throws -> Int64 {
+    if let time = try flags.time(of: flag, isAllowed: takesTimes), let word = word(of: flag) {
+      return try await revision(at: time, word)
+    }
     let number = self[flag]
     guard number < 0, number != .min, let word = word(of: flag) else { return try count(flag) }
     return try await revision(.before(-number), at: word)
@@ -89,10 +97,34 @@ extension Invocation {
   ///
   /// If the key itself ends like that, another revision has to follow: `mail@7@now`.
   func keyAtRevision(_ word: Word) async throws -> (key: Data, revision: Int64?) {
-    guard let sign = word.bytes.lastIndex(of: UInt8(ascii: "@")),
-      let typed = TypedRevision(word.bytes[(sign + 1)...], withTimes: takesTimes)
-    else { return (Data(word.bytes), nil) }
-    return (Data(word.bytes[..<sign]), try await revision(typed, at: word))
+    guard let (key, typed) = word.splitAtRevision(withTimes: takesTimes) else { return (Data(word.bytes), nil) }
+    return (Data(key), try await revision(typed, at: word))
+  }
+
+  /// The node for commands that list keys. A person who may read only some of them gets those, and is told so.
+  var listedEtcd: any Etcd {
+    guard session.isAttended || isForPerson, let user = session.connection.user else { return etcd }
+    return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
+  }
+
+  /// Reads keys for a list, at the session's revision.
+  func scan(_ range: KeyRange, keysOnly: Bool = false) -> KeyScan {
+    KeyScan(range, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) { [console] in
+      console.writeErrorLine("the history was compacted meanwhile, so the rest is read at a later revision")
+    }
+  }
+}
+
+extension Session {
+  /// The node for Tab and `browse`: a user sees the keys that are permitted.
+  var permittedEtcd: any Etcd { connection.user.map { PermittedEtcd(etcd, user: $0) { _ in } } ?? etcd }
+}
+
+extension Word {
+  /// Splits `/app/port@812`; nil if the word doesn't end in a revision.
+  func splitAtRevision(withTimes: Bool) -> (key: [UInt8], revision: TypedRevision)? {
+    guard let sign = bytes.lastIndex(of: UInt8(ascii: "@")) else { return nil }
+    return TypedRevision(bytes[(sign + 1)...], withTimes: withTimes).map { (Array(bytes[..<sign]), $0) }
   }
 }
 
@@ -109,9 +141,11 @@ extension CommandTable.Parsed {
       guard index < end else { return word }
       var word = word
       switch command.parameters[min(index, command.parameters.count - 1)].kind {
-      case .key, .pastKey: word.bytes = viewpoint.key(word.bytes)
-      case .revision where TypedRevision(word.bytes, withTimes: withTimes) == nil:
-        word.bytes = viewpoint.key(word.bytes)
+      case .key: word.bytes = viewpoint.key(word.bytes)
+      case .revision where TypedRevision(word.bytes, withTimes: withTimes) != nil: break
+      case .pastKey, .revision:
+        let key = word.splitAtRevision(withTimes: withTimes)?.key ?? word.bytes
+        word.bytes = viewpoint.key(key) + word.bytes[key.count...]
       case .directory: word.bytes = viewpoint.directory(word.bytes)
       default: break
       }

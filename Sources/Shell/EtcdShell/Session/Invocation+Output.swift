@@ -3,9 +3,6 @@ import ShellLanguage
 import ShellOutput
 
 extension Invocation {
-  /// The program or file that gets the output, for a command that runs another one; nil if there is none.
-  var redirectedConsole: Console? { console.isRedirected ? console : nil }
-
   /// True if a person reads the results, and not a program or a file that the line names.
   var isForPerson: Bool { session.isForPerson && !console.isRedirected }
 
@@ -14,11 +11,16 @@ extension Invocation {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
     console.result?.take(output, in: format)
-    console.write(try written(output, by: writer))
+    write(formatted: try written(output, by: writer))
   }
 
   /// Prints records in the chosen format.
-  func show(_ records: Records) throws(ShellError) { console.write(try written(records)) }
+  func show(_ records: Records) throws(ShellError) { write(formatted: try written(records)) }
+
+  /// The form for a terminal has colours, and has escaped the rest by itself.
+  private func write(formatted bytes: [UInt8]) {
+    if isForPerson, format == .simple, !isHex { console.writeRaw(bytes) } else { console.write(bytes) }
+  }
 
   /// The records in the chosen format.
   func written(_ records: Records) throws(ShellError) -> [UInt8] { try written(.records(records), by: outputWriter) }

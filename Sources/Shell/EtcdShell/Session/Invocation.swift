@@ -19,12 +19,14 @@ struct Invocation: Sendable {
   /// All flags, for commands that pass them on.
   let flags: FlagValues
   private let release = ServerRelease()
-  /// Remembers what the command writes, for `undo`; nil if it isn't needed.
-  let recorder: WriteRecorder?
+  /// The pipe, file or view that gets the output, for a command that runs another one; nil if there is none.
+  let divertedOutput: Console?
+  /// The node in use. It refuses writes unless the command's effects and the session allow them.
+  let etcd: any Etcd
 
   init(
     _ parsed: CommandTable.Parsed, isBackground: Bool = false, session: Session, viewpoint: Viewpoint, console: Console,
-    recorder: WriteRecorder? = nil
+    divertedOutput: Console? = nil, etcd: any Etcd
   ) {
     command = parsed.command
     words = parsed.words(from: viewpoint, withTimes: session.takesTimes)
@@ -34,33 +36,23 @@ struct Invocation: Sendable {
     self.session = session
     self.viewpoint = viewpoint
     self.console = console
-    self.recorder = recorder
+    self.divertedOutput = divertedOutput
+    self.etcd = etcd
   }
 
   /// A command inside this one, such as a request in a transaction.
   func nested(_ parsed: CommandTable.Parsed) -> Invocation {
-    Invocation(parsed, session: session, viewpoint: viewpoint, console: console, recorder: recorder)
+    Invocation(
+      parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
   }
 
   func run() async throws {
     do {
       try await command.run(self)
-    } catch let error as EtcdError where error.message == EtcdError.compacted.message {
-      // etcd's error doesn't name the oldest revision, so ask for it.
-      guard let oldest = await etcd.oldestRevision() else { throw error }
-      throw error.explained(
-        cause: "the history before revision \(oldest) was compacted away", remedy: "use a revision from \(oldest) on")
-    } catch let error as EtcdError where error.message == EtcdError.userEmpty.message && session.mode == .prompt {
-      throw error.explained(cause: "authentication is enabled, and this session has no user", remedy: "login root")
-    } catch let error as EtcdError where error.isSilence && session.mode == .prompt && !session.node.isEmbedded {
-      let report = await CommandTimeout.$current.withValue(.seconds(1)) { await ClusterReport.gather(from: etcd) }
-      guard let voters = report.voters, voters.up < voters.quorum else { throw error }
-      throw error.explained(cause: "no quorum: \(voters.shortage)", remedy: "start the others; `status` shows them")
+    } catch let error as EtcdError {
+      throw await explained(error)
     }
   }
-
-  /// The node in use.
-  var etcd: any Etcd { recorder ?? session.etcd }
 
   /// The release of etcd that the server runs.
   var serverRelease: MinorVersion { get async { await release.found(by: etcd) } }

@@ -8,9 +8,12 @@ struct PasswordMask {
 
   private var replacements: [(secret: String, shown: String)] = []
 
-  init(_ statement: Statement) { self.init(statement.words.map(\.bytes)) }
+  private let detector: SecretDetector
 
-  init(_ bytes: some Sequence<[UInt8]>) {
+  init(_ statement: Statement, table: CommandTable) { self.init(statement.words.map(\.bytes), table: table) }
+
+  init(_ bytes: some Sequence<[UInt8]>, table: CommandTable) {
+    detector = SecretDetector(table: table)
     // No error quotes a large value in full, and searching it would take long.
     let words = bytes.map { String(decoding: $0.prefix(4096), as: UTF8.self) }
     for (word, next) in zip(words, words.dropFirst() + [""]) {
@@ -30,21 +33,21 @@ struct PasswordMask {
     let isAssignment = word.hasPrefix("\(name)=") && name.allSatisfy { Self.isAlphanumeric($0) || $0 == "_" }
     guard isAssignment || Self.isDash(word.first!) else { return }
     let value = parts.count == 2 ? parts[1] : next
-    if SecretDetector.users.contains(name) { hide(account: value) }
+    if detector.users.contains(name) { hide(account: value) }
     if SecretDetector.isSecretName(name), !name.hasPrefix("no-") { hide(password: value) }
   }
 
   /// `login joe:x`, `login joe x`, `user add joe x`, `let password = x`
   private mutating func hideArguments(_ names: [String]) {
-    guard SecretDetector.commandTakesSecret(names[...]) else { return }
-    if names.count == 4, names[0] == "let" { return hide(password: names[3]) }
-    let command = names.drop { !["login", "user"].contains($0.lowercased()) }
+    guard detector.commandTakesSecret(names[...]) else { return }
+    if names.count == 4, detector.table[names[0]]?.syntax == .assignment { return hide(password: names[3]) }
+    let command = names.drop { !detector.accountCommands.contains($0.lowercased()) }
     // The other commands for users take names that may contain colons.
-    if let known = CommandTable.standard[command.prefix(2).joined(separator: " ")], known.parameters.count > 1 {
+    if let known = detector.table[command.prefix(2).joined(separator: " ")], known.parameters.count > 1 {
       return
     }
     for name in names { hide(account: name) }
-    let extra = command.dropFirst(command.first?.lowercased() == "login" ? 2 : 3)
+    let extra = command.dropFirst(detector.table[command.first?.lowercased() ?? ""] != nil ? 2 : 3)
     for name in extra.prefix(while: { $0.contains(where: Self.isAlphanumeric) && !Self.isDash($0.first!) }) {
       hide(password: name)
     }

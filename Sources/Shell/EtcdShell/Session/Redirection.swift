@@ -37,7 +37,7 @@ struct Redirection {
       throw ShellError.badArguments(
         "\(sign.shown) needs a \(tail.kind == .pipe ? "program" : "file") after it", at: sign)
     }
-    if parsed.command === Command.let {
+    if parsed.command.syntax == .assignment {
       // The result of the whole rest of the line is kept.
       var assignment = statement
       assignment.words = parsed.words + statement.words[tail.index...]
@@ -82,7 +82,8 @@ struct Redirection {
     let session = session
     let command = Task(executorPreference: session.node.executor) { try await session.run(parsed, on: console) }
     // A program such as `head` may end first. That ends a watch, but must not end a write halfway.
-    let isWriting = parsed.command.writes
+    let effects = (try? session.effects(of: parsed)) ?? []
+    let isWriting = effects.writes || effects.contains(.runsLines)
     Task {
       _ = await program.status
       if !isWriting { command.cancel() }
@@ -100,7 +101,7 @@ struct Redirection {
     if session.mode == .prompt, session.console.isTerminal, output == nil, tail.kind == .pipe,
       let columns = Terminal.size?.columns
     {
-      session.console.write(String(repeating: " ", count: columns) + "\r")
+      session.console.writeRaw(String(repeating: " ", count: columns) + "\r")
     }
     if case .failure(let error) = result, !hasProgramLeft { throw error }
     let status = await program.status
@@ -135,11 +136,11 @@ extension CommandTable {
     let command = parsed.command
     // The operator is missing if `--help` follows it, which is for the other program.
     guard let place = parsed.words.firstIndex(where: \.isOperator) else { return false }
-    if command === Command.alias { return true }
-    if command === Command.txn { return place > 0 && parsed.words[0].origin != .hereDocument }
+    if command.syntax == .definition { return true }
+    if command.syntax == .requests { return place > 0 && parsed.words[0].origin != .hereDocument }
     // `get > file` lacks the key. With the sign as the key, it would read or write something else.
     if place == 0, command.parameters.first?.isKey == true { return false }
-    if command === Command.watch { return parsed.wordsBeforeDashes != nil || parsed.words.count <= 2 }
+    if command.syntax == .programAfterDashes { return parsed.wordsBeforeDashes != nil || parsed.words.count <= 2 }
     guard let last = command.parameters.last, last.kind == .command else { return true }
     // A command that runs another one, such as `time`.
     let nested = parsed.words.drop { self[$0.text] == nil && family($0.text).isEmpty }

@@ -10,6 +10,8 @@ struct ScriptRunner {
   /// True for `~/.etchrc`, which continues after an error, so that the aliases and settings that follow still apply.
   /// Only lines that may write are skipped then, because they may depend on the one that failed.
   var isStartFile = false
+  /// Receives the output in place of the session's console.
+  var output: Console?
 
   /// - Returns: the status of the first failure, or success.
   /// - Throws: ``ExitRequest`` at an `exit` command.
@@ -31,10 +33,13 @@ struct ScriptRunner {
           )
         }
         guard let statement else { return status }
-        if isStartFile, status != ExitStatus.success, !session.settings.keepsGoing, try mayWrite(statement) {
-          throw ShellError("not run, because an earlier line failed")
+        if isStartFile, status != ExitStatus.success, !session.settings.keepsGoing {
+          try await WriteBan.imposing(ShellError("not run, because an earlier line failed")) {
+            try await run(statement)
+          }
+        } else {
+          try await run(statement)
         }
-        try await run(statement)
       } catch let request as ExitRequest {
         throw ExitRequest(status: request.status ?? status)
       } catch let failure as ExitAfterReport {
@@ -52,14 +57,8 @@ struct ScriptRunner {
 
   private var goesOn: Bool { isStartFile || session.settings.keepsGoing }
 
-  private func mayWrite(_ statement: Statement) throws -> Bool {
-    do { return try session.innermost(of: statement).command.writes } catch {
-      throw PasswordMask(statement).applied(to: error)
-    }
-  }
-
   private func run(_ statement: Statement) async throws {
-    guard let interrupts else { return try await session.run(statement) }
+    guard let interrupts else { return try await session.run(statement, on: output) }
     let session = session
     let canceller = TaskCanceller<Void, any Error>()
     do {
@@ -76,6 +75,7 @@ struct ScriptRunner {
 
   /// `file:line:column: `
   private func place(_ error: ShellError, _ statement: Statement?) -> String {
+    if reader.isTyped { return "Error: " }
     let line = error.line ?? statement?.line ?? 1
     let column = error.column ?? statement?.words.first?.column ?? 1
     return "\(reader.name):\(line):\(column): "

@@ -9,6 +9,8 @@ package struct Settings: Sendable {
   var showsTiming = false
   /// Refuses every command that may write.
   var isReadOnly = false
+  /// True if the user has asked for that, so that it holds on every cluster.
+  var staysReadOnly = false
   /// Continues a script after an error.
   var keepsGoing = false
   /// Colours results on a terminal.

@@ -1,6 +1,6 @@
 import ShellLanguage
 
-/// The results that `let` has kept. Until a session has one, a `$` in its lines is an ordinary character: keys and values
+/// The results that `let` has kept. Until a script has one, a `$` in its lines is an ordinary character: keys and values
 /// have always been able to contain it.
 struct Variables: Sendable {
   /// Linux refuses to start a program with a longer variable.
@@ -22,6 +22,14 @@ struct Variables: Sendable {
         throw unknown(name, in: word)
       }
     }
+  }
+
+  /// The first variable that a word of JSON names. JSON is taken as it is typed, so the name stays.
+  func firstNamed(inJSON word: Word) -> String? {
+    guard word.origin == .bare, word.variableParts.isEmpty, "{[".utf8.contains(word.bytes.first ?? 0) else {
+      return nil
+    }
+    return values.keys.sorted().first { Self.isNamed($0, in: word.text) }
   }
 
   private func unknown(_ name: String, in word: Word) -> ShellError {
@@ -60,15 +68,12 @@ struct Variables: Sendable {
 }
 
 extension CommandTable.Parsed {
-  /// The flags that make a command's first key the beginning of many.
-  private static let wideningFlags = ["prefix", "from-key", "range", "recursive"].map { Flag.bool($0, "") }
-
   /// Refuses a write to all keys that is caused by an empty variable: `del --prefix $name`.
   func refuseEmptyVariable() throws(ShellError) {
     guard words.contains(where: { $0.origin == .variable }),
       let (parameter, word) = zip(command.parameters, words).first(where: \.0.isKey), word.origin == .variable,
       word.bytes.isEmpty || parameter.kind == .pastKey && word.bytes.lastIndex(of: UInt8(ascii: "@")) == 0,
-      Self.wideningFlags.contains(where: { flags[$0] })
+      command.flags.contains(where: { $0.role == .scope && flags[Flag.bool($0.name, "")] })
     else { return }
     throw .badArguments(
       "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",

@@ -1,3 +1,4 @@
+import EtcdAPI
 import ShellLanguage
 
 /// A command: everything that the parser, help, hints, completion, the read-only check and the completion scripts know
@@ -14,13 +15,12 @@ final class Command: Sendable {
   let details: String
   /// Lines that can be typed as they are.
   let examples: [String]
-  /// True if the command may change the store. A read-only session refuses it.
-  let writes: Bool
+  /// All that the command may do, and the part of it that a line doesn't.
+  let effects: Effects
+  let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
+  let fileFlags: [Flag]
   let place: Place
-  /// False for a command that passes its words on unchanged, such as `time` and `echo`.
-  let readsFlags: Bool
-  /// True if flags end at the first other word, because what follows has its own flags.
-  let flagsStandFirst: Bool
+  let syntax: Syntax
   /// True if a trailing `&` runs the command in the background.
   let runsInBackground: Bool
   /// etcdctl's message for a wrong number of words, if it has one.
@@ -49,11 +49,31 @@ final class Command: Sendable {
     }
   }
 
+  /// How the words after a command's name are read.
+  enum Syntax: Sendable {
+    /// Flags may stand anywhere.
+    case usual
+    /// `watch KEY -- PROGRAM`
+    case programAfterDashes
+    /// Flags, and then requests with their own flags: `txn`.
+    case requests
+    /// The words are taken as they are.
+    case literal
+    /// The last words are a command that this one runs: `time`.
+    case wrapper
+    /// A wrapper that also takes the pipe after its command: `let`.
+    case assignment
+    /// The whole line is kept for later, with its variables and operators: `alias`.
+    case definition
+  }
+
   /// Where a command can run.
   enum Place: Sendable {
     case anywhere
     /// Anywhere, and without a node: works on files, or on nothing.
     case offline
+    /// Anywhere, and without a node if the line names a file.
+    case nodeOrFile
     /// Only on remote nodes.
     case remote
     /// Only on an embedded cluster, whose nodes and network can be controlled.
@@ -64,10 +84,9 @@ final class Command: Sendable {
 
   init(
     _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
-    flags: [any CommandFlag] = [], details: String = "", examples: [String] = [], writes: Bool = false,
-    place: Place = .anywhere,
-    readsFlags: Bool = true, flagsStandFirst: Bool = false, runsInBackground: Bool = false,
-    wordsMessage: String? = nil,
+    flags: [any CommandFlag] = [], details: String = "", examples: [String] = [], effects: Effects = [],
+    except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, place: Place = .anywhere,
+    syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
     run: @escaping @Sendable (Invocation) async throws -> Void
   ) {
     self.name = name
@@ -78,16 +97,22 @@ final class Command: Sendable {
     self.flags = flags.map(\.flag)
     self.details = details
     self.examples = examples
-    self.writes = writes
+    self.effects = effects.union(.usesFiles.when(parameters.contains { $0.kind == .file }))
+    self.exceptions = exceptions
+    fileFlags = self.flags.filter { $0.kind == .file }
     self.place = place
-    self.readsFlags = readsFlags
-    self.flagsStandFirst = flagsStandFirst
+    self.syntax = syntax
     self.runsInBackground = runsInBackground
     self.wordsMessage = wordsMessage
     self.run = run
     minimumWords = parameters.count { !$0.isOptional }
     maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count
   }
+
+  var readsFlags: Bool { syntax == .usual || syntax == .programAfterDashes || syntax == .requests }
+
+  /// True if the command runs the one in its last words.
+  var wraps: Bool { syntax == .wrapper || syntax == .assignment }
 
   /// True if the word is a flag of this command. `-3` isn't if the command takes revisions.
   func takesAsFlag(_ word: Word) -> Bool {

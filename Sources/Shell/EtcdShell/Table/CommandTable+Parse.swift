@@ -150,7 +150,7 @@ extension CommandTable.Parsed {
     while position < rest.endIndex {
       let word = rest[position]
       guard command.takesAsFlag(word) else {
-        if command.flagsStandFirst { return words += rest[position...] }
+        if command.syntax == .requests { return words += rest[position...] }
         words.append(word)
         position += 1
         continue

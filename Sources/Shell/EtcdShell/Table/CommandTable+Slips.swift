@@ -32,4 +32,7 @@ extension CommandTable {
 extension Word {
   /// True if the last character is a semicolon outside quotes.
   var endsInSemicolon: Bool { endsBare && bytes.last == UInt8(ascii: ";") }
+
+  /// True if the word is this keyword. A quoted word never is.
+  func isKeyword(_ name: String) -> Bool { origin == .bare && text == name }
 }

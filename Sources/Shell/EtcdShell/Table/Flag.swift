@@ -14,6 +14,20 @@ struct Flag: Sendable {
   /// etcdctl's message for a value that is not one of the choices. If it has one, the exit status is 4.
   let refusal: (@Sendable (_ typed: String) -> String)?
 
+  var role: Role?
+
+  /// The meaning of a flag for the guards.
+  enum Role: Sendable {
+    /// Stays out of the history, errors and the list of processes.
+    case password
+    /// `name:password`
+    case account
+    /// Makes the command's first key the beginning of many.
+    case scope
+    /// At a prompt, also takes a time.
+    case revision
+  }
+
   enum Kind: Sendable, Equatable {
     /// Given alone, or as `--flag=false`.
     case bool
@@ -70,10 +84,16 @@ extension Flag: CommandFlag {
 ///
 ///     static let tree = Command("tree", …, flags: [depth]) { invocation in … invocation[depth] … }
 struct TypedFlag<Value: Sendable>: CommandFlag {
-  let flag: Flag
+  fileprivate(set) var flag: Flag
   /// The value when the flag is not given: its default, or else zero or empty, as in pflag.
   let fallback: Value
   let read: @Sendable (FlagValues.Value) -> Value
+
+  fileprivate func with(_ role: Flag.Role) -> TypedFlag {
+    var typed = self
+    typed.flag.role = role
+    return typed
+  }
 }
 
 extension Flag {
@@ -92,6 +112,19 @@ extension Flag {
   static func duration(_ name: String, default fallback: Duration = .zero, _ summary: String) -> TypedFlag<Duration> {
     typed(name, nil, .duration, fallback == .zero ? "" : GoValue.text(fallback), summary, fallback, nil) { $0.duration }
   }
+
+  static func scope(_ name: String, short shorthand: Character? = nil, _ summary: String) -> TypedFlag<Bool> {
+    bool(name, short: shorthand, summary).with(.scope)
+  }
+
+  static func secret(_ role: Role, _ name: String, short shorthand: Character? = nil, _ summary: String) -> TypedFlag<
+    String
+  > {
+    text(name, short: shorthand, summary).with(role)
+  }
+
+  /// Read it with ``Invocation/revision(of:)``.
+  static func revision(_ name: String, _ summary: String) -> TypedFlag<Int64> { integer(name, summary).with(.revision) }
 
   /// The ID of a lease; 0 is none.
   static func lease(_ name: String, _ summary: String) -> TypedFlag<Int64> {

@@ -10,6 +10,8 @@ struct FlagValues: Sendable {
     case bytes([UInt8])
     /// As typed; which key it names depends on the session's directory. See ``resolved(from:)``.
     case key([UInt8])
+    /// A time in the place of a revision, and the error for it where no times are known.
+    case time(ClockTime, refusal: ShellError)
   }
 
   /// In the order typed; of a flag given twice, the last counts.
@@ -31,6 +33,15 @@ struct FlagValues: Sendable {
     if entries.isEmpty { return nil }
     let name = flag.flag.name
     return entries.last { $0.name == name }?.word
+  }
+
+  /// The time that was given in the place of a revision; nil for a number. Ask this before reading the number.
+  func time(of flag: TypedFlag<Int64>, isAllowed: Bool) throws(ShellError) -> ClockTime? {
+    guard case .time(let time, let refusal)? = entries.last(where: { $0.name == flag.flag.name })?.value else {
+      return nil
+    }
+    if !isAllowed { throw refusal }
+    return time
   }
 
   /// Every value of a flag that may be repeated.
@@ -67,12 +78,6 @@ struct FlagValues: Sendable {
 
   mutating func switchOn(_ flag: Flag, word: Word) { entries.append((flag.name, .bool(true), word)) }
 
-  /// A time can't stand for a revision in a flag, only in words.
-  private static func timeHint(for flag: Flag, _ text: String) -> String {
-    guard flag.name == "rev", case .time? = TypedRevision(text.utf8, withTimes: true) else { return "" }
-    return "; at the prompt, a time can follow a key, as in revert KEY@\(text), or `at`"
-  }
-
   private static func read(_ bytes: [UInt8], for flag: Flag, at word: Word) throws(ShellError) -> Value {
     let shown = Quoting.shown(bytes)
     // pflag's message, and a remedy.
@@ -90,12 +95,16 @@ struct FlagValues: Sendable {
       }
       return .bool(value)
     case .integer:
+      if flag.role == .revision, case .time(let time)? = TypedRevision(bytes, withTimes: true) {
+        let reason = "strconv.ParseInt: parsing \"\(shown)\": invalid syntax"
+        return .time(time, refusal: refuse(reason, remedy: "expected a number; only a prompt knows times"))
+      }
       return .integer(
         try Numbers.integer(text) { reason in
           let isTooLarge = reason != Numbers.noNumber
           return refuse(
             "strconv.ParseInt: parsing \"\(shown)\": \(isTooLarge ? "value out of range" : "invalid syntax")",
-            remedy: reason + timeHint(for: flag, text))
+            remedy: reason)
         })
     case .duration:
       guard let value = Numbers.duration(text) else {

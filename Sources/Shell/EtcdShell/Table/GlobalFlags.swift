@@ -26,11 +26,11 @@ enum GlobalFlags {
   static let keyFile = Flag.file("key", "identify this client with this TLS key file")
   static let serverName = Flag.text(
     "server-name", "name expected in the TLS server's certificate instead of the endpoint's host")
-  static let user = Flag.text(
-    "user", "username[:password] for authentication; asked for when the password is missing")
-  static let password = Flag.text("password", "password for authentication")
-  static let token = Flag.text(
-    "auth-jwt-token", "JWT token for authentication, instead of a user and a password")
+  static let user = Flag.secret(
+    .account, "user", "username[:password] for authentication; asked for when the password is missing")
+  static let password = Flag.secret(.password, "password", "password for authentication")
+  static let token = Flag.secret(
+    .password, "auth-jwt-token", "JWT token for authentication, instead of a user and a password")
   static let dialTimeout = Flag.duration(
     "dial-timeout", default: .seconds(2), "timeout for a node to accept a connection")
   static let keepAliveTime = Flag.duration(
@@ -62,11 +62,12 @@ enum GlobalFlags {
   static let file = Flag.file("file", short: "f", "run the commands in a file")
   static let line = Flag.bytes("command", short: "c", "run this line; may be repeated")
   static let keepGoing = Flag.bool("keep-going", "continue after an error")
+  static let readOnly = Flag.bool("readonly", "refuse every command that may write")
   static let dataFolder = Flag.file("data-dir", "start an embedded node that keeps its data in this folder")
   static let snapshot = Flag.file("from-snapshot", "start an embedded node from a copy of a saved snapshot")
   static let version = Flag.bool("version", "print the version")
   static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
   static let listen = Flag.text("listen", "let other clients connect to the embedded node at this URL")
 
-  static let program = Flag.list(file, line, keepGoing, dataFolder, snapshot, version, nodeCount, listen)
+  static let program = Flag.list(file, line, keepGoing, readOnly, dataFolder, snapshot, version, nodeCount, listen)
 }

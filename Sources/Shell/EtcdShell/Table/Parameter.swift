@@ -7,6 +7,8 @@ struct Parameter: Sendable {
   let isOptional: Bool
   /// Takes all remaining words, at least one unless it is optional. Only the last parameter may be repeated.
   let isRepeated: Bool
+  /// True if a password may follow the name, after a colon or by mistake.
+  private(set) var isAccount = false
 
   /// The kind of word, which decides how it is checked and completed.
   enum Kind: Sendable, Equatable {
@@ -56,6 +58,12 @@ struct Parameter: Sendable {
     self.kind = kind
     self.isOptional = optional
     self.isRepeated = repeated
+  }
+
+  static func account(_ name: String) -> Parameter {
+    var parameter = Parameter(name, .user)
+    parameter.isAccount = true
+    return parameter
   }
 
   /// True if the word names a key, perhaps at a revision.

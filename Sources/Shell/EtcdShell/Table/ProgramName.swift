@@ -8,15 +8,3 @@ package enum ProgramName: String, Sendable {
     self = path.split(separator: "/").last.flatMap { ProgramName(rawValue: String($0)) } ?? .etch
   }
 }
-
-extension Command {
-  /// Whether etcdctl waits for this command's result without a time limit. Scripts depend on it where they start before the
-  /// server.
-  var isUnlimitedInEtcdctl: Bool {
-    switch name.prefix(while: { $0 != " " }) {
-    case "watch", "lock", "elect", "txn", "make-mirror", "user", "role": true
-    case "lease": self !== Command.leaseGrant && self !== Command.leaseRevoke
-    default: false
-    }
-  }
-}

@@ -11,7 +11,7 @@ enum V2GlobalFlags {
     (Flag.file("cert-file", "identify this client with this TLS certificate file"), GlobalFlags.certificateFile),
     (Flag.file("key-file", "identify this client with this TLS key file"), GlobalFlags.keyFile),
     (Flag.file("ca-file", "verify certificates of TLS servers with this CA bundle"), GlobalFlags.authorityFile),
-    (Flag.text("username", short: "u", "username[:password]"), GlobalFlags.user),
+    (Flag.secret(.account, "username", short: "u", "username[:password]"), GlobalFlags.user),
     (Flag.duration("timeout", "timeout for connecting to a node"), GlobalFlags.dialTimeout),
     (Flag.duration("total-timeout", "timeout for a command"), GlobalFlags.commandTimeout),
     (Flag.choice("output", short: "o", default: Format.simple, "the output format"), nil),
@@ -25,11 +25,13 @@ enum V2GlobalFlags {
     (GlobalFlags.help, GlobalFlags.help), (Flag.bool("version", short: "v", "print the version"), GlobalFlags.version),
   ]
 
+  static var flags: [Flag] { all.map(\.flag.flag) }
+
   /// Reads the flags before the command, and returns today's flags with their values.
   static func read(_ words: ArraySlice<Word>, _ position: inout Int) throws(ShellError) -> FlagValues {
     var old = FlagValues()
     while position < words.endIndex, words[position].looksLikeFlag {
-      try FlagReader(flags: all.map(\.flag.flag), commandName: nil).read(words, &position, into: &old)
+      try FlagReader(flags: flags, commandName: nil).read(words, &position, into: &old)
     }
     return old.renamed { name in all.first { $0.flag.flag.name == name }?.now }
   }

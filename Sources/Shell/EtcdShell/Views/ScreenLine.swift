@@ -1,3 +1,4 @@
+import ShellOutput
 import ShellLanguage
 
 /// A line of a view that fills the screen: pieces of text, each with its style.
@@ -17,7 +18,7 @@ struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation {
   init(stringLiteral text: String) { add(text) }
 
   mutating func add(_ text: String, _ style: String = "") {
-    if !text.isEmpty { pieces.append(Piece(text: text, style: style)) }
+    if !text.isEmpty { pieces.append(Piece(text: text.escapingControls, style: style)) }
   }
 
   static func + (line: ScreenLine, other: ScreenLine) -> ScreenLine {

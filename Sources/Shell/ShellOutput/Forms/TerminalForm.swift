@@ -27,8 +27,11 @@ struct TerminalForm: KeyLines {
     case .endpointHealth, .endpointStatus, .endpointHashKV, .snapshotStatus, .fileHash, .records:
       if let table = OutputTable(output, terminal: style) { aligned(table, to: &out) }
     case .roleGet(let name, let response):
-      RolePage(name: name, permissions: response.perm, terminal: style).write(to: &out)
-    default: SimpleForm(release: release).write(output, to: &out)
+      RolePage(name: name.escapingControls, permissions: response.perm, terminal: style).write(to: &out)
+    default:
+      var plain = ByteWriter()
+      SimpleForm(release: release).write(output, to: &plain)
+      out.raw(Data(plain.bytes.escapingControls))
     }
   }
 
@@ -64,7 +67,7 @@ struct TerminalForm: KeyLines {
   /// A value for the middle of a line: as stored if it is text, otherwise laid out.
   private func short(_ value: Data) -> String {
     let text = Quoting.pastable(value, keepsLines: true)
-    return text.isEmpty ? "''" : style.decodes && text.hasPrefix("$'") ? readable(value) : text
+    return text.isEmpty ? "''" : style.decodes && text.hasPrefix("$'") ? readable(value).escapingControls : text
   }
 
   private func key(_ key: Data, to out: inout ByteWriter) {
@@ -77,7 +80,7 @@ struct TerminalForm: KeyLines {
 
   func pair(_ kv: KeyValue, valueOnly: Bool = false, to out: inout ByteWriter) {
     if !valueOnly { key(kv.key, to: &out) }
-    out.line(style.decodes ? readable(kv.value) : Quoting.pastable(kv.value, keepsLines: true))
+    out.line(style.decodes ? readable(kv.value).escapingControls : Quoting.pastable(kv.value, keepsLines: true))
   }
 
   /// Joins three of etcdctl's columns into one, so that a member fits into 80 characters.
@@ -107,7 +110,8 @@ struct TerminalForm: KeyLines {
       table.rows.isEmpty || table.rows.contains { !$0[column].isEmpty }
     }
     let table = OutputTable(
-      headings: filled.map { table.headings[$0] }, rows: table.rows.map { row in filled.map { row[$0] } })
+      headings: filled.map { table.headings[$0] },
+      rows: table.rows.map { row in filled.map { row[$0].escapingControls } })
     let lines = [table.headings.map { $0.uppercased() }] + table.rows
     let widths = table.headings.indices.map { column in lines.map { $0[column].columnCount }.max() ?? 0 }
     if let limit = style.width, !table.rows.isEmpty, widths.reduce(-2, { $0 + $1 + 2 }) > limit {

@@ -7,7 +7,7 @@ extension Command {
       From then on, clients must authenticate. Needs a user root, and gives it the role root if it does not have it.
       At the prompt, asks if it would lock out this session.
       """,
-    examples: ["user add root --new-user-password secret", "auth enable"], writes: true,
+    examples: ["user add root --new-user-password secret", "auth enable"], effects: .administers,
     wordsMessage: "auth enable command does not accept any arguments"
   ) { invocation in
     let (etcd, session) = (invocation.etcd, invocation.session)
@@ -28,7 +28,7 @@ extension Command {
   }
 
   static let authDisable = Command(
-    "auth disable", group: .auth, summary: "Disables authentication", examples: ["auth disable"], writes: true,
+    "auth disable", group: .auth, summary: "Disables authentication", examples: ["auth disable"], effects: .administers,
     wordsMessage: "auth disable command does not accept any arguments"
   ) { invocation in
     _ = try await invocation.etcd.authDisable(AuthDisableRequest())

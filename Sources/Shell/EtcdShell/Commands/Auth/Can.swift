@@ -4,8 +4,8 @@ import EtcdAPI
 import ShellLanguage
 
 extension Command {
-  private static let prefix = Flag.bool("prefix", "every key with this prefix")
-  private static let fromKey = Flag.bool("from-key", "every key from this one on")
+  private static let prefix = Flag.scope("prefix", "every key with this prefix")
+  private static let fromKey = Flag.scope("from-key", "every key from this one on")
 
   static let can = Command(
     "can", group: .auth, summary: "Checks whether a user may read or write a key",

@@ -2,11 +2,11 @@ import EtcdAPI
 import ShellLanguage
 
 extension Command {
-  private static let password = Flag.text(
-    "password", "the password, for scripts; lines that contain one are not kept in the history")
+  private static let password = Flag.secret(
+    .password, "password", "the password, for scripts; lines that contain one are not kept in the history")
 
   static let login = Command(
-    "login", group: .auth, summary: "Switches to another user", parameters: [Parameter("user", .user)],
+    "login", group: .auth, summary: "Switches to another user", parameters: [.account("user")],
     flags: [password],
     details: """
       Asks for the password without showing it. Stops the previous user's background watches.
@@ -33,19 +33,16 @@ extension Command {
       throw ShellError.badArguments(
         "user \(user) has no password", remedy: "login \(user) --password PASSWORD", at: word)
     }
-    try await session.connect(by: connection)
+    try await session.connect(by: connection, changesOnlyUser: true)
     invocation.console.writeErrorLine("logged in as \(user)")
     await invocation.warnIfAuthenticationIsDisabled()
   }
 }
 
 extension Invocation {
-  static let authenticationIsDisabled =
-    "authentication is disabled: every client has full access until `auth enable`"
-
   /// Reports that authentication is off. etcd 3.4 cannot report its status.
   func warnIfAuthenticationIsDisabled() async {
-    guard let status = try? await etcd.authStatus(AuthStatusRequest()), !status.enabled else { return }
-    console.writeErrorLine(Self.authenticationIsDisabled)
+    guard let status = try? await session.etcd.authStatus(AuthStatusRequest()), !status.enabled else { return }
+    console.writeErrorLine(Connection.authenticationIsDisabled)
   }
 }

@@ -5,7 +5,8 @@ import ShellLanguage
 extension Command {
   static let roleAdd = Command(
     "role add", group: .auth, summary: "Adds a new role", parameters: [Parameter("role", .role)],
-    examples: ["role add app"], writes: true, wordsMessage: "role add command requires role name as its argument"
+    examples: ["role add app"], effects: .administers,
+    wordsMessage: "role add command requires role name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
@@ -15,7 +16,7 @@ extension Command {
 
   static let roleDelete = Command(
     "role delete", group: .auth, summary: "Deletes a role", parameters: [Parameter("role", .role)],
-    examples: ["role add app", "role delete app"], writes: true,
+    examples: ["role add app", "role delete app"], effects: .administers,
     wordsMessage: "role delete command requires role name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -42,8 +43,8 @@ extension Command {
     try await invocation.show(.roleList(try await invocation.etcd.roleList(AuthRoleListRequest())))
   }
 
-  fileprivate static let prefix = Flag.bool("prefix", "the permission is for all keys with this prefix")
-  fileprivate static let fromKey = Flag.bool(
+  fileprivate static let prefix = Flag.scope("prefix", "the permission is for all keys with this prefix")
+  fileprivate static let fromKey = Flag.scope(
     "from-key", "the permission is for all keys that are greater than or equal to the given key using byte compare")
 
   static let roleGrantPermission = Command(
@@ -54,7 +55,7 @@ extension Command {
     ],
     flags: [prefix, fromKey],
     details: "The permission is read, write or readwrite. An endkey extends it to every key before that one.",
-    examples: ["role add app", "role grant-permission app readwrite /app/ --prefix"], writes: true,
+    examples: ["role add app", "role grant-permission app readwrite /app/ --prefix"], effects: .administers,
     wordsMessage: "role grant command requires role name, permission type, and key [endkey] as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -75,7 +76,7 @@ extension Command {
     details: "Give the key and endkey as they were granted.",
     examples: [
       "role add app", "role grant-permission app read /app/ --prefix", "role revoke-permission app /app/ --prefix",
-    ], writes: true,
+    ], effects: .administers,
     wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)

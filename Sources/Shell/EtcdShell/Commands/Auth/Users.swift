@@ -4,19 +4,19 @@ import ShellLanguage
 extension Command {
   fileprivate static let isInteractive = Flag.bool(
     "interactive", default: true, "ask for the password; false reads it from standard input")
-  fileprivate static let newPassword = Flag.text("new-user-password", "the password")
+  fileprivate static let newPassword = Flag.secret(.password, "new-user-password", "the password")
   fileprivate static let noPassword = Flag.bool(
     "no-password", "a user without a password, identified by the common name of a certificate")
 
   static let userAdd = Command(
-    "user add", group: .auth, summary: "Adds a new user", parameters: [Parameter("name", .user)],
+    "user add", group: .auth, summary: "Adds a new user", parameters: [.account("name")],
     flags: [isInteractive, newPassword, noPassword],
     details: """
       Asks for the password without showing it, unless it is given as NAME:PASSWORD or by a flag. Lines that contain a
       password are not kept in the history. A one-shot also reads it from a pipe, twice as at the prompt:
       printf 'pw\\npw\\n' | etch user add alice.
       """,
-    examples: ["user add alice --new-user-password secret", "user add robot --no-password"], writes: true,
+    examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
     wordsMessage: "user add command requires user name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -27,7 +27,7 @@ extension Command {
 
   static let userDelete = Command(
     "user delete", group: .auth, summary: "Deletes a user", parameters: [Parameter("name", .user)],
-    examples: ["user add alice --no-password", "user delete alice"], writes: true,
+    examples: ["user add alice --no-password", "user delete alice"], effects: .administers,
     wordsMessage: "user delete command requires user name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -66,10 +66,10 @@ extension Command {
   }
 
   static let userPassword = Command(
-    "user passwd", group: .auth, summary: "Changes password of user", parameters: [Parameter("name", .user)],
+    "user passwd", group: .auth, summary: "Changes password of user", parameters: [.account("name")],
     flags: [isInteractive],
     details: "Asks for the password without showing it; --interactive=false reads it from standard input.",
-    examples: ["user passwd alice"], writes: true,
+    examples: ["user passwd alice"], effects: .administers,
     wordsMessage: "user passwd command requires user name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -86,7 +86,7 @@ extension Command {
   static let userGrantRole = Command(
     "user grant-role", group: .auth, summary: "Grants a role to a user",
     parameters: [Parameter("name", .user), Parameter("role", .role)],
-    examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], writes: true,
+    examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], effects: .administers,
     wordsMessage: "user grant command requires user name and role name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -104,7 +104,7 @@ extension Command {
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: [
       "user add alice --no-password", "role add app", "user grant-role alice app", "user revoke-role alice app",
-    ], writes: true, wordsMessage: "user revoke-role requires user name and role name as its argument"
+    ], effects: .administers, wordsMessage: "user revoke-role requires user name and role name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let (user, role) = (invocation.words[0].text, invocation.words[1].text)
@@ -118,6 +118,8 @@ extension Command {
 }
 
 extension Invocation {
+  private var isAddingUser: Bool { command.name == Command.userAdd.name }
+
   fileprivate func userAddRequest() async throws -> AuthUserAddRequest {
     var request = AuthUserAddRequest()
     request.name = words[0].text
@@ -145,14 +147,14 @@ extension Invocation {
       guard let line = try await input.nextLine(prompt: "") else {
         throw ShellError.badArguments(
           "empty password", cause: "standard input is empty",
-          remedy: command === Command.userAdd ? "for a user without a password, give --no-password" : nil, at: words[0])
+          remedy: isAddingUser ? "for a user without a password, give --no-password" : nil, at: words[0])
       }
       return String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first.map(String.init) ?? ""
     }
     guard let password = try await session.input.nextSecret(prompt: "Password of \(user): "), !password.isEmpty else {
       throw ShellError.badArguments(
         "empty password",
-        remedy: command === Command.userAdd
+        remedy: isAddingUser
           ? "type one, or give --new-user-password PASSWORD, or --no-password for a user identified by a certificate"
           : "type one, or give --interactive=false and the password on standard input", at: words[0])
     }

@@ -60,11 +60,11 @@ struct ClusterReport: Sendable {
     let members = await list
     for index in entries.indices {
       let id = entries[index].status?.header.memberID
-      let address = Self.address(entries[index].endpoint)
+      let address = ClusterIdentity.address(entries[index].endpoint)
       entries[index].member = members.first { member in
-        // An embedded cluster's endpoints are its members' names.
-        id.map { $0 == member.id }
-          ?? (member.name == address || member.clientUrls.contains { Self.address($0) == address })
+        // An embedded cluster's endpoints are its members' names. etcd's gRPC proxy lists itself, without an ID.
+        (member.id == 0 ? nil : id).map { $0 == member.id }
+          ?? (member.name == address || member.clientUrls.contains { ClusterIdentity.address($0) == address })
       }
     }
     let seen = Set(entries.compactMap(\.member?.id))
@@ -73,11 +73,6 @@ struct ClusterReport: Sendable {
       entries: entries + (await askAll(others) { member in await etcd.entry(of: member) }), members: members)
   }
 
-  /// Reduces `http://10.0.0.1:2379/` and `10.0.0.1:2379` to the same text.
-  private static func address(_ endpoint: String) -> Substring {
-    let rest = endpoint.firstRange(of: "://").map { endpoint[$0.upperBound...] } ?? endpoint[...]
-    return rest.prefix { $0 != "/" }
-  }
 }
 
 extension Etcd {
@@ -103,7 +98,7 @@ extension Etcd {
       return entry
     }
     // Before 3.6 only the metrics contain the quota.
-    if entry.quota == nil, let remote = self as? RemoteEtcd {
+    if entry.quota == nil, let remote {
       let quota = await remote.figures(at: endpoint)["etcd_server_quota_backend_bytes"] ?? 0
       if quota > 0 { entry.quota = Int64(figure: quota) }
     }

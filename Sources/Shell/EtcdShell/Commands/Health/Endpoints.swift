@@ -52,7 +52,7 @@ extension Command {
     if let failure = failures.last { throw failure }
   }
 
-  private static let revision = Flag.integer("rev", "maximum revision to hash (default: all revisions)")
+  private static let revision = Flag.revision("rev", "maximum revision to hash (default: all revisions)")
 
   static let endpointHashKV = Command(
     "endpoint hashkv", group: .health, summary: "Prints the KV history hash for each endpoint",
@@ -81,7 +81,7 @@ extension Command {
     try await invocation.show(.endpointHashKV(hashes))
     // Someone may replace the member whose hash differs.
     let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
-    if spans.count > 1, invocation.session.program == .etch {
+    if spans.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
       let other = revision == 0 ? "give --rev" : "leave out --rev, or give a later one"
       invocation.console.writeErrorLine(
         "warning: these hashes cover different revisions, so they can't be compared; \(other)")

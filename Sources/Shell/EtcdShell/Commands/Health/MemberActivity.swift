@@ -82,7 +82,7 @@ extension Etcd {
   private func activity(at endpoint: String) async -> MemberActivity.Sample {
     var sample = MemberActivity.Sample(endpoint: endpoint)
     sample.status = try? await status(StatusRequest(), at: endpoint)
-    if sample.status != nil, let remote = self as? RemoteEtcd { sample.figures = await remote.figures(at: endpoint) }
+    if sample.status != nil, let remote { sample.figures = await remote.figures(at: endpoint) }
     return sample
   }
 }

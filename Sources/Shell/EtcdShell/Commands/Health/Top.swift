@@ -19,7 +19,8 @@ extension Command {
 
       All but the writes, the lag and the size come from the member's metrics, which the embedded node does not have.
       """,
-    examples: ["top 0.2 --count 1"]
+    examples: ["top 0.2 --count 1"], effects: .keepsRunning,
+    except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }
   ) { invocation in
     try invocation.checkFormat(for: .records)
     let interval = invocation.words.isEmpty ? .seconds(2) : invocation.duration(at: 0)

@@ -14,18 +14,16 @@ extension Command {
       At the prompt, shows what a range contains and asks before deleting it, and then says how to get the keys
       back. Scripts are never asked.
       """,
-    examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], writes: true,
+    examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
     wordsMessage: "del command needs one argument as key and an optional argument as range_end"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let request = try invocation.deleteRequest()
     let range = KeyRange(key: request.key, end: request.rangeEnd)
-    if invocation[DeleteFlags.dryRun] {
-      var pages = KeyPages(range, on: invocation.etcd, keysOnly: true)
-      while let page = try await pages.next() { for kv in page { invocation.showKey(kv.key) } }
-      return
-    }
-    guard try await invocation.isDeletionConfirmed(of: [range]) else { return }
+    var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)
+    // Scripts read the bare keys.
+    if !invocation.isForPerson { plan.show = { invocation.showKey($0.key) } }
+    guard try await plan.clears(.deleting([range], on: invocation.etcd)) else { return }
     if invocation.words.count == 2, !invocation[DeleteFlags.range] {
       // Only etcdctl takes two keys for a range without being told.
       let (first, last) = (Quoting.quoted(invocation.words[0].bytes), Quoting.quoted(invocation.words[1].bytes))
@@ -36,47 +34,34 @@ extension Command {
     try await invocation.show(.deleteRange(response))
     guard invocation.isForPerson else { return }
     if response.deleted > 0 {
-      if invocation.session.mode == .prompt { invocation.showWayBack(from: request, response) }
+      if invocation.session.conventions.givesAdvice {
+        invocation.console.writeErrorLine("undo brings \(response.deleted == 1 ? "it" : "them") back")
+      }
     } else if let hint = await invocation.wildcardHint(for: request.key) {
       invocation.console.writeErrorLine("* is an ordinary character here; \(hint)")
+    } else if range.isSingleKey {
+      await invocation.warnOfDirectory(range.key)
     }
   }
 }
 
 /// The flags of `del`, which also has them in a transaction.
 enum DeleteFlags {
-  static let prefix = Flag.bool("prefix", "delete keys with matching prefix")
-  static let fromKey = Flag.bool(
+  static let prefix = Flag.scope("prefix", "delete keys with matching prefix")
+  static let fromKey = Flag.scope(
     "from-key", "delete keys that are greater than or equal to the given key using byte compare")
   static let previous = Flag.bool("prev-kv", "return deleted key-value pairs")
-  static let range = Flag.bool(
+  static let range = Flag.scope(
     "range", "treat two keys as a range: delete from the first up to, not including, the second")
-  static let dryRun = DryRun.described("print the keys that would be deleted, and delete nothing")
 
-  static let all = Flag.list(prefix, fromKey, previous, range, dryRun, Confirmation.yes)
+  static let all = Flag.list(prefix, fromKey, previous, range) + Plan.flags
 }
 
 extension Invocation {
-  /// Prints the command that brings back what was deleted, as long as the history is kept.
-  fileprivate func showWayBack(from request: DeleteRangeRequest, _ response: DeleteRangeResponse) {
-    let revision = response.header.revision - 1
-    let name = Quoting.argument(nameHere(Data(words[0].bytes)) + Data("@\(revision)".utf8))
-    // `revert --prefix` would also take back what other clients have written there since.
-    let hint =
-      if request.rangeEnd.isEmpty {
-        "revert \(name) brings it back"
-      } else if response.deleted <= WriteBatch.defaultOperationsMax {
-        "undo brings \(response.deleted == 1 ? "it" : "them") back"
-      } else {
-        "revision \(revision) still has them: `at \(revision)` reads it"
-      }
-    console.writeErrorLine(hint)
-  }
-
   /// The request of a `del`, on its own or in a transaction.
   func deleteRequest() throws(ShellError) -> DeleteRangeRequest {
     let range = try keyRange(isPrefix: self[DeleteFlags.prefix], isFromKey: self[DeleteFlags.fromKey])
-    let isRange = self[DeleteFlags.range] || (session.program == .etcdctl && words.count == 2)
+    let isRange = self[DeleteFlags.range] || (session.conventions.deletesBetweenTwoKeys && words.count == 2)
     if words.count == 2, !isRange {
       let (first, second) = (Quoting.quoted(words[0].bytes), Quoting.quoted(words[1].bytes))
       throw .badArguments(

@@ -59,13 +59,13 @@ extension Command {
 /// The lines of an export, one page of keys at a time.
 private struct ExportedPages {
   private let etcd: any Etcd
-  private var pages: KeyPages
+  private var pages: KeyScan
   /// The leases that have been written already.
   private var leases: Set<Int64> = [0]
 
   init(of prefix: Data, on etcd: any Etcd, at revision: Int64) {
     self.etcd = etcd
-    pages = KeyPages(KeyRange(prefix: prefix), on: etcd, at: revision)
+    pages = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision)
   }
 
   /// The number of keys; known after the first page, like the revision.

@@ -13,7 +13,6 @@ struct ExportedKeys {
   private let decoder = JSONDecoder()
   /// Read, but not returned yet.
   private var pending: ArraySlice<KeyValue> = []
-  private var size = 0
   /// True if keys and values are in Base64, as etcdctl writes them.
   private var isBase64 = false
   /// The line that the last JSON value began in.
@@ -26,26 +25,17 @@ struct ExportedKeys {
     self.name = name
   }
 
-  /// Returns the number of bytes read since the last call.
-  mutating func takeSize() -> Int {
-    defer { size = 0 }
-    return size
-  }
-
-  /// Returns as many different keys as fit into one transaction; nil at the end.
+  /// Returns the next keys; nil at the end.
   mutating func next() async throws -> [KeyValue]? {
-    var batch: [KeyValue] = []
-    var room = WriteBatch()
-    var keys = Set<Data>()
-    while true {
+    var page: [KeyValue] = []
+    var size = 0
+    while page.count < 1024, size < 1 << 20 {
       while pending.isEmpty, let text = try await nextValue() { try read(text) }
-      guard let kv = pending.first, room.hasRoom(for: kv), keys.insert(kv.key).inserted else {
-        return batch.isEmpty ? nil : batch
-      }
-      room.add([.put(kv.key, kv.value)], for: kv)
-      batch.append(kv)
-      pending.removeFirst()
+      guard let kv = pending.popFirst() else { break }
+      size += kv.key.count + kv.value.count
+      page.append(kv)
     }
+    return page.isEmpty ? nil : page
   }
 
   /// Returns the text of the next JSON object or array; nil at the end.
@@ -53,7 +43,6 @@ struct ExportedKeys {
     var text: [UInt8] = []
     var nesting = JSONNesting()
     while let line = try await input.nextLine(prompt: "") {
-      size += line.count + 1
       if text.isEmpty {
         guard let first = line.first(where: { !JSONNesting.isBlank($0) }) else { continue }
         firstLine = input.lineNumber

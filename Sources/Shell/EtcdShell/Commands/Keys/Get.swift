@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import ShellLanguage
 
@@ -22,7 +23,7 @@ extension Command {
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     wordsMessage: "get command needs one argument as key and an optional argument as range_end"
   ) { invocation in
-    let request = try await invocation.rangeRequest()
+    var request = try await invocation.rangeRequest()
     // For a person, the number is the whole answer. etcdctl prints it in this format only.
     let showsCount = request.countOnly && invocation.format == .simple && invocation.session.isForPerson
     if request.countOnly, invocation.format != .fields, !showsCount {
@@ -33,16 +34,26 @@ extension Command {
       throw ShellError.badArguments(
         "print-value-only is only for `--write-out=simple`", at: invocation.word(of: GetFlags.valueOnly))
     }
-    let isTable = invocation.format == .table && invocation.session.program == .etch
+    let isTable = invocation.format == .table && invocation.session.conventions.extendsArguments
     if !isTable { try invocation.checkFormat(for: .plain) }
 
     let etcd = invocation.etcd
-    let response = try await invocation[isStreamed] ? etcd.rangeInParts(request) : etcd.range(request)
+    var response =
+      if invocation[isStreamed] { try await etcd.rangeInParts(request) } else { try await invocation.read(request) }
+    // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
+    if response.count == 0, invocation.words.count == 1, invocation.session.isAttended || invocation.isForPerson,
+      !invocation.isGiven(GetFlags.revision), !invocation[GetFlags.fromKey],
+      case (let key, let revision?) = try await invocation.keyAtRevision(invocation.words[0])
+    {
+      let range = request.rangeEnd.isEmpty ? KeyRange(key: key) : KeyRange(prefix: key)
+      (request.key, request.rangeEnd, request.revision) = (range.key, range.end, revision)
+      response = try await invocation.read(request)
+    }
     if showsCount { return invocation.showLine("\(response.count)") }
     let isMissing = request.rangeEnd.isEmpty && response.count == 0
-    let isSilent = invocation[GetFlags.missingOK] || invocation.session.program == .etcdctl
+    let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
     if isMissing, invocation.format == .simple, !isSilent {
-      throw await invocation.missingKey(request.key, at: response.header.revision)
+      throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
     if isTable {
       return try invocation.show(KeyRows(response.kvs).records(for: invocation))
@@ -62,10 +73,10 @@ extension Command {
 
 /// The flags of `get`, which also has them in a transaction.
 enum GetFlags {
-  static let prefix = Flag.bool("prefix", "get keys with matching prefix")
-  static let fromKey = Flag.bool(
+  static let prefix = Flag.scope("prefix", "get keys with matching prefix")
+  static let fromKey = Flag.scope(
     "from-key", "get keys that are greater than or equal to the given key using byte compare")
-  static let revision = Flag.integer("rev", "specify the kv revision; -3 goes three revisions back")
+  static let revision = Flag.revision("rev", "specify the kv revision; -3 goes three revisions back")
   static let limit = Flag.integer("limit", "maximum number of results")
   static let order = Flag.choice("order", of: Order.self, "order of results") { "bad sort order \($0)" }
   static let target = Flag.choice("sort-by", of: Target.self, "sort target") { "bad sort target \($0)" }
@@ -106,7 +117,8 @@ extension Invocation {
     request.key = range.key
     request.rangeEnd = range.end
     // etcdctl sends negative numbers, which etcd ignores.
-    let isEtcdctl = session.program == .etcdctl
+    let isEtcdctl = !session.conventions.extendsArguments
+    if isEtcdctl { _ = try flags.time(of: GetFlags.revision, isAllowed: false) }
     if !isGiven(GetFlags.revision) {
       request.revision = viewpoint.revision
     } else {
@@ -135,6 +147,32 @@ extension Invocation {
       case nil: .none
       }
     return request
+  }
+
+  /// Reads a plain range in pages, so that no size meets the time limit. Formats with lines are printed on the way.
+  ///
+  /// - Returns: the response, without the keys that were printed.
+  fileprivate func read(_ request: RangeRequest) async throws -> RangeResponse {
+    let plain = RangeRequest.with {
+      ($0.key, $0.rangeEnd, $0.revision, $0.keysOnly) = (
+        request.key, request.rangeEnd, request.revision, request.keysOnly
+      )
+    }
+    guard !request.rangeEnd.isEmpty, request == plain, session.conventions.readsInPages else {
+      return try await etcd.range(request)
+    }
+    let hasLines = (format == .simple || format == .ndjson) && console.result == nil
+    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    var scan = KeyScan(range, on: etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
+    var response = RangeResponse()
+    while let page = try await scan.next() {
+      response.kvs += page
+      guard hasLines else { continue }
+      try await show(.range(response, valueOnly: self[GetFlags.valueOnly], keysOnly: request.keysOnly))
+      response.kvs = []
+    }
+    (response.header, response.count) = (scan.header ?? ResponseHeader(), Int64(scan.count))
+    return response
   }
 
   /// Warns that two words are a range. A user who means two keys gets only the first, and may not notice.

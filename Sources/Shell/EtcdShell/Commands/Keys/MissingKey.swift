@@ -11,7 +11,7 @@ extension Invocation {
   ///   - revision: the store's, for the text of etcdctl v2.
   ///   - isDirectory: true if keys below this name were expected.
   func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
-    guard console.isTerminal, session.program == .etch else {
+    guard console.isTerminal, session.conventions.adaptsToTerminal else {
       return V2Error.keyNotFound(key).error(at: revision, word: words.first)
     }
     let name = Quoting.quoted(isDirectory ? DirectoryPath.prefix(of: key) : key)
@@ -31,6 +31,16 @@ extension Invocation {
     let (prefix, argument) = (Quoting.quoted(key.dropLast()), Quoting.argument(key.dropLast()))
     return
       "\(keyCount(Int(count))) \(count == 1 ? "begins" : "begin") with \(prefix): \(command.name) --prefix \(argument)"
+  }
+
+  /// Tells a person who has named a directory where a key was meant.
+  func warnOfDirectory(_ key: Data) async {
+    let directory = DirectoryPath.prefix(of: key)
+    guard !key.isEmpty, (try? await etcd.isDirectoryEmpty(directory)) == false,
+      (try? await etcd.pairs(of: [key]).isEmpty) == true
+    else { return }
+    console.writeErrorLine(
+      "\(Quoting.quoted(key)) is a directory; for its keys: \(command.name) --prefix \(Quoting.argument(directory))")
   }
 
   /// Finds the directory of the same name, or a name that differs only in its first or last slash.

@@ -54,8 +54,3 @@ struct OneLineTransaction {
     }
   }
 }
-
-extension Word {
-  /// True if the word is this keyword. A quoted word never is.
-  func isKeyword(_ name: String) -> Bool { origin == .bare && text == name }
-}

@@ -19,7 +19,8 @@ extension Command {
     examples: [
       "put /app/port 8080", "put /app/lock me --ttl 30s", "put /app/once 1 --if-absent",
       "put /app/motd <<EOF\ntwo\nlines\nEOF",
-    ], writes: true,
+    ], effects: [.writesKeys, .readsInput],
+    except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
     wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments"
   ) { invocation in
     try invocation.checkFormat(for: .plain)

@@ -37,14 +37,3 @@ extension Duration {
   /// A lease's time to live: etcd counts whole seconds, so a fraction is rounded up.
   var wholeSeconds: Int64 { components.seconds + (components.attoseconds > 0 ? 1 : 0) }
 }
-
-extension EtcdError {
-  /// True if the node has rejected the request without applying it. After other errors the write may still have
-  /// happened.
-  fileprivate var isRefusal: Bool {
-    switch code {
-    case .invalidArgument, .notFound, .permissionDenied, .failedPrecondition, .outOfRange, .unauthenticated: true
-    default: false
-    }
-  }
-}

@@ -9,7 +9,7 @@ extension Command {
   static let txn = Command(
     "txn", group: .keys, summary: "Processes all the requests in one transaction",
     parameters: [Parameter("request", .text, optional: true, repeated: true)],
-    flags: [interactive],
+    flags: [interactive.flag] + Plan.flags,
     details: """
       On one line:
 
@@ -43,24 +43,29 @@ extension Command {
       get /app/port
 
       """,
-    ], writes: true, flagsStandFirst: true
+    ], effects: [.writesKeys, .runsLines, .readsInput],
+    except: { parsed in
+      guard let line = try? OneLineTransaction(parsed.words) else {
+        return [.writesKeys, .readsInput.when(!parsed.words.isEmpty)]
+      }
+      let onlyReads = (line.success + line.failure).allSatisfy { $0.first?.text == "get" }
+      return [.runsLines, .readsInput, .writesKeys.when(onlyReads)]
+    }, syntax: .requests
   ) { invocation in
     try invocation.checkFormat(for: .plain)
-    var reader = TransactionReader(invocation: invocation)
     var request = TxnRequest()
     let document =
       invocation.words.count == 1 && invocation.words[0].origin == .hereDocument ? invocation.words[0] : nil
-    if let document {
-      let lines = ScriptReader(name: "here-document", text: document.bytes, line: document.line + 1)
-      invocation.session.push(lines)
-    }
-    defer { if document != nil { invocation.session.pop() } }
+    var reader = TransactionReader(
+      invocation: invocation,
+      input: document.map { ScriptReader(name: "here-document", text: $0.bytes, line: $0.line + 1) }
+        ?? invocation.session.input)
     if !invocation.words.isEmpty, document == nil {
       let line = try OneLineTransaction(invocation.words)
       for words in line.comparisons { request.compare.append(reader.fromHere(try Comparison.parse(words))) }
       for words in line.success { request.success.append(try await reader.request(Array(words))) }
       for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
-      return try await invocation.show(.txn(try await invocation.etcd.txn(request)))
+      return try await invocation.send(request)
     }
     defer { invocation.session.transactionPart = nil }
     invocation.session.transactionPart = .comparisons
@@ -75,18 +80,35 @@ extension Command {
       try await reader.request(line)
     }
     if let failure = reader.failure { throw failure }
-    try await invocation.show(.txn(try await invocation.etcd.txn(request)))
+    try await invocation.send(request)
+  }
+}
+
+extension Invocation {
+  fileprivate func send(_ request: TxnRequest) async throws {
+    // Comparisons always see the newest revision, which would mislead a session that reads an older one.
+    let needsPresent = request.mayWrite || viewpoint.revision != 0 && !request.compare.isEmpty
+    let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
+    let plan = Plan(invocation: self, isWide: deletesRange)
+    if needsPresent, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
+      throw ban.refusal(of: command, session.mode)
+    }
+    if try await plan.clears(.running(request, on: etcd)) { try await show(.txn(try await etcd.txn(request))) }
   }
 }
 
 /// Reads the lines of a transaction that follow the command.
 struct TransactionReader {
   let invocation: Invocation
+  private let input: any LineInput
   /// The error in the first line that cannot be read. The lines after it still belong to the transaction, and must not
   /// run as commands.
   private(set) var failure: ShellError?
 
-  init(invocation: Invocation) { self.invocation = invocation }
+  init(invocation: Invocation, input: any LineInput) {
+    self.invocation = invocation
+    self.input = input
+  }
 
   /// Reads the lines up to the next empty one with `parse`.
   ///
@@ -95,7 +117,6 @@ struct TransactionReader {
     _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
   ) async throws -> [Element] {
     let mode = invocation.session.mode
-    let input = invocation.session.input
     if invocation[Command.interactive], mode != .prompt { invocation.console.write(heading + "\n") }
     var elements: [Element] = []
     // The user has to replace a line that couldn't be read. Otherwise the requests might run without a comparison that
@@ -177,10 +198,10 @@ struct TransactionReader {
       operation.requestPut = try await nested.putRequest()
     case "get": operation.requestRange = try await nested.rangeRequest()
     default:
-      if nested[DeleteFlags.dryRun] {
+      if nested[DryRun.flag] {
         throw ShellError(
-          "del --dry-run cannot be part of a transaction", remedy: "run it by itself to see the keys",
-          at: nested.word(of: DeleteFlags.dryRun))
+          "del --dry-run cannot be part of a transaction", remedy: "txn --dry-run … shows the changes of the whole",
+          at: nested.word(of: DryRun.flag))
       }
       try parsed.refuseEmptyVariable()
       operation.requestDeleteRange = try nested.deleteRequest()

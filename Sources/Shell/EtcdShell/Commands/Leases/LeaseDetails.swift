@@ -44,37 +44,3 @@ extension Invocation {
         }))
   }
 }
-
-extension Etcd {
-  /// All leases with their keys.
-  func allLeases() async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
-    try await leases(try await leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
-  }
-
-  /// These leases with their keys, except those that have ended meanwhile.
-  func leases(_ ids: [Int64]) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
-    var leases: [LeaseTimeToLiveResponse] = []
-    // Limits the number of requests that the server gets at once.
-    let step = 64
-    for start in stride(from: 0, to: ids.count, by: step) {
-      let answers = await askAll(Array(ids[start..<min(start + step, ids.count)])) {
-        id -> Result<LeaseTimeToLiveResponse, EtcdError> in
-        do throws(EtcdError) {
-          return .success(
-            try await self.leaseTimeToLive(
-              .with {
-                $0.id = id
-                $0.keys = true
-              }))
-        } catch {
-          return .failure(error)
-        }
-      }
-      for answer in answers {
-        let lease = try answer.get()
-        if lease.ttl >= 0 { leases.append(lease) }
-      }
-    }
-    return leases
-  }
-}

@@ -6,12 +6,12 @@ extension Command {
   static let leaseGrant = Command(
     "lease grant", group: .leases, summary: "Creates leases", parameters: [Parameter("ttl", .text)],
     details: "The time to live is in seconds, or as in 1m30s. Prints the lease's ID in hexadecimal.",
-    examples: ["lease grant 60"], writes: true, wordsMessage: "lease grant command needs TTL argument"
+    examples: ["lease grant 60"], effects: .administers, wordsMessage: "lease grant command needs TTL argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let word = invocation.words[0]
     // etcdctl takes only whole seconds.
-    let time = invocation.session.program == .etch ? Numbers.duration(word.text)?.wholeSeconds : nil
+    let time = invocation.session.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
     guard let ttl = Int64(word.text) ?? time else {
       throw ShellError.badArguments(
         "bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)",
@@ -27,13 +27,16 @@ extension Command {
 
   static let leaseRevoke = Command(
     "lease revoke", group: .leases, summary: "Revokes leases", parameters: [Parameter("lease_id", .lease)],
-    details: "Deletes the keys that are attached to the lease, too.", examples: ["lease revoke 37e5a20db1ebf907"],
-    writes: true,
+    flags: Plan.flags,
+    details: "Deletes the keys that are attached to the lease, too. `undo` cannot take it back.",
+    examples: ["lease revoke 37e5a20db1ebf907"],
+    effects: .administers,
     wordsMessage: "lease revoke command needs 1 argument"
   ) { invocation in
     try invocation.checkFormat(for: .leaseRevoke)
     let id = invocation.lease(at: 0)
     do {
+      guard try await Plan(invocation: invocation).clears(.revoking(id, on: invocation.etcd)) else { return }
       try await invocation.show(.leaseRevoke(id: id, try await invocation.etcd.leaseRevoke(.with { $0.id = id })))
     } catch let error as EtcdError {
       throw ShellError(error).rewording { "failed to revoke lease (\($0))" }
@@ -86,7 +89,8 @@ extension Command {
       Renews the lease after each third of its time to live, until Ctrl-C or until it has expired. Goes on after an
       interruption, as long as the lease lives. With a trailing & it does so in the background.
       """,
-    examples: ["lease keep-alive --once 37e5a20db1ebf907"], runsInBackground: true,
+    examples: ["lease keep-alive --once 37e5a20db1ebf907"], effects: [.administers, .keepsRunning],
+    except: { .keepsRunning.when($0.flags[once]) }, runsInBackground: true,
     wordsMessage: "lease keep-alive command needs lease ID as argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)

@@ -18,7 +18,9 @@ extension Command {
       With a trailing & the next command can follow as soon as the lock is held. `unwatch` releases it, and so does the
       end of the session.
       """,
-    examples: ["lock /locks/backup echo nobody else does this now"], writes: true, runsInBackground: true,
+    examples: ["lock /locks/backup echo nobody else does this now"],
+    effects: [.administers, .runsPrograms, .keepsRunning],
+    except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, runsInBackground: true,
     wordsMessage: "lock takes a lock name argument and an optional command to execute"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -44,7 +46,8 @@ extension Command {
       Waits until it is elected, prints its key and proposal, and stays leader until Ctrl-C. With -l, prints the
       current leader's proposal and each one that follows. With a trailing & it goes on in the background.
       """,
-    examples: ["elect /elections/leader node-a", "elect -l /elections/leader"], writes: true, runsInBackground: true,
+    examples: ["elect /elections/leader node-a", "elect -l /elections/leader"], effects: [.administers, .keepsRunning],
+    except: { .administers.when($0.flags[listens]) }, runsInBackground: true,
     wordsMessage: "elect takes one election name argument and an optional proposal argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -127,7 +130,7 @@ extension Invocation {
       program,
       adding: [
         ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
-      ], printingOn: isBackground && session.mode == .prompt ? console : nil, input: session.programInput)
+      ], printingOn: isBackground && session.conventions.collectsJobOutput ? console : nil, input: session.programInput)
     if status != 0 { throw ShellError("exit status \(status)", status: status) }
   }
 

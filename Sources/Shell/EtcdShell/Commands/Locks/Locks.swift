@@ -28,8 +28,12 @@ extension Command {
     var records = Records(["lock", "state", "lease", "ttl", "value"])
     for name in names {
       let places = try await etcd.places(in: name)
-      let lives = try await etcd.leases(places.map(\.lease))
-      for (index, place) in places.enumerated() {
+      if let first = places.first, lockName(of: first.key, on: first.lease) != name {
+        invocation.console.writeErrorLine(
+          "\(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), which lies below its name")
+      }
+      let lives = try await etcd.leases(places.map(\.lease).filter { $0 != 0 })
+      for (index, place) in places.enumerated() where lockName(of: place.key, on: place.lease) == name {
         records.rows.append([
           .key(name), .text(index == 0 ? "held" : "waits"), .text(leaseText(place.lease)),
           lives.first { $0.id == place.lease }.map { .count($0.ttl) } ?? .nothing,
@@ -50,7 +54,7 @@ private func lockName(of key: Data, on lease: Int64) -> Data? {
 }
 
 extension Etcd {
-  /// The keys of all clients that hold or want a lock, in the order of their turns.
+  /// The queue of a lock. In etcd that is every key below its name, also those of other locks.
   fileprivate func places(in name: Data) async throws(EtcdError) -> [KeyValue] {
     let range = KeyRange(prefix: name + Data("/".utf8))
     let response = try await self.range(
@@ -60,6 +64,6 @@ extension Etcd {
         $0.sortTarget = .create
         $0.sortOrder = .ascend
       })
-    return response.kvs.filter { lockName(of: $0.key, on: $0.lease) == name }
+    return response.kvs
   }
 }

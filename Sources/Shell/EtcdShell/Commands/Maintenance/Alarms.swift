@@ -10,7 +10,8 @@ extension Command {
   }
 
   static let alarmDisarm = Command(
-    "alarm disarm", group: .maintenance, summary: "Disarms all alarms", examples: ["alarm disarm"], writes: true,
+    "alarm disarm", group: .maintenance, summary: "Disarms all alarms", examples: ["alarm disarm"],
+    effects: .administers,
     wordsMessage: "alarm disarm command accepts no arguments"
   ) { invocation in
     try invocation.checkFormat(for: .plain)

@@ -32,7 +32,7 @@ enum LockTimeout {
 extension Invocation {
   /// When to give up waiting for a lock; nil for never. Without `--timeout` only etcdutl waits.
   var lockDeadline: ContinuousClock.Instant? {
-    let limit = given(LockTimeout.flag) ?? (session.program == .etcdutl ? .seconds(10) : nil)
+    let limit = given(LockTimeout.flag) ?? session.conventions.lockTimeout
     return limit == .zero ? nil : .now + (limit ?? .zero)
   }
 }

@@ -5,7 +5,8 @@ import ShellLanguage
 extension Command {
   static let benchPut = Command(
     "bench put", group: .maintenance, summary: "Measures how fast keys are written", flags: BenchFlags.all,
-    details: benchDetails("Each call writes one of 10,000 keys."), examples: ["bench put --total 200"], writes: true
+    details: benchDetails("Each call writes one of 10,000 keys."), examples: ["bench put --total 200"],
+    effects: .administers
   ) { invocation in
     let value = invocation.benchValue
     try await invocation.bench("puts") { prefix in
@@ -22,7 +23,7 @@ extension Command {
     "bench get", group: .maintenance, summary: "Measures how fast keys are read",
     flags: BenchFlags.all + [consistency.flag],
     details: benchDetails("1,000 keys are written first; each call reads one of them."),
-    examples: ["bench get --total 200"], writes: true
+    examples: ["bench get --total 200"], effects: .administers
   ) { invocation in
     let (etcd, value) = (invocation.etcd, invocation.benchValue)
     let isSerializable = invocation[consistency] == .serializable
@@ -44,7 +45,7 @@ extension Command {
   static let benchTransaction = Command(
     "bench txn", group: .maintenance, summary: "Measures how fast transactions are made", flags: BenchFlags.all,
     details: benchDetails("Each call writes one key if it does not exist, another one if it does, and reads both."),
-    examples: ["bench txn --total 200"], writes: true
+    examples: ["bench txn --total 200"], effects: .administers
   ) { invocation in
     let value = invocation.benchValue
     try await invocation.bench("transactions") { prefix in
@@ -71,7 +72,7 @@ extension Command {
     flags: BenchFlags.all,
     details: benchDetails(
       "Each client watches and writes its own key; a call lasts from sending the write to its event."),
-    examples: ["bench watch --total 200"], writes: true
+    examples: ["bench watch --total 200"], effects: .administers
   ) { invocation in
     let value = invocation.benchValue
     let clients = invocation.benchClients

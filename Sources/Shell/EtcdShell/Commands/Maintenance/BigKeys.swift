@@ -15,7 +15,7 @@ extension Command {
     try invocation.checkFormat(for: .records)
     let limit = Int(clamping: try invocation.count(listedKeys))
     let range = KeyRange(prefix: Data(invocation.words.first?.bytes ?? []))
-    var pages = KeyPages(range, on: invocation.etcd, at: invocation.viewpoint.revision)
+    var pages = invocation.scan(range)
     var largest: [(size: Int, kv: KeyValue)] = []
     var (count, size) = (0, 0)
     var bar: ProgressBar?

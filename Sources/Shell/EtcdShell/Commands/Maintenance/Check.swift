@@ -16,7 +16,7 @@ extension Command {
 
       All writes share one connection, with at most 50, 200, 500 or 1,000 in flight.
       """,
-    examples: ["check perf --load m"], writes: true
+    examples: ["check perf --load m"], effects: .administers
   ) { invocation in
     let (limit, clients) = invocation.load(of: [(150, 50), (1000, 200), (8000, 500), (15000, 1000)])
     let prefix = try await invocation.emptyPrefix(CheckFlags.performancePrefix, quote: "'")
@@ -51,7 +51,7 @@ extension Command {
       Writes 10,000, 100,000, 1,000,000 or 3,000,000 keys of 1 KiB for s, m, l and xl, and reports how much memory the
       first endpoint's server gained. Deletes the keys afterwards.
       """,
-    examples: ["check datascale --load s"], writes: true, place: .remote
+    examples: ["check datascale --load s"], effects: .administers, place: .remote
   ) { invocation in
     let (count, clients) = invocation.load(of: [
       (10_000, 50), (100_000, 200), (1_000_000, 500), (3_000_000, 1000),
@@ -218,7 +218,7 @@ extension Invocation {
     let name = "process_resident_memory_bytes"
     let failure = "FAIL: Could not read \(name) \(when) the put operations."
     let metrics: String
-    guard let remote = etcd as? RemoteEtcd else { preconditionFailure("\(command.name) is for remote nodes only") }
+    guard let remote = etcd.remote else { preconditionFailure("\(command.name) is for remote nodes only") }
     do throws(EtcdError) {
       metrics = try await remote.metrics(at: remote.endpoints[0])
     } catch {

@@ -5,19 +5,19 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  static let defragmentedFolder = Flag.file(
+  private static let defragmentedFolder = Flag.file(
     "data-dir", "defragment a data directory that no running etcd uses")
 
   static let defrag = Command(
     "defrag", group: .maintenance, summary: "Defragments the storage of the etcd members with given endpoints",
     flags: [EndpointFlags.cluster, defragmentedFolder, LockTimeout.flag],
     details: "Defragments one member after another, because a member does not answer meanwhile.", examples: ["defrag"],
-    writes: true
+    effects: .administers, place: .nodeOrFile
   ) { invocation in
-    if invocation.session.program == .etcdutl { try invocation.require(defragmentedFolder) }
+    if invocation.session.conventions.needsDataFolder { try invocation.require(defragmentedFolder) }
     let folder = invocation[defragmentedFolder]
     if !folder.isEmpty {
-      if invocation.session.program == .etcdctl {
+      if invocation.session.conventions.pointsToEtcdutl {
         invocation.console.writeErrorLine(
           "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.\n")
       }

@@ -27,7 +27,7 @@ extension Command {
       every member's storage version, replace the members' programs, one after another. The downgrade ends when the last
       one runs the older release. Save a snapshot first.
       """,
-    examples: ["downgrade enable 3.5"], writes: true, wordsMessage: noVersion
+    examples: ["downgrade enable 3.5"], effects: .administers, wordsMessage: noVersion
   ) { invocation in
     try await invocation.downgrade(.enable)
   }
@@ -35,7 +35,7 @@ extension Command {
   static let downgradeCancel = Command(
     "downgrade cancel", group: .maintenance, summary: "Cancels the downgrade that was begun",
     details: "Members that already run the older release have to be replaced by newer ones again.",
-    examples: ["downgrade cancel"], writes: true
+    examples: ["downgrade cancel"], effects: .administers
   ) { invocation in
     try await invocation.downgrade(.cancel)
   }

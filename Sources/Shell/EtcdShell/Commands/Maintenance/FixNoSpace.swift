@@ -14,7 +14,7 @@ extension Command {
       Older values can no longer be read afterwards. Keys and their current values stay. Stops if the alarm CORRUPT is
       raised, too.
       """,
-    examples: ["fix nospace"], writes: true
+    examples: ["fix nospace"], effects: .administers
   ) { invocation in
     let etcd = invocation.etcd
     guard try await !etcd.spaceAlarms().isEmpty else {

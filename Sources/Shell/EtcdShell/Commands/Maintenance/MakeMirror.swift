@@ -10,10 +10,10 @@ extension Command {
       Copies every key, and then every change, until Ctrl-C. Prints the number of copies every 30 seconds. Leaves
       other keys at the destination alone, and does not copy leases.
 
-      With --rev, copies only the changes from that revision on. If the destination's --max-txn-ops is below 128, give
-      the same number here.
+      With --rev, copies only the changes from that revision on.
       """,
-    examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"], writes: true,
+    examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"],
+    effects: [.administers, .keepsRunning],
     wordsMessage: "make-mirror takes one destination argument"
   ) { invocation in
     let prefix = invocation[MirrorFlags.prefix]
@@ -51,7 +51,7 @@ private enum MirrorFlags {
   static let prefix = Flag.key("prefix", "key-value prefix to mirror")
   static let revision = Flag.integer("rev", "copy the changes from this revision on, and not the existing keys")
   static let operationsMax = Flag.integer(
-    "max-txn-ops", default: Int64(WriteBatch.defaultOperationsMax), "how many operations a transaction may have")
+    "max-txn-ops", default: Int64(ChangeWriter.defaultOperationsMax), "how many operations a transaction may have")
   static let destinationPrefix = Flag.key(
     "dest-prefix", "destination prefix to mirror a prefix to a different prefix in the destination cluster")
   static let noDestinationPrefix = Flag.bool(
@@ -63,9 +63,9 @@ private enum MirrorFlags {
     "dest-cacert", "verify certificates of TLS servers at the destination with this CA bundle")
   static let allowsPlaintext = Flag.bool(
     "dest-insecure-transport", default: true, "allow a connection without TLS to the destination")
-  static let user = Flag.text(
-    "dest-user", "username[:password] at the destination; asked for when the password is missing")
-  static let password = Flag.text("dest-password", "password at the destination")
+  static let user = Flag.secret(
+    .account, "dest-user", "username[:password] at the destination; asked for when the password is missing")
+  static let password = Flag.secret(.password, "dest-password", "password at the destination")
 
   static let all = Flag.list(
     prefix, revision, operationsMax, destinationPrefix, noDestinationPrefix, certificateFile, keyFile, authorityFile,
@@ -93,7 +93,15 @@ extension Invocation {
           "user \(user) has no password", remedy: "give --dest-user \(user):PASSWORD or --dest-password")
       }
     }
-    return try session.open(connection).etcd
+    let destination = try session.open(connection).etcd
+    if let context = await session.readOnlyContext(guarding: destination) {
+      await destination.close()
+      throw ShellError(
+        "the destination is the cluster of the read-only context \(context)",
+        remedy: "if that is meant, run `etch make-mirror` outside this session", status: ExitStatus.badFeature,
+        at: words[0])
+    }
+    return destination
   }
 
   /// Runs the mirror, and prints its progress.

@@ -23,7 +23,7 @@ final class Mirror: Sendable {
 
   init(
     from source: any Etcd, _ prefix: Data, startingAt start: Int64 = 0, to destination: any Etcd,
-    _ destinationPrefix: Data, operationsMax: Int = WriteBatch.defaultOperationsMax
+    _ destinationPrefix: Data, operationsMax: Int = ChangeWriter.defaultOperationsMax
   ) {
     self.source = source
     self.start = start
@@ -38,55 +38,43 @@ final class Mirror: Sendable {
 
   /// Runs until the caller is cancelled.
   func run() async throws {
+    var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, _ in
+      copied.wrappingAdd(steps.count, ordering: .relaxed)
+    }
     // Before revision 1 there is nothing.
-    let revision = start > 1 ? start - 1 : try await copyAll()
+    let revision = start > 1 ? start - 1 : try await copyAll(by: &writer)
     let range = KeyRange(prefix: prefix)
     let watch = try await source.watch(
       .with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, revision + 1) })
     defer { watch.cancel() }
-    while true { try await copy(try await watch.next().events) }
+    while true { try await copy(try await watch.next().events, by: &writer) }
   }
 
   /// Copies the existing keys.
   ///
   /// - Returns: the revision that was copied.
-  private func copyAll() async throws -> Int64 {
-    var pages = KeyPages(KeyRange(prefix: prefix), on: source)
-    while let page = try await pages.next() {
-      var batch = WriteBatch(operationsMax: operationsMax)
-      for kv in page {
-        if !batch.hasRoom(for: kv) { try await send(&batch) }
-        batch.add([put(kv)], for: kv)
-      }
-      try await send(&batch)
+  private func copyAll(by writer: inout ChangeWriter) async throws -> Int64 {
+    var scan = KeyScan(KeyRange(prefix: prefix), on: source)
+    while let page = try await scan.next() {
+      for kv in page { try await writer.add(step(kv.key, kv.value)) }
     }
-    return pages.revision
+    try await writer.flush()
+    return scan.revision
   }
 
-  private func copy(_ events: [Event]) async throws {
-    var batch = WriteBatch(operationsMax: operationsMax)
+  private func copy(_ events: [Event], by writer: inout ChangeWriter) async throws {
     var revision: Int64 = 0
     for event in events {
-      let isNext = event.kv.modRevision > revision
-      if isNext || !batch.hasRoom(for: event.kv) { try await send(&batch) }
+      if event.kv.modRevision > revision { try await writer.flush() }
       revision = event.kv.modRevision
-      if event.type == .delete {
-        batch.add([.delete(renamed(event.kv.key))], for: event.kv)
-      } else {
-        batch.add([put(event.kv)], for: event.kv)
-      }
+      try await writer.add(step(event.kv.key, event.type == .delete ? nil : event.kv.value))
     }
-    try await send(&batch)
+    try await writer.flush()
   }
 
-  private func send(_ batch: inout WriteBatch) async throws {
-    if batch.operations.isEmpty { return }
-    let count = batch.operations.count
-    _ = try await batch.write(to: destination)
-    copied.wrappingAdd(count, ordering: .relaxed)
+  /// - Parameter value: nil for a deletion.
+  private func step(_ key: Data, _ value: Data?) -> ChangeSet.Step {
+    let name = destinationPrefix + key.dropFirst(prefix.count)
+    return ChangeSet.Step(changes: [KeyChange(key: name, new: value.map { KeyValue(name, $0) })])
   }
-
-  private func put(_ kv: KeyValue) -> RequestOp { .put(renamed(kv.key), kv.value) }
-
-  private func renamed(_ key: Data) -> Data { destinationPrefix + key.dropFirst(prefix.count) }
 }

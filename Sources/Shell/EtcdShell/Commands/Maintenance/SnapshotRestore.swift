@@ -48,10 +48,10 @@ private enum RestoreFlags {
 
 extension Invocation {
   fileprivate func restoreSnapshot() throws(ShellError) {
-    if session.program == .etcdctl {
+    if session.conventions.pointsToEtcdutl {
       console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
     }
-    if session.program == .etcdutl { try require(RestoreFlags.folder) }
+    if session.conventions.needsDataFolder { try require(RestoreFlags.folder) }
     let path = words[0].text
     let name = self[RestoreFlags.name]
     let folder = self[RestoreFlags.folder].isEmpty ? "\(name).etcd" : self[RestoreFlags.folder]

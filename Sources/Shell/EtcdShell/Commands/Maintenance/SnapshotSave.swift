@@ -23,7 +23,7 @@ extension Command {
     // An embedded cluster has one set of data, so any node will do.
     if let lab = invocation.session.node.lab { endpoints = [lab.quorum.leader ?? endpoints[0]] }
     // As in etcdctl, a one-shot has to name one endpoint. In a session that isn't possible, so the shell chooses.
-    if endpoints.count > 1, invocation.session.mode != .oneShot {
+    if endpoints.count > 1, invocation.session.conventions.choosesEndpoint {
       endpoints = [await invocation.etcd.mostRecentEndpoint() ?? endpoints[0]]
     }
     guard endpoints.count == 1 else {

@@ -15,7 +15,7 @@ extension Command {
   ) { invocation in
     try invocation.checkFormat(for: .endpoints)
     let path = invocation.words[0].text
-    if invocation.session.program == .etcdctl {
+    if invocation.session.conventions.pointsToEtcdutl {
       invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot status` instead.\n")
     }
     do {

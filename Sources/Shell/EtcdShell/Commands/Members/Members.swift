@@ -35,7 +35,7 @@ extension Command {
       second word as in etcdctl v2.
       """,
     examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
-    writes: true, wordsMessage: "member name not provided"
+    effects: .administers, wordsMessage: "member name not provided"
   ) { invocation in
     try await invocation.addMember()
   }
@@ -44,7 +44,7 @@ extension Command {
     "member remove", group: .members, summary: "Removes a member from the cluster",
     parameters: [Parameter("member", .member)], flags: [Confirmation.yes],
     details: "Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks.",
-    examples: ["member remove node-b"], writes: true, wordsMessage: "member ID is not provided"
+    examples: ["member remove node-b"], effects: .administers, wordsMessage: "member ID is not provided"
   ) { invocation in
     try invocation.checkFormat(for: .memberChange)
     let id = try await invocation.member(at: 0)
@@ -59,7 +59,7 @@ extension Command {
     parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
     flags: [peerURLs],
     details: "Takes a member's ID or name.",
-    examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], writes: true,
+    examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], effects: .administers,
     wordsMessage: "member ID is not provided"
   ) { invocation in
     try invocation.checkFormat(for: .memberChange)
@@ -76,7 +76,7 @@ extension Command {
   static let memberPromote = Command(
     "member promote", group: .members, summary: "Promotes a non-voting member in the cluster",
     parameters: [Parameter("member", .member)], details: "Makes a learner a voting member.",
-    examples: ["member promote node-b"], writes: true, wordsMessage: "member ID is not provided"
+    examples: ["member promote node-b"], effects: .administers, wordsMessage: "member ID is not provided"
   ) { invocation in
     try invocation.checkFormat(for: .memberChange)
     let id = try await invocation.member(at: 0)
@@ -86,7 +86,7 @@ extension Command {
   static let moveLeader = Command(
     "move-leader", group: .members, summary: "Transfers leadership to another etcd cluster member",
     parameters: [Parameter("member", .member)], details: "Takes a member's ID or name.",
-    examples: ["move-leader node-b"], writes: true, wordsMessage: "move-leader command needs 1 argument"
+    examples: ["move-leader node-b"], effects: .administers, wordsMessage: "move-leader command needs 1 argument"
   ) { invocation in
     try invocation.checkFormat(for: .memberChange)
     let target = try await invocation.member(at: 0)
@@ -149,7 +149,7 @@ extension Invocation {
   /// Refuses `move-leader` under the name etcdctl if no endpoint is the leader's: scripts depend on that. Our own shell finds
   /// the leader by itself.
   fileprivate func checkLeaderIsGiven() async throws {
-    guard session.program == .etcdctl else { return }
+    if session.conventions.helpsWithMembers { return }
     for endpoint in etcd.endpoints {
       let status = try? await etcd.status(StatusRequest(), at: endpoint)
       if let status, status.leader == status.header.memberID { return }
@@ -233,7 +233,7 @@ extension Invocation {
   }
 
   private func reasonToWait(after error: EtcdError) -> String? {
-    guard session.program == .etch else { return nil }
+    guard session.conventions.helpsWithMembers else { return nil }
     return switch error.message {
     case EtcdError.unhealthy.message: "every member has been connected for five seconds, as etcd demands"
     // At a prompt, the user has yet to start it.

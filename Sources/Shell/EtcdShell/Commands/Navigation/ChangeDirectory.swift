@@ -7,16 +7,20 @@ extension Command {
     parameters: [Parameter("directory", .directory, optional: true)],
     details: """
       In /app/ the key port means /app/port; a key that begins with a slash is absolute. .. is the directory above.
-      Without a directory, returns to the top, where keys are taken as typed.
+      Without a directory, returns to the top, where keys are taken as typed. - returns to the last directory.
       """,
     examples: ["set /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in
-    guard !invocation.words.isEmpty else { return invocation.session.viewpoint.directory = [] }
+    let session = invocation.session
+    guard let word = invocation.words.first else { return session.changeDirectory(to: []) }
+    if word.origin == .bare, word.bytes == invocation.viewpoint.directory([UInt8(ascii: "-")]) {
+      return session.changeDirectory(to: session.previousDirectory)
+    }
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
-    if try await invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
+    if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       invocation.console.writeErrorLine("nothing is in \(Quoting.quoted(directory)) yet")
     }
-    invocation.session.viewpoint.directory = Array(directory)
+    session.changeDirectory(to: Array(directory))
   }
 
   static let printDirectory = Command(

@@ -38,7 +38,7 @@ extension Invocation {
   fileprivate func measureKeys(below prefix: Data) async throws -> Usage {
     var total = Usage(bytes: 0)
     var entry: (name: Data, usage: Usage)?
-    var pages = KeyPages(KeyRange(prefix: prefix), on: etcd, at: viewpoint.revision)
+    var pages = scan(KeyRange(prefix: prefix))
     while let page = try await pages.next() {
       for kv in page {
         let name = DirectoryPath.entry(of: kv.key, below: prefix).name
@@ -58,6 +58,7 @@ extension Invocation {
 
   fileprivate func countKeys(below prefix: Data) async throws -> Usage {
     var total = Usage()
+    let etcd = listedEtcd
     var level = DirectoryLister(below: prefix, on: etcd, at: viewpoint.revision)
     var entries: [Data] = []
     func count() async throws {

@@ -25,7 +25,7 @@ extension Command {
     let head = pattern.head
     // A pattern for whole keys may need only some of the directory's keys.
     let range = KeyRange(prefix: head.starts(with: prefix) ? head : prefix)
-    var pages = KeyPages(range, on: invocation.etcd, at: invocation.viewpoint.revision, keysOnly: true)
+    var pages = invocation.scan(range, keysOnly: true)
     while let page = try await pages.next() {
       for kv in page where pattern.matches(kv.key) { listing.add(kv.key) }
     }

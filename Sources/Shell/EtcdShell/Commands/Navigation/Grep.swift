@@ -19,7 +19,7 @@ extension Command {
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
     let range = KeyRange(prefix: DirectoryPath.prefix(of: invocation.directory(at: 1)))
     var listing = try Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation)
-    var pages = KeyPages(range, on: invocation.etcd, at: invocation.viewpoint.revision)
+    var pages = invocation.scan(range)
     while let page = try await pages.next() {
       for kv in page {
         for line in kv.value.split(separator: UInt8(ascii: "\n")) where pattern.matches(line) {
@@ -39,7 +39,7 @@ extension Invocation {
   fileprivate func showLine(_ line: Data, of key: Data) {
     guard console.isTerminal, !isHex else { return showLine(written(key) + [UInt8(ascii: ":")] + written(line)) }
     let name = terminalStyle.paint(Quoting.quoted(nameHere(key)), TerminalStyle.key)
-    console.write("\(name):\(Quoting.pastable(line))\n")
+    console.writeRaw("\(name):\(Quoting.pastable(line))\n")
   }
 }
 

@@ -3,7 +3,7 @@ import EtcdAPI
 import ShellLanguage
 
 extension Command {
-  private static let isRecursive = Flag.bool("recursive", short: "r", "list every key below the directory")
+  private static let isRecursive = Flag.scope("recursive", short: "r", "list every key below the directory")
   private static let isLong = Flag.bool("long", short: "l", "with the size of each value, its revision and its lease")
 
   static let ls = Command(
@@ -21,10 +21,10 @@ extension Command {
     let revision = invocation.viewpoint.revision
     var listing = try Listing(["entry"], by: invocation, isLong: invocation[isLong])
     if invocation[isRecursive] {
-      var pages = KeyPages(KeyRange(prefix: prefix), on: invocation.etcd, at: revision, keysOnly: true)
+      var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       while let page = try await pages.next() { for kv in page { listing.add(kv.key) } }
     } else {
-      var level = DirectoryLister(below: prefix, on: invocation.etcd, at: revision)
+      var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: revision)
       // A key that ends with the slash (`/app/`) is the directory itself, not an entry.
       while let entry = try await level.next() {
         if entry != prefix { listing.add(entry) }

@@ -41,7 +41,7 @@ struct Listing {
     for start in stride(from: 0, to: records.rows.count, by: step) {
       let rows = records.rows[start..<min(start + step, records.rows.count)]
       let keys = rows.compactMap { if case .key(let key) = $0[0] { key } else { nil } }
-      let found = try await invocation.etcd.pairs(of: keys, at: invocation.viewpoint.revision)
+      let found = try await invocation.etcd.readablePairs(of: keys, at: invocation.viewpoint.revision)
       for key in keys {
         // A directory is no key.
         let kv = found[key]
@@ -54,5 +54,17 @@ struct Listing {
       }
     }
     return long
+  }
+}
+
+extension Etcd {
+  /// A user may see a directory because of keys deep below it, without the right to read a key of its name.
+  fileprivate func readablePairs(of keys: [Data], at revision: Int64) async throws(EtcdError) -> [Data: KeyValue] {
+    do throws(EtcdError) {
+      return try await pairs(of: keys, at: revision)
+    } catch {
+      guard error.code == .permissionDenied else { throw error }
+      return try await pairs(of: keys.filter { $0.last != DirectoryPath.separator }, at: revision)
+    }
   }
 }

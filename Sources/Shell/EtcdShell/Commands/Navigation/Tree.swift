@@ -26,25 +26,26 @@ extension Command {
       }
     }
     if depth > 0 {
-      try await invocation.eachEntry(below: prefix, depth: depth, show)
+      try await invocation.listedEtcd.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
     } else {
-      var pages = KeyPages(
-        KeyRange(prefix: prefix), on: invocation.etcd, at: invocation.viewpoint.revision, keysOnly: true)
+      var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       while let page = try await pages.next() { for kv in page { show(kv.key) } }
     }
     if isEmpty, !prefix.isEmpty { invocation.showKey(try await invocation.file(directory)) }
   }
 }
 
-extension Invocation {
+extension Etcd {
   /// Visits the entries of several levels below a prefix, each directory before its contents.
-  fileprivate func eachEntry(below prefix: Data, depth: Int64, _ body: (Data) -> Void) async throws(EtcdError) {
-    var level = DirectoryLister(below: prefix, on: etcd, at: viewpoint.revision)
+  fileprivate func eachEntry(below prefix: Data, at revision: Int64, depth: Int64, _ body: (Data) -> Void)
+    async throws(EtcdError)
+  {
+    var level = DirectoryLister(below: prefix, on: self, at: revision)
     while let entry = try await level.next() {
       body(entry)
       // A key that ends with the slash has nothing below it.
       if depth > 1, entry.last == DirectoryPath.separator, entry != prefix {
-        try await eachEntry(below: entry, depth: depth - 1, body)
+        try await eachEntry(below: entry, at: level.revision, depth: depth - 1, body)
       }
     }
   }

@@ -3,7 +3,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let prefix = Flag.bool("prefix", "compare all keys with matching prefix")
+  private static let prefix = Flag.scope("prefix", "compare all keys with matching prefix")
   private static let keysOnly = Flag.bool(
     "keys-only", "with --prefix: only the keys, each after - (removed), + (added) or ~ (changed)")
 
@@ -15,6 +15,8 @@ extension Command {
     ],
     flags: [prefix, keysOnly],
     details: """
+      With a key alone, shows its last change.
+
       A revision is a number, now, or -N for N revisions back, and may follow the key: /app/port@3. Without a second
       revision, compares with now. These are the same:
 
@@ -24,12 +26,12 @@ extension Command {
       for a revision: diff --prefix /app/ 5m shows the changes of the last five minutes.
       """,
     examples: [
-      "set /app/port 8080", "set /app/port 8081", "diff /app/port@2", "diff /app/port@2 /app/port@3",
+      "set /app/port 8080", "set /app/port 8081", "diff /app/port", "diff /app/port@2 /app/port@3",
       "diff --prefix /app/ 2 3",
     ]
   ) { invocation in
     try invocation.checkFormat(for: .lines)
-    let (old, new) = try await invocation.comparedKeys()
+    let (old, new) = try await invocation.comparedKeys(isPrefix: invocation[prefix])
     if invocation[prefix] {
       guard old.key == new.key else {
         throw ShellError.badArguments("--prefix compares one prefix at two revisions", at: invocation.words[1])
@@ -38,12 +40,13 @@ extension Command {
       while let some = try await changes.next() {
         for change in some {
           if invocation[keysOnly] {
-            invocation.showKey(change.key, after: change.old == nil ? "+ " : change.new == nil ? "- " : "~ ")
+            invocation.showKey(change.key, after: change.kind.sign)
           } else {
             invocation.show(change, between: changes.revisions)
           }
         }
       }
+      if changes.isEmpty { invocation.warnOfEmptyPrefix(old.key) }
       return
     }
     let responses = try await invocation.etcd.ranges(
@@ -62,7 +65,7 @@ extension Invocation {
   fileprivate typealias Side = (key: Data, revision: Int64)
 
   /// Reads `K@1 K@2`, `K 1 2`, `K@1 2`, and `K@1` or `K 1` to compare with the current revision.
-  fileprivate func comparedKeys() async throws -> (Side, Side) {
+  fileprivate func comparedKeys(isPrefix: Bool) async throws -> (Side, Side) {
     let (key, revision) = try await keyAtRevision(words[0])
     var sides: [Side] = revision.map { [(key, $0)] } ?? []
     for word in words.dropFirst() {
@@ -74,12 +77,21 @@ extension Invocation {
         sides.append((other, revision ?? viewpoint.revision))
       }
     }
+    if sides.isEmpty, !isPrefix {
+      let now = viewpoint.revision == 0 ? try await etcd.currentRevision() : viewpoint.revision
+      sides = [(key, try await revisionOfPreviousValue(of: key, at: now)), (key, now)]
+    }
     guard let first = sides.first, sides.count <= 2 else {
       throw ShellError.badArguments(
         sides.isEmpty ? "diff needs a revision" : "diff compares two revisions, and this is a third",
-        remedy: "for example diff \(words[0].shown)@-1", at: words.last)
+        remedy: "for example diff \(isPrefix ? "--prefix " : "")\(words[0].shown)@-1", at: words.last)
     }
     return (first, sides.count == 2 ? sides[1] : (key, viewpoint.revision))
+  }
+
+  /// Without this, a mistyped prefix would look like one without changes.
+  func warnOfEmptyPrefix(_ prefix: Data) {
+    console.writeErrorLine("no key begins with \(Quoting.quoted(prefix)) at either revision")
   }
 
   /// Prints a change like `diff -u`.
@@ -87,7 +99,7 @@ extension Invocation {
     func show(_ sign: String, _ text: Data, _ color: String? = nil) {
       guard console.isTerminal else { return showLine(text, after: sign) }
       let line = sign + Quoting.pastable(text)
-      showLine(color.map { terminalStyle.paint(line, $0) } ?? line)
+      console.writeRaw((color.map { terminalStyle.paint(line, $0) } ?? line) + "\n")
     }
     for (kv, sign, revision) in [(change.old, "--- ", revisions.old), (change.new, "+++ ", revisions.new)] {
       guard let kv else { continue }

@@ -3,7 +3,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let prefix = Flag.bool("prefix", "all keys with matching prefix")
+  private static let prefix = Flag.scope("prefix", "all keys with matching prefix")
   private static let limit = Flag.integer("limit", "show only this many of the newest changes")
 
   static let log = Command(
@@ -27,7 +27,7 @@ extension Command {
     let hasClock =
       invocation.takesTimes && invocation.isForPerson && range.key.starts(with: KubernetesClock.prefix)
     let clock = hasClock ? await KubernetesClock(of: invocation.etcd) : nil
-    let (compacted, last) = try await history.read { entry in
+    let extent = try await history.read { entry in
       isEmpty = false
       waiting.append(entry)
       if limit > 0 {
@@ -38,10 +38,11 @@ extension Command {
       }
     }
     try await invocation.show(waiting.suffix(limit > 0 ? limit : .max), clock)
-    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, at: last) }
-    if compacted != 0 {
-      invocation.console.writeErrorLine("changes before revision \(compacted) have been compacted")
+    if extent.compacted != 0 {
+      invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted")
     }
+    if !extent.isCertain { invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.doubt)") }
+    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, at: extent.last) }
   }
 }
 
@@ -76,12 +77,14 @@ extension Invocation {
             ]
           }))
     }
-    var name = shownKey(entry.kv.key, at: entry.revision)
-    if console.isTerminal {
-      name = Data(terminalStyle.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key).utf8)
+    let name = shownKey(entry.kv.key, at: entry.revision)
+    if isForPerson {
+      let key = terminalStyle.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key)
+      let when = time.map { terminalStyle.paint("  \($0)", TerminalStyle.dim) } ?? ""
+      console.writeRaw("\(key) \(entry.type.name)\(when)\n")
+    } else {
+      showLine(name + Array(" \(entry.type.name)".utf8))
     }
-    let when = time.map { terminalStyle.paint("  \($0)", TerminalStyle.dim) } ?? ""
-    showLine(name + Array(" \(entry.type.name)\(when)".utf8))
     if entry.type == .put { try await show(.range(.with { $0.kvs = [entry.kv] }, valueOnly: true)) }
   }
 }

@@ -63,8 +63,7 @@ final class CallRecorder: Etcd {
   func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response {
-    let isList = (request as? AlarmRequest)?.action == .get
-    try record(rpc.method, request, isLast: rpc.method.effect == .reads || isList)
+    try record(rpc.method, request, isLast: !rpc.mayWrite(request))
     switch request {
     case let request as TxnRequest: return Self.success(of: request) as! Response
     case let request as LeaseGrantRequest:

@@ -16,7 +16,7 @@ extension Command {
     }
     guard try await invocation.isLeavingConfirmed() else { return }
     var connection = invocation.session.connection
-    (connection.endpoints, connection.context) = (endpoints, nil)
+    (connection.endpoints, connection.context, connection.readOnlyContext) = (endpoints, nil, nil)
     try await invocation.session.connect(by: connection)
     invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
   }

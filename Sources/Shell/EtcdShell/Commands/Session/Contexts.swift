@@ -32,11 +32,14 @@ extension Command {
     let session = invocation.session
     let contexts = try session.contexts()
     guard let word = invocation.words.first else {
-      var records = Records(["context", "endpoints", "user"])
+      // Scripts may count the columns.
+      let hasMarks = invocation.isForPerson
+      var records = Records(["context", "endpoints", "user"] + (hasMarks ? ["read-only"] : []))
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
-        records.rows.append([
-          .text(name), .text(context.placeText), context.user.map { .text($0) } ?? .nothing,
-        ])
+        records.rows.append(
+          [
+            .text(name), .text(context.placeText), context.user.map { .text($0) } ?? .nothing,
+          ] + (hasMarks ? [context.readOnlyContext == nil ? .nothing : .flag(true)] : []))
       }
       try invocation.show(records)
       for failure in contexts.failures { invocation.console.writeErrorLine(failure.text(forPerson: true)) }
@@ -69,7 +72,7 @@ extension Connection {
     self.init()
     try apply(flags)
     context = name.text
-    (isReadOnly, color) = (flags[ClusterMarks.isReadOnly], flags[ClusterMarks.color])
+    (readOnlyContext, color) = (flags[ClusterMarks.isReadOnly] ? name.text : nil, flags[ClusterMarks.color])
     if !namesNodes {
       throw .badArguments("the context \(name.shown) has no endpoint", remedy: "give it --endpoints", at: name)
     }

@@ -11,27 +11,31 @@ extension Command {
       The pause between runs is in seconds, or as in 500ms. q ends it. For commands that only read. In a pipe or a file,
       prints one output after the other until Ctrl-C.
       """,
-    examples: ["every 2 status", "every 500ms get /app/port"], readsFlags: false
+    examples: ["every 2 status", "every 500ms get /app/port"], effects: .keepsRunning, syntax: .wrapper
   ) { invocation in
     let session = invocation.session
-    let parsed = try session.table.parse(
-      session.resolved(Statement(words: Array(invocation.words.dropFirst()))).words)
-    if try session.innermost(of: Statement(words: Array(invocation.words.dropFirst()))).command.writes {
+    let parsed = try session.parse(Array(invocation.words.dropFirst()))
+    let effects = try session.effects(of: parsed)
+    let refusal = ShellError.badArguments(
+      "every is for commands that only read", remedy: "repeat COUNT PAUSE COMMAND runs any command",
+      at: invocation.words[1])
+    if effects.writes { throw refusal }
+    if !effects.isDisjoint(with: [.keepsRunning, .readsInput]) {
       throw ShellError.badArguments(
-        "every is for commands that only read", remedy: "repeat COUNT PAUSE COMMAND runs any command",
-        at: invocation.words[1])
+        "every is for commands that end by themselves", remedy: "run this one without every", at: invocation.words[1])
     }
     let pause = invocation.duration(at: 0)
     @Sendable func run(on console: Console) async {
       do {
-        try await session.run(parsed, on: console)
+        try await WriteBan.imposing(refusal) { try await session.run(parsed, on: console) }
       } catch is ExitAfterReport {
       } catch  where !Task.isCancelled {
         console.writeErrorLine("Error: \(ShellError(any: error).text(forPerson: console.isTerminal))")
       } catch {}
       console.flush()
     }
-    guard invocation.isForPerson, LineEditor.isPossible() else {
+    // Other programs write to the terminal by themselves.
+    guard invocation.isForPerson, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
       return try await invocation.untilInterrupted {
         while true {
           await run(on: invocation.console)

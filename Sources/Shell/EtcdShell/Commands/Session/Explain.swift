@@ -8,19 +8,16 @@ extension Command {
       Prints each call by its name in etcd's gRPC services, with the fields of its request. If a request depends on an
       earlier response, the output ends before it.
       """,
-    examples: ["explain get --prefix /app/ --limit 10", "explain put /app/lock me --ttl 30s"], readsFlags: false
+    examples: ["explain get --prefix /app/ --limit 10", "explain put /app/lock me --ttl 30s"], syntax: .literal
   ) { invocation in
     let session = invocation.session
-    let words = try session.resolved(Statement(words: invocation.words)).words
-    let parsed = try session.table.parse(words)
-    let inner = try session.innermost(of: Statement(words: invocation.words))
-    let command = inner.command
-    let runsAnother = command.parameters.last?.kind == .command
-    guard command.place != .session || runsAnother, command.name != "explain" else {
+    let words = invocation.words
+    let parsed = try session.parse(words)
+    let command = try session.layers(of: parsed).last!.command
+    guard command.place != .session, command.name != invocation.command.name else {
       throw ShellError("\(command.name) only affects this session, and sends nothing to etcd", at: words[0])
     }
-    let hasFile = command.flags.contains { $0.kind == .file && inner.flags.isGiven($0) }
-    guard !hasFile, !command.parameters.contains(where: { $0.kind == .file }), inner.wordsBeforeDashes == nil else {
+    guard try session.effects(of: parsed).isDisjoint(with: [.usesFiles, .runsPrograms]) else {
       throw ShellError(
         "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
     }
@@ -33,6 +30,7 @@ extension Command {
       program: session.program
     ) { _ in throw ShellError("explain opens no connections") }
     rehearsal.viewpoint = invocation.viewpoint
+    rehearsal.change { $0.aliases = session.settings.aliases }
     let task = Task { try await rehearsal.run(parsed) }
     calls.whenOver { task.cancel() }
     do {

@@ -12,7 +12,7 @@ extension Command {
     }
     if invocation.words.count == 1, let page = ManualPage.named(invocation.words[0].text) {
       let width = invocation.console.isTerminal ? min(Terminal.size?.columns ?? 80, 100) : 80
-      return invocation.console.write(page.text(width: width, style: invocation.terminalStyle))
+      return invocation.console.writeRaw(page.text(width: width, style: invocation.terminalStyle))
     }
     let page = try HelpPage(table: invocation.session.table).text(for: invocation.words)
     invocation.console.write(invocation.console.fitted(page))

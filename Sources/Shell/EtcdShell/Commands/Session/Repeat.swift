@@ -8,7 +8,7 @@ extension Command {
       Parameter("command", .command, repeated: true),
     ],
     details: "The pause between runs is in seconds, or as in 500ms. Stops at the first error.",
-    examples: ["repeat 3 put /app/port 8080", "repeat 2 0.1 get /app/port"], readsFlags: false
+    examples: ["repeat 3 put /app/port 8080", "repeat 2 0.1 get /app/port"], syntax: .wrapper
   ) { invocation in
     let words = invocation.words
     let count = invocation.integer(at: 0)
@@ -18,7 +18,7 @@ extension Command {
     for run in 0..<max(0, count) {
       if run > 0, pause > .zero { try await Task.sleep(for: pause) }
       try Task.checkCancellation()
-      try await invocation.session.run(statement, on: invocation.redirectedConsole)
+      try await invocation.session.run(statement, on: invocation.divertedOutput)
     }
   }
 }

@@ -31,34 +31,3 @@ extension Command {
     session.change { setting.write(&$0, words[1].text) }
   }
 }
-
-/// A setting that `:set` can change.
-struct Setting: Sendable {
-  let name: String
-  let values: [String]
-  let summary: String
-  let read: @Sendable (Settings) -> String
-  let write: @Sendable (inout Settings, String) -> Void
-
-  static let all: [Setting] = [
-    Setting(
-      name: "output", values: OutputFormat.allCases.map(\.rawValue),
-      summary: "output format, like -w",
-      read: { $0.format.rawValue }, write: { $0.format = OutputFormat(rawValue: $1)! }),
-    onOff("hex", "print byte strings in hexadecimal, like --hex", \.isHex),
-    onOff("timing", "print how long each command took", \.showsTiming),
-    onOff("color", "use colours on a terminal", \.isColored),
-    onOff("decode", "on a terminal, format JSON, protobuf and Kubernetes objects", \.decodesValues),
-    onOff("pager", "at the prompt, show long output in a pager (PAGER, or less)", \.isPaging),
-    onOff("readonly", "refuse every command that may write", \.isReadOnly),
-    onOff("keep-going", "continue scripts after an error", \.keepsGoing),
-  ]
-
-  private static func onOff(
-    _ name: String, _ summary: String, _ path: WritableKeyPath<Settings, Bool> & Sendable
-  ) -> Setting {
-    Setting(
-      name: name, values: ["on", "off"], summary: summary, read: { $0[keyPath: path] ? "on" : "off" },
-      write: { $0[keyPath: path] = $1 == "on" })
-  }
-}

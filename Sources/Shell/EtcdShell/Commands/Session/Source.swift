@@ -7,7 +7,7 @@ extension Command {
       The lines run in this session and may change its settings. Stops at the first error, unless keep-going is on
       (:set keep-going on).
       """,
-    examples: ["source setup.etch"], place: .session
+    examples: ["source setup.etch"], effects: .runsLines, place: .session
   ) { invocation in
     let word = invocation.words[0]
     let session = invocation.session
@@ -20,8 +20,8 @@ extension Command {
     } catch {
       throw ShellError(error.message, status: error.status, at: word)
     }
-    let status = try await ScriptRunner(session: session, reader: reader).run()
-    if session.mode == .prompt, reader.unreadLineCount > 0 {
+    let status = try await ScriptRunner(session: session, reader: reader, output: invocation.divertedOutput).run()
+    if session.conventions.givesAdvice, reader.unreadLineCount > 0 {
       invocation.console.writeErrorLine("the rest of \(word.shown) was not run")
     }
     if status != ExitStatus.success { throw ExitAfterReport(status: status) }

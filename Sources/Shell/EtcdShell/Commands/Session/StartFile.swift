@@ -36,7 +36,7 @@ struct StartFile: Sendable {
         }
         let parsed = try table.parse(statement.words)
         // `context --help` parses as `help`.
-        guard parsed.command === Command.context else { continue }
+        guard parsed.command.name == Command.context.name else { continue }
         let word = parsed.words[0]
         contexts.lines[word.text] = .success(try Connection(context: parsed.flags, at: word))
       } catch {

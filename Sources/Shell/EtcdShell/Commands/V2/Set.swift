@@ -15,15 +15,17 @@ extension Command {
     "set", group: .v2, summary: "Sets the value of a key, and prints it", parameters: keyAndValue,
     flags: [PutFlags.timeToLive, swapWithValue, swapWithIndex],
     details: "Fails with exit status 4 if a condition does not hold (error 101) or the key is missing (error 100).",
-    examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], writes: true
+    examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys
   ) { invocation in
+    try invocation.refuseSetting()
     try await invocation.write(try invocation.condition(value: swapWithValue, index: swapWithIndex))
   }
 
   static let mk = Command(
     "mk", group: .v2, summary: "Creates a key, and prints its value", parameters: keyAndValue,
     flags: [PutFlags.timeToLive],
-    details: "Fails with error 105 and exit status 4 if the key exists.", examples: ["mk /app/id 17"], writes: true
+    details: "Fails with error 105 and exit status 4 if the key exists.", examples: ["mk /app/id 17"],
+    effects: .writesKeys
   ) { invocation in
     try await invocation.write(.modified(0))
   }
@@ -31,21 +33,21 @@ extension Command {
   static let update = Command(
     "update", group: .v2, summary: "Changes the value of an existing key, and prints it", parameters: keyAndValue,
     flags: [PutFlags.timeToLive], details: "Fails with error 100 and exit status 4 if the key is missing.",
-    examples: ["set /app/port 8080", "update /app/port 8081"], writes: true
+    examples: ["set /app/port 8080", "update /app/port 8081"], effects: .writesKeys
   ) { invocation in
     try await invocation.write(.exists)
   }
 
-  private static let isRecursive = Flag.bool("recursive", short: "r", "remove the directory and everything in it")
+  private static let isRecursive = Flag.scope("recursive", short: "r", "remove the directory and everything in it")
   private static let withValue = Flag.bytes("with-value", "only when the key has this value")
   private static let withIndex = Flag.integer("with-index", "only when the key was last modified at this revision")
 
   static let rm = Command(
     "rm", group: .v2, summary: "Removes a key, or with --recursive a directory",
     parameters: [Parameter("key", .key)],
-    flags: [isRecursive, withValue, withIndex, Confirmation.yes],
+    flags: Flag.list(isRecursive, withValue, withIndex) + Plan.flags,
     details: "Prints the value that the key had. Fails with error 100 and exit status 4 if the key is missing.",
-    examples: ["set /app/port 8080", "rm /app/port"], writes: true
+    examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let condition = try invocation.condition(value: withValue, index: withIndex)
@@ -62,6 +64,18 @@ extension Command {
 }
 
 extension Invocation {
+  /// Refuses `set readonly on` from a person: it would print `on`, and protect nothing.
+  fileprivate func refuseSetting() throws(ShellError) {
+    guard session.isAttended else { return }
+    for setting in Setting.all
+    where words[0].bytes == viewpoint.key(Array(setting.name.utf8)) && setting.values.contains(words[1].text) {
+      let rest = "\(setting.name) \(words[1].text)"
+      throw .badArguments(
+        "set writes keys, and \(setting.name) is a setting", remedy: ":set \(rest), or for a key: put \(rest)",
+        at: words[0])
+    }
+  }
+
   /// The condition from one of two flags; nil if neither was given.
   fileprivate func condition(
     value: TypedFlag<[UInt8]>, index: TypedFlag<Int64>
@@ -93,6 +107,10 @@ extension Invocation {
   }
 
   fileprivate func remove(_ key: Data, when condition: WriteCondition) async throws {
+    let preview = TxnRequest.with {
+      ($0.compare, $0.success) = ([condition.compare(key)], [KeyChange(key: key).operation])
+    }
+    guard try await Plan(invocation: self, isWide: false).clears(.running(preview, on: etcd)) else { return }
     switch try await etcd.delete(key, when: condition) {
     case .done(let response):
       guard format == .simple else { return try await show(.deleteRange(response)) }
@@ -111,7 +129,7 @@ extension Invocation {
   fileprivate func removeDirectory(_ key: Data) async throws {
     let below = KeyRange(prefix: DirectoryPath.prefix(of: key))
     let ranges = key.isEmpty || key.last == DirectoryPath.separator ? [below] : [KeyRange(key: key), below]
-    guard try await isDeletionConfirmed(of: ranges) else { return }
+    guard try await Plan(invocation: self).clears(.deleting(ranges, on: etcd)) else { return }
     let response = try await etcd.txn(
       .with {
         $0.success = ranges.map { range in

@@ -48,7 +48,7 @@ extension Command {
 
   fileprivate static let memberRemovedLine = Command(
     "member remove", group: .members, summary: "Removes an existing member from the cluster",
-    parameters: [Parameter("member", .member)], examples: ["member remove 8211f1d0f64f3269"], writes: true
+    parameters: [Parameter("member", .member)], examples: ["member remove 8211f1d0f64f3269"], effects: .administers
   ) { invocation in
     let id = try await invocation.member(at: 0)
     _ = try await invocation.etcd.memberRemove(.with { $0.id = id })
@@ -58,7 +58,7 @@ extension Command {
   fileprivate static let memberUpdatedLine = Command(
     "member update", group: .members, summary: "Updates an existing member in the cluster",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url)],
-    examples: ["member update 8211f1d0f64f3269 http://10.0.0.3:2380"], writes: true
+    examples: ["member update 8211f1d0f64f3269 http://10.0.0.3:2380"], effects: .administers
   ) { invocation in
     let urls = try invocation.peerURLs(invocation.words[1].text, from: invocation.words[1])
     let id = try await invocation.member(at: 0)
@@ -84,7 +84,7 @@ extension Command {
   ].map { (name: String, now: String?) in
     Command(
       name, group: .keys, summary: "not supported with ETCDCTL_API=2",
-      parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: [name], readsFlags: false
+      parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: [name], syntax: .literal
     ) { _ in
       throw ShellError(
         "\(name) is not supported with ETCDCTL_API=2",

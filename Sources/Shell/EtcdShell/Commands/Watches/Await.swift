@@ -2,10 +2,10 @@ import GoText
 import ShellLanguage
 
 extension Command {
-  private static let prefix = Flag.bool("prefix", "all keys with matching prefix")
+  private static let prefix = Flag.scope("prefix", "all keys with matching prefix")
   private static let changeCount = Flag.integer("count", default: 1, "how many changes to wait for")
   private static let timeLimit = Flag.duration("timeout", "give up after this time")
-  private static let revision = Flag.integer(
+  private static let revision = Flag.revision(
     "rev", "start with what happened at this revision; -3 goes three revisions back")
 
   static let awaitChanges = Command(

@@ -5,10 +5,10 @@ import ShellLanguage
 import Synchronization
 
 extension Command {
-  static let watchesInteractively = Flag.bool(
+  private static let watchesInteractively = Flag.bool(
     "interactive", short: "i", "read the watches to create from standard input")
-  fileprivate static let prefix = Flag.bool("prefix", "watch on a prefix")
-  fileprivate static let revision = Flag.integer("rev", "revision to start watching; -3 goes three revisions back")
+  fileprivate static let prefix = Flag.scope("prefix", "watch on a prefix")
+  fileprivate static let revision = Flag.revision("rev", "revision to start watching; -3 goes three revisions back")
   fileprivate static let previous = Flag.bool("prev-kv", "get the previous key-value pair before the event happens")
   fileprivate static let progress = Flag.bool(
     "progress-notify", "get periodic watch progress notification from server")
@@ -31,7 +31,9 @@ extension Command {
       With -i, each input line creates a watch, as in `watch --prefix /app/`, or asks all watches how far they have
       come: `progress`.
       """,
-    examples: ["watch --prefix /app/ &"], runsInBackground: true, wordsMessage: "bad number of arguments"
+    examples: ["watch --prefix /app/ &"], effects: [.keepsRunning, .runsPrograms, .readsInput],
+    except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
+    syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     if invocation[watchesInteractively] { return try await InteractiveWatch(invocation: invocation).run() }
@@ -41,6 +43,7 @@ extension Command {
 
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
     let title = "watching \(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
+    if invocation.isForPerson, request.rangeEnd.isEmpty { await invocation.warnOfDirectory(request.key) }
     if invocation.isBackground {
       let number = Mutex(0)
       let limit = invocation.eventLimit(running: program) { number.withLock { $0 } }
@@ -175,7 +178,7 @@ extension Invocation {
           ("ETCD_WATCH_EVENT_TYPE", GoValue.quoted(event.type.name.utf8)),
           ("ETCD_WATCH_KEY", GoValue.quoted(event.kv.key)), ("ETCD_WATCH_VALUE", GoValue.quoted(event.kv.value)),
         ],
-        printingOn: isBackground && session.mode == .prompt ? console : nil, input: session.programInput)
+        printingOn: isBackground && session.conventions.collectsJobOutput ? console : nil, input: session.programInput)
       if status != 0 { throw ShellError("command \"\(program.joined(separator: " "))\" exited with status \(status)") }
     }
   }

@@ -13,7 +13,7 @@ extension Command {
   static let foreground = Command(
     "fg", group: .watches, summary: "Brings a background job to the foreground; Ctrl-C ends it",
     parameters: [Parameter("watch", .watch, optional: true)], examples: ["watch --prefix /app/ &", "fg 1"],
-    place: .session
+    effects: .keepsRunning, place: .session
   ) { invocation in
     let jobs = invocation.session.jobs
     let job: Job

@@ -63,7 +63,7 @@ struct CompletionScriptWriter {
 
   /// The words that can follow a command of one word, if there are only certain ones.
   func choices(_ command: Command) -> [String]? {
-    if command === Command.help { return topics }
+    if command.readsFlags, command.parameters.first?.kind == .command { return topics }
     guard case .choice(let words)? = command.parameters.first?.kind, !command.name.contains(" ") else { return nil }
     return words
   }

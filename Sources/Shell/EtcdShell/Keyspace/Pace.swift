@@ -1,0 +1,25 @@
+import EtcdAPI
+
+/// The number of bytes to have under way at once. It follows the link, so that a call takes less than a second.
+struct Pace: Sendable {
+  private static let bounds = (16 << 10)...(4 << 20)
+  private static let aim = Duration.milliseconds(700)
+
+  private(set) var bytes = 256 << 10
+
+  mutating func learn(that size: Int, took time: Duration) {
+    // The time of a small call is that of the round trip, and says nothing about the link's rate.
+    guard size >= bytes / 2 else { return }
+    let fitting = Double(size) * min(4, Self.aim / max(time, .microseconds(1)))
+    bytes = min(max(Int(fitting), Self.bounds.lowerBound), Self.bounds.upperBound)
+  }
+}
+
+extension Etcd {
+  /// True if a read has run out of time although the cluster answers, so that a smaller one may succeed.
+  func suggestsSmallerRead(after error: EtcdError) async -> Bool {
+    guard error.code == .deadlineExceeded else { return false }
+    let limit = min(CommandTimeout.current ?? .seconds(2), .seconds(2))
+    return await CommandTimeout.$current.withValue(limit) { try? await currentRevision() } != nil
+  }
+}
