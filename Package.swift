@@ -101,6 +101,7 @@ let package = Package(
     ),
     wing(
       "Client",
+      .target(name: "Keyspace", dependencies: ["Essentials", "Platform", "EtcdAPI", protobuf]),
       .systemLibrary(name: "CResolver"),
       .target(
         name: "EtcdClient",
@@ -116,20 +117,50 @@ let package = Package(
       .target(name: "ManualPages"),
       .target(name: "ShellLanguage", dependencies: ["Essentials", "GoText", "EtcdAPI"]),
       .target(
-        name: "ShellOutput", dependencies: ["Essentials", "GoText", "EtcdAPI", "Varints", "ShellLanguage", protobuf],
+        name: "ShellOutput",
+        dependencies: ["Essentials", "GoText", "EtcdAPI", "Varints", "Keyspace", "ShellLanguage", protobuf],
         exclude: ["Values/Generated/list-kubernetes-fields"]),
+      .target(
+        name: "ShellTerminal",
+        dependencies: ["Platform", "EtcdAPI", "CSpawn", "LineEditing", "ShellLanguage", "ShellOutput"]),
+      .target(
+        name: "ShellCore",
+        dependencies: [
+          "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing",
+          "ShellLanguage", "ShellOutput", "ShellTerminal",
+        ]),
+      .target(
+        name: "KeyCommands",
+        dependencies: [
+          "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "ShellCore",
+        ]),
+      .target(
+        name: "ClusterCommands",
+        dependencies: [
+          "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "AccessControl", "Keyspace",
+          "EtcdClient", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", crypto,
+        ]),
+      .target(
+        name: "Browse",
+        dependencies: [
+          "Essentials", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "ShellCore",
+        ]),
       .target(
         name: "EtcdShell",
         dependencies: [
-          "Essentials", "Platform", "GoText", "ManPages", "EtcdAPI", "EtcdClient", "AccessControl", "LineEditing",
-          "ShellLanguage", "ShellOutput", "ManualPages", "DiskIO", "BoltFile", "CSpawn", crypto, protobuf,
+          "Platform", "Essentials", "GoText", "ManPages", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ManualPages",
+          "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse",
+          protobuf,
         ])
     ),
     [
       .executableTarget(
         name: "etch",
         dependencies: [
-          "Platform", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices", "EtcdServer", "EtcdAPI",
+          "Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices",
+          "EtcdServer", "EtcdAPI",
           "DiskIO",
         ],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
@@ -141,7 +172,8 @@ let package = Package(
       .target(
         name: "TestSupport", dependencies: ["EtcdAPI", "DiskIO", "DiskSimulation", logging], path: "Tests/TestSupport"),
       .executableTarget(
-        name: "ShellBench", dependencies: ["EtcdShell", "ShellLanguage", "EtcdServer", "EtcdAPI"],
+        name: "ShellBench",
+        dependencies: ["EtcdShell", "ShellCore", "ShellTerminal", "ShellLanguage", "EtcdServer", "EtcdAPI"],
         path: "Tests/Benchmarks/ShellBench"),
       .executableTarget(
         name: "WireBench", dependencies: ["GRPCWire", nioCore, nioPosix], path: "Tests/Benchmarks/WireBench"),
@@ -153,7 +185,9 @@ let package = Package(
       .testTarget(name: "SimulationTests", dependencies: ["Simulation", "EtcdServer", "EtcdAPI", "TestSupport"]),
       .testTarget(
         name: "InteropTests",
-        dependencies: ["etch", "EtcdShell", "EtcdClient", "EtcdAPI", "TestSupport", nioCore, nioPosix, protobuf],
+        dependencies: [
+          "etch", "EtcdShell", "ShellCore", "EtcdClient", "EtcdAPI", "TestSupport", nioCore, nioPosix, protobuf,
+        ],
         exclude: [
           "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",
           "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Released", "Tours",
@@ -237,7 +271,8 @@ let package = Package(
       .testTarget(
         name: "EtcdShellTests",
         dependencies: [
-          "etch", "EtcdShell", "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI",
+          "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
+          "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI",
           "LineEditing",
           "GoText", "TestSupport", protobuf,
         ],

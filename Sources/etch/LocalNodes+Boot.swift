@@ -1,3 +1,4 @@
+import ShellCore
 import DiskIO
 import EmbeddedCluster
 import EtcdAPI

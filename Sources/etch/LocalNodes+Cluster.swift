@@ -1,3 +1,4 @@
+import ShellCore
 import EmbeddedCluster
 import EtcdAPI
 import EtcdShell

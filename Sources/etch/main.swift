@@ -1,3 +1,4 @@
+import ShellCore
 import Platform
 import EtcdShell
 import ServerProcess

@@ -1,3 +1,5 @@
+import ShellTerminal
+import ShellCore
 import EtcdAPI
 import EtcdServer
 import EtcdShell

@@ -2,6 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import Keyspace
+@testable import ShellCore
 @testable import EtcdShell
 
 /// Compares the output of the same sessions between nodes, and between etch and etcdctl.

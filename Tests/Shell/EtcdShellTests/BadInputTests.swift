@@ -2,6 +2,7 @@ import EtcdServer
 import Foundation
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 
 /// A line with its expected exit status and errors.

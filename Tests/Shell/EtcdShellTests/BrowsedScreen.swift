@@ -3,6 +3,9 @@ import LineEditing
 import TestSupport
 import Testing
 
+@testable import ShellTerminal
+@testable import ShellCore
+@testable import Browse
 @testable import EtcdShell
 @testable import ShellLanguage
 

@@ -4,6 +4,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellCore
+@testable import KeyCommands
+@testable import Browse
 @testable import EtcdShell
 
 @Suite("browse", .timeLimit(.minutes(2)))

@@ -3,6 +3,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellTerminal
+@testable import ShellCore
+@testable import ClusterCommands
 @testable import EtcdShell
 @testable import ShellLanguage
 

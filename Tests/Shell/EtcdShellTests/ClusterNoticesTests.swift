@@ -1,6 +1,7 @@
 import EtcdAPI
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 
 @Suite("Notices about a cluster")

@@ -1,6 +1,8 @@
 import EtcdAPI
 import Testing
 
+@testable import ShellCore
+@testable import ClusterCommands
 @testable import EtcdShell
 
 @Suite("The verdict on a cluster")

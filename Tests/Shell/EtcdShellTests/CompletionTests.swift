@@ -4,6 +4,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import Keyspace
+@testable import ShellCore
+@testable import KeyCommands
 @testable import EtcdShell
 @testable import LineEditing
 

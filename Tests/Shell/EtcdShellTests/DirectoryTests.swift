@@ -2,6 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import Keyspace
 @testable import EtcdShell
 
 /// Directories in a flat key space, and the number of requests that listing them takes.

@@ -2,6 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

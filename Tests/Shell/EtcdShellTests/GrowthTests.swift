@@ -1,6 +1,7 @@
 import TestSupport
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 
 /// Input of ten times the size takes about ten times as long.

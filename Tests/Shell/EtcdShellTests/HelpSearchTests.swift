@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

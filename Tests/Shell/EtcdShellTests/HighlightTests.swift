@@ -3,6 +3,7 @@ import LineEditing
 import TestSupport
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

@@ -1,6 +1,7 @@
 import EtcdServer
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ClusterCommands
 @testable import EtcdShell
 @testable import ShellOutput
 

@@ -2,6 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellTerminal
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

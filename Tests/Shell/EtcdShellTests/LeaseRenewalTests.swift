@@ -2,6 +2,7 @@ import EtcdAPI
 import TestSupport
 import Testing
 
+@testable import KeyCommands
 @testable import EtcdShell
 
 @Suite("Keeping a lease alive", .timeLimit(.minutes(1)))

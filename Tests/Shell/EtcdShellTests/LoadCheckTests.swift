@@ -5,6 +5,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import Keyspace
+@testable import ClusterCommands
 @testable import EtcdShell
 @testable import ShellLanguage
 

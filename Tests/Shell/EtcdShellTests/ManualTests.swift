@@ -3,6 +3,7 @@ import ShellOutput
 import TestSupport
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 
 @Suite("The manual", .timeLimit(.minutes(5)))

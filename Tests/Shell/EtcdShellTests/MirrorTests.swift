@@ -4,6 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import Keyspace
+@testable import ClusterCommands
 @testable import EtcdShell
 @testable import ShellLanguage
 

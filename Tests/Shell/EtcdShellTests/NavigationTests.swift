@@ -2,6 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import Keyspace
+@testable import ShellCore
 @testable import EtcdShell
 
 @Suite("Directories, patterns and outlines of keys") struct NavigationTests {

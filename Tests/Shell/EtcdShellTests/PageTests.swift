@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ShellTerminal
 @testable import EtcdShell
 
 @Suite("Paging of long output", .timeLimit(.minutes(1)))

@@ -5,6 +5,9 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import Keyspace
+@testable import ShellCore
+@testable import ClusterCommands
 @testable import EtcdShell
 @testable import ShellLanguage
 

@@ -3,6 +3,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import Keyspace
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

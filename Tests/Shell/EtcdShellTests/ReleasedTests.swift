@@ -2,6 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 
 /// Scripts depend on the released commands, flags and variables, so they must keep working.

@@ -6,6 +6,7 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

@@ -4,6 +4,9 @@ import Foundation
 import SwiftProtobuf
 import Synchronization
 
+@testable import Keyspace
+@testable import ShellTerminal
+@testable import ShellCore
 @testable import EtcdShell
 
 /// A node that can only read sorted keys, and counts the requests.

@@ -4,6 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellOutput
+@testable import Keyspace
 @testable import EtcdShell
 @testable import ShellLanguage
 

@@ -2,6 +2,7 @@ import EtcdAPI
 import Foundation
 import Testing
 
+@testable import KeyCommands
 @testable import EtcdShell
 @testable import ShellLanguage
 

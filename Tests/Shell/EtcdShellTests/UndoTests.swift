@@ -4,6 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellCore
 @testable import EtcdShell
 @testable import ShellLanguage
 

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ShellTerminal
 @testable import EtcdShell
 
 @Suite("Lines wider than the screen are broken between words")

@@ -1,3 +1,8 @@
+import Browse
+import ClusterCommands
+import KeyCommands
+import ShellCore
+
 extension CommandTable {
   /// All commands, in the order in which help lists them.
   package static let standard = CommandTable([

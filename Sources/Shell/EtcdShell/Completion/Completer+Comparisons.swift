@@ -1,3 +1,4 @@
+import KeyCommands
 import GoText
 import LineEditing
 import ShellLanguage

@@ -1,3 +1,5 @@
+import Keyspace
+import ShellCore
 import Essentials
 import ShellLanguage
 

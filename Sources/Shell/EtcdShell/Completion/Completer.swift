@@ -1,3 +1,6 @@
+import Keyspace
+import ShellCore
+import KeyCommands
 import EtcdAPI
 import LineEditing
 import ShellLanguage

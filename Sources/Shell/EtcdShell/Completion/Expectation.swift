@@ -1,3 +1,4 @@
+import ShellCore
 import ShellLanguage
 
 /// The kinds of words that can be typed at the cursor.

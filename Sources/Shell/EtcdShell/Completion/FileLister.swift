@@ -1,3 +1,4 @@
+import ShellCore
 import Platform
 
 /// Lists the files whose path starts with the typed text. `~/` stays as typed.

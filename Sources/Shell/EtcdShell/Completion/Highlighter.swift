@@ -1,3 +1,5 @@
+import ShellCore
+import KeyCommands
 import LineEditing
 import ShellLanguage
 import ShellOutput

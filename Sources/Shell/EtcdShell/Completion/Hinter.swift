@@ -1,3 +1,4 @@
+import ShellCore
 import ShellLanguage
 
 /// Shows the missing arguments in grey after the line being typed.

@@ -1,3 +1,4 @@
+import Keyspace
 import Essentials
 import EtcdAPI
 

@@ -1,3 +1,4 @@
+import ShellCore
 import ShellLanguage
 
 /// The line up to the cursor, split into words.

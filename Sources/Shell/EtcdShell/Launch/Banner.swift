@@ -1,3 +1,5 @@
+import Keyspace
+import ShellCore
 import EtcdAPI
 import ShellLanguage
 import ShellOutput

@@ -1,3 +1,4 @@
+import ShellCore
 import ShellLanguage
 
 /// The parsed command line: where the commands come from, and which node runs them.

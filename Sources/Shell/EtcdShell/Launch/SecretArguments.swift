@@ -1,3 +1,5 @@
+import ShellCore
+
 /// Finds the passwords on the program's command line.
 ///
 ///     --password x   --user joe:x   login joe:x   user add joe:x   -c 'login joe:x'

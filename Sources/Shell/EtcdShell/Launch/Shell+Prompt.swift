@@ -1,3 +1,5 @@
+import ShellTerminal
+import ShellCore
 import LineEditing
 import Platform
 import ShellLanguage

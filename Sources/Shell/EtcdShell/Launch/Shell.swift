@@ -1,3 +1,6 @@
+import ShellTerminal
+import ShellCore
+import ClusterCommands
 import EtcdAPI
 import LineEditing
 import Platform

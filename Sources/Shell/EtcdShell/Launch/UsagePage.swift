@@ -1,3 +1,5 @@
+import ShellCore
+
 /// The text of `etch --help`.
 struct UsagePage {
   let table: CommandTable

@@ -1,3 +1,5 @@
+import Keyspace
+import ShellCore
 import EtcdAPI
 
 /// Watches the nodes that a prompt uses: notes the time of each revision, prints what changes in a remote cluster above the

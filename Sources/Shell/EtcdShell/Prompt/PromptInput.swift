@@ -1,3 +1,5 @@
+import ShellTerminal
+import ShellCore
 import LineEditing
 
 /// Reads typed lines, for the prompt and for commands that read their own.

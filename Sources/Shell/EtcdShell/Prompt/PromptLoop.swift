@@ -1,3 +1,4 @@
+import ShellCore
 import ShellOutput
 import Essentials
 import LineEditing

@@ -1,3 +1,4 @@
+import ShellCore
 import LineEditing
 
 /// The prompt: which node is in use, and for an embedded cluster its leader and how many members are up and connected.

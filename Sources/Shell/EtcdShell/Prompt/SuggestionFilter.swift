@@ -1,3 +1,4 @@
+import ShellCore
 import ShellLanguage
 import Synchronization
 

@@ -1,3 +1,5 @@
+import ShellCore
+
 /// Scripts that complete the program's command line in each shell, generated from the command table.
 enum CompletionScript: String, CaseIterable {
   case bash, zsh, fish, powershell

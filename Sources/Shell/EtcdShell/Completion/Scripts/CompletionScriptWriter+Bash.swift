@@ -1,3 +1,5 @@
+import ShellCore
+
 extension CompletionScriptWriter {
   var bash: String {
     let files = valueFlags.filter { $0.kind == .file }.flatMap(spellings)

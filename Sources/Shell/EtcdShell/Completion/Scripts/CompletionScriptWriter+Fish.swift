@@ -1,3 +1,5 @@
+import ShellCore
+
 extension CompletionScriptWriter {
   var fish: String {
     var text = """

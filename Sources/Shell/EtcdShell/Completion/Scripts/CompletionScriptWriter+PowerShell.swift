@@ -1,3 +1,5 @@
+import ShellCore
+
 extension CompletionScriptWriter {
   /// Where the script returns nothing, PowerShell completes file names.
   var powershell: String {

@@ -1,3 +1,5 @@
+import ShellCore
+
 extension CompletionScriptWriter {
   var zsh: String {
     var text = """

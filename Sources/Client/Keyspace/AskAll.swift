@@ -1,0 +1,35 @@
+import EtcdAPI
+
+/// Asks all questions at once, and returns the answers in the order of the questions.
+package func askAll<Question: Sendable, Answer: Sendable>(
+  _ questions: [Question], _ ask: @escaping @Sendable (Question) async -> Answer
+) async -> [Answer] {
+  await withTaskGroup(of: (Int, Answer).self) { group in
+    for (index, question) in questions.enumerated() { group.addTask { (index, await ask(question)) } }
+    var answers: [(index: Int, answer: Answer)] = []
+    for await answer in group { answers.append(answer) }
+    return answers.sorted { $0.index < $1.index }.map(\.answer)
+  }
+}
+
+/// Like ``askAll(_:_:)``, but throws the error of the first question that has no answer.
+package func askAll<Question: Sendable, Answer: Sendable>(
+  orFail questions: [Question], _ ask: @escaping @Sendable (Question) async throws(EtcdError) -> Answer
+) async throws(EtcdError) -> [Answer] {
+  let results = await askAll(questions) { question in
+    await outcome { () async throws(EtcdError) in try await ask(question) }
+  }
+  return try results.map { result throws(EtcdError) in try result.get() }
+}
+
+/// The answer to a call, or its error.
+package func outcome<Answer>(of call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
+  do throws(EtcdError) { return .success(try await call()) } catch { return .failure(error) }
+}
+
+extension Array {
+  /// The elements in order, in groups of at most this many.
+  func chunks(of size: Int) -> [[Element]] {
+    stride(from: 0, to: count, by: size).map { Array(self[$0..<Swift.min($0 + size, count)]) }
+  }
+}

@@ -1,0 +1,45 @@
+import EtcdAPI
+
+/// The marks by which a cluster is known again. Neither is proof alone: clusters with default flags share their ID, and a
+/// forwarded port may lead elsewhere tomorrow.
+package struct ClusterIdentity: Sendable {
+  private var id: UInt64?
+  /// The addresses at which it was reached.
+  private var reached: Set<Substring>
+  private var advertised: Set<Substring> = []
+
+  package init(addresses: [String]) { reached = Set(addresses.map(Self.address)) }
+
+  /// Has only the endpoints if the cluster doesn't answer soon.
+  package init(of etcd: any Etcd) async {
+    self.init(addresses: etcd.endpoints)
+    let list = await CommandTimeout.$current.withValue(.seconds(2)) { try? await etcd.memberList(MemberListRequest()) }
+    if let list { add(list) }
+  }
+
+  package mutating func add(_ list: MemberListResponse) {
+    id = list.header.clusterID == 0 ? nil : list.header.clusterID
+    advertised.formUnion(list.members.flatMap(\.clientUrls).map(Self.address))
+  }
+
+  package mutating func add(_ other: ClusterIdentity) {
+    id = id ?? other.id
+    reached.formUnion(other.reached)
+    advertised.formUnion(other.advertised)
+  }
+
+  package func mayBe(_ other: ClusterIdentity) -> Bool {
+    if let id, let otherID = other.id { return id == otherID }
+    return !reached.union(advertised).isDisjoint(with: other.reached.union(other.advertised))
+  }
+
+  package func isCertainly(_ other: ClusterIdentity) -> Bool {
+    id != nil && id == other.id && !reached.isDisjoint(with: other.reached)
+  }
+
+  /// Reduces `http://10.0.0.1:2379/` and `10.0.0.1:2379` to the same text.
+  package static func address(_ endpoint: String) -> Substring {
+    let rest = endpoint.firstRange(of: "://").map { endpoint[$0.upperBound...] } ?? endpoint[...]
+    return rest.prefix { $0 != "/" }
+  }
+}

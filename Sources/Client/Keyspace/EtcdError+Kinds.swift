@@ -1,0 +1,22 @@
+import EtcdAPI
+
+extension EtcdError {
+  /// True if nothing answered. A refusal is an answer.
+  package var isSilence: Bool { code == .unavailable || code == .deadlineExceeded }
+
+  /// True if the request was rejected without being applied. After other errors a write may still have happened, even
+  /// after "database space exceeded": etcd applies the write that fills the database.
+  package var isRefusal: Bool {
+    switch code {
+    case .invalidArgument, .notFound, .permissionDenied, .failedPrecondition, .outOfRange, .unauthenticated: true
+    default: isTooLarge || message == Self.tooManyRequests.message
+    }
+  }
+
+  /// True if etcd, its gRPC layer or a proxy has refused a request for its size.
+  package var isTooLarge: Bool {
+    message.contains("request is too large") || message.contains("message larger than max")
+  }
+
+  package var isCompacted: Bool { message == Self.compacted.message }
+}

@@ -1,0 +1,45 @@
+import Platform
+
+/// A time in the user's time zone, to the second.
+package struct ClockTime: Sendable, Comparable {
+  /// Seconds since 1970.
+  package let seconds: Int
+
+  package init(seconds: Int) {
+    self.seconds = seconds
+  }
+
+  package static var now: ClockTime { ClockTime(seconds: time(nil)) }
+
+  package static func < (one: ClockTime, other: ClockTime) -> Bool { one.seconds < other.seconds }
+  package static func - (time: ClockTime, seconds: Int) -> ClockTime { ClockTime(seconds: time.seconds - seconds) }
+  package static func - (later: ClockTime, earlier: ClockTime) -> Int { later.seconds - earlier.seconds }
+
+  /// The last time at which clocks showed this.
+  package static func last(hour: Int, minute: Int, second: Int, before now: ClockTime = .now) -> ClockTime {
+    var parts = now.parts
+    (parts.tm_hour, parts.tm_min, parts.tm_sec, parts.tm_isdst) = (Int32(hour), Int32(minute), Int32(second), -1)
+    let today = ClockTime(seconds: mktime(&parts))
+    if today <= now { return today }
+    (parts.tm_mday, parts.tm_hour, parts.tm_isdst) = (now.parts.tm_mday - 1, Int32(hour), -1)
+    return ClockTime(seconds: mktime(&parts))
+  }
+
+  private var parts: tm {
+    var seconds = seconds
+    var parts = tm()
+    localtime_r(&seconds, &parts)
+    return parts
+  }
+}
+
+extension ClockTime: CustomStringConvertible {
+  /// `15:24:07`, or `12-21 15:24:07` if it was on another day.
+  package var description: String {
+    let (parts, today) = (parts, Self.now.parts)
+    func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
+    let time = [parts.tm_hour, parts.tm_min, parts.tm_sec].map(two).joined(separator: ":")
+    if (parts.tm_year, parts.tm_yday) == (today.tm_year, today.tm_yday) { return time }
+    return "\(two(parts.tm_mon + 1))-\(two(parts.tm_mday)) \(time)"
+  }
+}

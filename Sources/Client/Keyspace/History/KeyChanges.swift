@@ -1,0 +1,81 @@
+import Essentials
+import EtcdAPI
+
+/// Finds the keys of a range that differ between two revisions, in key order.
+///
+///     old    /a=1 (3)   /b=1 (4)   /d=1 (5)            the revision each was last modified at
+///     new    /a=1 (3)   /b=2 (8)              /e=1 (9)
+///            same       changed    removed    added
+///
+/// Reads the names at both revisions, and the values only of keys that were modified in between.
+package struct KeyChanges {
+  /// One of the two revisions.
+  private struct Side {
+    var pages: KeyScan
+    var page: ArraySlice<KeyValue> = []
+
+    mutating func first() async throws(EtcdError) -> KeyValue? {
+      while page.isEmpty {
+        guard let next = try await pages.next() else { return nil }
+        page = next[...]
+      }
+      return page.first
+    }
+  }
+
+  /// The values of this many changes are in memory at once.
+  private static let changesMax = 64
+
+  private let etcd: any Etcd
+  private var old: Side
+  private var new: Side
+
+  /// - Parameters:
+  ///   - oldRevision: 0 for the newest; the same goes for `newRevision`.
+  package init(_ range: KeyRange, on etcd: any Etcd, from oldRevision: Int64, to newRevision: Int64) {
+    self.etcd = etcd
+    old = Side(pages: KeyScan(range, on: etcd, at: oldRevision, keysOnly: true))
+    new = Side(pages: KeyScan(range, on: etcd, at: newRevision, keysOnly: true))
+  }
+
+  /// The revisions that are compared; known after the first call of ``next()``.
+  package var revisions: (old: Int64, new: Int64) { (old.pages.revision, new.pages.revision) }
+
+  /// True if the range has no keys at either revision; known after the first call of ``next()``.
+  package var isEmpty: Bool { old.pages.count == 0 && new.pages.count == 0 }
+
+  /// Returns the next changes; nil after the last.
+  package mutating func next() async throws(EtcdError) -> [KeyChange]? {
+    while true {
+      var changes: [KeyChange] = []
+      while changes.count < Self.changesMax {
+        let (before, after) = (try await old.first(), try await new.first())
+        guard let key = [before?.key, after?.key].compactMap(\.self).min(by: { $0.lexicographicallyPrecedes($1) })
+        else { break }
+        if before?.key == key { old.page.removeFirst() }
+        if after?.key == key { new.page.removeFirst() }
+        let change = KeyChange(
+          key: key, old: before?.key == key ? before : nil, new: after?.key == key ? after : nil)
+        if change.old?.modRevision != change.new?.modRevision { changes.append(change) }
+      }
+      if changes.isEmpty { return nil }
+      changes = try await withValues(changes)
+      if !changes.isEmpty { return changes }
+    }
+  }
+
+  /// Reads the values, and drops changes that cancelled each other out.
+  private func withValues(_ changes: [KeyChange]) async throws(EtcdError) -> [KeyChange] {
+    let (etcd, revisions) = (etcd, revisions)
+    let sides = [
+      (changes.compactMap(\.old?.key), revisions.old), (changes.compactMap(\.new?.key), revisions.new),
+    ]
+    let values = try await askAll(orFail: sides) { side async throws(EtcdError) in
+      try await etcd.pairs(of: side.0, at: side.1)
+    }
+    return changes.compactMap { change in
+      let change = KeyChange(key: change.key, old: values[0][change.key], new: values[1][change.key])
+      return change.isNone ? nil : change
+    }
+  }
+}

@@ -1,0 +1,73 @@
+/// The times at which the newest revision was seen. etcd keeps none, so a prompt notes them while it is open.
+///
+///     time        10:00:00   :01   :02            10:30:00   :01
+///     revision           7     7     9   suspended      40    41
+///
+///     at 10:00:01     7
+///     revision 8      about 10:00:02
+///     revision 12     between 10:00:02 and 10:30:00
+///     revision 5      unknown, like everything before the first note
+package struct RevisionTimes: Sendable {
+  /// A revision that was the newest from `first` until `last`, at least.
+  private struct Sighting {
+    var revision: Int64
+    var first: ClockTime
+    var last: ClockTime
+  }
+
+  /// A day with a new revision every second.
+  private static let sightingsMax = 86_400
+  /// A longer time without news makes a time uncertain.
+  private static let gapMax = 5
+
+  /// In order.
+  private var sightings: [Sighting] = []
+
+  package init() {}
+
+  /// - Parameter revision: the newest at this time, on the member that is the furthest.
+  package mutating func note(_ revision: Int64, at time: ClockTime) {
+    if let last = sightings.last {
+      // A member that is behind has answered, or the clock was set back.
+      if revision < last.revision || time < last.last { return }
+      if revision == last.revision { return sightings[sightings.count - 1].last = time }
+      if sightings.count == Self.sightingsMax { sightings.removeFirst(Self.sightingsMax / 10) }
+    }
+    sightings.append(Sighting(revision: revision, first: time, last: time))
+  }
+
+  /// True if the time of some revision is known.
+  package var hasTimes: Bool { sightings.count > 1 }
+
+  /// The time since which revisions have been noted.
+  package var start: ClockTime? { sightings.first?.first }
+
+  /// The newest revision at a time, as far as it is known.
+  ///
+  /// - Returns: nil if the time is before ``start``. `lastSeen` is set if nothing was heard around that time.
+  package func revision(at time: ClockTime) -> (revision: Int64, lastSeen: ClockTime?)? {
+    guard let index = sightings.lastIndex(where: { $0.first <= time }) else { return nil }
+    let found = sightings[index]
+    return (found.revision, time - found.last > Self.gapMax ? found.last : nil)
+  }
+
+  /// The time of a revision in words: `about 15:24:07`. Nil if it isn't known.
+  package func text(of revision: Int64) -> String? {
+    guard let (before, next) = span(of: revision) else { return nil }
+    return next - before > Self.gapMax ? "between \(before) and \(next)" : "about \(next)"
+  }
+
+  /// The time since a revision, in its largest unit: `5m`. Nil if it isn't known, or uncertain.
+  package func age(of revision: Int64, at now: ClockTime = .now) -> String? {
+    guard let (before, next) = span(of: revision), next - before <= Self.gapMax else { return nil }
+    let seconds = max(0, now - next)
+    let units = [(86_400, "d"), (3600, "h"), (60, "m")]
+    return units.first { seconds >= $0.0 }.map { "\(seconds / $0.0)\($0.1)" } ?? "\(seconds)s"
+  }
+
+  /// The last time before a revision, and the first at or after it.
+  private func span(of revision: Int64) -> (before: ClockTime, next: ClockTime)? {
+    guard let index = sightings.firstIndex(where: { $0.revision >= revision }), index > 0 else { return nil }
+    return (sightings[index - 1].last, sightings[index].first)
+  }
+}

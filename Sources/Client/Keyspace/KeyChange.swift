@@ -1,0 +1,49 @@
+import Essentials
+import EtcdAPI
+
+/// A key whose value or lease differs between two revisions, or that exists at only one of them.
+package struct KeyChange: Sendable {
+  package var key: Data
+  package var old: KeyValue?
+  package var new: KeyValue?
+
+  package init(key: Data, old: KeyValue? = nil, new: KeyValue? = nil) {
+    self.key = key
+    self.old = old
+    self.new = new
+  }
+
+  /// True if both sides are the same.
+  package var isNone: Bool { old?.value == new?.value && old?.lease == new?.lease }
+}
+
+extension KeyChange {
+  package enum Kind: String, CaseIterable, Sendable { case create, overwrite, delete }
+
+  package var kind: Kind { new == nil ? .delete : old == nil ? .create : .overwrite }
+
+  /// Holds as long as nobody has written the key since its old side was read.
+  package var condition: Compare { WriteCondition.modified(old?.modRevision ?? 0).compare(key) }
+
+  package var operation: RequestOp {
+    guard let new else { return .with { $0.requestDeleteRange = .with { $0.key = key } } }
+    return .with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (key, new.value, new.lease) } }
+  }
+}
+
+extension KeyValue {
+  package init(_ key: Data, _ value: Data, lease: Int64 = 0) {
+    self.init()
+    (self.key, self.value, self.lease) = (key, value, lease)
+  }
+}
+
+extension Data {
+  /// Stands for these bytes where there are too many to keep. `hashValue` would look at the first 80 only.
+  package func fingerprint(with other: some Hashable = 0) -> Int {
+    var hasher = Hasher()
+    withUnsafeBytes { hasher.combine(bytes: $0) }
+    hasher.combine(other)
+    return hasher.finalize()
+  }
+}

@@ -1,0 +1,111 @@
+import Essentials
+import EtcdAPI
+
+extension Etcd {
+  /// Makes several reads at once. Those without a revision all see the same one, which their headers name.
+  ///
+  /// A transaction would take fewer calls, but etcd 3.5.0 to 3.5.4 crash if the client of one that only reads goes away
+  /// (etcd#14149), and releases up to 3.5.6 refuse it when the database is full.
+  package func ranges(_ requests: [RangeRequest]) async throws(EtcdError) -> [RangeResponse] {
+    let newest = requests.indices.filter { requests[$0].revision == 0 }
+    guard newest.count > 1 else { return try await separateRanges(requests) }
+    let first = try await range(requests[newest[0]])
+    var rest = requests
+    for index in newest { rest[index].revision = first.header.revision }
+    rest.remove(at: newest[0])
+    var responses = try await separateRanges(rest)
+    responses.insert(first, at: newest[0])
+    for index in newest { responses[index].header = first.header }
+    return responses
+  }
+
+  private func separateRanges(_ requests: [RangeRequest]) async throws(EtcdError) -> [RangeResponse] {
+    if requests.count == 1 { return [try await range(requests[0])] }
+    var responses: [RangeResponse] = []
+    // nginx allows 128 calls at once on a connection.
+    for some in requests.chunks(of: 128) {
+      responses += try await askAll(orFail: some) { request async throws(EtcdError) in try await range(request) }
+    }
+    return responses
+  }
+
+  /// Reads the keys that exist among the given ones. Neighbours in the store take one call together.
+  ///
+  /// - Parameter revision: 0 for the newest, which may change between the calls.
+  package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> [Data: KeyValue] {
+    do throws(EtcdError) {
+      let ranges = try await runs(of: keys, at: revision)
+      let responses = try await separateRanges(
+        ranges.map { range in .with { ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision) } })
+      return Dictionary(responses.flatMap(\.kvs).map { ($0.key, $0) }) { first, _ in first }
+    } catch {
+      guard keys.count > 1, await suggestsSmallerRead(after: error) else { throw error }
+    }
+    var found: [Data: KeyValue] = [:]
+    for some in keys.chunks(of: max(1, keys.count / 16)) {
+      found.merge(try await pairs(of: some, at: revision)) { first, _ in first }
+    }
+    return found
+  }
+
+  /// Ranges that contain these keys, as far as they exist, and no others.
+  private func runs(of keys: [Data], at revision: Int64) async throws(EtcdError) -> [KeyRange] {
+    // etcd counts all keys in a range. For keys in no order, that would be most of the store each time.
+    guard keys.count > 2, zip(keys, keys.dropFirst()).allSatisfy({ $0.lexicographicallyPrecedes($1) }) else {
+      return keys.map { KeyRange(key: $0) }
+    }
+    let span: RangeResponse
+    do throws(EtcdError) {
+      span = try await range(
+        .with {
+          ($0.key, $0.rangeEnd, $0.revision) = (keys[0], keys[keys.count - 1] + [0], revision)
+          ($0.keysOnly, $0.limit) = (true, Int64(2 * keys.count))
+        })
+    } catch {
+      // A user may be allowed to read these keys, but not those between them.
+      guard error.code == .permissionDenied else { throw error }
+      return keys.map { KeyRange(key: $0) }
+    }
+    let (wanted, found) = (Set(keys), span.kvs.map(\.key))
+    let runs = found.split { !wanted.contains($0) }.map { KeyRange(key: $0.first!, end: $0.last! + [0]) }
+    guard span.more, let last = found.last else { return runs }
+    return runs + keys.filter(last.lexicographicallyPrecedes).map { KeyRange(key: $0) }
+  }
+
+  /// The newest revision of the store.
+  package func currentRevision() async throws(EtcdError) -> Int64 {
+    do throws(EtcdError) {
+      return try await range(.with { ($0.key, $0.countOnly) = (Data([0]), true) }).header.revision
+    } catch {
+      guard error.code == .permissionDenied else { throw error }
+      // Every user may send an empty transaction. It is only the second choice, because a member that is behind answers
+      // it as well.
+      return try await txn(TxnRequest()).header.revision
+    }
+  }
+
+  /// The oldest revision that can still be read; nil if the store was never compacted.
+  ///
+  /// etcd reports it only to a watch that asks for an older revision.
+  ///
+  /// - Parameter key: one that the user may read.
+  package func oldestRevision(watching key: Data = Data([0])) async -> Int64? {
+    let request = WatchCreateRequest.with {
+      $0.key = key
+      $0.startRevision = 1
+    }
+    guard let stream = try? await watch(request) else { return nil }
+    let timer = Task {
+      try await Task.sleep(for: .seconds(2))
+      stream.cancel()
+    }
+    defer {
+      timer.cancel()
+      stream.cancel()
+    }
+    while let response = (try? await stream.responses.next()) ?? nil {
+      if response.canceled { return response.compactRevision == 0 ? nil : response.compactRevision }
+    }
+    return nil
+  }
+}

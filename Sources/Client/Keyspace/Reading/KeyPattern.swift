@@ -1,0 +1,121 @@
+import Essentials
+
+/// A pattern for keys, like a shell's for files: `*` is any text without a slash, `?` one byte, `[a-z]` one of these,
+/// `\*` a star.
+///
+///     port        /port  /app/port                the last segment
+///     db/*        /app/db/host                    the last two
+///     /app/*      /app/name                       all from the first slash
+package struct KeyPattern {
+  private enum Part: Equatable {
+    case byte(UInt8)
+    case any
+    case run
+    case set([ClosedRange<UInt8>], isNegated: Bool)
+  }
+
+  private let parts: [Part]
+  /// The number of segments to compare from the end of the key; nil for the whole key.
+  private let segments: Int?
+
+  /// The common prefix of all keys that can match.
+  package var head: Data {
+    guard segments == nil else { return Data() }
+    let literal = parts.prefix { if case .byte = $0 { true } else { false } }
+    return Data(literal.compactMap { if case .byte(let byte) = $0 { byte } else { nil } })
+  }
+
+  /// False if no key in a directory can match.
+  package func canMatch(below directory: Data) -> Bool {
+    if segments != nil || head.starts(with: directory) { return true }
+    return head.count < parts.count && directory.starts(with: head)
+  }
+
+  package init(_ text: [UInt8]) {
+    var parts: [Part] = []
+    var rest = text[...]
+    while let byte = rest.popFirst() {
+      switch byte {
+      case UInt8(ascii: "*"): if parts.last != .run { parts.append(.run) }
+      case UInt8(ascii: "?"): parts.append(.any)
+      case UInt8(ascii: "\\") where !rest.isEmpty: parts.append(.byte(rest.removeFirst()))
+      case UInt8(ascii: "["): parts.append(Self.set(&rest) ?? .byte(byte))
+      default: parts.append(.byte(byte))
+      }
+    }
+    self.parts = parts
+    let slashes = parts.count { $0 == .byte(DirectoryPath.separator) }
+    segments = parts.first == .byte(DirectoryPath.separator) ? nil : slashes + 1
+  }
+
+  /// Reads the set after a `[`; nil if it is never closed.
+  private static func set(_ rest: inout ArraySlice<UInt8>) -> Part? {
+    var ranges: [ClosedRange<UInt8>] = []
+    var body = rest
+    let isNegated = body.first == UInt8(ascii: "!") || body.first == UInt8(ascii: "^")
+    if isNegated { body.removeFirst() }
+    var isFirst = true
+    while let byte = body.popFirst() {
+      if byte == UInt8(ascii: "]"), !isFirst {
+        rest = body
+        return .set(ranges, isNegated: isNegated)
+      }
+      isFirst = false
+      if body.first == UInt8(ascii: "-"), let last = body.dropFirst().first, last != UInt8(ascii: "]"), last >= byte {
+        body.removeFirst(2)
+        ranges.append(byte...last)
+      } else {
+        ranges.append(byte...byte)
+      }
+    }
+    return nil
+  }
+
+  package func matches(_ key: Data) -> Bool {
+    guard let segments else { return matchesWhole(key) }
+    var start = key.endIndex
+    var slashes = 0
+    while start > key.startIndex {
+      if key[start - 1] == DirectoryPath.separator {
+        slashes += 1
+        if slashes == segments { break }
+      }
+      start -= 1
+    }
+    return slashes >= segments - 1 && matchesWhole(key[start...])
+  }
+
+  /// Matches each `*` with as little as possible, and extends it when the rest doesn't match.
+  private func matchesWhole(_ key: Data) -> Bool {
+    var position = key.startIndex
+    var part = 0
+    /// The last `*`, and the position where the text after it was tried.
+    var retry: (part: Int, position: Int)?
+    while position < key.endIndex {
+      if part < parts.count, parts[part] == .run {
+        retry = (part, position)
+        part += 1
+      } else if part < parts.count, matches(key[position], parts[part]) {
+        position += 1
+        part += 1
+      } else if let last = retry, key[last.position] != DirectoryPath.separator {
+        retry = (last.part, last.position + 1)
+        position = last.position + 1
+        part = last.part + 1
+      } else {
+        return false
+      }
+    }
+    return parts[part...].allSatisfy { $0 == .run }
+  }
+
+  private func matches(_ byte: UInt8, _ part: Part) -> Bool {
+    switch part {
+    case .byte(let expected): byte == expected
+    case .any: byte != DirectoryPath.separator
+    case .run: false
+    case .set(let ranges, let isNegated):
+      byte != DirectoryPath.separator && ranges.contains { $0.contains(byte) } != isNegated
+    }
+  }
+}

@@ -1,0 +1,99 @@
+import Essentials
+import EtcdAPI
+import SwiftProtobuf
+import Synchronization
+
+/// Shows users the keys that they may read, where etcd refuses a range as a whole. For reads in key order.
+package final class PermittedEtcd: EtcdWrapper {
+  package let base: any Etcd
+  private let user: String
+  private let didNarrow: @Sendable ([KeyRange]) -> Void
+  /// Nil until a read has been refused.
+  private let readable = Mutex<[KeyRange]?>(nil)
+
+  /// - Parameter didNarrow: called once, with what the user may read, if something else was asked for.
+  package init(_ base: any Etcd, user: String, didNarrow: @escaping @Sendable ([KeyRange]) -> Void) {
+    self.base = base
+    self.user = user
+    self.didNarrow = didNarrow
+  }
+
+  package func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response {
+    guard let read = request as? RangeRequest, !read.rangeEnd.isEmpty else {
+      return try await base.call(rpc, request, at: endpoint)
+    }
+    let asked = KeyRange(key: read.key, end: read.rangeEnd)
+    if let known = readable.withLock({ $0 }) {
+      return try await self.read(asked.parts(within: known), as: read) as! Response
+    }
+    do throws(EtcdError) {
+      return try await base.call(rpc, request, at: endpoint)
+    } catch {
+      guard error.code == .permissionDenied, let found = try? await base.readableRanges(of: user),
+        !asked.parts(within: found).isEmpty
+      else { throw error }
+      let isFirst = readable.withLock { exchange(&$0, with: found) == nil }
+      if isFirst { didNarrow(found) }
+      return try await self.read(asked.parts(within: found), as: read) as! Response
+    }
+  }
+
+  private func read(_ parts: [KeyRange], as request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    let responses = try await base.ranges(
+      parts.map { part in
+        var request = request
+        (request.key, request.rangeEnd) = (part.key, part.end)
+        return request
+      })
+    var whole = RangeResponse()
+    if let first = responses.first {
+      whole.header = first.header
+    } else {
+      whole.header.revision = request.revision == 0 ? try await base.currentRevision() : request.revision
+    }
+    whole.count = responses.reduce(0) { $0 + $1.count }
+    whole.kvs = Array(responses.flatMap(\.kvs).prefix(request.limit == 0 ? .max : Int(request.limit)))
+    whole.more = !request.countOnly && whole.count > whole.kvs.count
+    return whole
+  }
+}
+
+extension Etcd {
+  /// The keys that a user may read, in order and without overlaps. etcd lets all users see their own roles.
+  package func readableRanges(of user: String) async throws(EtcdError) -> [KeyRange] {
+    let names = try await userGet(.with { $0.name = user }).roles
+    if names.contains("root") { return [.all] }
+    let roles = try await askAll(orFail: names) { name async throws(EtcdError) in
+      try await roleGet(.with { $0.role = name })
+    }
+    let granted = roles.flatMap(\.perm).filter { $0.permType != .write }.map { permission in
+      KeyRange(key: permission.key.isEmpty ? KeyRange.all.key : permission.key, end: permission.rangeEnd)
+    }
+    var ranges: [KeyRange] = []
+    for range in granted.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+      guard let last = ranges.last, last.contains(range.key) else {
+        ranges.append(range)
+        continue
+      }
+      if last.isSingleKey || last.endsBefore(range) { ranges[ranges.count - 1].end = range.end }
+    }
+    return ranges
+  }
+}
+
+extension KeyRange {
+  fileprivate func endsBefore(_ other: KeyRange) -> Bool {
+    end != Self.all.end && (other.end == Self.all.end || end.lexicographicallyPrecedes(other.end))
+  }
+
+  fileprivate func parts(within others: [KeyRange]) -> [KeyRange] {
+    others.compactMap { other in
+      if other.isSingleKey { return contains(other.key) ? other : nil }
+      let part = KeyRange(
+        key: key.lexicographicallyPrecedes(other.key) ? other.key : key, end: endsBefore(other) ? end : other.end)
+      return part.contains(part.key) ? part : nil
+    }
+  }
+}

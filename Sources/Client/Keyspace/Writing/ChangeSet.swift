@@ -1,0 +1,122 @@
+import Essentials
+import EtcdAPI
+
+/// The writes that a command has in mind. The same set is shown by a dry run, counted for a question, and written by
+/// ``ChangeWriter``. Its steps are computed as they are needed, so it can have any size.
+package struct ChangeSet: Sendable {
+  /// Changes that happen together or not at all, such as the two halves of a move.
+  package struct Step: Sendable {
+    package var changes: [KeyChange] = []
+    package var conditions: [Compare] = []
+    /// A lease to grant first.
+    package var lease: LeaseGrantRequest?
+    package var remark: Remark?
+
+    package init(
+      changes: [KeyChange] = [], conditions: [Compare] = [], lease: LeaseGrantRequest? = nil, remark: Remark? = nil
+    ) {
+      self.changes = changes
+      self.conditions = conditions
+      self.lease = lease
+      self.remark = remark
+    }
+
+    /// A change that is made only if nobody has written the key meanwhile.
+    package static func guarded(_ change: KeyChange, remark: Remark? = nil) -> Step {
+      Step(changes: [change], conditions: [change.condition], remark: remark)
+    }
+  }
+
+  /// A way in which a key doesn't become what the user may expect.
+  package enum Remark: Sendable {
+    case withoutLease(Data)
+    case leftOut(Data)
+  }
+
+  /// A number of keys, with the first of them.
+  package struct Sample: Sendable {
+    package static let size = 5
+
+    package private(set) var first: [Data] = []
+    package private(set) var count = 0
+
+    package mutating func add(_ key: Data) {
+      if count < Self.size { first.append(key) }
+      count += 1
+    }
+  }
+
+  package struct Summary: Sendable {
+    private var keys: [KeyChange.Kind: Sample] = [:]
+    /// The steps with changes, and those without.
+    package private(set) var stepCount = 0
+    package private(set) var idleCount = 0
+    package private(set) var withoutLease = Sample()
+    package private(set) var leftOut = Sample()
+
+    package init() {}
+
+    package subscript(kind: KeyChange.Kind) -> Sample { keys[kind] ?? Sample() }
+
+    package mutating func add(_ step: Step) {
+      if step.changes.isEmpty { idleCount += 1 } else { stepCount += 1 }
+      for change in step.changes { keys[change.kind, default: Sample()].add(change.key) }
+      switch step.remark {
+      case .withoutLease(let key): withoutLease.add(key)
+      case .leftOut(let key): leftOut.add(key)
+      case nil: break
+      }
+    }
+  }
+
+  /// A survey keeps the steps of a set up to this many bytes, and computes those of a larger one again.
+  private static let keptMax = 16 << 20
+
+  private let isRepeatable: Bool
+  private let produce: @Sendable (_ take: (Step) async throws -> Void) async throws -> Void
+
+  /// - Parameter isRepeatable: false if a second run could give other steps, as with a pipe.
+  package init(
+    isRepeatable: Bool = true, _ produce: @escaping @Sendable (_ take: (Step) async throws -> Void) async throws -> Void
+  ) {
+    self.isRepeatable = isRepeatable
+    self.produce = produce
+  }
+
+  @discardableResult
+  package func walk(_ visit: (Step) async throws -> Void) async throws -> Summary {
+    var summary = Summary()
+    try await produce { step in
+      try Task.checkCancellation()
+      summary.add(step)
+      try await visit(step)
+    }
+    return summary
+  }
+
+  /// Goes through all steps without writing.
+  ///
+  /// - Returns: their summary, and a set with the same steps.
+  package func surveyed(_ visit: (Step) -> Void) async throws -> (summary: Summary, changes: ChangeSet) {
+    var kept: [Step]? = []
+    var size = 0
+    let summary = try await walk { step in
+      visit(step)
+      size += step.changes.reduce(step.size) { $0 + ($1.old?.value.count ?? 0) + MemoryLayout<KeyChange>.size }
+      if isRepeatable, size > Self.keptMax { kept = nil } else { kept?.append(step) }
+    }
+    guard let kept else { return (summary, self) }
+    return (summary, ChangeSet { take in for step in kept { try await take(step) } })
+  }
+}
+
+extension ChangeSet.Step {
+  /// The step's share of a request in bytes, roughly.
+  package var size: Int {
+    changes.reduce(0) { $0 + $1.key.count + ($1.new?.value.count ?? 0) + 16 }
+      + conditions.reduce(0) { $0 + $1.key.count + 16 }
+  }
+
+  /// The step's share of `--max-txn-ops`, which limits operations and conditions each.
+  var operationCount: Int { max(changes.count, conditions.count) }
+}

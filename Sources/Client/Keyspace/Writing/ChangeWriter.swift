@@ -1,0 +1,137 @@
+import Essentials
+import EtcdAPI
+
+/// Writes the steps of a change set: in one transaction if they fit, otherwise in batches that shrink to the limits of the
+/// server, a proxy and the link. Keeps an account that is true after any failure.
+package struct ChangeWriter: Sendable {
+  /// A condition didn't hold.
+  package struct Conflict: Error {}
+
+  /// The default of etcd's `--max-txn-ops`.
+  package static let defaultOperationsMax = 128
+  /// etcd syncs its log once for all transactions that are waiting.
+  private static let transactionsMax = 8
+  private static let pendingBytesMax = 4 << 20
+
+  /// The steps that were written, and those that were sent without an answer.
+  package private(set) var writtenCount = 0
+  package private(set) var unknownCount = 0
+  package private(set) var revisions: ClosedRange<Int64>?
+
+  private let etcd: any Etcd
+  private let didWrite: @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void
+  private var operationsMax: Int
+  /// Well below the 1.5 MiB that etcd allows by default.
+  private var bytesMax = 1 << 20
+  private var pace = Pace()
+  private var pending = Batch()
+  private var pendingKeys: Set<Data> = []
+
+  private struct Batch {
+    var steps: [ChangeSet.Step] = []
+    var size = 0
+    var operationCount = 0
+
+    mutating func add(_ step: ChangeSet.Step) {
+      steps.append(step)
+      size += step.size
+      operationCount += step.operationCount
+    }
+
+    func hasRoom(for step: ChangeSet.Step, bytes: Int, operations: Int) -> Bool {
+      steps.isEmpty || size + step.size <= bytes && operationCount + step.operationCount <= operations
+    }
+
+    var request: TxnRequest {
+      .with { ($0.compare, $0.success) = (steps.flatMap(\.conditions), steps.flatMap { $0.changes.map(\.operation) }) }
+    }
+  }
+
+  package init(
+    etcd: any Etcd, operationsMax: Int = defaultOperationsMax,
+    didWrite: @escaping @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void
+  ) {
+    self.etcd = etcd
+    self.operationsMax = min(operationsMax, Int(Int32.max))
+    self.didWrite = didWrite
+  }
+
+  package mutating func add(_ step: ChangeSet.Step) async throws {
+    if let lease = step.lease { _ = try await etcd.leaseGrant(lease) }
+    if step.changes.isEmpty { return }
+    // Batches may overtake each other, and none may name a key twice.
+    let isRepeated = step.changes.contains { pendingKeys.contains($0.key) }
+    let operations = operationsMax * Self.transactionsMax
+    if isRepeated || !pending.hasRoom(for: step, bytes: Self.pendingBytesMax, operations: operations) {
+      try await flush()
+    }
+    pending.add(step)
+    for change in step.changes { pendingKeys.insert(change.key) }
+  }
+
+  /// Writes all steps that were added.
+  package mutating func flush() async throws {
+    let whole = pending
+    (pending, pendingKeys) = (Batch(), [])
+    var rest = whole.steps[...]
+    if !rest.isEmpty, whole.size <= bytesMax, whole.operationCount <= operationsMax {
+      rest = try await send([whole])[...]
+    }
+    while !rest.isEmpty {
+      let refused = try await send(batches(from: &rest))
+      rest.insert(contentsOf: refused, at: rest.startIndex)
+    }
+  }
+
+  /// Takes the batches to send at once. The first goes alone, to find the server's limits.
+  private func batches(from steps: inout ArraySlice<ChangeSet.Step>) -> [Batch] {
+    var batches: [Batch] = []
+    var room = pace.bytes
+    while batches.count < (writtenCount == 0 ? 1 : Self.transactionsMax), room > 0, !steps.isEmpty {
+      var batch = Batch()
+      while let step = steps.first, batch.hasRoom(for: step, bytes: min(bytesMax, room), operations: operationsMax) {
+        batch.add(steps.removeFirst())
+      }
+      room -= batch.size
+      batches.append(batch)
+    }
+    return batches
+  }
+
+  /// - Returns: the steps of batches that were too large.
+  private mutating func send(_ batches: [Batch]) async throws -> [ChangeSet.Step] {
+    try Task.checkCancellation()
+    let start = ContinuousClock.now
+    // In a task that Ctrl-C doesn't cancel: only the answers tell what was written.
+    let answers = await Task { [etcd] in
+      await askAll(batches) { batch in await outcome { () async throws(EtcdError) in try await etcd.txn(batch.request) }
+      }
+    }.value
+    var refused: [ChangeSet.Step] = []
+    var failure: (any Error)?
+    for (batch, answer) in zip(batches, answers) {
+      switch answer {
+      case .success(let response) where response.succeeded: note(batch, writtenAt: response.header.revision)
+      case .success: failure = failure ?? Conflict()
+      case .failure(let error) where batch.steps.count > 1 && error.isTooLarge:
+        bytesMax = min(bytesMax, batch.size / 2)
+        refused += batch.steps
+      case .failure(let error) where batch.steps.count > 1 && error.message == EtcdError.tooManyOps.message:
+        operationsMax = min(operationsMax, batch.operationCount / 2)
+        refused += batch.steps
+      case .failure(let error):
+        if !error.isRefusal { unknownCount += batch.steps.count }
+        failure = error
+      }
+    }
+    if let failure { throw failure }
+    if refused.isEmpty { pace.learn(that: batches.reduce(0) { $0 + $1.size }, took: .now - start) }
+    return refused
+  }
+
+  private mutating func note(_ batch: Batch, writtenAt revision: Int64) {
+    writtenCount += batch.steps.count
+    revisions = min(revisions?.lowerBound ?? revision, revision)...max(revisions?.upperBound ?? revision, revision)
+    didWrite(batch.steps, revision)
+  }
+}

@@ -1,0 +1,105 @@
+import Essentials
+import EtcdAPI
+
+/// Computes the changes that take a command back: each key as it was just before the command wrote it.
+package struct Reversal: Sendable {
+  /// A key that can't be restored without harm.
+  package struct Refusal: Error {
+    package enum Reason {
+      /// The key is no longer as the command left it.
+      case changed, deleted, expired
+      /// Its old lease has ended. Without one, a lock or a registration would stay for ever.
+      case leaseEnded
+    }
+
+    package var key: Data
+    package var reason: Reason
+  }
+
+  /// A key that the command wrote at a revision.
+  private struct Written {
+    var key: Data
+    var revision: Int64
+    var isPut: Bool
+    var before: KeyValue?
+    var now: KeyValue?
+  }
+
+  /// The number of commits that are read at once.
+  private static let commitsMax = 8
+
+  private let commits: [RecordedWrite.Commit]
+  private let revisions: Set<Int64>
+  private let journal: Journal
+  private let etcd: any Etcd
+  private let isPartial: Bool
+
+  /// - Parameter isPartial: leaves out keys that can't be restored, instead of throwing a ``Refusal``.
+  package init(of write: RecordedWrite, in journal: Journal, on etcd: any Etcd, isPartial: Bool) {
+    commits = write.commits.sorted { $0.revision > $1.revision }
+    revisions = Set(commits.map(\.revision))
+    self.journal = journal
+    self.etcd = etcd
+    self.isPartial = isPartial
+  }
+
+  package var changes: ChangeSet {
+    ChangeSet { take in
+      var leases = LeaseCache(etcd: etcd)
+      var seen: Set<Data> = []
+      try await eachKey { written in
+        if seen.insert(written.key).inserted { try await take(try await step(for: written, &leases)) }
+      }
+    }
+  }
+
+  /// Visits the newest writes first. Of one revision, deleted keys come first: half a move back must not lose a key.
+  private func eachKey(_ visit: (Written) async throws -> Void) async throws {
+    for some in commits.chunks(of: Self.commitsMax) {
+      let named = try await askAll(orFail: some) { commit async throws(EtcdError) -> [Written] in
+        let deleted = try await read(commit.deletions.all, at: commit.revision, isPut: false)
+        return deleted + (try await read(commit.puts.all, at: commit.revision, isPut: true))
+      }
+      for (commit, keys) in zip(some, named) {
+        for range in commit.deletedRanges {
+          var scan = KeyScan(range, on: etcd, at: commit.revision - 1)
+          while let page = try await scan.next() {
+            let now = try await etcd.pairs(of: page.map(\.key))
+            for kv in page {
+              try await visit(
+                Written(key: kv.key, revision: commit.revision, isPut: false, before: kv, now: now[kv.key]))
+            }
+          }
+        }
+        for written in keys { try await visit(written) }
+      }
+    }
+  }
+
+  private func read(_ keys: [Data], at revision: Int64, isPut: Bool) async throws(EtcdError) -> [Written] {
+    let sides = try await askAll(orFail: [revision - 1, 0]) { revision async throws(EtcdError) in
+      try await etcd.pairs(of: keys, at: revision)
+    }
+    return keys.map { Written(key: $0, revision: revision, isPut: isPut, before: sides[0][$0], now: sides[1][$0]) }
+  }
+
+  private func step(for written: Written, _ leases: inout LeaseCache) async throws -> ChangeSet.Step {
+    let key = written.key
+    var before = written.before
+    // The command may have written the key more than once.
+    while let own = before?.modRevision, revisions.contains(own) {
+      before = try await etcd.pairs(of: [key], at: own - 1)[key]
+    }
+    let change = KeyChange(key: key, old: written.now, new: before)
+    let isUntouched = written.now.map(journal.origin) == (written.isPut ? written.revision : nil)
+    if !isUntouched, change.isNone { return ChangeSet.Step() }
+    if isUntouched, try await leases.contains(before?.lease ?? 0) { return .guarded(change) }
+    if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }
+    var reason = isUntouched ? Refusal.Reason.leaseEnded : .changed
+    if !isUntouched, written.now == nil {
+      let lease = try await etcd.pairs(of: [key], at: written.revision)[key]?.lease ?? 0
+      reason = try await leases.contains(lease) ? .deleted : .expired
+    }
+    throw Refusal(key: key, reason: reason)
+  }
+}

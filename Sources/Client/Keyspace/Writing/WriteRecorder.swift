@@ -1,0 +1,112 @@
+import Essentials
+import EtcdAPI
+import SwiftProtobuf
+import Synchronization
+
+/// The writes of one command. The values from before are in the store's history.
+package struct RecordedWrite: Sendable {
+  /// The writes of one revision.
+  package struct Commit: Sendable {
+    package var revision: Int64
+    var puts = KeyList()
+    var deletions = KeyList()
+    var deletedRanges: [KeyRange] = []
+  }
+
+  /// Keys in one buffer, because a command may write millions.
+  struct KeyList: Sendable {
+    private var bytes: [UInt8] = []
+    private var ends: [Int] = []
+
+    var count: Int { ends.count }
+    var all: [Data] { zip([0] + ends, ends).map { Data(bytes[$0..<$1]) } }
+
+    mutating func append(_ key: Data) {
+      bytes += key
+      ends.append(bytes.count)
+    }
+  }
+
+  /// The reason why the commits aren't all that the command has done.
+  package enum Obstacle: Sendable { case irreversible, unknownOutcome }
+
+  /// The command, for a message.
+  package var title: String
+  package var commits: [Commit] = []
+  package var obstacle: Obstacle?
+}
+
+/// Passes calls on, and remembers what they write, for `undo`.
+package final class WriteRecorder: EtcdWrapper {
+  package let base: any Etcd
+  private let isReversible: Bool
+  private let record: Mutex<RecordedWrite>
+
+  /// - Parameter isReversible: true if restoring the keys takes the command back.
+  package init(_ base: any Etcd, title: String, isReversible: Bool) {
+    self.base = base
+    self.isReversible = isReversible
+    record = Mutex(RecordedWrite(title: title))
+  }
+
+  /// Nil if it is certain that nothing was written.
+  package var write: RecordedWrite? { record.withLock { $0.commits.isEmpty && $0.obstacle == nil ? nil : $0 } }
+
+  package func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
+    let response: PutResponse
+    do throws(EtcdError) { response = try await base.put(request) } catch { throw noted(error) }
+    note(at: response.header.revision) { $0.puts.append(request.key) }
+    return response
+  }
+
+  package func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response {
+    guard rpc.mayWrite(request) else { return try await base.call(rpc, request, at: endpoint) }
+    let response: Response
+    do throws(EtcdError) { response = try await base.call(rpc, request, at: endpoint) } catch { throw noted(error) }
+    switch (request, response) {
+    case (let request as PutRequest, let response as PutResponse):
+      note(at: response.header.revision) { $0.puts.append(request.key) }
+    case (let request as DeleteRangeRequest, let response as DeleteRangeResponse):
+      note(at: response.header.revision) { $0.add(request, response) }
+    case (let request as TxnRequest, let response as TxnResponse):
+      note(at: response.header.revision) { $0.add(request, response) }
+    default: note(at: 0) { _ in }
+    }
+    return response
+  }
+
+  private func noted(_ error: EtcdError) -> EtcdError {
+    if !error.isRefusal { record.withLock { $0.obstacle = .unknownOutcome } }
+    return error
+  }
+
+  private func note(at revision: Int64, _ fill: (inout RecordedWrite.Commit) -> Void) {
+    guard isReversible else { return record.withLock { $0.obstacle = .irreversible } }
+    var commit = RecordedWrite.Commit(revision: revision)
+    fill(&commit)
+    if commit.puts.count + commit.deletions.count + commit.deletedRanges.count == 0 { return }
+    record.withLock { [commit] in $0.commits.append(commit) }
+  }
+}
+
+extension RecordedWrite.Commit {
+  fileprivate mutating func add(_ request: DeleteRangeRequest, _ response: DeleteRangeResponse) {
+    if response.deleted == 0 { return }
+    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    if range.isSingleKey { deletions.append(range.key) } else { deletedRanges.append(range) }
+  }
+
+  /// Adds the writes of the branch that ran.
+  fileprivate mutating func add(_ request: TxnRequest, _ response: TxnResponse) {
+    for (operation, result) in zip(response.succeeded ? request.success : request.failure, response.responses) {
+      switch operation.request {
+      case .requestPut(let put): puts.append(put.key)
+      case .requestDeleteRange(let deletion): add(deletion, result.responseDeleteRange)
+      case .requestTxn(let nested): add(nested, result.responseTxn)
+      default: break
+      }
+    }
+  }
+}

@@ -1,0 +1,40 @@
+import ShellTerminal
+import ShellCore
+import Essentials
+import ShellLanguage
+
+extension Command {
+  package static let browse = Command(
+    "browse", group: .navigation, summary: "Shows the keys on the whole screen, and follows their changes",
+    parameters: [Parameter("directory", .directory, optional: true)],
+    details: """
+      Directories with the number and size of their keys, and the selected value beside them. Press ? for the keys: they
+      open, filter, edit, delete and copy, and show earlier values and leases. After q, the prompt suggests a line for
+      the selected key: Right takes it.
+
+      Reads only what the screen shows, so that it is as quick with millions of keys. The size of a large directory is
+      estimated from its first keys.
+      """,
+    examples: ["browse", "browse /app"], effects: .keepsRunning
+  ) { invocation in
+    let session = invocation.session
+    let loop = try ScreenLoop<Browser>(for: invocation, remedy: "`ls` and `tree` print the keys")
+    let revision = invocation.viewpoint.revision
+    let browser = Browser(
+      invocation.directory(at: 0), place: session.node.shortName, at: revision == 0 ? nil : revision,
+      decodes: session.settings.decodesValues)
+    let cluster = BrowsedCluster(invocation)
+    try await invocation.untilInterrupted {
+      let left = try await loop.run(browser) { request, answer in
+        await cluster.perform(request, lendTerminal: { try await loop.lendTerminal(to: $0) }, answer)
+      }
+      guard let selection = left.selection else { return }
+      if session.conventions.givesAdvice {
+        let command = left.isDirectory(selection) ? "ls" : "get"
+        session.input.suggest("\(command) \(Quoting.argument(selection))")
+      } else {
+        invocation.showKey(selection)
+      }
+    }
+  }
+}

@@ -1,0 +1,147 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// Carries out the requests of ``Browser``.
+actor BrowsedCluster {
+  /// Ends the watch if a second has more changes. They are too many to read, and their values could fill a slow link.
+  private static let changesMax = 1000
+
+  private let invocation: Invocation
+  private let etcd: any Etcd
+  private let revision: Int64
+  private var listers: [Int: DirectoryLister] = [:]
+  private var watch: WatchStream?
+
+  init(_ invocation: Invocation) {
+    self.invocation = invocation
+    etcd = ReadOnlyEtcd(invocation.session.permittedEtcd)
+    revision = invocation.viewpoint.revision
+  }
+
+  /// - Parameter lendTerminal: gives the terminal to a command that needs it.
+  func perform(
+    _ request: Browser.Request, lendTerminal: @Sendable (@Sendable () async throws -> Void) async throws -> Void,
+    _ answer: @Sendable (Browser.Answer) -> Void
+  ) async {
+    do {
+      let reply = try await reply(to: request, lendTerminal: lendTerminal, answer)
+      answer(.reply(request, reply))
+    } catch {
+      if Task.isCancelled { return }
+      let isTransient = (error as? EtcdError).map { [.unavailable, .deadlineExceeded].contains($0.code) } ?? false
+      let failure = ShellError(any: error)
+      let text = [failure.message, failure.cause, failure.remedy.map { "remedy: \($0)" }].compactMap(\.self)
+      answer(.reply(request, .failed(text.joined(separator: "; "), isLasting: !isTransient)))
+    }
+  }
+
+  private func reply(
+    to request: Browser.Request, lendTerminal: @Sendable (@Sendable () async throws -> Void) async throws -> Void,
+    _ answer: @Sendable (Browser.Answer) -> Void
+  ) async throws -> Browser.Reply {
+    switch request {
+    case .list(let prefix, let number): return try await names(below: prefix, number)
+    case .facts(let name, let isDirectory):
+      let range = isDirectory ? KeyRange(prefix: name) : KeyRange(key: name)
+      let response = try await etcd.range(
+        .with {
+          ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision)
+          $0.limit = isDirectory ? KeyFacts.firstCount : 0
+        })
+      return .facts(
+        isDirectory ? KeyFacts(ofDirectory: response) : KeyFacts(of: response.kvs.first, at: response.header.revision))
+    case .watch(let prefix, let start, let number): return try await follow(prefix, from: start, number, answer)
+    case .past(let key, let revision):
+      do throws(EtcdError) {
+        return .past(
+          try await etcd.range(.with { ($0.key, $0.revision) = (key, revision) }).kvs.first, isCompacted: false)
+      } catch {
+        guard error.isCompacted else { throw error }
+        return .past(nil, isCompacted: true)
+      }
+    case .leases: return .leases(try await etcd.leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
+    case .lease(let id):
+      let lease = try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (id, true) })
+      return .lease(LeaseFacts(granted: lease.grantedTtl, timeToLive: lease.ttl, keys: lease.keys, time: .zero))
+    case .revision: return .revision(try await etcd.currentRevision())
+    case .edit(let key):
+      let notes = CollectedText()
+      try await lendTerminal { [self] in try await run(["edit"], [key], notes) }
+      return .done(notes.firstError ?? "changed \(Quoting.quoted(key))")
+    case .delete(let name, let isDirectory):
+      try await run(["del", "--yes"] + (isDirectory ? ["--prefix"] : []), [name], CollectedText())
+      return .done("deleted \(Quoting.quoted(name))")
+    case .copy(let copy, let replaced):
+      if replaced == 0 {
+        let range = copy.isDirectory ? KeyRange(prefix: copy.target) : KeyRange(key: copy.target)
+        let found = try await etcd.range(
+          .with { ($0.key, $0.rangeEnd, $0.countOnly) = (range.key, range.end, true) })
+        if found.count > 0 { return .targetExists(revision: found.header.revision) }
+      }
+      // Keep a value that another client has written there meanwhile.
+      try await run(
+        ["cp", "--yes", "--if-rev", "\(replaced)"] + (copy.isDirectory ? ["--prefix"] : []),
+        [copy.source, copy.target],
+        CollectedText())
+      return .done("copied to \(Quoting.quoted(copy.target))")
+    }
+  }
+
+  private func names(below prefix: Data, _ number: Int) async throws -> Browser.Reply {
+    var lister =
+      listers[number]
+      ?? DirectoryLister(below: prefix, on: etcd, at: revision, isLive: revision == 0)
+    let names = try await lister.read()
+    // Readings that the browser has left are not continued.
+    listers = listers.filter { $0.key > number - 8 }
+    listers[number] = lister
+    return .names(names, frontier: lister.frontier, revision: lister.revision)
+  }
+
+  /// Reports changes until there are too many, or the browser follows another directory.
+  private func follow(
+    _ prefix: Data, from start: Int64, _ number: Int, _ answer: @Sendable (Browser.Answer) -> Void
+  ) async throws -> Browser.Reply {
+    watch?.cancel()
+    let range = KeyRange(prefix: prefix)
+    let stream: WatchStream
+    do throws(EtcdError) {
+      stream = try await etcd.watch(.with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, start) })
+    } catch {
+      guard error.code == .permissionDenied else { throw error }
+      // The user may read only a part of this directory, which is read again in a while instead.
+      try await Task.sleep(for: .seconds(3))
+      return .watchEnded(hasMissedSome: false)
+    }
+    watch = stream
+    return try await withTaskCancellationHandler {
+      var second = ContinuousClock.now
+      var count = 0
+      while let response = try await stream.responses.next(), !response.canceled {
+        if .now - second > .seconds(1) { (second, count) = (.now, 0) }
+        count += response.events.count
+        if count > Self.changesMax {
+          stream.cancel()
+          return .watchEnded(hasMissedSome: true)
+        }
+        if !response.events.isEmpty { answer(.events(response.events, number: number)) }
+      }
+      return .watchEnded(hasMissedSome: false)
+    } onCancel: {
+      stream.cancel()
+    }
+  }
+
+  /// Runs a command as if it were typed, so that it asks, refuses and protects as usual.
+  private func run(_ words: [String], _ keys: [Data], _ notes: CollectedText) async throws {
+    let session = invocation.session
+    let typed = words.map { Word($0) } + [Word("--")] + keys.map { Word([UInt8]($0), origin: .quoted) }
+    // The browser's keys are whole, not relative to the session's directory.
+    try await session.run(
+      session.table.parse(typed), from: Viewpoint(revision: revision), on: Console(sink: notes))
+  }
+}

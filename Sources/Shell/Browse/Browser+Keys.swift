@@ -1,0 +1,148 @@
+import Keyspace
+import ShellTerminal
+import Essentials
+import EtcdAPI
+import LineEditing
+
+extension Browser {
+  /// Handles a key.
+  mutating func press(_ key: Key) {
+    if key == .scalar("\u{3}") {
+      isFinished = true
+      return
+    }
+    (message, seeksEnd) = (nil, false)
+    switch mode {
+    case .list: pressInList(key)
+    case .value: pressInValue(key)
+    case .filtering: pressInFilter(key)
+    case .deleting(let name):
+      mode = .list
+      if key.isYes { start(.delete(name, isDirectory: isDirectory(name))) }
+    case .overwriting(let copy, let revision):
+      mode = .list
+      if key.isYes { start(.copy(copy, replacing: revision)) }
+    case .copying(let name, let entry): press(key, copying: name, to: entry)
+    case .past(let past): press(key, in: past)
+    case .leases(let table): press(key, in: table)
+    case .keys: mode = .list
+    }
+  }
+
+  private mutating func pressInList(_ key: Key) {
+    if cursor.move(by: key, count: rows.count, height: bodyHeight) {
+      (selected, seeksEnd) = (selection, key == .end || key == .scalar("G"))
+      return
+    }
+    switch key {
+    case .scalar("q"): isFinished = true
+    case _ where key.isReturn || key == .right || key == .scalar("\t"):
+      guard let name = selection else { return }
+      if isDirectory(name) { open(name) } else { mode = .value }
+    case .scalar("\u{1b}") where !filter.text.isEmpty: setFilter(TextEntry(text: ""))
+    case .left, .scalar("\u{7f}"), .scalar("\u{8}"), .scalar("\u{1b}"):
+      if let parent { open(parent, selecting: level.prefix) }
+    case .scalar("/"): mode = .filtering
+    case .scalar("l"): mode = .leases(LeaseTable())
+    case .scalar("?"): mode = .keys
+    case .scalar("r"): refresh()
+    default: pressOnEntry(key)
+    }
+  }
+
+  /// Handles the keys that do something with the selected entry.
+  private mutating func pressOnEntry(_ key: Key) {
+    guard let name = selection else { return }
+    switch key {
+    case .scalar("x"): isHex.toggle()
+    case .scalar("h"):
+      if let kv = selectedKey { mode = .past(PastValues(of: kv)) }
+    case .scalar("e"):
+      if !isDirectory(name) { start(.edit(name)) }
+    case .scalar("d"): mode = .deleting(name)
+    case .scalar("c"): mode = .copying(name, to: TextEntry(text: String(validating: name, as: UTF8.self) ?? ""))
+    default: break
+    }
+  }
+
+  private mutating func pressInValue(_ key: Key) {
+    switch key {
+    case .up, .scalar("k"): scroll -= 1
+    case .down, .scalar("j"): scroll += 1
+    case .pageUp, .scalar("\u{2}"): scroll -= valueHeight
+    case .pageDown, .scalar("\u{6}"), .scalar(" "): scroll += valueHeight
+    case .home, .scalar("g"): scroll = 0
+    case .end, .scalar("G"): scroll = document?.count ?? 0
+    case .scalar("q"), .scalar("\u{1b}"), .left, .scalar("\t"), .scalar("\u{7f}"), .scalar("\u{8}"): mode = .list
+    case .scalar("x"), .scalar("h"), .scalar("e"): pressOnEntry(key)
+    default: break
+    }
+  }
+
+  private mutating func pressInFilter(_ key: Key) {
+    if key.isReturn || key == .down || key == .up {
+      mode = .list
+    } else if key.isEscape {
+      mode = .list
+      setFilter(TextEntry(text: ""))
+    } else {
+      var entry = filter
+      entry.take(key)
+      if entry != filter { setFilter(entry) }
+    }
+  }
+
+  private mutating func press(_ key: Key, copying name: Data, to entry: TextEntry) {
+    if key.isEscape {
+      mode = .list
+    } else if key.isReturn {
+      mode = .list
+      var new = Data(entry.text.utf8)
+      if new.isEmpty { return }
+      if isDirectory(name), new.last != DirectoryPath.separator { new.append(DirectoryPath.separator) }
+      if new != name {
+        start(.copy(Copy(source: name, target: new, isDirectory: isDirectory(name)), replacing: 0))
+      }
+    } else {
+      var entry = entry
+      entry.take(key)
+      mode = .copying(name, to: entry)
+    }
+  }
+
+  private mutating func press(_ key: Key, in past: PastValues) {
+    var past = past
+    switch key {
+    case .scalar("q"), .scalar("\u{1b}"), .left, .scalar("h"), .scalar("\u{7f}"), .scalar("\u{8}"):
+      mode = .list
+      return
+    case .scalar("]"): past.scroll += 1
+    case .scalar("["): past.scroll = max(0, past.scroll - 1)
+    default:
+      if past.cursor.move(by: key, count: past.values.count, height: bodyHeight) { past.scroll = 0 }
+    }
+    mode = .past(past)
+  }
+
+  private mutating func press(_ key: Key, in table: LeaseTable) {
+    var table = table
+    switch key {
+    case .scalar("q"), .scalar("\u{1b}"), .left, .scalar("l"), .scalar("\u{7f}"), .scalar("\u{8}"):
+      mode = .list
+      return
+    case .scalar("r"): table = LeaseTable()
+    case _ where key.isReturn || key == .right:
+      // Shows the lease's first key in its directory.
+      guard let first = table.selected.flatMap({ table.facts[$0]?.keys.first }) else { return }
+      let slash = first.lastIndex(of: DirectoryPath.separator)
+      open(slash.map { $0 > 0 ? Data(first[...$0]) : Data() } ?? Data(), selecting: first)
+      return
+    default: _ = table.cursor.move(by: key, count: table.leases?.count ?? 0, height: bodyHeight)
+    }
+    mode = .leases(table)
+  }
+}
+
+extension Key {
+  fileprivate var isYes: Bool { self == .scalar("y") || self == .scalar("Y") }
+}

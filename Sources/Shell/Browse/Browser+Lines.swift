@@ -1,0 +1,260 @@
+import ShellTerminal
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// Draws the browser.
+///
+///     place and directory        entries, revision
+///     entries  |  the value of the selected one
+///     question, message or filter
+///     keys
+extension Browser {
+  private static let smallest = (columns: 40, rows: 8)
+  /// A narrower screen has no room for the value beside the list.
+  private static let narrow = 72
+
+  private enum Style {
+    static let directory = "1"
+    static let dim = TerminalStyle.dim
+    static let bad = TerminalStyle.bad
+    static let good = TerminalStyle.good
+    static let selected = "7"
+    static let changed = "1;33"
+  }
+
+  // MARK: Measures
+
+  var bodyHeight: Int { max(1, size.rows - 3) }
+  private var isNarrow: Bool { size.columns < Self.narrow }
+  private var listWidth: Int { isNarrow ? size.columns : max(38, min(size.columns * 2 / 5, 70)) }
+  private var sideWidth: Int { size.columns - listWidth - 2 }
+  /// The place for a value's lines, below its name and the facts about it.
+  var valueWidth: Int { mode == .value || isNarrow ? size.columns : sideWidth }
+  var valueHeight: Int { max(1, bodyHeight - 3) }
+
+  // MARK: The screen
+
+  var lines: [ScreenLine] {
+    guard size.columns >= Self.smallest.columns, size.rows >= Self.smallest.rows else {
+      return [
+        ScreenLine("too small: \(Self.smallest.columns)x\(Self.smallest.rows) is the least; q quits")
+          .fitted(to: size.columns)
+      ]
+    }
+    return [header] + body + [status.fitted(to: size.columns), footer.fitted(to: size.columns)]
+  }
+
+  private var isWhole: Bool { level.isComplete && search?.isComplete != false }
+
+  private var header: ScreenLine {
+    let revision = pastRevision ?? (newestRevision > 0 ? newestRevision : nil)
+    let count = "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
+    let right = ScreenLine(revision.map { "\(count)  @\($0)" } ?? "reading")
+    var left = ScreenLine("\(place)  ", Style.dim)
+    left.add(level.prefix.isEmpty ? "all keys" : Quoting.quoted(level.prefix), Style.directory)
+    return left.fitted(to: size.columns - right.columnCount - 1) + " " + right
+  }
+
+  private var body: [ScreenLine] {
+    switch mode {
+    case .value: filled(value(width: size.columns), width: size.columns)
+    case .keys: filled(Self.keyList.map { ScreenLine($0) }, width: size.columns)
+    case .past(let past): beside(versions(past), difference(past))
+    case .leases(let table): beside(leases(table), keys(of: table))
+    default: beside(entries, side)
+    }
+  }
+
+  private func filled(_ lines: [ScreenLine], width: Int) -> [ScreenLine] {
+    (0..<bodyHeight).map { ($0 < lines.count ? lines[$0] : ScreenLine()).fitted(to: width) }
+  }
+
+  private func beside(_ list: [ScreenLine], _ side: @autoclosure () -> [ScreenLine]) -> [ScreenLine] {
+    let left = filled(list, width: listWidth)
+    return isNarrow ? left : zip(left, filled(side(), width: sideWidth)).map { $0 + ScreenLine("│ ", Style.dim) + $1 }
+  }
+
+  // MARK: Entries
+
+  private var entries: [ScreenLine] {
+    if rows.isEmpty {
+      let progress = filter.text.isEmpty ? "  reading" : "  none in the first \(level.knownCount) entries"
+      return [ScreenLine(isWhole ? "  nothing here" : progress)]
+    }
+    return cursor.visible(count: rows.count, height: bodyHeight).map { entry(rows[$0], isSelected: $0 == cursor.row) }
+  }
+
+  private func entry(_ name: Data, isSelected: Bool) -> ScreenLine {
+    let facts = facts[name]
+    let (sign, style) =
+      switch marks[name]?.change {
+      case .added: ("+", Style.good)
+      case .changed: ("~", Style.changed)
+      case .deleted: ("-", Style.bad)
+      case nil: (" ", isDirectory(name) ? Style.directory : "")
+      }
+    let count = isDirectory(name) ? facts.map { Self.short($0.count) } ?? "" : ""
+    let bytes = facts.map { ($0.isEstimate ? "~" : "") + sizeText(Int64($0.size)) } ?? ""
+    let shown = name == level.prefix ? "." : Quoting.quoted(name.dropFirst(level.prefix.count))
+    var line = ScreenLine((isSelected ? ">" : " ") + sign + shown, style).fitted(to: listWidth - 16)
+    line.add(" " + Self.right(count, 6) + " " + Self.right(bytes, 7) + " ")
+    return isSelected ? line.painted(Style.selected) : line
+  }
+
+  /// A number in at most six columns: `1204`, `1.2M`.
+  private static func short(_ count: Int) -> String {
+    count < 1_000_000 ? "\(count)" : decimal(Double(count) / 1_000_000, places: 1) + "M"
+  }
+
+  private static func right(_ text: String, _ width: Int) -> String {
+    String(repeating: " ", count: max(0, width - text.columnCount)) + text
+  }
+
+  // MARK: The value
+
+  private var side: [ScreenLine] {
+    guard let name = selection else { return [] }
+    return isDirectory(name) ? contents(of: name) : value(width: sideWidth)
+  }
+
+  /// The first keys of a directory.
+  private func contents(of name: Data) -> [ScreenLine] {
+    var lines = [ScreenLine(Quoting.quoted(name), TerminalStyle.key)]
+    guard let facts = facts[name] else { return lines }
+    let about = facts.isEstimate ? "about " : ""
+    lines.append(ScreenLine("\(keyCount(facts.count)), \(about)\(sizeText(Int64(facts.size)))", Style.dim))
+    lines.append("")
+    for kv in facts.first {
+      var line = ScreenLine(Quoting.quoted(kv.key.dropFirst(name.count)), TerminalStyle.key)
+      let start = Quoting.pastable(kv.value.prefix { $0 != UInt8(ascii: "\n") })
+      line.add("  " + start)
+      lines.append(line)
+    }
+    if facts.count > facts.first.count {
+      lines.append(ScreenLine("… \(facts.count - facts.first.count) more", Style.dim))
+    }
+    return lines
+  }
+
+  private func value(width: Int) -> [ScreenLine] {
+    guard let kv = selectedKey else {
+      return selection.map { [ScreenLine(Quoting.quoted($0), TerminalStyle.key)] } ?? []
+    }
+    let facts = "\(sizeText(Int64(kv.value.count)))  revision \(kv.modRevision)  version \(kv.version)"
+    let rest = leaseOfKey.flatMap { $0.id == kv.lease ? $0.facts.remaining(at: time) : nil }
+    let lease = kv.lease == 0 ? "" : "lease \(leaseText(kv.lease))" + (rest.map { ", \($0) s left" } ?? "")
+    let heading = [
+      ScreenLine(Quoting.quoted(kv.key), TerminalStyle.key), ScreenLine(facts, Style.dim), ScreenLine(lease, Style.dim),
+    ]
+    guard let document else { return heading }
+    return heading + (scroll..<min(document.count, scroll + valueHeight)).map { ScreenLine(document[$0]) }
+  }
+
+  // MARK: Earlier values
+
+  private func versions(_ past: PastValues) -> [ScreenLine] {
+    let count = past.values.count
+    var lines = past.cursor.visible(count: count, height: bodyHeight).map { row in
+      let kv = past.values[row]
+      let isSelected = row == past.cursor.row
+      let text = "\(isSelected ? ">" : " ") @\(kv.modRevision)  version \(kv.version)"
+      return ScreenLine(text, isSelected ? Style.selected : "").fitted(to: listWidth - 10)
+        + ScreenLine(Self.right(sizeText(Int64(kv.value.count)), 8), isSelected ? Style.selected : "")
+    }
+    if lines.count < bodyHeight { lines.append(ScreenLine("  \(past.end ?? "reading")", Style.dim)) }
+    return lines
+  }
+
+  private func difference(_ past: PastValues) -> [ScreenLine] {
+    var lines = [ScreenLine(Quoting.quoted(past.key), TerminalStyle.key), ""]
+    for line in past.difference ?? [] {
+      func add(_ sign: String, _ text: Data, _ style: String = "") {
+        let lineText = sign + Quoting.pastable(text, keepsLines: true).replacing("\t", with: "    ")
+        lines += lineText.cut(to: sideWidth).map { ScreenLine($0, style) }
+      }
+      switch line {
+      case .removed(let text): add("-", text, Style.bad)
+      case .added(let text): add("+", text, Style.good)
+      case .kept(let text): add(" ", text)
+      case .skipped(let old, let new): add("@@ ", Data("-\(old) +\(new) @@".utf8), Style.dim)
+      }
+    }
+    return Array(lines.prefix(2) + lines.dropFirst(2 + past.scroll))
+  }
+
+  // MARK: Leases
+
+  private func leases(_ table: LeaseTable) -> [ScreenLine] {
+    guard let leases = table.leases else { return [ScreenLine("  reading")] }
+    if leases.isEmpty { return [ScreenLine("  no leases")] }
+    return table.cursor.visible(count: leases.count, height: bodyHeight).map { row in
+      let facts = table.facts[leases[row]]
+      let isSelected = row == table.cursor.row
+      let rest = facts.map { $0.timeToLive < 0 ? "ended" : "\($0.remaining(at: time)) s of \($0.granted)" } ?? ""
+      return ScreenLine(
+        "\(isSelected ? ">" : " ") \(leaseText(leases[row])) " + Self.right(rest, listWidth - 20),
+        isSelected ? Style.selected : "")
+    }
+  }
+
+  private func keys(of table: LeaseTable) -> [ScreenLine] {
+    guard let facts = table.selected.flatMap({ table.facts[$0] }) else { return [] }
+    return [ScreenLine("\(keyCount(facts.keys.count)) attached", Style.dim), ""]
+      + facts.keys.prefix(bodyHeight).map { ScreenLine(Quoting.quoted($0), TerminalStyle.key) }
+  }
+
+  // MARK: The last two lines
+
+  private var status: ScreenLine {
+    switch mode {
+    case .filtering: return ScreenLine("/\(filter.text)_")
+    case .deleting(let name):
+      // Without a current count, a number could be too small.
+      let count = facts[name].flatMap { $0.isStale ? nil : keyCount($0.count) } ?? "all keys"
+      let what = (isDirectory(name) ? "\(count) below " : "") + Quoting.quoted(name)
+      return ScreenLine("delete \(what)? [y/N]", Style.changed)
+    case .overwriting(let copy, _):
+      return ScreenLine("\(Quoting.quoted(copy.target)) exists: copy over it? [y/N]", Style.changed)
+    case .copying(let name, let entry): return ScreenLine("copy \(Quoting.quoted(name)) to: \(entry.text)_")
+    default: break
+    }
+    if let problem { return ScreenLine(problem, Style.bad) }
+    if let message { return ScreenLine(message) }
+    return filter.text.isEmpty ? ScreenLine() : ScreenLine("/\(filter.text)  (Esc shows all)", Style.dim)
+  }
+
+  private var footer: ScreenLine {
+    switch mode {
+    case .list: "Enter open  / filter  h history  e edit  d delete  c copy  x hex  l leases  ? q"
+    case .value: "Esc back  x hex  h history  e edit"
+    case .filtering: "Enter keep  Esc show all"
+    case .deleting: "y delete  any other key: keep"
+    case .copying: "Enter copy  Esc cancel"
+    case .overwriting: "y copy  any other key: cancel"
+    case .past: "Esc back  [ ] scroll the difference"
+    case .leases: "Esc back  Enter its first key  r read again"
+    case .keys: "any key: back"
+    }
+  }
+
+  /// The help behind `?`.
+  private static let keyList = """
+    Up Down PgUp PgDn Home End   move; also k j g G
+    Enter, Right                 open the directory, or the value in full width
+    Left, Backspace              go up
+    /                            show only entries that contain a text
+    h                            earlier values, each with its difference
+    e                            edit the value in your editor
+    d                            delete the key or directory, after a question
+    c                            copy to another name
+    x                            hexadecimal on and off
+    l                            leases with their remaining time
+    r                            read everything again
+    q, Ctrl-C                    quit
+
+    + new   ~ changed   - deleted within the last seconds
+    Sizes count only the values. ~ before a size marks an estimate.
+    """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+}

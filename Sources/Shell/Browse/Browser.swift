@@ -1,0 +1,375 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// The state of `browse`: a directory with its entries, the facts about those on the screen, and what is open above them.
+///
+/// After each input it returns requests for what the screen lacks, and for nothing else. So the cost depends on the size
+/// of the screen, not on that of the store.
+struct Browser: ScreenView {
+  enum Mode: Sendable, Equatable {
+    case list
+    /// The value fills the width.
+    case value
+    case filtering
+    /// Asks before the selected entry is deleted.
+    case deleting(Data)
+    /// Asks for the name of a copy.
+    case copying(Data, to: TextEntry)
+    /// Asks before a copy replaces what has its name.
+    case overwriting(Copy, at: Int64)
+    case past(PastValues)
+    case leases(LeaseTable)
+    case keys
+  }
+
+  /// A change that the list shows for a moment.
+  struct Mark: Sendable, Equatable {
+    enum Change: Sendable { case added, changed, deleted }
+    var change: Change
+    var time: Duration
+  }
+
+  /// How long a change stands out.
+  static let markTime = Duration.seconds(3)
+  /// The pause after an error, before the same is requested again.
+  private static let retryPause = Duration.seconds(2)
+  /// The newest revision is requested after this time, which also shows whether the cluster still answers.
+  private static let pulse = Duration.seconds(3)
+  /// Facts contain values, so those of entries that were on the screen long ago are dropped.
+  private static let factsMax = 500
+
+  // MARK: The place
+
+  /// The cluster's name.
+  let place: String
+  /// The revision that is shown; nil for the newest, which is followed.
+  let pastRevision: Int64?
+  let decodes: Bool
+
+  // MARK: The screen
+
+  var size = (columns: 80, rows: 24)
+  var time = Duration.zero
+  var mode = Mode.list
+  var isFinished = false
+  var message: String?
+  var isHex = false
+
+  // MARK: The directory
+
+  var level: Level
+  /// The entries that begin with the filter, if the directory has not been read up to them.
+  var search: Level?
+  var filter = TextEntry(text: "")
+  /// The entries that match the filter.
+  private(set) var rows: [Data] = []
+  var cursor = ListCursor()
+  /// The entry that the user has chosen. It stays selected when others appear above it.
+  var selected: Data?
+  /// True after End, until the last entry has been read or another key is pressed.
+  var seeksEnd = false
+  var facts: [Data: KeyFacts] = [:]
+  var marks: [Data: Mark] = [:]
+  /// The value of the selected key, laid out.
+  private(set) var document: Document?
+  var scroll = 0
+  var leaseOfKey: (id: Int64, facts: LeaseFacts)?
+
+  // MARK: Requests
+
+  private(set) var newestRevision: Int64 = 0
+  private(set) var problem: String?
+  private var asked: Set<Request> = []
+  /// Requests that the server has refused. They are not repeated.
+  private var refused: Set<Request> = []
+  /// Commands that the last key has started.
+  private var commands: [Request] = []
+  /// The revision of a change that arrived while the facts about its entry were being read.
+  private var changedMeanwhile: [Data: Int64] = [:]
+  private var lastAnswer = Duration.zero
+  private var pauseEnd = Duration.zero
+  private var lastNumber = 0
+  /// The key that `browse` was started with, if it may not be a directory.
+  private var wanted: Data?
+
+  /// - Parameter prefix: a directory, with or without its slash, or a key.
+  init(_ prefix: Data, place: String, at pastRevision: Int64? = nil, decodes: Bool = true) {
+    self.place = place
+    self.pastRevision = pastRevision
+    self.decodes = decodes
+    level = Level(below: DirectoryPath.prefix(of: prefix), number: 0)
+    wanted = prefix.isEmpty || prefix.last == DirectoryPath.separator ? nil : prefix
+  }
+
+  mutating func handle(_ input: ScreenInput<Answer>) -> [Request] {
+    switch input {
+    case .key(let key): press(key)
+    case .size(let columns, let rows): size = (columns, rows)
+    case .time(let now):
+      time = now
+      forgetOldMarks()
+    case .answer(let answer): take(answer)
+    }
+    settle()
+    if isFinished { return [] }
+    defer { commands = [] }
+    return commands + missing().filter { !refused.contains($0) && asked.insert($0).inserted }
+  }
+
+  mutating func start(_ command: Request) { commands.append(command) }
+
+  // MARK: - Directories
+
+  func isDirectory(_ name: Data) -> Bool { name.last == DirectoryPath.separator && name != level.prefix }
+
+  var selection: Data? { rows.indices.contains(cursor.row) ? rows[cursor.row] : nil }
+
+  /// The selected key with its value, if it has been read.
+  var selectedKey: KeyValue? {
+    guard let name = selection, !isDirectory(name) else { return nil }
+    return facts[name]?.kv
+  }
+
+  /// Opens a directory.
+  ///
+  /// - Parameter entry: the entry to select there.
+  mutating func open(_ directory: Data, selecting entry: Data? = nil) {
+    lastNumber += 1
+    level = Level(below: directory, number: lastNumber)
+    if let entry { level.expect(entry) }
+    (search, filter.text, selected, cursor) = (nil, "", entry, ListCursor())
+    (facts, marks, changedMeanwhile) = ([:], [:], [:])
+    (mode, message) = (.list, nil)
+    refused = []
+  }
+
+  /// Reads the directory again, and shows what has changed.
+  mutating func refresh() {
+    lastNumber += 1
+    level.readAgain(number: lastNumber)
+    for name in facts.keys { facts[name]!.isStale = true }
+    refused = []
+  }
+
+  /// The directory that contains this one; nil at the top.
+  var parent: Data? {
+    guard !level.prefix.isEmpty else { return nil }
+    let path = level.prefix.dropLast()
+    // The top level has no name: it also contains keys without a leading slash.
+    guard let slash = path.lastIndex(of: DirectoryPath.separator), slash > path.startIndex else { return Data() }
+    return Data(path[...slash])
+  }
+
+  mutating func setFilter(_ text: TextEntry) {
+    filter = text
+    lastNumber += 1
+    // Looks up names that have not been read yet by their beginning. With a slash, they are in a deeper directory.
+    let isCovered = level.isComplete && !text.text.contains("/")
+    search = text.text.isEmpty || isCovered ? nil : Level(below: level.prefix + text.text.utf8, number: lastNumber)
+    (selected, cursor) = (nil, ListCursor())
+  }
+
+  // MARK: - After each input
+
+  /// Updates the rows, the cursor and the document, which depend on several parts of the state.
+  private mutating func settle() {
+    let sought = Array(filter.text.utf8)
+    rows = sought.isEmpty ? level.names : level.names.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
+    if let search, !search.names.isEmpty {
+      rows = Set(rows).union(search.names).sorted { $0.lexicographicallyPrecedes($1) }
+    }
+    if seeksEnd { (selected, seeksEnd) = (rows.last, !level.isComplete) }
+    if let selected { cursor.row = rows.sortedPosition(of: selected) }
+    cursor.fit(count: rows.count, height: bodyHeight)
+    if facts.count > Self.factsMax {
+      let visible = Set(rows[cursor.visible(count: rows.count, height: bodyHeight)])
+      facts = facts.filter { visible.contains($0.key) }
+    }
+    if case .past(var past) = mode {
+      past.compare(decodes: decodes)
+      mode = .past(past)
+    }
+
+    guard let kv = selectedKey else {
+      document = nil
+      return
+    }
+    let source = Document.Source(key: kv.key, revision: kv.modRevision, columns: valueWidth, isHex: isHex)
+    if document?.source != source {
+      if document?.source.key != kv.key { scroll = 0 }
+      document = Document(kv.value, source)
+    }
+    scroll = max(0, min(scroll, document!.count - valueHeight))
+  }
+
+  private mutating func forgetOldMarks() {
+    for (name, mark) in marks where time - mark.time >= Self.markTime {
+      marks[name] = nil
+      if facts[name]?.count == 0 { forget(name) }
+    }
+  }
+
+  mutating func forget(_ name: Data) {
+    level.remove(name)
+    search?.remove(name)
+    facts[name] = nil
+  }
+
+  /// The requests for what the screen lacks.
+  private func missing() -> [Request] {
+    if time < pauseEnd { return [] }
+    var requests: [Request] = []
+    let rowsNeeded = cursor.top + 2 * bodyHeight
+    // A filter matches anywhere in a name, so the directory is read on until the screen is full.
+    let known = filter.text.isEmpty || level.knownCount == 0 ? level.knownCount : rows.count
+    if !level.isComplete, known < rowsNeeded || seeksEnd {
+      requests.append(.list(level.prefix, number: level.number))
+    }
+    if let search, !search.isComplete, search.knownCount < rowsNeeded {
+      requests.append(.list(search.prefix, number: search.number))
+    }
+    for name in rows[cursor.visible(count: rows.count, height: bodyHeight)] where facts[name]?.isStale ?? true {
+      requests.append(.facts(name, isDirectory: isDirectory(name)))
+    }
+    if pastRevision == nil {
+      if let start = level.revision { requests.append(.watch(level.prefix, from: start + 1, number: level.number)) }
+      if time - lastAnswer >= Self.pulse { requests.append(.revision) }
+    }
+    if let lease = selectedKey?.lease, lease != 0, leaseOfKey?.id != lease || leaseOfKey!.facts.isOld(at: time) {
+      requests.append(.lease(lease))
+    }
+    switch mode {
+    case .past(let past):
+      if let next = past.next, past.values.count < past.cursor.top + bodyHeight + 1 {
+        requests.append(.past(past.key, at: next))
+      }
+    case .leases(let table):
+      if table.leases == nil { requests.append(.leases) }
+      requests += table.outdated(height: bodyHeight, at: time).map { .lease($0) }
+    default: break
+    }
+    return requests
+  }
+
+  // MARK: - Answers
+
+  private mutating func take(_ answer: Answer) {
+    if case .events(let events, let number) = answer {
+      if number == level.number { for event in events { apply(event) } }
+      lastAnswer = time
+      return
+    }
+    guard case .reply(let request, let reply) = answer else { return }
+    asked.remove(request)
+    if case .failed(let text, let isLasting) = reply {
+      if request.isCommand {
+        message = text
+        return
+      }
+      message = nil
+      problem = text
+      if isLasting { refused.insert(request) } else { pauseEnd = time + Self.retryPause }
+      return
+    }
+    lastAnswer = time
+    if refused.isEmpty { problem = nil }
+    take(reply, to: request)
+  }
+
+  private mutating func take(_ reply: Reply, to request: Request) {
+    switch (request, reply) {
+    case (.list(_, let number), .names(let names, let frontier, let revision)):
+      newestRevision = max(newestRevision, revision)
+      if number == level.number {
+        level.add(names, upTo: frontier, at: revision)
+        if let wanted, level.isComplete, level.names.isEmpty, let parent {
+          open(parent, selecting: wanted)
+        }
+        if level.isComplete || !level.names.isEmpty { wanted = nil }
+      } else if number == search?.number {
+        search!.add(names, upTo: frontier, at: revision)
+      }
+    case (.facts(let name, _), .facts(var new)):
+      if let change = changedMeanwhile.removeValue(forKey: name), change > new.revision { new.isStale = true }
+      let old = facts[name]
+      // A watch that paused has missed this change.
+      if let old, old.count != new.count || old.kv?.modRevision != new.kv?.modRevision, marks[name] == nil {
+        marks[name] = Mark(change: new.count == 0 ? .deleted : .changed, time: time)
+      }
+      facts[name] = new
+      if new.count == 0, marks[name] == nil { forget(name) }
+    case (.watch(_, _, let number), .watchEnded(let hasMissedSome)):
+      guard number == level.number else { return }
+      if hasMissedSome {
+        message = "too many changes to follow: shown every few seconds"
+        pauseEnd = time + Self.retryPause
+      }
+      refresh()
+    case (.revision, .revision(let revision)): newestRevision = max(newestRevision, revision)
+    case (.lease(let id), .lease(var lease)):
+      lease.time = time
+      if selectedKey?.lease == id { leaseOfKey = (id, lease) }
+      if case .leases(var table) = mode {
+        table.facts[id] = lease
+        mode = .leases(table)
+      }
+    case (.leases, .leases(let leases)):
+      if case .leases(var table) = mode {
+        table.leases = leases
+        mode = .leases(table)
+      }
+    case (.past(let key, _), .past(let kv, let isCompacted)):
+      if case .past(var past) = mode, past.key == key {
+        if isCompacted { past.endAtCompaction() } else { past.add(kv) }
+        mode = .past(past)
+      }
+    case (.copy(let copy, _), .targetExists(let revision)):
+      // If the user is busy elsewhere by now, the next key is no answer.
+      if mode == .list {
+        mode = .overwriting(copy, at: revision)
+      } else {
+        message = "\(Quoting.quoted(copy.target)) exists: nothing was copied"
+      }
+    case (_, .done(let text)): message = text
+    default: break
+    }
+  }
+
+  private mutating func apply(_ event: Event) {
+    newestRevision = max(newestRevision, event.kv.modRevision)
+    // The filter may show the key in another place than the directory.
+    var entries: [Data: Bool] = [:]
+    if let (name, isNew) = level.entry(of: event) { entries[name] = isNew }
+    if let (name, isNew) = search?.entry(of: event) { entries[name] = isNew && entries[name] != false }
+    for (name, isNew) in entries {
+      if asked.contains(.facts(name, isDirectory: isDirectory(name))) { changedMeanwhile[name] = event.kv.modRevision }
+      if var known = facts[name], event.kv.modRevision > known.revision {
+        if isDirectory(name) {
+          known.countChange(event)
+        } else {
+          known = KeyFacts(of: event.type == .put ? event.kv : nil, at: known.revision)
+        }
+        facts[name] = known
+      }
+      let isGone = event.type == .delete && facts[name]?.count ?? 1 == 0
+      marks[name] = Mark(change: isGone ? .deleted : isNew ? .added : .changed, time: time)
+    }
+  }
+}
+
+extension Data {
+  /// True if the text occurs anywhere. Ignores the case of ASCII letters.
+  func containsText(_ text: [UInt8]) -> Bool {
+    func lower(_ byte: UInt8) -> UInt8 { (0x41...0x5a).contains(byte) ? byte | 0x20 : byte }
+    return withUnsafeBytes { bytes in
+      guard bytes.count >= text.count else { return false }
+      return (0...(bytes.count - text.count)).contains { start in
+        text.indices.allSatisfy { lower(bytes[start + $0]) == lower(text[$0]) }
+      }
+    }
+  }
+}

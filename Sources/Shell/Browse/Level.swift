@@ -1,0 +1,109 @@
+import Keyspace
+import Essentials
+import EtcdAPI
+
+/// The entries directly below a prefix, as far as they have been read, in key order.
+///
+///     names      /a/1  /a/2  /a/db/        /a/web/ …
+///     frontier                      ^      up to here every name is known
+///
+/// The names stay while the level is read again; those that are not found any more go when the frontier passes them.
+struct Level: Sendable, Equatable {
+  /// A directory with its slash, or a directory and the beginning of a name.
+  let prefix: Data
+  /// Distinguishes this reading from earlier ones of the same prefix.
+  private(set) var number: Int
+  private(set) var names: [Data] = []
+  /// Nil if every name is known.
+  private(set) var frontier: Data? = Data()
+  /// The revision of the first read; nil before it.
+  private(set) var revision: Int64?
+  /// Names from the last reading that this one has not found yet.
+  private var unconfirmed: Set<Data> = []
+
+  init(below prefix: Data, number: Int) {
+    self.prefix = prefix
+    self.number = number
+  }
+
+  var isComplete: Bool { frontier == nil }
+
+  /// The number of names before the frontier.
+  var knownCount: Int { frontier.map { position(of: $0) } ?? names.count }
+
+  /// Starts a new reading.
+  mutating func readAgain(number: Int) {
+    self.number = number
+    unconfirmed = Set(names)
+    frontier = Data()
+    revision = nil
+  }
+
+  /// Adds the names that a read has found.
+  mutating func add(_ found: [Data], upTo frontier: Data?, at revision: Int64) {
+    unconfirmed.subtract(found)
+    merge(found)
+    let gone = unconfirmed.filter { name in frontier.map { name.lexicographicallyPrecedes($0) } ?? true }
+    if !gone.isEmpty {
+      names.removeAll { gone.contains($0) }
+      unconfirmed.subtract(gone)
+    }
+    self.frontier = frontier
+    self.revision = self.revision ?? revision
+  }
+
+  /// The entry to which a changed key belongs. Adds it if it is new.
+  ///
+  /// - Returns: nil if the entry belongs to the part that has not been read yet.
+  mutating func entry(of event: Event) -> (name: Data, isNew: Bool)? {
+    guard event.kv.key.starts(with: prefix) else { return nil }
+    let name = DirectoryPath.entry(of: event.kv.key, below: prefix).name
+    let position = position(of: name)
+    if position < names.count, names[position] == name { return (name, false) }
+    let isRead = frontier.map { name.lexicographicallyPrecedes($0) } ?? true
+    guard event.type == .put, isRead else { return nil }
+    names.insert(name, at: position)
+    return (name, true)
+  }
+
+  /// Adds a name wherever it stands. It stays unless reading on shows that it is gone.
+  mutating func expect(_ name: Data) {
+    merge([name])
+    unconfirmed.insert(name)
+  }
+
+  mutating func remove(_ name: Data) {
+    let position = position(of: name)
+    if position < names.count, names[position] == name { names.remove(at: position) }
+  }
+
+  /// The position of a name, or of the next one if it is missing.
+  func position(of name: Data) -> Int { names.sortedPosition(of: name) }
+
+  private mutating func merge(_ found: [Data]) {
+    if let first = found.first, names.last.map({ $0.lexicographicallyPrecedes(first) }) ?? true {
+      names += found
+      return
+    }
+    if found.count < 8 {
+      for name in found {
+        let position = position(of: name)
+        if position == names.count || names[position] != name { names.insert(name, at: position) }
+      }
+      return
+    }
+    names = Set(names).union(found).sorted { $0.lexicographicallyPrecedes($1) }
+  }
+}
+
+extension [Data] {
+  /// The position of a key in a sorted list, or of the next one if it is missing.
+  func sortedPosition(of key: Data) -> Int {
+    var (low, high) = (0, count)
+    while low < high {
+      let middle = (low + high) / 2
+      if self[middle].lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
+    }
+    return low
+  }
+}

@@ -1,0 +1,59 @@
+import ShellTerminal
+import Essentials
+import EtcdAPI
+import ShellOutput
+
+/// The earlier values of a key, from the newest back, as far as they have been read.
+///
+/// Each is found by one read at the revision before the next one. So nothing but these values is read, while a watch from
+/// the start would make the server read the history of all keys.
+struct PastValues: Sendable, Equatable {
+  let key: Data
+  private(set) var values: [KeyValue]
+  /// The reason why there are no older values; nil if there may be some.
+  private(set) var end: String?
+  var cursor = ListCursor()
+  var scroll = 0
+  /// The difference between the selected value and the one before it; nil until both have been read.
+  private(set) var difference: [LineDifference.Line]?
+  /// The selected row, and the number of values at the time of the comparison.
+  private var compared: Compared?
+
+  private struct Compared: Sendable, Equatable {
+    var row: Int
+    var count: Int
+  }
+
+  init(of kv: KeyValue) {
+    key = kv.key
+    values = []
+    add(kv)
+  }
+
+  /// The revision at which the next older value can be read; nil if there is none.
+  var next: Int64? { end == nil ? values.last.map { $0.modRevision - 1 } : nil }
+
+  mutating func add(_ kv: KeyValue?) {
+    if let kv { values.append(kv) }
+    if kv == nil || kv?.version == 1 { end = "created here; `log` looks further" }
+  }
+
+  mutating func endAtCompaction() { end = "older revisions were compacted" }
+
+  /// Brings the difference up to date.
+  mutating func compare(decodes: Bool) {
+    let row = cursor.row
+    let current = Compared(row: row, count: values.count)
+    if compared == current { return }
+    compared = current
+    // The value before may not have been read yet.
+    guard row + 1 < values.count || end != nil else { return difference = nil }
+    let value = values[row].value
+    if row + 1 < values.count {
+      let (before, after) = LineDifference.comparable(values[row + 1].value, value, decodes: decodes)
+      difference = LineDifference.lines(from: before, to: after)
+    } else {
+      difference = LineDifference.lines(from: nil, to: decodes ? Data(readable(value).utf8) : value)
+    }
+  }
+}

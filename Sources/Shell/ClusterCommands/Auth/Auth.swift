@@ -1,0 +1,67 @@
+import ShellCore
+import EtcdAPI
+
+extension Command {
+  package static let authEnable = Command(
+    "auth enable", group: .auth, summary: "Enables authentication", flags: [Confirmation.yes],
+    details: """
+      From then on, clients must authenticate. Needs a user root, and gives it the role root if it does not have it.
+      At the prompt, asks if it would lock out this session.
+      """,
+    examples: ["user add root --new-user-password secret", "auth enable"], effects: .administers,
+    wordsMessage: "auth enable command does not accept any arguments"
+  ) { invocation in
+    let (etcd, session) = (invocation.etcd, invocation.session)
+    // The prompt of an embedded node is always root.
+    if !session.node.isEmbedded, session.connection.user == nil {
+      let question = "this session has no user, and is locked out until `login root`. enable authentication?"
+      guard try await invocation.isConfirmed(question) else { return }
+    }
+    do throws(EtcdError) {
+      _ = try await etcd.authEnable(AuthEnableRequest())
+    } catch  where error.message == EtcdError.rootRoleMissing {
+      try await etcd.giveRootRole()
+      _ = try await etcd.authEnable(AuthEnableRequest())
+    } catch  where error.message == EtcdError.rootUserMissing {
+      throw error.explained(remedy: "user add root")
+    }
+    invocation.showLine("Authentication Enabled")
+  }
+
+  package static let authDisable = Command(
+    "auth disable", group: .auth, summary: "Disables authentication", examples: ["auth disable"], effects: .administers,
+    wordsMessage: "auth disable command does not accept any arguments"
+  ) { invocation in
+    _ = try await invocation.etcd.authDisable(AuthDisableRequest())
+    invocation.showLine("Authentication Disabled")
+  }
+
+  package static let authStatus = Command(
+    "auth status", group: .auth, summary: "Returns authentication status", examples: ["auth status"],
+    wordsMessage: "auth status command does not accept any arguments"
+  ) { invocation in
+    try invocation.checkFormat(for: .users)
+    try await invocation.show(.authStatus(try await invocation.etcd.authStatus(AuthStatusRequest())))
+  }
+}
+
+extension EtcdError {
+  fileprivate static let rootUserMissing = "etcdserver: root user does not exist"
+  fileprivate static let rootRoleMissing = "etcdserver: root user does not have root role"
+  fileprivate static let roleExists = "etcdserver: role name already exists"
+}
+
+extension Etcd {
+  fileprivate func giveRootRole() async throws(EtcdError) {
+    do throws(EtcdError) {
+      _ = try await roleAdd(.with { $0.name = "root" })
+    } catch  where error.message == EtcdError.roleExists {
+      // The role exists; the user just wasn't given it.
+    }
+    _ = try await userGrantRole(
+      .with {
+        $0.user = "root"
+        $0.role = "root"
+      })
+  }
+}

@@ -1,0 +1,82 @@
+import Keyspace
+import ShellCore
+import AccessControl
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  private static let prefix = Flag.scope("prefix", "every key with this prefix")
+  private static let fromKey = Flag.scope("from-key", "every key from this one on")
+
+  package static let can = Command(
+    "can", group: .auth, summary: "Checks whether a user may read or write a key",
+    parameters: [
+      Parameter("user", .user), Parameter("right", .choice(["read", "write"])), Parameter("key", .key),
+      Parameter("endkey", .key, optional: true),
+    ],
+    flags: [prefix, fromKey],
+    details: """
+      Applies the server's rules to the user's current roles, and names the role that permits it. Exit status 1 when
+      the answer is no.
+      """,
+    examples: [
+      "user add alice --no-password", "role add app", "role grant-permission app read /app/ --prefix",
+      "user grant-role alice app", "can alice read /app/port",
+    ]
+  ) { invocation in
+    let user = invocation.words[0].text
+    let range = try invocation.permittedRange(at: 2, isPrefix: invocation[prefix], isFromKey: invocation[fromKey])
+    let question = AccessQuestion(right: invocation.words[1].text == "read" ? .read : .write, range: range)
+    let etcd = invocation.etcd
+    let names = try await etcd.userGet(.with { $0.name = user }).roles
+    var roles: [AuthRole] = []
+    // The root role permits everything by its name, and need not exist.
+    for name in names where name != "root" {
+      let permissions = try await etcd.roleGet(.with { $0.role = name }).perm
+      roles.append(
+        .with {
+          $0.name = Data(name.utf8)
+          $0.keyPermission = permissions
+        })
+    }
+    await invocation.warnIfAuthenticationIsDisabled()
+    let answer = question.answer(for: user, with: names, roles)
+    invocation.showLine(answer.text)
+    if !answer.isYes { throw ExitAfterReport(status: ExitStatus.error) }
+  }
+}
+
+/// Decides whether a user's roles permit access to a range of keys.
+struct AccessQuestion {
+  var right: AccessRules.Right
+  var range: KeyRange
+
+  /// - Parameters:
+  ///   - names: all roles of the user.
+  ///   - roles: the user's roles that have permissions.
+  func answer(for user: String, with names: [String], _ roles: [AuthRole]) -> (isYes: Bool, text: String) {
+    if names.contains("root") { return (true, "yes: the role root permits everything") }
+    for role in roles where isPermitted([role]) {
+      return (true, "yes: the role \(String(decoding: role.name, as: UTF8.self)) permits it")
+    }
+    let list = names.joined(separator: ", ")
+    if isPermitted(roles) { return (true, "yes: the roles \(list) permit it together") }
+    if names.isEmpty { return (false, "no: \(user) has no role") }
+    return (false, "no: \(names.count == 1 ? "the role \(list) does" : "the roles \(list) do") not permit it")
+  }
+
+  private func isPermitted(_ roles: [AuthRole]) -> Bool {
+    let user = AuthUser.with {
+      $0.name = Data("user".utf8)
+      $0.roles = roles.map { String(decoding: $0.name, as: UTF8.self) }
+    }
+    let rules = AccessRules(isEnabled: true, revision: 1, users: [user], roles: roles)
+    do throws(EtcdError) {
+      try rules.check(right, key: range.key, rangeEnd: range.end, of: "user", authRevision: 1)
+      return true
+    } catch {
+      return false
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  private static let password = Flag.secret(
+    .password, "password", "the password, for scripts; lines that contain one are not kept in the history")
+
+  package static let login = Command(
+    "login", group: .auth, summary: "Switches to another user", parameters: [.account("user")],
+    flags: [password],
+    details: """
+      Asks for the password without showing it. Stops the previous user's background watches.
+      """,
+    examples: ["login alice"], place: .session
+  ) { invocation in
+    let session = invocation.session
+    let word = invocation.words[0]
+    if session.node.isEmbedded {
+      throw ShellError(
+        "the embedded node needs no login", remedy: "connect ENDPOINTS, then login",
+        status: ExitStatus.badFeature)
+    }
+    var connection = session.connection
+    connection.endpoints = session.etcd.endpoints
+    connection.password = invocation.given(password)
+    connection.setUser(word.text)
+    let user = connection.user ?? ""
+    if user.isEmpty { throw ShellError.badArguments("empty user name is not allowed", at: word) }
+    if connection.password == nil {
+      connection.password = try await session.input.nextSecret(prompt: "Password for \(user): ")
+    }
+    guard connection.password != nil else {
+      throw ShellError.badArguments(
+        "user \(user) has no password", remedy: "login \(user) --password PASSWORD", at: word)
+    }
+    try await session.connect(by: connection, changesOnlyUser: true)
+    invocation.console.writeErrorLine("logged in as \(user)")
+    await invocation.warnIfAuthenticationIsDisabled()
+  }
+}
+
+extension Invocation {
+  /// Reports that authentication is off. etcd 3.4 cannot report its status.
+  func warnIfAuthenticationIsDisabled() async {
+    guard let status = try? await session.etcd.authStatus(AuthStatusRequest()), !status.enabled else { return }
+    console.writeErrorLine(Connection.authenticationIsDisabled)
+  }
+}

@@ -1,0 +1,142 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  package static let roleAdd = Command(
+    "role add", group: .auth, summary: "Adds a new role", parameters: [Parameter("role", .role)],
+    examples: ["role add app"], effects: .administers,
+    wordsMessage: "role add command requires role name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let name = invocation.words[0].text
+    let response = try await invocation.etcd.roleAdd(.with { $0.name = name })
+    try await invocation.show(.accessChange("Role \(name) created", response.header))
+  }
+
+  package static let roleDelete = Command(
+    "role delete", group: .auth, summary: "Deletes a role", parameters: [Parameter("role", .role)],
+    examples: ["role add app", "role delete app"], effects: .administers,
+    wordsMessage: "role delete command requires role name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let name = invocation.words[0].text
+    let response = try await invocation.etcd.roleDelete(.with { $0.role = name })
+    try await invocation.show(.accessChange("Role \(name) deleted", response.header))
+  }
+
+  package static let roleGet = Command(
+    "role get", group: .auth, summary: "Gets detailed information of a role", parameters: [Parameter("role", .role)],
+    examples: ["role add app", "role grant-permission app read /app/ --prefix", "role get app"],
+    wordsMessage: "role get command requires role name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let name = invocation.words[0].text
+    try await invocation.show(.roleGet(name: name, try await invocation.etcd.roleGet(.with { $0.role = name })))
+  }
+
+  package static let roleList = Command(
+    "role list", group: .auth, summary: "Lists all roles", examples: ["role list"],
+    wordsMessage: "role list command requires no arguments"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    try await invocation.show(.roleList(try await invocation.etcd.roleList(AuthRoleListRequest())))
+  }
+
+  fileprivate static let prefix = Flag.scope("prefix", "the permission is for all keys with this prefix")
+  fileprivate static let fromKey = Flag.scope(
+    "from-key", "the permission is for all keys that are greater than or equal to the given key using byte compare")
+
+  package static let roleGrantPermission = Command(
+    "role grant-permission", group: .auth, summary: "Grants a key to a role",
+    parameters: [
+      Parameter("role", .role), Parameter("permission", .text), Parameter("key", .key),
+      Parameter("endkey", .key, optional: true),
+    ],
+    flags: [prefix, fromKey],
+    details: "The permission is read, write or readwrite. An endkey extends it to every key before that one.",
+    examples: ["role add app", "role grant-permission app readwrite /app/ --prefix"], effects: .administers,
+    wordsMessage: "role grant command requires role name, permission type, and key [endkey] as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let name = invocation.words[0].text
+    let permission = try invocation.permission()
+    let response = try await invocation.etcd.roleGrantPermission(
+      .with {
+        $0.name = name
+        $0.perm = permission
+      })
+    try await invocation.show(.accessChange("Role \(name) updated", response.header))
+  }
+
+  package static let roleRevokePermission = Command(
+    "role revoke-permission", group: .auth, summary: "Revokes a key from a role",
+    parameters: [Parameter("role", .role), Parameter("key", .key), Parameter("endkey", .key, optional: true)],
+    flags: [prefix, fromKey],
+    details: "Give the key and endkey as they were granted.",
+    examples: [
+      "role add app", "role grant-permission app read /app/ --prefix", "role revoke-permission app /app/ --prefix",
+    ], effects: .administers,
+    wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let name = invocation.words[0].text
+    let range = try invocation.permittedRange(at: 1, isPrefix: invocation[prefix], isFromKey: invocation[fromKey])
+    let response = try await invocation.etcd.roleRevokePermission(
+      .with {
+        $0.role = name
+        $0.key = range.key
+        $0.rangeEnd = range.end
+      })
+    // As in etcdctl, the message shows the key as typed, even an empty one that stands for a zero byte.
+    let (key, end) = (invocation.shown(Data(invocation.words[1].bytes)), invocation.shown(range.end))
+    let what =
+      switch range.end {
+      case Data(): "key \(key)"
+      case Data([0]): "range [\(key), <open ended>"
+      default: "range [\(key), \(end))"
+      }
+    try await invocation.show(.accessChange("Permission of \(what) is revoked from role \(name)", response.header))
+  }
+}
+
+extension Invocation {
+  fileprivate func permission() throws(ShellError) -> AuthPermission {
+    var permission = AuthPermission()
+    switch words[1].text.uppercased() {
+    case "READ": permission.permType = .read
+    case "WRITE": permission.permType = .write
+    case "READWRITE": permission.permType = .readwrite
+    default:
+      throw .badArguments(
+        "invalid permission type: \(words[1].shown)", remedy: "one of read, write, readwrite", at: words[1])
+    }
+    let range = try permittedRange(at: 2, isPrefix: self[Command.prefix], isFromKey: self[Command.fromKey])
+    permission.key = range.key
+    permission.rangeEnd = range.end
+    return permission
+  }
+
+  /// The range that the words from `index` on name. An empty key stands for a zero byte, the first possible key.
+  func permittedRange(at index: Int, isPrefix: Bool, isFromKey: Bool) throws(ShellError) -> KeyRange {
+    let key = Data(words[index].bytes)
+    let end = words.count > index + 1 ? words[index + 1] : nil
+    if let end, !key.isEmpty {
+      for (name, isSet) in [("prefix", isPrefix), ("from-key", isFromKey)] where isSet {
+        throw .badArguments("unexpected endkey argument with --\(name) flag", at: end)
+      }
+      return KeyRange(key: key, end: Data(end.bytes))
+    }
+    if isPrefix, isFromKey { throw .badArguments("--from-key and --prefix flags are mutually exclusive") }
+    if key.isEmpty { return isPrefix || isFromKey ? .all : KeyRange(key: Data([0])) }
+    if isPrefix { return KeyRange(prefix: key) }
+    return isFromKey ? KeyRange(from: key) : KeyRange(key: key)
+  }
+
+  /// Bytes as part of a sentence.
+  fileprivate func shown(_ bytes: Data) -> String {
+    isForPerson ? terminalStyle.text(ofKey: bytes) : String(decoding: bytes, as: UTF8.self)
+  }
+}

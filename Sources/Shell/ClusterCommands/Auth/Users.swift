@@ -1,0 +1,166 @@
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  fileprivate static let isInteractive = Flag.bool(
+    "interactive", default: true, "ask for the password; false reads it from standard input")
+  fileprivate static let newPassword = Flag.secret(.password, "new-user-password", "the password")
+  fileprivate static let noPassword = Flag.bool(
+    "no-password", "a user without a password, identified by the common name of a certificate")
+
+  package static let userAdd = Command(
+    "user add", group: .auth, summary: "Adds a new user", parameters: [.account("name")],
+    flags: [isInteractive, newPassword, noPassword],
+    details: """
+      Asks for the password without showing it, unless it is given as NAME:PASSWORD or by a flag. Lines that contain a
+      password are not kept in the history. A one-shot also reads it from a pipe, twice as at the prompt:
+      printf 'pw\\npw\\n' | etch user add alice.
+      """,
+    examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
+    wordsMessage: "user add command requires user name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let request = try await invocation.userAddRequest()
+    let response = try await invocation.etcd.userAdd(request)
+    try await invocation.show(.accessChange("User \(request.name) created", response.header))
+  }
+
+  package static let userDelete = Command(
+    "user delete", group: .auth, summary: "Deletes a user", parameters: [Parameter("name", .user)],
+    examples: ["user add alice --no-password", "user delete alice"], effects: .administers,
+    wordsMessage: "user delete command requires user name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let name = invocation.words[0].text
+    let response = try await invocation.etcd.userDelete(.with { $0.name = name })
+    try await invocation.show(.accessChange("User \(name) deleted", response.header))
+  }
+
+  private static let isDetailed = Flag.bool("detail", "show permissions of roles granted to the user")
+
+  package static let userGet = Command(
+    "user get", group: .auth, summary: "Gets detailed information of a user", parameters: [Parameter("name", .user)],
+    flags: [isDetailed],
+    examples: ["user add alice --no-password", "user get alice --detail"],
+    wordsMessage: "user get command requires user name as its argument"
+  ) { invocation in
+    let isDetailed = invocation[isDetailed]
+    try invocation.checkFormat(for: isDetailed ? .plain : .users)
+    let name = invocation.words[0].text
+    let response = try await invocation.etcd.userGet(.with { $0.name = name })
+    guard isDetailed else { return try await invocation.show(.userGet(name: name, response)) }
+    // etcdctl prints the name as text in every format.
+    invocation.showLine("User: \(name)")
+    for role in response.roles {
+      invocation.showLine("")
+      try await invocation.show(.roleGet(name: role, try await invocation.etcd.roleGet(.with { $0.role = role })))
+    }
+  }
+
+  package static let userList = Command(
+    "user list", group: .auth, summary: "Lists all users", examples: ["user list"],
+    wordsMessage: "user list command requires no arguments"
+  ) { invocation in
+    try invocation.checkFormat(for: .users)
+    try await invocation.show(.userList(try await invocation.etcd.userList(AuthUserListRequest())))
+  }
+
+  package static let userPassword = Command(
+    "user passwd", group: .auth, summary: "Changes password of user", parameters: [.account("name")],
+    flags: [isInteractive],
+    details: "Asks for the password without showing it; --interactive=false reads it from standard input.",
+    examples: ["user passwd alice"], effects: .administers,
+    wordsMessage: "user passwd command requires user name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let name = invocation.words[0].text
+    let password = try await invocation.newPassword(of: name)
+    let response = try await invocation.etcd.userChangePassword(
+      .with {
+        $0.name = name
+        $0.password = password
+      })
+    try await invocation.show(.accessChange("Password updated", response.header))
+  }
+
+  package static let userGrantRole = Command(
+    "user grant-role", group: .auth, summary: "Grants a role to a user",
+    parameters: [Parameter("name", .user), Parameter("role", .role)],
+    examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], effects: .administers,
+    wordsMessage: "user grant command requires user name and role name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let (user, role) = (invocation.words[0].text, invocation.words[1].text)
+    let response = try await invocation.etcd.userGrantRole(
+      .with {
+        $0.user = user
+        $0.role = role
+      })
+    try await invocation.show(.accessChange("Role \(role) is granted to user \(user)", response.header))
+  }
+
+  package static let userRevokeRole = Command(
+    "user revoke-role", group: .auth, summary: "Revokes a role from a user",
+    parameters: [Parameter("name", .user), Parameter("role", .role)],
+    examples: [
+      "user add alice --no-password", "role add app", "user grant-role alice app", "user revoke-role alice app",
+    ], effects: .administers, wordsMessage: "user revoke-role requires user name and role name as its argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let (user, role) = (invocation.words[0].text, invocation.words[1].text)
+    let response = try await invocation.etcd.userRevokeRole(
+      .with {
+        $0.name = user
+        $0.role = role
+      })
+    try await invocation.show(.accessChange("Role \(role) is revoked from user \(user)", response.header))
+  }
+}
+
+extension Invocation {
+  private var isAddingUser: Bool { command.name == Command.userAdd.name }
+
+  fileprivate func userAddRequest() async throws -> AuthUserAddRequest {
+    var request = AuthUserAddRequest()
+    request.name = words[0].text
+    request.options = AuthUserAddOptions()
+    if self[Command.noPassword] {
+      request.options.noPassword = true
+    } else if !self[Command.newPassword].isEmpty {
+      request.password = self[Command.newPassword]
+    } else if let colon = request.name.firstIndex(of: ":") {
+      request.password = String(request.name[request.name.index(after: colon)...])
+      request.name = String(request.name[..<colon])
+      if request.name.isEmpty { throw ShellError.badArguments("empty user name is not allowed", at: words[0]) }
+    } else {
+      request.password = try await newPassword(of: request.name)
+    }
+    return request
+  }
+
+  /// Asks for a password twice, or reads the next word of the input with `--interactive=false`.
+  fileprivate func newPassword(of user: String) async throws -> String {
+    if !self[Command.isInteractive] {
+      let input = session.input
+      if input.isTyped { return try await input.nextSecret(prompt: "") ?? "" }
+      // Input that never came must not leave an account that anyone can open.
+      guard let line = try await input.nextLine(prompt: "") else {
+        throw ShellError.badArguments(
+          "empty password", cause: "standard input is empty",
+          remedy: isAddingUser ? "for a user without a password, give --no-password" : nil, at: words[0])
+      }
+      return String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first.map(String.init) ?? ""
+    }
+    guard let password = try await session.input.nextSecret(prompt: "Password of \(user): "), !password.isEmpty else {
+      throw ShellError.badArguments(
+        "empty password",
+        remedy: isAddingUser
+          ? "type one, or give --new-user-password PASSWORD, or --no-password for a user identified by a certificate"
+          : "type one, or give --interactive=false and the password on standard input", at: words[0])
+    }
+    let repeated = try await session.input.nextSecret(prompt: "Type password of \(user) again for confirmation: ")
+    guard repeated == password else { throw ShellError.badArguments("given passwords are different", at: words[0]) }
+    return password
+  }
+}

@@ -1,0 +1,165 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let endpointHealth = Command(
+    "endpoint health", group: .health, summary: "Checks the healthiness of endpoints", flags: [EndpointFlags.cluster],
+    details: """
+      An endpoint is healthy when it answers a linearizable read and no alarm is raised. Checks all endpoints at once.
+      Exit status 1 if any is unhealthy.
+      """,
+    examples: ["endpoint health"]
+  ) { invocation in
+    try invocation.checkFormat(for: .endpoints)
+    let etcd = invocation.etcd
+    let results = try await invocation.eachEndpoint { await etcd.health(of: $0) }
+    if invocation.format == .simple {
+      for health in results {
+        guard let error = health.error else { continue }
+        invocation.console.writeErrorLine("\(health.endpoint) is unhealthy: failed to commit proposal: \(error)")
+      }
+    }
+    try await invocation.show(.endpointHealth(results))
+    if results.contains(where: { !$0.isHealthy }) { throw ShellError("unhealthy cluster") }
+  }
+
+  package static let endpointStatus = Command(
+    "endpoint status", group: .health, summary: "Prints out the status of endpoints", flags: [EndpointFlags.cluster],
+    details: """
+      One line for each endpoint: endpoint, ID, version, db size, is leader, is learner, raft term, raft index, raft
+      applied index, errors.
+
+      The embedded node's only database file is its last checkpoint. Its db size is that of the file, or of the keys
+      and values if they are larger. A checkpoint that could not be written is listed among the errors; until the next
+      one succeeds, the log keeps all writes.
+      """,
+    examples: ["endpoint status"]
+  ) { invocation in
+    try invocation.checkFormat(for: .endpoints)
+    let etcd = invocation.etcd
+    let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointStatus, EndpointFailure> in
+      do throws(EtcdError) {
+        return .success(
+          EndpointStatus(endpoint: endpoint, status: try await etcd.status(StatusRequest(), at: endpoint)))
+      } catch {
+        return .failure(EndpointFailure(endpoint: endpoint, error: error))
+      }
+    }
+    let failures = invocation.reportFailures("status", of: results)
+    try await invocation.show(.endpointStatus(results.compactMap { try? $0.get() }))
+    if let failure = failures.last { throw failure }
+  }
+
+  private static let revision = Flag.revision("rev", "maximum revision to hash (default: all revisions)")
+
+  package static let endpointHashKV = Command(
+    "endpoint hashkv", group: .health, summary: "Prints the KV history hash for each endpoint",
+    flags: [EndpointFlags.cluster, revision],
+    details: "Members with the same data up to a revision report the same hash for it.", examples: ["endpoint hashkv"]
+  ) { invocation in
+    try invocation.checkFormat(for: .endpoints)
+    let etcd = invocation.etcd
+    let revision = try await invocation.revision(of: revision)
+    let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointHashKV, EndpointFailure> in
+      do throws(EtcdError) {
+        var hash = try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint)
+        // The output follows the server's release. etch sends this field of 3.6, but scripts expect the columns of 3.5.
+        if hash.hashRevision != 0, let status = try? await etcd.status(StatusRequest(), at: endpoint),
+          MinorVersion(status.version) == .etcd35
+        {
+          hash.hashRevision = 0
+        }
+        return .success(EndpointHashKV(endpoint: endpoint, hash: hash))
+      } catch {
+        return .failure(EndpointFailure(endpoint: endpoint, error: error))
+      }
+    }
+    let failures = invocation.reportFailures("hash", of: results)
+    let hashes = results.compactMap { try? $0.get() }
+    try await invocation.show(.endpointHashKV(hashes))
+    // Someone may replace the member whose hash differs.
+    let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
+    if spans.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
+      let other = revision == 0 ? "give --rev" : "leave out --rev, or give a later one"
+      invocation.console.writeErrorLine(
+        "warning: these hashes cover different revisions, so they can't be compared; \(other)")
+    }
+    if let failure = failures.last { throw failure }
+  }
+}
+
+enum EndpointFlags {
+  static let cluster = Flag.bool("cluster", "use all endpoints from the cluster member list")
+}
+
+/// An endpoint that did not answer.
+struct EndpointFailure: Error, Sendable {
+  var endpoint: String
+  var error: EtcdError
+}
+
+extension Etcd {
+  /// The addresses at which to ask a member. An embedded member may have none: it is then known by its name, and a
+  /// single one by the only endpoint there is.
+  func addresses(of member: Member, among members: [Member]) -> [String] {
+    if !member.clientUrls.isEmpty { return member.clientUrls }
+    return members.count == 1 ? endpoints : endpoints.filter { $0 == member.name }
+  }
+
+  /// Reads a key through one endpoint, as etcdctl does, and checks for alarms.
+  func health(of endpoint: String) async -> EndpointHealth {
+    let start = ContinuousClock.now
+    do throws(EtcdError) {
+      _ = try await range(.with { $0.key = Data("health".utf8) }, at: endpoint)
+    } catch {
+      // A refused read is an answer as well.
+      guard error.code == .permissionDenied else {
+        return EndpointHealth(endpoint: endpoint, took: .now - start, error: error.message)
+      }
+    }
+    let took = ContinuousClock.now - start
+    do throws(EtcdError) {
+      let alarms = try await alarm(.with { $0.action = .get }).alarms
+      let names = alarms.map { $0.alarm.name + " " }.joined()
+      return EndpointHealth(endpoint: endpoint, took: took, error: alarms.isEmpty ? nil : "Active Alarm(s): \(names)")
+    } catch {
+      return EndpointHealth(endpoint: endpoint, took: took, error: "Unable to fetch the alarm list")
+    }
+  }
+}
+
+extension Invocation {
+  /// The endpoints in use, or every member's client addresses with `--cluster`.
+  func endpoints() async throws -> [String] {
+    guard self[EndpointFlags.cluster] else { return etcd.endpoints }
+    do throws(EtcdError) {
+      let members = try await etcd.currentMembers().members
+      return members.flatMap { etcd.addresses(of: $0, among: members) }
+    } catch {
+      throw ShellError(error).rewording { "failed to fetch endpoints from etcd cluster member list: \($0)" }
+    }
+  }
+
+  /// Asks every endpoint at once, and returns the answers in the order of the endpoints.
+  fileprivate func eachEndpoint<Answer: Sendable>(
+    _ ask: @escaping @Sendable (String) async -> Answer
+  ) async throws -> [Answer] {
+    await askAll(try await endpoints(), ask)
+  }
+
+  /// Reports on standard error which endpoints didn't answer.
+  fileprivate func reportFailures<Answer>(_ what: String, of results: [Result<Answer, EndpointFailure>]) -> [ShellError]
+  {
+    var failures: [ShellError] = []
+    for case .failure(let failure) in results {
+      console.writeErrorLine(
+        "Failed to get the \(what) of endpoint \(failure.endpoint) (\(failure.error.message))")
+      failures.append(ShellError(failure.error))
+    }
+    return failures
+  }
+}

@@ -1,0 +1,69 @@
+import Keyspace
+import ShellCore
+import EtcdAPI
+import ShellOutput
+
+extension Command {
+  package static let raft = Command(
+    "raft", group: .health, summary: "Shows each member's Raft role, term and position in the log",
+    details: """
+      Commit is the last entry that a member knows to be committed, applied the last one applied to its keys. An
+      embedded cluster also shows the last entry in each log, and the last one that the leader knows to match its own.
+      """,
+    examples: ["raft"]
+  ) { invocation in
+    try invocation.checkFormat(for: .records)
+    if let lab = invocation.session.node.lab {
+      try invocation.show(Records(lab.members))
+    } else {
+      try await invocation.showRaftOfEndpoints()
+    }
+  }
+}
+
+extension Records {
+  fileprivate init(_ members: [LabMember]) {
+    self.init(["member", "role", "term", "last", "commit", "applied", "match", "sending"])
+    for member in members {
+      let raftStatus = member.raftStatus
+      rows.append([
+        .text(member.name.isEmpty ? memberText(member.id) : member.name),
+        .text(raftStatus?.role.rawValue ?? member.condition.rawValue), .number(raftStatus?.term),
+        .number(raftStatus?.lastIndex), .number(raftStatus?.committed), .number(raftStatus?.applied),
+        .number(member.progress?.match), member.progress.map { .text($0.state) } ?? .nothing,
+      ])
+    }
+  }
+}
+
+extension Invocation {
+  /// Shows the Raft status that each remote member reports.
+  fileprivate func showRaftOfEndpoints() async throws {
+    let etcd = etcd
+    let members = try await etcd.memberList(MemberListRequest()).members
+    // Members may advertise addresses that cannot be reached from here, so prefer the endpoints in use.
+    let known = await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0) }.compactMap { $0 }
+    let statuses = await askAll(members) { member -> StatusResponse? in
+      if let status = known.first(where: { $0.header.memberID == member.id }) { return status }
+      for address in etcd.addresses(of: member, among: members) {
+        if let status = try? await etcd.status(StatusRequest(), at: address) { return status }
+      }
+      return nil
+    }
+    var records = Records(["member", "role", "term", "commit", "applied"])
+    for (member, status) in zip(members, statuses) {
+      let role =
+        switch status {
+        case nil: "no answer"
+        case let status? where status.leader == member.id: "leader"
+        case _ where member.isLearner: "learner"
+        default: "follower"
+        }
+      records.rows.append([
+        .text(member.name.isEmpty ? memberText(member.id) : member.name), .text(role), .number(status?.raftTerm),
+        .number(status?.raftIndex), .number(status?.raftAppliedIndex),
+      ])
+    }
+    try show(records)
+  }
+}

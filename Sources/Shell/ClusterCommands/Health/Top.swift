@@ -1,0 +1,68 @@
+import ShellTerminal
+import ShellCore
+import EtcdAPI
+import GoText
+import LineEditing
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  private static let tableCount = Flag.integer("count", short: "n", "exit after this many tables")
+
+  package static let top = Command(
+    "top", group: .health, summary: "Shows the load of every endpoint, refreshed every two seconds",
+    parameters: [Parameter("interval", .duration, optional: true)],
+    flags: [tableCount],
+    details: """
+      Shows for each endpoint: writes (revisions) and reads a second, open watches, the average time of an fsync in
+      milliseconds, and the size of the database. Each number covers the time since the last one: two seconds, or the
+      interval given. A terminal is filled with them, and with curves of the last minutes; q ends it. With --count, and
+      in a pipe, prints one table after the other, which also has the bytes a second sent to clients.
+
+      All but the writes, the lag and the size come from the member's metrics, which the embedded node does not have.
+      """,
+    examples: ["top 0.2 --count 1"], effects: .keepsRunning,
+    except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }
+  ) { invocation in
+    try invocation.checkFormat(for: .records)
+    let interval = invocation.words.isEmpty ? .seconds(2) : invocation.duration(at: 0)
+    let count = try invocation.isGiven(tableCount) ? invocation.count(tableCount) : nil
+    let fillsScreen = count == nil && invocation.isForPerson && invocation.format == .simple && LineEditor.isPossible()
+    try await invocation.untilInterrupted {
+      if fillsScreen {
+        try await invocation.showLoad(every: interval)
+      } else {
+        try await invocation.showTables(every: interval, times: count ?? .max)
+      }
+    }
+  }
+}
+
+extension Invocation {
+  fileprivate func showTables(every interval: Duration, times count: Int64) async throws {
+    var last = try await etcd.activitySamples()
+    for _ in 0..<count {
+      try await Task.sleep(for: interval)
+      let next = try await etcd.activitySamples()
+      try show(MemberActivity.records(zip(last, next).map { MemberActivity(from: $0, to: $1) }))
+      console.flush()
+      last = next
+    }
+  }
+
+  fileprivate func showLoad(every interval: Duration) async throws {
+    let loop = try ScreenLoop<LoadView>(for: self, remedy: "top --count 1 prints a table")
+    // Shows an error in place of an empty screen.
+    let first = try await etcd.activitySamples()
+    let etcd = etcd
+    _ = try await loop.run(LoadView(place: session.node.shortName, interval: GoValue.text(interval), first)) {
+      _, answer in
+      do {
+        try await Task.sleep(for: interval)
+        answer(.success(try await etcd.activitySamples()))
+      } catch {
+        answer(.failure(ShellError(any: error)))
+      }
+    }
+  }
+}

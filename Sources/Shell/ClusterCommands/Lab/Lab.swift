@@ -1,0 +1,201 @@
+import Keyspace
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let labStatus = Command(
+    "lab status", group: .lab, summary: "Shows every node's role, term, log and hash of its keys",
+    details: """
+      Nodes at the same revision have the same hash. The quorum and the network's faults follow below the table.
+      """,
+    examples: ["lab status"], place: .lab
+  ) { invocation in
+    try await invocation.showLabStatus()
+  }
+
+  package static let labStop = onNodes(
+    "stop", "Shuts nodes down cleanly, as SIGTERM does", examples: ["lab stop node-2"], action: LabAction.stop)
+
+  package static let labStart = onNodes(
+    "start", "Starts stopped nodes, or members that were added",
+    details: """
+      A new member starts in this process, under the name given here:
+
+        member add node-6 http://node-6:2380
+        lab start node-6
+      """,
+    examples: ["lab stop node-2", "lab start node-2"], action: LabAction.start)
+
+  package static let labKill = onNodes(
+    "kill", "Kills nodes at once, as SIGKILL does", details: "Acknowledged writes are kept.",
+    examples: ["lab kill node-2"], action: LabAction.kill)
+
+  package static let labPause = onNodes(
+    "pause", "Freezes nodes, as SIGSTOP does",
+    details: "Their connections stay open, but they answer nothing until they are resumed.",
+    examples: ["lab pause node-2"],
+    action: LabAction.pause)
+
+  package static let labResume = onNodes(
+    "resume", "Resumes paused nodes", examples: ["lab pause node-2", "lab resume node-2"], action: LabAction.resume)
+
+  private static func onNodes(
+    _ verb: String, _ summary: String, details: String = "", examples: [String],
+    action: @escaping @Sendable (String) -> LabAction
+  ) -> Command {
+    Command(
+      "lab \(verb)", group: .lab, summary: summary, parameters: [Parameter("node", .node, repeated: true)],
+      details: details, examples: examples, place: .lab
+    ) { invocation in
+      // A member that was added by another client gets its name when it is started.
+      let isNaming = verb == "start"
+      if !isNaming { for word in invocation.words { _ = try invocation.node(word) } }
+      for word in invocation.words { try await invocation.perform(action(word.text), at: word) }
+    }
+  }
+
+  package static let labPartition = Command(
+    "lab partition", group: .lab, summary: "Cuts the network into groups that cannot reach each other",
+    parameters: [Parameter("groups", .nodeGroups, repeated: true)],
+    details: """
+      Separate names with commas, and groups with |. The nodes that are not named form one more group. A new partition
+      replaces the last one.
+      """,
+    examples: ["lab partition node-1,node-2|node-3", "lab partition node-1"], place: .lab
+  ) { invocation in
+    try await invocation.perform(.partition(try invocation.groups()), at: invocation.words[0])
+  }
+
+  private static let route = [Parameter("from", .node), Parameter("to", .node)]
+
+  package static let labDelay = Command(
+    "lab delay", group: .lab, summary: "Delays messages from one node to another",
+    parameters: route + [Parameter("time", .duration)],
+    details: "Does not affect the other direction. A time of 0s ends the delay.",
+    examples: ["lab delay node-1 node-2 200ms"], place: .lab
+  ) { invocation in
+    let (from, to) = try invocation.route()
+    try await invocation.perform(.delay(invocation.duration(at: 2), from: from, to: to), at: invocation.words[0])
+  }
+
+  package static let labDrop = Command(
+    "lab drop", group: .lab, summary: "Drops a share of the messages from one node to another",
+    parameters: route + [Parameter("percent", .text)],
+    details: "Does not affect the other direction. A share of 0 ends the loss.",
+    examples: ["lab drop node-1 node-2 30%"], place: .lab
+  ) { invocation in
+    let (from, to) = try invocation.route()
+    let word = invocation.words[2]
+    guard let share = Percent.share(word.text) else {
+      throw ShellError("bad percent \"\(word.shown)\": expected a share such as 30%", at: word)
+    }
+    try await invocation.perform(.drop(share, from: from, to: to), at: invocation.words[0])
+  }
+
+  package static let labHeal = Command(
+    "lab heal", group: .lab, summary: "Repairs the network",
+    details: "Ends the partition, every delay and every loss. Nodes that are down stay down.", examples: ["lab heal"],
+    place: .lab
+  ) { invocation in
+    try await invocation.perform(.heal, at: nil)
+  }
+
+  package static let labTimeline = Command(
+    "lab timeline", group: .lab, summary: "Lists elections, commits and faults as they happened",
+    parameters: [Parameter("count", .integer, optional: true)],
+    details: "The newest come last. Times are seconds since the cluster started.", examples: ["lab timeline 20"],
+    place: .lab
+  ) { invocation in
+    try invocation.checkFormat(for: .records)
+    let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))
+    var records = Records(["seconds", "event"])
+    for event in try invocation.lab.timeline.suffix(count) {
+      records.rows.append([.text(Timing.seconds(event.time)), .text(event.kind.text)])
+    }
+    try invocation.show(records)
+  }
+}
+
+extension Invocation {
+  var lab: any Lab {
+    get throws(ShellError) {
+      guard let lab = session.node.lab else { throw ShellError("there is no embedded cluster any more") }
+      return lab
+    }
+  }
+
+  /// Performs the action, and prints it.
+  fileprivate func perform(_ action: LabAction, at word: Word?) async throws {
+    let lab = try lab
+    do throws(EtcdError) {
+      try await lab.perform(action)
+    } catch {
+      throw ShellError(error.message, cause: error.cause, remedy: error.remedy, at: word)
+    }
+    showLine(action.text)
+  }
+
+  /// Checks that a word names a node, and returns the name.
+  fileprivate func node(_ word: Word, _ name: String? = nil) throws(ShellError) -> String {
+    let name = name ?? word.text
+    let names = try lab.members.map(\.name).filter { !$0.isEmpty }
+    if names.contains(name) { return name }
+    throw ShellError(
+      "no node \"\(Quoting.shown(Array(name.utf8)))\"",
+      remedy: NearMiss.best(for: name, among: names).map { "did you mean \($0)?" }
+        ?? "there are \(names.joined(separator: ", "))", at: word)
+  }
+
+  fileprivate func route() throws(ShellError) -> (from: String, to: String) {
+    let (from, to) = (try node(words[0]), try node(words[1]))
+    if from == to { throw ShellError("\(from) sends no messages to itself", remedy: "name another node", at: words[1]) }
+    return (from, to)
+  }
+
+  /// Reads groups such as `a,b|c`, with optional blanks.
+  fileprivate func groups() throws(ShellError) -> [[String]] {
+    var groups: [[String]] = [[]]
+    var seen: Set<String> = []
+    for word in words {
+      for (index, part) in word.text.split(separator: "|", omittingEmptySubsequences: false).enumerated() {
+        if index > 0 { groups.append([]) }
+        for name in part.split(whereSeparator: { $0 == "," || $0 == " " }) {
+          let name = try node(word, String(name))
+          guard seen.insert(name).inserted else { throw ShellError("\(name) is named twice", at: word) }
+          groups[groups.count - 1].append(name)
+        }
+      }
+    }
+    if groups.contains(where: \.isEmpty) {
+      throw ShellError("a group without a node", remedy: "for example lab partition a,b|c,d,e", at: words[0])
+    }
+    return groups
+  }
+
+  fileprivate func showLabStatus() async throws {
+    try checkFormat(for: .records)
+    let lab = try lab
+    let etcd = etcd
+    let members = lab.members
+    let hashes = await askAll(members) { member in
+      member.condition == .up ? try? await etcd.hashKV(HashKVRequest(), at: member.name) : nil
+    }
+    var records = Records(["node", "state", "role", "term", "commit", "revision", "hash"])
+    for (member, hash) in zip(members, hashes) {
+      let raftStatus = member.raftStatus
+      records.rows.append([
+        .text(member.name.isEmpty ? memberText(member.id) : member.name), .text(member.condition.rawValue),
+        raftStatus.map { .text($0.role.rawValue) } ?? .nothing, .number(raftStatus?.term),
+        .number(raftStatus?.committed),
+        .number(hash.map { UInt64($0.header.revision) }), hash.map { .text(String($0.hash, radix: 16)) } ?? .nothing,
+      ])
+    }
+    try show(records)
+    guard format == .simple else { return }
+    let quorum = lab.quorum
+    showLine("\(quorum.isReached ? "quorum" : "no quorum"): \(quorum)")
+    for fault in lab.faults { showLine(fault.text) }
+  }
+}

@@ -1,0 +1,36 @@
+import ShellCore
+import EtcdAPI
+
+extension Command {
+  package static let alarmList = Command(
+    "alarm list", group: .maintenance, summary: "Lists all alarms", examples: ["alarm list"],
+    wordsMessage: "alarm list command accepts no arguments"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    try await invocation.show(.alarm(try await invocation.etcd.alarm(.with { $0.action = .get })))
+  }
+
+  package static let alarmDisarm = Command(
+    "alarm disarm", group: .maintenance, summary: "Disarms all alarms", examples: ["alarm disarm"],
+    effects: .administers,
+    wordsMessage: "alarm disarm command accepts no arguments"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
+    try await invocation.show(.alarm(try await invocation.etcd.disarm(raised)))
+  }
+}
+
+extension Etcd {
+  /// As etcdctl does, disarms each alarm separately, and returns the result without a header.
+  func disarm(_ alarms: [AlarmMember]) async throws(EtcdError) -> AlarmResponse {
+    var disarmed = AlarmResponse()
+    for raised in alarms {
+      let request = AlarmRequest.with {
+        ($0.action, $0.memberID, $0.alarm) = (.deactivate, raised.memberID, raised.alarm)
+      }
+      disarmed.alarms += try await alarm(request).alarms
+    }
+    return disarmed
+  }
+}

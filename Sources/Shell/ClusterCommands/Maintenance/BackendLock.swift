@@ -1,0 +1,39 @@
+import ShellCore
+import DiskIO
+import Platform
+import ShellLanguage
+
+/// The lock that etcd holds on its backend file while it runs.
+final class BackendLock: Sendable {
+  private let descriptor: Int32
+
+  /// Waits until no other process holds the lock. A missing file needs none.
+  ///
+  /// - Parameters:
+  ///   - isShared: true for reading, which several processes may do at once.
+  ///   - deadline: nil to wait without limit.
+  init(_ path: String, isShared: Bool = false, until deadline: ContinuousClock.Instant?) async throws {
+    descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    if descriptor < 0 { return }
+    while flock(descriptor, (isShared ? LOCK_SH : LOCK_EX) | LOCK_NB) != 0 {
+      if let deadline, deadline <= .now { throw DiskError(.lock, path, errno: errno) }
+      try await Task.sleep(for: .milliseconds(50))
+    }
+  }
+
+  deinit { if descriptor >= 0 { close(descriptor) } }
+}
+
+/// How long etcdutl waits for a running etcd to end.
+enum LockTimeout {
+  static let flag = Flag.duration(
+    "timeout", "how long to wait until no etcd uses the data (0 for no limit; etcdutl waits 10s by default)")
+}
+
+extension Invocation {
+  /// When to give up waiting for a lock; nil for never. Without `--timeout` only etcdutl waits.
+  var lockDeadline: ContinuousClock.Instant? {
+    let limit = given(LockTimeout.flag) ?? session.conventions.lockTimeout
+    return limit == .zero ? nil : .now + (limit ?? .zero)
+  }
+}

@@ -1,0 +1,161 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  package static let benchPut = Command(
+    "bench put", group: .maintenance, summary: "Measures how fast keys are written", flags: BenchFlags.all,
+    details: benchDetails("Each call writes one of 10,000 keys."), examples: ["bench put --total 200"],
+    effects: .administers
+  ) { invocation in
+    let value = invocation.benchValue
+    try await invocation.bench("puts") { prefix in
+      { etcd, number async throws(EtcdError) in
+        _ = try await etcd.put(.with { ($0.key, $0.value) = (prefix.key(number), value) })
+      }
+    }
+  }
+
+  private static let consistency = Flag.choice(
+    "consistency", default: Consistency.linearizable, "linearizable (l) or serializable (s)")
+
+  package static let benchGet = Command(
+    "bench get", group: .maintenance, summary: "Measures how fast keys are read",
+    flags: BenchFlags.all + [consistency.flag],
+    details: benchDetails("1,000 keys are written first; each call reads one of them."),
+    examples: ["bench get --total 200"], effects: .administers
+  ) { invocation in
+    let (etcd, value) = (invocation.etcd, invocation.benchValue)
+    let isSerializable = invocation[consistency] == .serializable
+    try await invocation.bench("gets") { prefix in
+      let writing = Load(clients: 50, count: 1000) { etcd, number async throws(EtcdError) in
+        _ = try await etcd.put(.with { ($0.key, $0.value) = (prefix.key(number), value) })
+      }
+      _ = try await writing.run(on: etcd)
+      return { etcd, number async throws(EtcdError) in
+        _ = try await etcd.range(
+          .with {
+            $0.key = prefix.key(number % 1000)
+            $0.serializable = isSerializable
+          })
+      }
+    }
+  }
+
+  package static let benchTransaction = Command(
+    "bench txn", group: .maintenance, summary: "Measures how fast transactions are made", flags: BenchFlags.all,
+    details: benchDetails("Each call writes one key if it does not exist, another one if it does, and reads both."),
+    examples: ["bench txn --total 200"], effects: .administers
+  ) { invocation in
+    let value = invocation.benchValue
+    try await invocation.bench("transactions") { prefix in
+      { etcd, number async throws(EtcdError) in
+        let (one, other) = (prefix.key(number), prefix.key(number + 1))
+        func operations(writing key: Data) -> [RequestOp] {
+          [
+            .with { $0.requestPut = .with { ($0.key, $0.value) = (key, value) } },
+            .with { $0.requestRange = .with { $0.key = one } }, .with { $0.requestRange = .with { $0.key = other } },
+          ]
+        }
+        _ = try await etcd.txn(
+          .with {
+            $0.compare = [WriteCondition.modified(0).compare(one)]
+            $0.success = operations(writing: one)
+            $0.failure = operations(writing: other)
+          })
+      }
+    }
+  }
+
+  package static let benchWatch = Command(
+    "bench watch", group: .maintenance, summary: "Measures how fast watchers see a change",
+    flags: BenchFlags.all,
+    details: benchDetails(
+      "Each client watches and writes its own key; a call lasts from sending the write to its event."),
+    examples: ["bench watch --total 200"], effects: .administers
+  ) { invocation in
+    let value = invocation.benchValue
+    let clients = invocation.benchClients
+    try await invocation.bench("events") { prefix in
+      let watches = WatchedKeys()
+      for number in 0..<clients { watches.add(try await WatchedKey(prefix.key(number), on: invocation.etcd)) }
+      return { _, _ async throws(EtcdError) in
+        let watch = watches.take()
+        defer { watches.add(watch) }
+        try await watch.change(to: value)
+      }
+    }
+  }
+
+  private static func benchDetails(_ what: String) -> String {
+    """
+    \(what) All clients share one connection. Shows the calls a second and their latencies. The keys are deleted
+    afterwards. At the prompt, asks before it puts this load on a remote cluster.
+    """
+  }
+}
+
+private enum BenchFlags {
+  static let total = Flag.integer("total", default: 10_000, "how many calls to make")
+  static let clients = Flag.integer("clients", default: 10, "how many calls may run at once")
+  static let valueSize = Flag.integer("val-size", default: 100, "bytes of each value")
+  static let prefix = Flag.key(
+    "prefix", default: "/etch-bench/", "prefix of the keys to write; no key may have it yet")
+
+  static let all = Flag.list(total, clients, valueSize, prefix, Confirmation.yes)
+}
+
+/// The keys that a benchmark writes.
+struct BenchPrefix: Sendable {
+  let prefix: Data
+
+  /// One of 10,000 keys.
+  func key(_ number: Int) -> Data { prefix + Data(String(10_000 + number % 10_000).utf8) }
+}
+
+extension Invocation {
+  fileprivate var benchClients: Int { Int(clamping: self[BenchFlags.clients]) }
+
+  fileprivate var benchValue: Data {
+    Data(repeating: UInt8(ascii: "x"), count: min(max(0, Int(self[BenchFlags.valueSize])), 1 << 20))
+  }
+
+  /// Runs the calls that `prepare` returns, and shows how long they took.
+  fileprivate func bench(
+    _ noun: String,
+    _ prepare:
+      @escaping @Sendable (BenchPrefix) async throws ->
+      @Sendable (any Etcd, Int) async throws(EtcdError) -> Void
+  ) async throws {
+    try checkFormat(for: .records)
+    let total = Int(clamping: try count(BenchFlags.total))
+    let clients = benchClients
+    guard total > 0, (1...10_000).contains(clients), (0...1 << 20).contains(self[BenchFlags.valueSize]) else {
+      throw ShellError.badArguments("--total must be 1 or more, --clients 1 to 10000, --val-size at most 1 MiB")
+    }
+    let prefix = try await emptyPrefix(BenchFlags.prefix, quote: "'")
+    guard try await isLoadConfirmed("\(total) calls") else { return }
+    let (etcd, console) = (etcd, console)
+    try await cleaningUp(prefix) {
+      let call = try await prepare(BenchPrefix(prefix: prefix))
+      let bar = ProgressBar(on: console, total: total)
+      defer { bar.end() }
+      return try await Load(clients: clients, count: total, call: call).run(on: etcd) { bar.advance() }
+    } then: { figures in
+      try show(figures, of: noun, clients)
+    }
+  }
+
+  private func show(_ figures: Load.Figures, of noun: String, _ clients: Int) throws {
+    let report = LatencyReport(figures)
+    if format == .simple {
+      console.write(report.text(noun, clients: clients))
+    } else {
+      try show(report.records)
+    }
+    if figures.latencies.isEmpty { throw ShellError("no call was answered") }
+  }
+}

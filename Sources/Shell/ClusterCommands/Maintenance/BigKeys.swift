@@ -1,0 +1,44 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  static let listedKeys = Flag.integer("limit", default: 10, "how many keys to list")
+
+  package static let bigKeys = Command(
+    "bigkeys", group: .maintenance, summary: "Lists the keys with the largest values",
+    parameters: [Parameter("prefix", .key, optional: true)], flags: [listedKeys],
+    details: "Reads every value, or those with the prefix, because etcd does not report sizes.",
+    examples: ["put /app/port 8080", "bigkeys --limit 3"]
+  ) { invocation in
+    try invocation.checkFormat(for: .records)
+    let limit = Int(clamping: try invocation.count(listedKeys))
+    let range = KeyRange(prefix: Data(invocation.words.first?.bytes ?? []))
+    var pages = invocation.scan(range)
+    var largest: [(size: Int, kv: KeyValue)] = []
+    var (count, size) = (0, 0)
+    var bar: ProgressBar?
+    defer { bar?.end() }
+    while let page = try await pages.next() {
+      try Task.checkCancellation()
+      let sizes = page.map { (size: $0.value.count, kv: $0) }
+      count += page.count
+      size += page.reduce(0) { $0 + $1.key.count + $1.value.count }
+      largest = Array((largest + sizes).sorted { $0.size > $1.size }.prefix(limit))
+      for index in largest.indices { largest[index].kv.value = Data() }
+      if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.count) }
+      bar?.advance(by: page.count)
+    }
+    bar?.end()
+    bar = nil
+    try invocation.show(
+      Records(
+        ["key", "size", "mod revision"],
+        rows: largest.map { [.key($0.kv.key), .size(Int64($0.size)), .count($0.kv.modRevision)] }))
+    invocation.console.writeErrorLine("seen: \(count) keys, \(sizeText(Int64(size))) with their values")
+  }
+}

@@ -1,0 +1,234 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import EtcdClient
+import ShellLanguage
+import ShellOutput
+import Synchronization
+
+extension Command {
+  package static let checkPerf = Command(
+    "check perf", group: .maintenance, summary: "Checks the performance of the etcd cluster",
+    flags: CheckFlags.all(CheckFlags.performancePrefix),
+    details: """
+      Writes for a minute at the rate of the load: 150, 1,000, 8,000 or 15,000 a second for s, m, l and xl. Passes
+      when more than 90% of them were written, none took longer than 0.5 s, and the standard deviation is at most 0.1
+      s. Deletes the keys afterwards. Exit status 1 when it fails.
+
+      All writes share one connection, with at most 50, 200, 500 or 1,000 in flight.
+      """,
+    examples: ["check perf --load m"], effects: .administers
+  ) { invocation in
+    let (limit, clients) = invocation.load(of: [(150, 50), (1000, 200), (8000, 500), (15000, 1000)])
+    let prefix = try await invocation.emptyPrefix(CheckFlags.performancePrefix, quote: "'")
+    let seconds = 60
+    guard try await invocation.isLoadConfirmed("\(limit * seconds) writes within \(seconds) seconds") else { return }
+    let check = LoadCheck(
+      clients: clients, rate: limit, duration: .seconds(seconds), prefix: prefix, keySize: 256, valueSize: 1024)
+    let etcd = invocation.etcd
+    try await invocation.cleaningUp(prefix) {
+      let bar = ProgressBar(on: invocation.console, total: seconds)
+      let ticking = Task {
+        while !Task.isCancelled {
+          try await Task.sleep(for: .seconds(1))
+          bar.advance()
+        }
+      }
+      defer {
+        ticking.cancel()
+        bar.end()
+      }
+      return try await check.run(on: etcd)
+    } then: { figures in
+      try invocation.judge(figures, limit: limit)
+    }
+  }
+
+  package static let checkDatascale = Command(
+    "check datascale", group: .maintenance,
+    summary: "Checks the memory usage of holding data for different workloads on a given server endpoint",
+    flags: CheckFlags.all(CheckFlags.datascalePrefix),
+    details: """
+      Writes 10,000, 100,000, 1,000,000 or 3,000,000 keys of 1 KiB for s, m, l and xl, and reports how much memory the
+      first endpoint's server gained. Deletes the keys afterwards.
+      """,
+    examples: ["check datascale --load s"], effects: .administers, place: .remote
+  ) { invocation in
+    let (count, clients) = invocation.load(of: [
+      (10_000, 50), (100_000, 200), (1_000_000, 500), (3_000_000, 1000),
+    ])
+    let prefix = try await invocation.emptyPrefix(CheckFlags.datascalePrefix, quote: "")
+    guard try await invocation.isLoadConfirmed("\(count) writes") else { return }
+    let check = LoadCheck(clients: clients, count: count, prefix: prefix, keySize: 512, valueSize: 512)
+    let before = try await invocation.residentMemory("before")
+    invocation.showLine(
+      "Start data scale check for work load [\(count) key-value pairs, 1024 bytes per key-value, "
+        + "\(clients) concurrent clients].")
+    let etcd = invocation.etcd
+    try await invocation.cleaningUp(prefix) {
+      let bar = ProgressBar(on: invocation.console, total: count)
+      defer { bar.end() }
+      let figures = try await check.run(on: etcd) { bar.advance() }
+      return (figures, try await invocation.residentMemory("after"))
+    } then: { (result: (figures: LoadCheck.Figures, memory: Double)) in
+      let (figures, after) = result
+      if !figures.errors.isEmpty { throw invocation.printErrors(figures) }
+      let megabytes = decimal((after - before) / 1_048_576, places: 2)
+      invocation.showLine("PASS: Approximate system memory used : \(megabytes) MB.")
+    }
+  }
+}
+
+private enum CheckFlags {
+  static let load = Flag.choice("load", default: Load.s, "the workload: s(small), m(medium), l(large), xl(xLarge)") {
+    "unknown load option \($0)"
+  }
+  static let performancePrefix = Flag.key(
+    "prefix", default: "/etcdctl-check-perf/", "the prefix for writing the keys")
+  static let datascalePrefix = Flag.key(
+    "prefix", default: "/etcdctl-check-datascale/", "the prefix for writing the keys")
+  static let compacts = Flag.bool("auto-compact", "compact storage with last revision after test is finished")
+  static let defragments = Flag.bool("auto-defrag", "defragment storage after test is finished")
+
+  static func all(_ prefix: TypedFlag<Data>) -> [Flag] {
+    Flag.list(load, prefix, compacts, defragments, Confirmation.yes)
+  }
+
+  enum Load: String, FlagChoice { case s, small, m, medium, l, large, xl, xLarge }
+}
+
+extension Invocation {
+  /// Chooses one of four loads by `--load`.
+  fileprivate func load(of loads: [(limit: Int, clients: Int)]) -> (limit: Int, clients: Int) {
+    switch self[CheckFlags.load] {
+    case .s, .small: loads[0]
+    case .m, .medium: loads[1]
+    case .l, .large: loads[2]
+    case .xl, .xLarge: loads[3]
+    }
+  }
+
+  /// The prefix to write under. Throws if any key has it already.
+  func emptyPrefix(_ flag: TypedFlag<Data>, quote: String) async throws -> Data {
+    let prefix = self[flag]
+    let range = KeyRange(prefix: prefix)
+    let found = try await etcd.range(
+      .with {
+        $0.key = range.key
+        $0.rangeEnd = range.end
+        $0.limit = 1
+      })
+    if !found.kvs.isEmpty {
+      let shown = String(decoding: prefix, as: UTF8.self)
+      // Only the default prefix is known to hold nothing but the keys of an earlier run.
+      guard prefix == flag.fallback else {
+        throw ShellError(
+          "prefix \"\(shown)\" has keys", remedy: "give a --prefix that nothing uses: its keys are deleted afterwards",
+          status: ExitStatus.invalidInput)
+      }
+      throw ShellError(
+        "prefix \"\(shown)\" has keys. Delete with \(quote)etcdctl del --prefix \(shown)\(quote) first",
+        status: ExitStatus.invalidInput)
+    }
+    return prefix
+  }
+
+  /// Runs a check, then deletes the keys with the prefix and does what `--auto-compact` and `--auto-defrag` ask for,
+  /// even if the check fails or is interrupted.
+  func cleaningUp<Result: Sendable>(
+    _ prefix: Data, _ check: @escaping @Sendable () async throws -> Result, then judge: (Result) throws -> Void
+  ) async throws {
+    let found = Mutex<Result?>(nil)
+    var failure: (any Error)?
+    do {
+      try await untilInterrupted {
+        let result = try await check()
+        found.withLock { $0 = result }
+      }
+    } catch {
+      failure = error
+    }
+    // Runs in a new task, because this one may have been cancelled.
+    try await Task { try await cleanUp(prefix) }.value
+    if let failure { throw failure }
+    guard let result = found.withLock({ $0 }) else { throw CancellationError() }
+    try judge(result)
+  }
+
+  private func cleanUp(_ prefix: Data) async throws {
+    let range = KeyRange(prefix: prefix)
+    let deleted: DeleteRangeResponse
+    do throws(EtcdError) {
+      deleted = try await etcd.deleteRange(
+        .with {
+          $0.key = range.key
+          $0.rangeEnd = range.end
+        })
+    } catch {
+      return showLine("FAIL: Cleanup failed during key deletion: ERROR(\(error.message))")
+    }
+    // `bench` cleans up here as well, and doesn't have these flags.
+    if flags[CheckFlags.compacts] {
+      let revision = deleted.header.revision
+      showLine("Compacting with revision \(revision)")
+      _ = try await etcd.compact(
+        .with {
+          $0.revision = revision
+          $0.physical = true
+        })
+      showLine("Compacted with revision \(revision)")
+    }
+    if flags[CheckFlags.defragments] {
+      for endpoint in etcd.endpoints {
+        showLine("Defragmenting \"\(endpoint)\"")
+        _ = try await etcd.defragment(DefragmentRequest(), at: endpoint)
+        showLine("Defragmented \"\(endpoint)\"")
+      }
+    }
+  }
+
+  fileprivate func printErrors(_ figures: LoadCheck.Figures) -> ExitAfterReport {
+    showLine("FAIL: too many errors")
+    for (error, count) in figures.errors.sorted(by: { $0.key < $1.key }) {
+      showLine("FAIL: ERROR(\(error)) -> \(count)")
+    }
+    return ExitAfterReport(status: ExitStatus.error)
+  }
+
+  fileprivate func judge(_ figures: LoadCheck.Figures, limit: Int) throws {
+    var passes = figures.errors.isEmpty
+    if !passes { _ = printErrors(figures) }
+    func line(_ isGood: Bool, _ good: String, _ bad: String) {
+      showLine(isGood ? "PASS: \(good)" : bad)
+      passes = passes && isGood
+    }
+    let rate = Int(figures.perSecond) + 1
+    line(
+      figures.perSecond / Double(limit) > 0.9, "Throughput is \(rate) writes/s",
+      "FAIL: Throughput too low: \(rate) writes/s")
+    let slowest = decimal(figures.slowest, places: 6)
+    line(figures.slowest <= 0.5, "Slowest request took \(slowest)s", "Slowest request took too long: \(slowest)s")
+    let deviation = decimal(figures.deviation, places: 6)
+    line(figures.deviation <= 0.1, "Stddev is \(deviation)s", "Stddev too high: \(deviation)s")
+    showLine(passes ? "PASS" : "FAIL")
+    if !passes { throw ExitAfterReport(status: ExitStatus.error) }
+  }
+
+  /// The resident memory of the first endpoint's server, in bytes.
+  fileprivate func residentMemory(_ when: String) async throws -> Double {
+    let name = "process_resident_memory_bytes"
+    let failure = "FAIL: Could not read \(name) \(when) the put operations."
+    let metrics: String
+    guard let remote = etcd.remote else { preconditionFailure("\(command.name) is for remote nodes only") }
+    do throws(EtcdError) {
+      metrics = try await remote.metrics(at: remote.endpoints[0])
+    } catch {
+      throw ShellError(error).rewording { "\(failure) (\($0))" }
+    }
+    let line = metrics.split(separator: "\n").first { $0.hasPrefix(name + " ") }
+    guard let value = line?.split(separator: " ").last.flatMap({ Double($0) }) else { throw ShellError(failure) }
+    return value
+  }
+}

@@ -1,0 +1,34 @@
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  private static let isPhysical = Flag.bool("physical", "wait for compaction to physically remove all old revisions")
+
+  package static let compaction = Command(
+    "compaction", group: .maintenance, summary: "Compacts the event history in etcd",
+    parameters: [Parameter("revision", .integer)],
+    flags: [isPhysical, Confirmation.yes],
+    details: "Older values than those of the revision can no longer be read. At the prompt, asks first.",
+    examples: ["set /app/port 8080", "compaction 2"], effects: .administers,
+    wordsMessage: "compaction command needs 1 argument"
+  ) { invocation in
+    let revision = invocation.integer(at: 0)
+    // etcd refuses a revision that hasn't happened yet, so there is nothing to ask.
+    if invocation.asks, try await revision <= invocation.etcd.currentRevision() {
+      let question = "log, at, diff and revert lose everything before revision \(revision). compact?"
+      guard try await invocation.isConfirmed(question) else { return }
+    }
+    do throws(EtcdError) {
+      _ = try await invocation.etcd.compact(
+        .with {
+          $0.revision = revision
+          $0.physical = invocation[isPhysical]
+        })
+    } catch {
+      // A ``ShellError`` isn't explained further. An `EtcdError` would get a remedy that only makes sense for reads.
+      throw ShellError(error)
+    }
+    invocation.showLine("compacted revision \(revision)")
+  }
+}

@@ -1,0 +1,81 @@
+import Keyspace
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// The way back from a minor release of etcd to the one before it.
+extension Command {
+  private static let targetVersion = Parameter("target_version", .text)
+  private static let noVersion = "TARGET_VERSION not provided"
+
+  package static let downgradeValidate = Command(
+    "downgrade validate", group: .maintenance, summary: "Checks whether the cluster can be downgraded to a release",
+    parameters: [targetVersion],
+    details: """
+      Changes nothing. A cluster can go back by one minor release: from 3.7 to 3.6, but not to 3.5. It can't while any of
+      its members runs etch.
+      """,
+    examples: ["downgrade validate 3.5"], wordsMessage: noVersion
+  ) { invocation in
+    try await invocation.downgrade(.validate)
+  }
+
+  package static let downgradeEnable = Command(
+    "downgrade enable", group: .maintenance, summary: "Begins to downgrade the cluster to the release before its own",
+    parameters: [targetVersion],
+    details: """
+      The members change their data so that the older release can read it. When `endpoint status` shows its version as
+      every member's storage version, replace the members' programs, one after another. The downgrade ends when the last
+      one runs the older release. Save a snapshot first.
+      """,
+    examples: ["downgrade enable 3.5"], effects: .administers, wordsMessage: noVersion
+  ) { invocation in
+    try await invocation.downgrade(.enable)
+  }
+
+  package static let downgradeCancel = Command(
+    "downgrade cancel", group: .maintenance, summary: "Cancels the downgrade that was begun",
+    details: "Members that already run the older release have to be replaced by newer ones again.",
+    examples: ["downgrade cancel"], effects: .administers
+  ) { invocation in
+    try await invocation.downgrade(.cancel)
+  }
+}
+
+extension Invocation {
+  fileprivate func downgrade(_ action: DowngradeRequest.DowngradeAction) async throws {
+    try checkFormat(for: .memberChange)
+    let version = words.first?.text ?? ""
+    if action != .cancel, version.isEmpty {
+      throw ShellError.badArguments("target version not provided", remedy: "usage: \(command.usage)", at: words.first)
+    }
+    if action != .cancel { try await checkMembers(forDowngradeTo: version) }
+    let response = try await etcd.downgrade(.with { ($0.action, $0.version) = (action, version) })
+    try await show(.downgrade(action, response))
+  }
+
+  /// etcd approves a downgrade without asking the other members, and it never begins if one of them runs etch.
+  private func checkMembers(forDowngradeTo version: String) async throws {
+    let etcd = etcd
+    let members = try await etcd.memberList(MemberListRequest()).members
+    guard members.count > 1 else { return }
+    let request = DowngradeRequest.with { ($0.action, $0.version) = (.validate, version) }
+    let refusals = await askAll(members) { member -> EtcdError? in
+      guard let address = etcd.addresses(of: member, among: members).first else {
+        return EtcdError(.unavailable, "it has not been started yet")
+      }
+      do throws(EtcdError) { _ = try await etcd.call(RPCs.downgrade, request, at: address) } catch { return error }
+      return nil
+    }
+    for case (let member, let refusal?) in zip(members, refusals) {
+      let name = member.name.isEmpty ? memberText(member.id) : member.name
+      if refusal.message == EtcdError.downgradeUnsupported.message {
+        throw ShellError(refusal).rewording { _ in "\(name) runs etch" }
+      }
+      if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {
+        console.writeErrorLine("warning: it is unknown whether \(name) can be downgraded: \(refusal.message)")
+      }
+    }
+  }
+}

@@ -1,0 +1,93 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  private static let revisionCount = Flag.integer(
+    "revisions", default: 10_000, "how many of the newest revisions to read")
+
+  package static let hotKeys = Command(
+    "hotkeys", group: .maintenance, summary: "Lists the keys that are written most often",
+    parameters: [Parameter("prefix", .key, optional: true)],
+    flags: [listedKeys, revisionCount],
+    details: """
+      Counts the changes of each key in the newest revisions, as far back as they have not been compacted. Does not
+      count reads, because etcd does not report them.
+      """,
+    examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys"]
+  ) { invocation in
+    try invocation.checkFormat(for: .records)
+    let limit = Int(clamping: try invocation.count(listedKeys))
+    let depth = try invocation.count(revisionCount)
+    let history = try await RecentChanges.read(depth, from: invocation.etcd)
+    let prefix = invocation.words.first?.bytes ?? []
+    let changes = history.changes.filter { $0.key.starts(with: prefix) }.sorted { one, other in
+      one.value.count == other.value.count
+        ? one.key.lexicographicallyPrecedes(other.key) : one.value.count > other.value.count
+    }
+    try invocation.show(
+      Records(
+        ["key", "changes", "written"],
+        rows: changes.prefix(limit).map { key, change in
+          [.key(Data(key)), .count(Int64(change.count)), .size(Int64(change.size))]
+        }))
+    invocation.console.writeErrorLine("seen: revisions \(history.first) to \(history.last)")
+  }
+}
+
+/// Counts the changes of each key in the newest revisions.
+struct RecentChanges {
+  var changes: [[UInt8]: (count: Int, size: Int)] = [:]
+  /// The first and last revision that were read.
+  var first: Int64
+  var last: Int64
+
+  /// Replays the newest revisions of all keys. A watch on a prefix wouldn't do: if the last revision changed another
+  /// key, nothing would mark the end.
+  static func read(_ depth: Int64, from etcd: any Etcd) async throws -> RecentChanges {
+    let all = KeyRange.all
+    let now = try await etcd.range(
+      .with {
+        $0.key = all.key
+        $0.rangeEnd = all.end
+        $0.countOnly = true
+      }
+    ).header.revision
+    // Reads at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.
+    var history = RecentChanges(first: max(2, now - max(2, depth) + 1), last: now)
+    while history.first <= history.last, let oldest = try await history.replay(from: etcd) {
+      history.first = oldest
+      if oldest >= history.last { break }
+    }
+    return history
+  }
+
+  /// - Returns: the oldest revision that is left, if the first one was compacted.
+  private mutating func replay(from etcd: any Etcd) async throws -> Int64? {
+    let (first, last) = (first, last)
+    let stream = try await etcd.watch(
+      .with {
+        $0.key = KeyRange.all.key
+        $0.rangeEnd = KeyRange.all.end
+        $0.startRevision = first
+      })
+    defer { stream.cancel() }
+    return try await withTaskCancellationHandler {
+      while let response = try await stream.responses.next() {
+        if response.compactRevision > 0 { return response.compactRevision }
+        if response.canceled { throw ShellError(response.cancelReason) }
+        for event in response.events where event.kv.modRevision <= last {
+          changes[Array(event.kv.key), default: (0, 0)].count += 1
+          changes[Array(event.kv.key), default: (0, 0)].size += event.kv.value.count
+        }
+        if let newest = response.events.last?.kv.modRevision, newest >= last { return nil }
+      }
+      throw CancellationError()
+    } onCancel: {
+      stream.cancel()
+    }
+  }
+}

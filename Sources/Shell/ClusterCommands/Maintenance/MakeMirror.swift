@@ -1,0 +1,125 @@
+import Keyspace
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  package static let makeMirror = Command(
+    "make-mirror", group: .maintenance, summary: "Makes a mirror at the destination etcd cluster",
+    parameters: [Parameter("destination", .endpoint)],
+    flags: MirrorFlags.all,
+    details: """
+      Copies every key, and then every change, until Ctrl-C. Prints the number of copies every 30 seconds. Leaves
+      other keys at the destination alone, and does not copy leases.
+
+      With --rev, copies only the changes from that revision on.
+      """,
+    examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"],
+    effects: [.administers, .keepsRunning],
+    wordsMessage: "make-mirror takes one destination argument"
+  ) { invocation in
+    let prefix = invocation[MirrorFlags.prefix]
+    var destinationPrefix = invocation[MirrorFlags.destinationPrefix]
+    if invocation[MirrorFlags.noDestinationPrefix] {
+      if !destinationPrefix.isEmpty {
+        throw ShellError.badArguments(
+          "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one",
+          at: invocation.word(of: MirrorFlags.noDestinationPrefix))
+      }
+    } else if destinationPrefix.isEmpty {
+      destinationPrefix = prefix
+    }
+    let start = try invocation.count(MirrorFlags.revision)
+    let operationsMax = Int(clamping: invocation[MirrorFlags.operationsMax])
+    guard operationsMax > 0 else {
+      throw ShellError.badArguments(
+        "--max-txn-ops must be 1 or more", at: invocation.word(of: MirrorFlags.operationsMax))
+    }
+    let destination = try await invocation.openDestination()
+    let mirror = Mirror(
+      from: invocation.etcd, prefix, startingAt: start, to: destination, destinationPrefix,
+      operationsMax: operationsMax)
+    do {
+      try await invocation.untilInterrupted { try await invocation.run(mirror) }
+    } catch {
+      await destination.close()
+      throw error
+    }
+    await destination.close()
+  }
+}
+
+private enum MirrorFlags {
+  static let prefix = Flag.key("prefix", "key-value prefix to mirror")
+  static let revision = Flag.integer("rev", "copy the changes from this revision on, and not the existing keys")
+  static let operationsMax = Flag.integer(
+    "max-txn-ops", default: Int64(ChangeWriter.defaultOperationsMax), "how many operations a transaction may have")
+  static let destinationPrefix = Flag.key(
+    "dest-prefix", "destination prefix to mirror a prefix to a different prefix in the destination cluster")
+  static let noDestinationPrefix = Flag.bool(
+    "no-dest-prefix", "mirror key-values to the root of the destination cluster")
+  static let certificateFile = Flag.file(
+    "dest-cert", "identify this client with this TLS certificate file at the destination")
+  static let keyFile = Flag.file("dest-key", "identify this client with this TLS key file at the destination")
+  static let authorityFile = Flag.file(
+    "dest-cacert", "verify certificates of TLS servers at the destination with this CA bundle")
+  static let allowsPlaintext = Flag.bool(
+    "dest-insecure-transport", default: true, "allow a connection without TLS to the destination")
+  static let user = Flag.secret(
+    .account, "dest-user", "username[:password] at the destination; asked for when the password is missing")
+  static let password = Flag.secret(.password, "dest-password", "password at the destination")
+
+  static let all = Flag.list(
+    prefix, revision, operationsMax, destinationPrefix, noDestinationPrefix, certificateFile, keyFile, authorityFile,
+    allowsPlaintext, user,
+    password)
+}
+
+extension Invocation {
+  fileprivate func openDestination() async throws -> any Etcd {
+    var connection = session.connection.withoutCredentials()
+    connection.endpoints = Connection.endpoints(in: words[0].text)
+    if connection.endpoints.isEmpty {
+      throw ShellError.badArguments("no endpoint in \"\(words[0].shown)\"", at: words[0])
+    }
+    connection.certificateFile = given(MirrorFlags.certificateFile)
+    connection.keyFile = given(MirrorFlags.keyFile)
+    connection.caFile = given(MirrorFlags.authorityFile)
+    connection.allowsPlaintext = self[MirrorFlags.allowsPlaintext]
+    if !self[MirrorFlags.user].isEmpty { connection.setUser(self[MirrorFlags.user]) }
+    connection.password = given(MirrorFlags.password) ?? connection.password
+    if let user = connection.user, connection.password == nil {
+      connection.password = try await session.input.nextSecret(prompt: "Destination Password: ")
+      if connection.password == nil {
+        throw ShellError.badArguments(
+          "user \(user) has no password", remedy: "give --dest-user \(user):PASSWORD or --dest-password")
+      }
+    }
+    let destination = try session.open(connection).etcd
+    if let context = await session.readOnlyContext(guarding: destination) {
+      await destination.close()
+      throw ShellError(
+        "the destination is the cluster of the read-only context \(context)",
+        remedy: "if that is meant, run `etch make-mirror` outside this session", status: ExitStatus.badFeature,
+        at: words[0])
+    }
+    return destination
+  }
+
+  /// Runs the mirror, and prints its progress.
+  fileprivate func run(_ mirror: Mirror) async throws {
+    let console = console
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask { try await mirror.run() }
+      group.addTask {
+        while true {
+          try await Task.sleep(for: .seconds(30))
+          console.writeLine("\(mirror.count)")
+          console.flush()
+        }
+      }
+      defer { group.cancelAll() }
+      try await group.next()
+    }
+  }
+}

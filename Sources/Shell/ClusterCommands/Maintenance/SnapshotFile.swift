@@ -1,0 +1,180 @@
+import ShellCore
+import BoltFile
+import Crypto
+import DiskIO
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// A saved snapshot: the backend file, followed by its SHA-256.
+///
+///     | pages of the backend file, a multiple of 512 bytes | 32 bytes SHA-256 of them |
+package struct SnapshotFile {
+  static let digestSize = SHA256.byteCount
+
+  let path: String
+  var disk: any Disk = PosixDisk()
+
+  package init(path: String, disk: any Disk = PosixDisk()) {
+    self.path = path
+    self.disk = disk
+  }
+
+  /// Writes the stream to a temporary file, checks it, and renames it. Links keep pointing to the file.
+  ///
+  /// - Returns: the version of the server; empty before etcd 3.6.
+  func write(_ stream: ResponseStream<SnapshotResponse>) async throws -> String {
+    let path = withoutLinks(path)
+    let part = path + ".part"
+    do {
+      let file = try disk.open(part, .create)
+      defer { file.close() }
+      var size = 0
+      let version = try await Self.receive(stream) { blob in
+        try file.write(blob, at: size)
+        size += blob.count
+      }
+      try file.sync()
+      try disk.rename(part, to: path)
+      try disk.syncDirectory(PosixDisk.folder(of: path))
+      return version
+    } catch {
+      // Removes the incomplete file. If that fails, the first error matters more.
+      try? disk.remove(part)
+      if let error = error as? DiskError { throw ShellError(error) }
+      throw error
+    }
+  }
+
+  /// Passes on the stream's bytes. Throws at the end if they don't match their SHA-256.
+  ///
+  /// - Returns: the version of the server; empty before etcd 3.6.
+  static func receive(
+    _ stream: ResponseStream<SnapshotResponse>, _ write: ([UInt8]) async throws -> Void
+  ) async throws -> String {
+    var version = ""
+    var digest = SHA256()
+    var size = 0
+    // The last bytes received, which are the digest once the stream ends.
+    var tail: [UInt8] = []
+    while let response = try await stream.next() {
+      if !response.version.isEmpty { version = response.version }
+      let blob = [UInt8](response.blob)
+      try await write(blob)
+      size += blob.count
+      tail += blob
+      if tail.count > digestSize {
+        digest.update(data: tail.dropLast(digestSize))
+        tail.removeFirst(tail.count - digestSize)
+      }
+    }
+    try Task.checkCancellation()
+    guard size % 512 == digestSize else {
+      throw ShellError("the snapshot ended after \(size) bytes, without its SHA-256", remedy: "try again")
+    }
+    guard tail.elementsEqual(digest.finalize()) else {
+      throw ShellError("the snapshot does not match its SHA-256", remedy: "try again, or save from another member")
+    }
+    return version
+  }
+}
+
+extension SnapshotFile {
+  /// Reads the whole file twice: to check its SHA-256, and to count its contents.
+  func status() throws -> SnapshotStatus {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    try checkKind(of: file)
+    let size = try verifiedSize(of: file)
+    let reader = try BoltReader(file)
+    let version = try Self.storageVersion(of: reader)
+    var status = SnapshotStatus(
+      hash: 0, revision: 0, totalKeys: 0, totalSize: Int64(size), storageVersion: version)
+    var keys: Set<Data> = []
+    status.hash = try reader.checksum { bucket, key, value in
+      status.totalKeys += 1
+      // Keys in the key bucket start with their revision, so the last one is the newest.
+      guard bucket == "key", key.count >= 8 else { return }
+      status.revision = Int64(bigEndian: key.loadUnaligned(as: Int64.self))
+      if version.isEmpty { return }
+      let name = try KeyValue(serializedBytes: Array(value)).key
+      // A mark after the revision makes it a deletion.
+      if key.count == 18 { keys.remove(name) } else { keys.insert(name) }
+    }
+    if !version.isEmpty { status.totalKeys = keys.count }
+    return status
+  }
+
+  /// The release whose form the file has; empty before etcd 3.6.
+  private static func storageVersion(of reader: BoltReader) throws -> String {
+    var version = ""
+    try reader.forEach(in: "meta") { key, value in
+      if key.elementsEqual("storageVersion".utf8) { version = String(decoding: value, as: UTF8.self) }
+    }
+    return version
+  }
+
+  /// Throws if the file isn't a complete snapshot.
+  ///
+  /// - Parameter skippingHash: also accepts a file copied from a data folder, which has no SHA-256.
+  package func check(skippingHash: Bool) throws {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    try checkKind(of: file)
+    if skippingHash { return }
+    let size = try file.size()
+    guard try verifiedSize(of: file) == size else { return }
+    guard ForeignFile.isDatabase(head: try file.read(ForeignFile.headSize, at: 0)) else {
+      throw ShellError("\(path) is not a snapshot of etcd", remedy: "`snapshot save` writes one")
+    }
+    // The file in a data folder consists of whole pages.
+    let isWhole = size % 512 == 0
+    throw ShellError(
+      "snapshot missing hash but --skip-hash-check=false",
+      cause: isWhole
+        ? "\(path) has no SHA-256 at its end, like a database copied from a data folder"
+        : "\(path) was cut short: it ends within a page, after \(size) bytes",
+      remedy: isWhole
+        ? "`snapshot restore --skip-hash-check` restores such a copy, without the writes that only the log has"
+        : "copy the whole file again")
+  }
+
+  /// Throws if the file holds something other than a database.
+  private func checkKind(of file: any DiskFile) throws {
+    let head: [UInt8]
+    do {
+      head = try file.read(ForeignFile.headSize, at: 0)
+    } catch {
+      let database = "\(path)/member/snap/db"
+      guard (try? disk.open(database, .read))?.close() != nil else { throw error }
+      throw ShellError(
+        "\(path) is a data folder, and not a snapshot",
+        remedy: "name its database, \(database); `snapshot restore` also needs --skip-hash-check then")
+    }
+    if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a snapshot again") }
+    if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }
+  }
+
+  /// Checks the SHA-256, if there is one, and returns the size of the backend file. A file copied from a data folder
+  /// has none.
+  private func verifiedSize(of file: any DiskFile) throws -> Int {
+    let total = try file.size()
+    guard total % 512 == Self.digestSize else { return total }
+    let size = total - Self.digestSize
+    var digest = SHA256()
+    var offset = 0
+    while offset < size {
+      let piece = try file.read(min(1 << 20, size - offset), at: offset)
+      guard !piece.isEmpty else { break }
+      digest.update(data: piece)
+      offset += piece.count
+    }
+    guard try file.read(Self.digestSize, at: size).elementsEqual(digest.finalize()) else {
+      throw ShellError(
+        "\(path) does not match its SHA-256: it is damaged or was cut short",
+        remedy: "save a new snapshot under another name")
+    }
+    return size
+  }
+}

@@ -1,0 +1,105 @@
+import ShellCore
+import DiskIO
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let snapshotRestore = Command(
+    "snapshot restore", group: .maintenance, summary: "Restores an etcd member snapshot to an etcd directory",
+    parameters: [Parameter("file", .file)],
+    flags: RestoreFlags.all,
+    details: """
+      Creates the data folder for a member of a new cluster, which etcd or etch can serve. For a cluster of several,
+      restore the same file for each member under its own name. Needs no running node.
+
+      Clients that watch, such as Kubernetes' controllers, may have seen later revisions than the snapshot's. Restore with
+      --bump-revision 1000000000 --mark-compacted, so that revisions never decrease and watches begin anew.
+      """,
+    examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
+    place: .offline, wordsMessage: "snapshot restore requires exactly one argument"
+  ) { invocation in
+    try invocation.restoreSnapshot()
+  }
+}
+
+private enum RestoreFlags {
+  static let folder = Flag.file("data-dir", "path to the output data directory (NAME.etcd if none given)")
+  static let logFolder = Flag.file("wal-dir", "path to the WAL directory (use --data-dir if none given)")
+  static let name = Flag.text("name", default: "default", "human-readable name for this member")
+  static let cluster = Flag.text(
+    "initial-cluster", default: "default=http://localhost:2380", "initial cluster configuration for restore bootstrap")
+  static let clusterToken = Flag.text(
+    "initial-cluster-token", default: "etcd-cluster",
+    "initial cluster token for the etcd cluster during restore bootstrap")
+  static let peerURLs = Flag.text(
+    "initial-advertise-peer-urls", default: "http://localhost:2380",
+    "list of this member's peer URLs to advertise to the rest of the cluster")
+  static let skipsHash = Flag.bool(
+    "skip-hash-check", "ignore snapshot integrity hash value (required if copied from data directory)")
+
+  static let revisionBump = Flag.integer("bump-revision", "how much to increase the latest revision after restore")
+  static let marksCompacted = Flag.bool(
+    "mark-compacted", "mark the latest revision after restore as compacted (required with --bump-revision)")
+  static let mapSize = Flag.integer("initial-memory-map-size", "ignored: the file is not mapped into memory")
+
+  static let all = Flag.list(
+    folder, logFolder, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize)
+}
+
+extension Invocation {
+  fileprivate func restoreSnapshot() throws(ShellError) {
+    if session.conventions.pointsToEtcdutl {
+      console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
+    }
+    if session.conventions.needsDataFolder { try require(RestoreFlags.folder) }
+    let path = words[0].text
+    let name = self[RestoreFlags.name]
+    let folder = self[RestoreFlags.folder].isEmpty ? "\(name).etcd" : self[RestoreFlags.folder]
+    let logFolder = self[RestoreFlags.logFolder].isEmpty ? "\(folder)/member/wal" : self[RestoreFlags.logFolder]
+    let initialMembers = try initialMembers(name)
+    let revisionBump = try count(RestoreFlags.revisionBump)
+    guard self[RestoreFlags.marksCompacted] == (revisionBump > 0) else {
+      throw .badArguments(
+        "--mark-compacted required if --bump-revision > 0", remedy: "give both, or neither",
+        at: word(of: RestoreFlags.revisionBump) ?? word(of: RestoreFlags.marksCompacted))
+    }
+    let identity: (memberID: UInt64, clusterID: UInt64)
+    do {
+      try SnapshotFile(path: path).check(skippingHash: self[RestoreFlags.skipsHash])
+      identity = try session.localNodes.restore(
+        SnapshotRestore(
+          snapshot: path, folder: folder, logFolder: logFolder, name: name, initialMembers: initialMembers,
+          clusterToken: self[RestoreFlags.clusterToken], revisionBump: revisionBump))
+    } catch let error as DiskError {
+      // etcdctl exits with status 1 here, unlike for other file errors.
+      throw ShellError(error.description, remedy: error.remedy)
+    } catch {
+      throw ShellError(any: error)
+    }
+    console.writeErrorLine(
+      "restored \(path) into \(folder): member \(memberText(identity.memberID)) "
+        + "of cluster \(memberText(identity.clusterID))")
+  }
+
+  /// The members in `--initial-cluster`, checked by etcd's rules.
+  private func initialMembers(_ name: String) throws(ShellError) -> [InitialMember] {
+    var checked = RestoreFlags.peerURLs
+    do throws(EtcdError) {
+      let advertised = self[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
+      let own = try EtcdURL.ofMember(advertised)
+      checked = RestoreFlags.cluster
+      let cluster = try InitialCluster(self[RestoreFlags.cluster])
+      try cluster.check(name, advertising: own)
+      return cluster.initialMembers
+    } catch {
+      throw ShellError(error.message, remedy: error.remedy, at: word(of: checked))
+    }
+  }
+
+  /// Throws if a flag is missing that etcdutl requires.
+  func require(_ flag: any CommandFlag) throws(ShellError) {
+    if isGiven(flag) { return }
+    throw ShellError("required flag(s) \"\(flag.flag.name)\" not set", remedy: "usage: \(command.usage)")
+  }
+}

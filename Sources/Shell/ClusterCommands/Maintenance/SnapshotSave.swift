@@ -1,0 +1,69 @@
+import Keyspace
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  package static let snapshotSave = Command(
+    "snapshot save", group: .maintenance, summary: "Stores an etcd node backend snapshot to a given file",
+    parameters: [Parameter("file", .file)],
+    details: """
+      Writes to FILE.part, checks the SHA-256 at its end, and only then renames it to FILE, so that FILE is always
+      complete. With -, writes to standard output; pipes and devices get the snapshot as it comes. Check the exit status
+      then.
+      """,
+    examples: ["snapshot save backup.db"], wordsMessage: "snapshot save expects one argument"
+  ) { invocation in
+    let path = invocation.words[0].text
+    // Other processes may write to the same standard output, so it must not be replaced by a new file.
+    let isStandardOutput = path == "-" || path == "/dev/stdout"
+    if isStandardOutput, invocation.console.isTerminal {
+      throw ShellError.badArguments(
+        "a snapshot is binary, and standard output is a terminal", remedy: "name a file", at: invocation.words[0])
+    }
+    var endpoints = invocation.etcd.endpoints
+    // An embedded cluster has one set of data, so any node will do.
+    if let lab = invocation.session.node.lab { endpoints = [lab.quorum.leader ?? endpoints[0]] }
+    // As in etcdctl, a one-shot has to name one endpoint. In a session that isn't possible, so the shell chooses.
+    if endpoints.count > 1, invocation.session.conventions.choosesEndpoint {
+      endpoints = [await invocation.etcd.mostRecentEndpoint() ?? endpoints[0]]
+    }
+    guard endpoints.count == 1 else {
+      throw ShellError(
+        "snapshot must be requested to one selected node, not multiple [\(endpoints.joined(separator: " "))]",
+        remedy: "name one: --endpoints \(endpoints[0])", status: ExitStatus.interrupted)
+    }
+    let version: String
+    do {
+      let stream = try await invocation.etcd.snapshot(SnapshotRequest(), at: endpoints[0])
+      version = try await withTaskCancellationHandler {
+        if isStandardOutput { return try await SnapshotFile.receive(stream) { invocation.console.write($0) } }
+        if let device = try await OutputDevice(path) {
+          defer { device.close() }
+          return try await SnapshotFile.receive(stream, device.write)
+        }
+        return try await SnapshotFile(path: path).write(stream)
+      } onCancel: {
+        stream.cancel()
+      }
+    } catch {
+      var failure = ShellError(any: error)
+      failure.status = ExitStatus.interrupted
+      throw failure
+    }
+    if isStandardOutput { return }
+    invocation.showLine("Snapshot saved at \(path)")
+    if !version.isEmpty { invocation.showLine("Server version \(version)") }
+  }
+}
+
+extension Etcd {
+  /// The endpoint of the leader, or else of the member that has applied most of the log; nil if none answers.
+  fileprivate func mostRecentEndpoint() async -> String? {
+    let answers = await askAll(endpoints) { try? await status(StatusRequest(), at: $0) }
+    let nodes = zip(endpoints, answers).compactMap { endpoint, status in status.map { (endpoint, $0) } }
+    // A leader that was cut off may still consider itself the leader, but in an older term.
+    let leader = nodes.filter { $1.leader == $1.header.memberID }.max { $0.1.raftTerm < $1.1.raftTerm }
+    return (leader ?? nodes.max { $0.1.raftAppliedIndex < $1.1.raftAppliedIndex })?.0
+  }
+}

@@ -1,0 +1,31 @@
+import ShellCore
+import BoltFile
+import DiskIO
+import ShellLanguage
+
+extension Command {
+  package static let snapshotStatus = Command(
+    "snapshot status", group: .maintenance, summary: "Gets backend snapshot status of a given file",
+    parameters: [Parameter("file", .file)],
+    details: """
+      Prints hash, revision, total keys and total size, and for a snapshot from etcd 3.6 or later its version. Reads the whole file, and refuses a snapshot whose SHA-256
+      does not match. Needs no running node.
+      """,
+    examples: ["snapshot save backup.db", "snapshot status backup.db"], place: .offline,
+    wordsMessage: "snapshot status requires exactly one argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .endpoints)
+    let path = invocation.words[0].text
+    if invocation.session.conventions.pointsToEtcdutl {
+      invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot status` instead.\n")
+    }
+    do {
+      try await invocation.show(.snapshotStatus(try SnapshotFile(path: path).status()))
+    } catch let error as DiskError {
+      // etcdctl exits with status 1 here, unlike for other file errors.
+      throw ShellError(error.description, remedy: error.remedy)
+    } catch let error as BoltError {
+      throw ShellError("\(error)", remedy: "save a new snapshot under another name")
+    }
+  }
+}

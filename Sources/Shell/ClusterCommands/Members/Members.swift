@@ -1,0 +1,258 @@
+import ShellCore
+import EtcdAPI
+import GoText
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  fileprivate static let peerURLs = Flag.text("peer-urls", "comma separated peer URLs of the member")
+  fileprivate static let isLearner = Flag.bool("learner", "indicates if the new member is raft learner")
+
+  package static let memberList = Command(
+    "member list", group: .members, summary: "Lists all members in the cluster", flags: [Consistency.flag],
+    details: """
+      One line for each member: ID, status, name, peer addresses, client addresses, is learner. A terminal gets a
+      table that also marks the leader. Without a leader, or with --consistency s, the list is the one that the first
+      responding endpoint has.
+      """,
+    examples: ["member list"]
+  ) { invocation in
+    try invocation.checkFormat(for: .memberList)
+    let etcd = invocation.etcd
+    let isSerializable = invocation[Consistency.flag] == .serializable
+    let response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
+    // etcdctl's formats don't show the leader, so don't request it for them.
+    let needsLeader = invocation.isForPerson || invocation.format == .ndjson
+    let leader = needsLeader ? await etcd.leader() : nil
+    try await invocation.show(.memberList(response, leader: leader ?? 0))
+  }
+
+  package static let memberAdd = Command(
+    "member add", group: .members, summary: "Adds a member into the cluster",
+    parameters: [Parameter("name", .text), Parameter("peer_url", .url, optional: true)],
+    flags: [peerURLs, isLearner],
+    details: """
+      Prints the variables to start the new member with. Give its address with --peer-urls as in etcdctl, or as a
+      second word as in etcdctl v2.
+      """,
+    examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
+    effects: .administers, wordsMessage: "member name not provided"
+  ) { invocation in
+    try await invocation.addMember()
+  }
+
+  package static let memberRemove = Command(
+    "member remove", group: .members, summary: "Removes a member from the cluster",
+    parameters: [Parameter("member", .member)], flags: [Confirmation.yes],
+    details: "Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks.",
+    examples: ["member remove node-b"], effects: .administers, wordsMessage: "member ID is not provided"
+  ) { invocation in
+    try invocation.checkFormat(for: .memberChange)
+    let id = try await invocation.member(at: 0)
+    if invocation.asks, let loss = await ClusterReport.gather(from: invocation.etcd).loss(ofMember: id) {
+      guard try await invocation.isConfirmed("\(loss). remove it?") else { return }
+    }
+    try await invocation.show(.memberRemove(id: id, try await invocation.etcd.memberRemove(.with { $0.id = id })))
+  }
+
+  package static let memberUpdate = Command(
+    "member update", group: .members, summary: "Updates a member in the cluster",
+    parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
+    flags: [peerURLs],
+    details: "Takes a member's ID or name.",
+    examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], effects: .administers,
+    wordsMessage: "member ID is not provided"
+  ) { invocation in
+    try invocation.checkFormat(for: .memberChange)
+    let urls = try invocation.peerURLs()
+    let id = try await invocation.member(at: 0)
+    let response = try await invocation.etcd.memberUpdate(
+      .with {
+        $0.id = id
+        $0.peerUrls = urls
+      })
+    try await invocation.show(.memberUpdate(id: id, response))
+  }
+
+  package static let memberPromote = Command(
+    "member promote", group: .members, summary: "Promotes a non-voting member in the cluster",
+    parameters: [Parameter("member", .member)], details: "Makes a learner a voting member.",
+    examples: ["member promote node-b"], effects: .administers, wordsMessage: "member ID is not provided"
+  ) { invocation in
+    try invocation.checkFormat(for: .memberChange)
+    let id = try await invocation.member(at: 0)
+    try await invocation.show(.memberPromote(id: id, try await invocation.etcd.memberPromote(.with { $0.id = id })))
+  }
+
+  package static let moveLeader = Command(
+    "move-leader", group: .members, summary: "Transfers leadership to another etcd cluster member",
+    parameters: [Parameter("member", .member)], details: "Takes a member's ID or name.",
+    examples: ["move-leader node-b"], effects: .administers, wordsMessage: "move-leader command needs 1 argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .memberChange)
+    let target = try await invocation.member(at: 0)
+    try await invocation.checkLeaderIsGiven()
+    let from = await invocation.etcd.leader() ?? 0
+    let response = try await invocation.etcd.transferLeadership(to: target)
+    try await invocation.show(.moveLeader(from: from, to: target, response))
+  }
+}
+
+extension Etcd {
+  /// Returns the list of members that a majority has agreed on. Without a leader, returns the one that a single member
+  /// has: to find out what is wrong, an operator needs it most when there is no quorum.
+  func currentMembers() async throws(EtcdError) -> MemberListResponse {
+    do throws(EtcdError) {
+      return try await memberList(.with { $0.linearizable = true })
+    } catch {
+      guard error.code == .unavailable || error.code == .deadlineExceeded, await leader() == nil,
+        let known = try? await memberList(MemberListRequest())
+      else { throw error }
+      return known
+    }
+  }
+
+  /// The leader's ID, from the first endpoint that knows it.
+  package func leader() async -> UInt64? {
+    for endpoint in endpoints {
+      if let status = try? await status(StatusRequest(), at: endpoint), status.leader != 0 { return status.leader }
+    }
+    return nil
+  }
+}
+
+extension Invocation {
+  /// Finds the member that the word at `index` names, by ID or by name.
+  package func member(at index: Int) async throws -> UInt64 {
+    let text = words[index].text
+    // Without quorum the list may be unavailable; an ID works without it.
+    let members = try? await etcd.memberList(MemberListRequest()).members
+    let id = UInt64(text, radix: 16)
+    if let id, members?.contains(where: { $0.id == id }) ?? true { return id }
+    let added = session.addedMembers
+    let named = members?.filter { ($0.name.isEmpty ? added[$0.id] : $0.name) == text } ?? []
+    if named.count == 1 { return named[0].id }
+    if named.count > 1 {
+      throw ShellError.badArguments(
+        "\(named.count) members are called \(words[index].shown)",
+        remedy: "give the ID of one: \(named.map { memberText($0.id) }.joined(separator: ", "))", at: words[index])
+    }
+    if let id { return id }
+    throw ShellError.badArguments(
+      "bad member ID arg (strconv.ParseUint: parsing \"\(words[index].shown)\": invalid syntax), expecting ID in Hex",
+      plainly: "\(words[index].shown) is not a member's ID",
+      cause: "no member has this name either",
+      remedy: members.map { members in
+        "members: \(members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", "))"
+      }, at: words[index])
+  }
+
+  /// Refuses `move-leader` under the name etcdctl if no endpoint is the leader's: scripts depend on that. Our own shell finds
+  /// the leader by itself.
+  fileprivate func checkLeaderIsGiven() async throws {
+    if session.conventions.helpsWithMembers { return }
+    for endpoint in etcd.endpoints {
+      let status = try? await etcd.status(StatusRequest(), at: endpoint)
+      if let status, status.leader == status.header.memberID { return }
+    }
+    throw ShellError.badArguments(
+      "no leader endpoint given at [\(etcd.endpoints.joined(separator: " "))]",
+      remedy: "name the leader with --endpoints; `endpoint status --cluster` shows which it is")
+  }
+
+  /// The addresses from `--peer-urls`, or from the second word.
+  fileprivate func peerURLs() throws(ShellError) -> [String] {
+    let given = given(Command.peerURLs) ?? (words.count > 1 ? words[1].text : "")
+    if isGiven(Command.peerURLs), words.count > 1 {
+      throw .badArguments("too many arguments: the address is given twice", at: words[1])
+    }
+    if given.isEmpty {
+      throw .badArguments("member peer urls not provided", remedy: "usage: \(command.usage)", at: words[0])
+    }
+    return try peerURLs(given, from: word(of: Command.peerURLs) ?? words[1])
+  }
+
+  /// Checks a member's addresses, and returns them as typed.
+  package func peerURLs(_ given: String, from word: Word) throws(ShellError) -> [String] {
+    let urls = given.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+    do throws(EtcdError) { _ = try EtcdURL.ofMember(urls) } catch {
+      throw ShellError(error.message, remedy: error.remedy, at: word)
+    }
+    return urls
+  }
+
+  fileprivate func addMember() async throws {
+    try checkFormat(for: .memberChange)
+    let urls = try peerURLs()
+    let name = words[0].text
+    let isLearner = self[Command.isLearner]
+    let response = try await addWhenHealthy(
+      .with {
+        $0.peerUrls = urls
+        $0.isLearner = isLearner
+      })
+    session.node.lab?.name(response.member.id, name)
+    session.nameMember(response.member.id, name)
+    let isV2Style = !isGiven(Command.peerURLs)
+    guard format == .simple else { return try await show(.memberAdd(response)) }
+    if isV2Style {
+      showLine("Added member named \(name) with ID \(memberText(response.member.id)) to cluster")
+    } else {
+      try await show(.memberAdd(response))
+    }
+
+    let cluster = response.members.flatMap { member in
+      member.peerUrls.map { "\(member.id == response.member.id ? name : member.name)=\($0)" }
+    }
+    showLine("")
+    showVariable("ETCD_NAME", name)
+    showVariable("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ","))
+    if !isV2Style { showVariable("ETCD_INITIAL_ADVERTISE_PEER_URLS", urls.joined(separator: ",")) }
+    showVariable("ETCD_INITIAL_CLUSTER_STATE", "existing")
+    warnOfQuorum(response, added: name)
+    if session.node.lab != nil { console.writeErrorLine("lab start \(name) starts it in this process") }
+  }
+
+  /// Adds a member, and tries again if etcd refuses because another one has only just been added, so that a script needs no
+  /// pauses. Under the name etcdctl, the first answer counts.
+  private func addWhenHealthy(_ request: MemberAddRequest) async throws -> MemberAddResponse {
+    var deadline: ContinuousClock.Instant?
+    var explained: String?
+    while true {
+      do throws(EtcdError) {
+        return try await etcd.memberAdd(request)
+      } catch {
+        guard let reason = reasonToWait(after: error) else { throw error }
+        if reason != explained {
+          console.writeErrorLine("waiting until \(reason)")
+          (explained, deadline) = (reason, .now + .seconds(10))
+        }
+        if let deadline, deadline < .now { throw error }
+      }
+      try await Task.sleep(for: .milliseconds(250))
+    }
+  }
+
+  private func reasonToWait(after error: EtcdError) -> String? {
+    guard session.conventions.helpsWithMembers else { return nil }
+    return switch error.message {
+    case EtcdError.unhealthy.message: "every member has been connected for five seconds, as etcd demands"
+    // At a prompt, the user has yet to start it.
+    case EtcdError.memberNotEnoughStarted.message where session.mode != .prompt: "the members added before have started"
+    default: nil
+    }
+  }
+
+  private func showVariable(_ name: String, _ value: String) { showLine("\(name)=\(GoValue.quoted(value))") }
+
+  /// Warns that the cluster needs the new member for quorum. It counts as soon as it is added, even before it runs: a
+  /// cluster of one cannot write until then.
+  private func warnOfQuorum(_ response: MemberAddResponse, added name: String) {
+    let voters = response.members.filter { !$0.isLearner }
+    let started = voters.count { !$0.name.isEmpty && $0.id != response.member.id }
+    let quorum = voters.count / 2 + 1
+    guard !response.member.isLearner, quorum > started else { return }
+    console.writeErrorLine(
+      "warning: quorum is now \(quorum) of \(voters.count): nothing can be written until \(name) has been started")
+  }
+}

@@ -1,0 +1,54 @@
+import ShellCore
+import ShellLanguage
+
+extension Command {
+  /// Commands that are younger than `alias`. Aliases of these names keep working, and replace them.
+  private static let replaceable = [clear.name, `let`.name]
+
+  static let alias = Command(
+    "alias", group: .session, summary: "Defines a short name for a command, or lists them",
+    parameters: [
+      Parameter("name", .text, optional: true), Parameter("command", .command, optional: true, repeated: true),
+    ],
+    details: """
+      Words that follow the name are added to the command. A name lasts as long as the session; define it in ~/.etchrc
+      to have it at every prompt.
+      """,
+    examples: ["alias ll lease list -l", "alias"], place: .session, syntax: .definition
+  ) { invocation in
+    let session = invocation.session
+    let words = invocation.words
+    func show(_ name: String, _ meant: [Word]) {
+      invocation.showLine("alias \(name) \(meant.map(\.typed).joined(separator: " "))")
+    }
+    let aliases = session.settings.aliases
+    guard let name = words.first else {
+      for (name, meant) in aliases.sorted(by: { $0.key < $1.key }) { show(name, meant) }
+      return
+    }
+    guard words.count > 1 else {
+      guard let meant = aliases[name.text] else {
+        throw ShellError("no alias \(name.shown)", remedy: "alias NAME COMMAND… makes one", at: name)
+      }
+      return show(name.text, meant)
+    }
+    let isCommand = session.table.firstWords.contains(name.text) || session.table[name.text] != nil
+    if isCommand, !replaceable.contains(name.text) {
+      throw ShellError("\(name.shown) is already a command", remedy: "choose another name", at: name)
+    }
+    // Expanded right away, so that no alias can refer to itself.
+    let meant = session.settings.expanded(Array(words.dropFirst()))
+    guard session.table.firstWords.contains(meant[0].text) || session.table[meant[0].text] != nil else {
+      throw session.table.unknownCommand(meant[0])
+    }
+    session.change { $0.aliases[name.text] = meant }
+  }
+}
+
+extension Word {
+  /// The word as a user would type it, with its variables outside single quotes.
+  fileprivate var typed: String {
+    if variableParts.isEmpty { return Quoting.quoted(bytes) }
+    return "\"\(text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\""))\""
+  }
+}

@@ -1,0 +1,99 @@
+import ClusterCommands
+import KeyCommands
+import ShellCore
+import KeyCommands
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// `ETCDCTL_API=2 etcdctl`: etcdctl v2's commands, working on the same keys as all others.
+///
+/// etcd v2 had a separate store with directories and a time to live for each key. Commands that need it are refused.
+extension CommandTable {
+  static let etcdctlV2 = CommandTable(
+    [
+      .set, .mk, .update, .rm, .ls, .mkdir, .rmdir, .getValue, .clusterHealth, .memberLines, .memberAdd,
+      .memberRemovedLine, .memberUpdatedLine, .version2, .help,
+    ] + Command.unsupported, for: .etcdctl)
+}
+
+extension Command {
+  fileprivate static let getValue = Command(
+    "get", group: .keys, summary: "Retrieves the value of a key", parameters: [Parameter("key", .key)],
+    flags: [
+      Flag.bool("sort", "returns result in sorted order"),
+      Flag.bool("quorum", short: "q", "require quorum for get request (it always is)"),
+    ], examples: ["get /app/port"]
+  ) { invocation in
+    let key = Data(invocation.words[0].bytes)
+    let response = try await invocation.etcd.range(.with { $0.key = key })
+    guard let found = response.kvs.first else {
+      throw V2Error.keyNotFound(key).error(at: response.header.revision, word: invocation.words[0])
+    }
+    try await invocation.show(.range(.with { $0.kvs = [found] }, valueOnly: true))
+  }
+
+  fileprivate static let memberLines = Command(
+    "member list", group: .members, summary: "Enumerates existing cluster members", examples: ["member list"]
+  ) { invocation in
+    let etcd = invocation.etcd
+    let leader = await etcd.leader() ?? 0
+    for member in try await etcd.memberList(.with { $0.linearizable = true }).members {
+      let id = memberText(member.id)
+      let peers = member.peerUrls.joined(separator: ",")
+      invocation.showLine(
+        member.name.isEmpty
+          ? "\(id)[unstarted]: peerURLs=\(peers)"
+          : "\(id): name=\(member.name) peerURLs=\(peers) clientURLs=\(member.clientUrls.joined(separator: ",")) "
+            + "isLeader=\(member.id == leader)")
+    }
+  }
+
+  fileprivate static let memberRemovedLine = Command(
+    "member remove", group: .members, summary: "Removes an existing member from the cluster",
+    parameters: [Parameter("member", .member)], examples: ["member remove 8211f1d0f64f3269"], effects: .administers
+  ) { invocation in
+    let id = try await invocation.member(at: 0)
+    _ = try await invocation.etcd.memberRemove(.with { $0.id = id })
+    invocation.showLine("Removed member \(memberText(id)) from cluster")
+  }
+
+  fileprivate static let memberUpdatedLine = Command(
+    "member update", group: .members, summary: "Updates an existing member in the cluster",
+    parameters: [Parameter("member", .member), Parameter("peer_url", .url)],
+    examples: ["member update 8211f1d0f64f3269 http://10.0.0.3:2380"], effects: .administers
+  ) { invocation in
+    let urls = try invocation.peerURLs(invocation.words[1].text, from: invocation.words[1])
+    let id = try await invocation.member(at: 0)
+    _ = try await invocation.etcd.memberUpdate(
+      .with {
+        $0.id = id
+        $0.peerUrls = urls
+      })
+    invocation.showLine("Updated member with ID \(memberText(id)) in cluster")
+  }
+
+  fileprivate static let version2 = Command(
+    "version", group: .session, summary: "Prints the version of etcdctl", examples: ["version"]
+  ) { invocation in
+    invocation.showLine("etcdctl version: \(EtcdRelease.version)\nAPI version: 2")
+  }
+
+  fileprivate static let unsupported: [Command] = [
+    ("backup", "`etcdctl snapshot save` saves all data"), ("setdir", "directories need not be created"),
+    ("updatedir", "directories have no time to live; `etcdctl put KEY VALUE --lease LEASE` gives a key one"),
+    ("watch", "`etcdctl watch`"), ("exec-watch", "`etcdctl watch KEY -- COMMAND`"), ("import", nil),
+    ("user", "`etcdctl user`"), ("role", "`etcdctl role`"), ("auth", "`etcdctl auth`"),
+  ].map { (name: String, now: String?) in
+    Command(
+      name, group: .keys, summary: "not supported with ETCDCTL_API=2",
+      parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: [name], syntax: .literal
+    ) { _ in
+      throw ShellError(
+        "\(name) is not supported with ETCDCTL_API=2",
+        remedy: "unset the variable to use etcdctl v3" + (now.map { ": \($0)" } ?? ""),
+        status: ExitStatus.badFeature)
+    }
+  }
+}

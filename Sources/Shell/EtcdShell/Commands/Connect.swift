@@ -1,0 +1,24 @@
+import ShellCore
+import ShellLanguage
+
+extension Command {
+  static let connect = Command(
+    "connect", group: .session, summary: "Connects to other nodes",
+    parameters: [Parameter("endpoint", .endpoint, repeated: true)], flags: [Confirmation.yes],
+    details: """
+      Separate endpoints with commas or blanks. Certificates and user stay the same. Stops background watches, and
+      discards an in-memory node with its data. At the prompt, asks before it does.
+      """,
+    examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], place: .session
+  ) { invocation in
+    let endpoints = invocation.words.flatMap { Connection.endpoints(in: $0.text) }
+    guard !endpoints.isEmpty else {
+      throw ShellError.badArguments("no endpoint in \"\(invocation.words[0].shown)\"", at: invocation.words[0])
+    }
+    guard try await invocation.isLeavingConfirmed() else { return }
+    var connection = invocation.session.connection
+    (connection.endpoints, connection.context, connection.readOnlyContext) = (endpoints, nil, nil)
+    try await invocation.session.connect(by: connection)
+    invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
+  }
+}

@@ -1,0 +1,124 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import GoText
+import LineEditing
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  static let every = Command(
+    "every", group: .session, summary: "Shows a command's output on the whole screen, again and again",
+    parameters: [Parameter("pause", .duration), Parameter("command", .command, repeated: true)],
+    details: """
+      The pause between runs is in seconds, or as in 500ms. q ends it. For commands that only read. In a pipe or a file,
+      prints one output after the other until Ctrl-C.
+      """,
+    examples: ["every 2 status", "every 500ms get /app/port"], effects: .keepsRunning, syntax: .wrapper
+  ) { invocation in
+    let session = invocation.session
+    let parsed = try session.parse(Array(invocation.words.dropFirst()))
+    let effects = try session.effects(of: parsed)
+    let refusal = ShellError.badArguments(
+      "every is for commands that only read", remedy: "repeat COUNT PAUSE COMMAND runs any command",
+      at: invocation.words[1])
+    if effects.writes { throw refusal }
+    if !effects.isDisjoint(with: [.keepsRunning, .readsInput]) {
+      throw ShellError.badArguments(
+        "every is for commands that end by themselves", remedy: "run this one without every", at: invocation.words[1])
+    }
+    let pause = invocation.duration(at: 0)
+    @Sendable func run(on console: Console) async {
+      do {
+        try await WriteBan.imposing(refusal) { try await session.run(parsed, on: console) }
+      } catch is ExitAfterReport {
+      } catch  where !Task.isCancelled {
+        console.writeErrorLine("Error: \(ShellError(any: error).text(forPerson: console.isTerminal))")
+      } catch {}
+      console.flush()
+    }
+    // Other programs write to the terminal by themselves.
+    guard invocation.isForPerson, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
+      return try await invocation.untilInterrupted {
+        while true {
+          await run(on: invocation.console)
+          try await Task.sleep(for: pause)
+        }
+      }
+    }
+    let loop = try ScreenLoop<RefreshedOutput>(for: invocation, remedy: "")
+    let title = "every \(GoValue.text(pause)): \(invocation.words.dropFirst().map(\.shown).joined(separator: " "))"
+    let isColored = session.console.isColored
+    try await invocation.untilInterrupted {
+      _ = try await loop.run(RefreshedOutput(title: title)) { request, answer in
+        if !request.isFirst { try? await Task.sleep(for: pause) }
+        let output = CollectedText()
+        let console = Console(sink: output, isTerminal: true, isColored: isColored)
+        await run(on: console)
+        answer(.init(text: output.all, time: ClockTime.now.description))
+      }
+    }
+  }
+}
+
+/// The state of `every`: the latest output of the command.
+struct RefreshedOutput: ScreenView {
+  struct Request: Sendable { var isFirst = false }
+
+  struct Answer: Sendable {
+    var text: String
+    var time: String
+  }
+
+  let title: String
+  private var output: Answer?
+  private var isRunning = false
+  private var size = (columns: 80, rows: 24)
+  private(set) var isFinished = false
+
+  init(title: String) { self.title = title }
+
+  mutating func handle(_ input: ScreenInput<Answer>) -> [Request] {
+    switch input {
+    case .key(.scalar("q")), .key(.scalar("\u{3}")), .key(.scalar("\u{1b}")): isFinished = true
+    case .key, .time: break
+    case .size(let columns, let rows): size = (columns, rows)
+    case .answer(let answer): (output, isRunning) = (answer, false)
+    }
+    if isRunning { return [] }
+    isRunning = true
+    return [Request(isFirst: output == nil)]
+  }
+
+  var lines: [ScreenLine] {
+    let time = output?.time ?? "reading"
+    let header =
+      ScreenLine(title, TerminalStyle.heading).fitted(to: max(0, size.columns - time.count - 1)) + " "
+      + ScreenLine(time, TerminalStyle.dim)
+    var rows = (output?.text ?? "").split(separator: "\n", omittingEmptySubsequences: false).map {
+      ScreenLine(written: $0)
+    }
+    if rows.last?.pieces.isEmpty == true { rows.removeLast() }
+    let free = max(2, size.rows - 2)
+    if rows.count > free {
+      rows = rows.prefix(free - 1) + [ScreenLine("… \(rows.count - free + 1) more lines", TerminalStyle.dim)]
+    }
+    return ([header, ""] + rows).map { $0.fitted(to: size.columns) }
+  }
+}
+
+extension ScreenLine {
+  /// Reads a line with SGR sequences.
+  init(written text: Substring) {
+    self.init()
+    var style = ""
+    for (index, part) in text.split(separator: "\u{1b}[", omittingEmptySubsequences: false).enumerated() {
+      var part = part
+      if index > 0, let end = part.firstIndex(of: "m") {
+        style = String(part[..<end])
+        part = part[part.index(after: end)...]
+      }
+      add(String(part).replacing("\t", with: "    "), style)
+    }
+  }
+}

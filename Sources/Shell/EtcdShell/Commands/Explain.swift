@@ -1,0 +1,51 @@
+import ShellTerminal
+import ShellCore
+import ShellLanguage
+
+extension Command {
+  static let explain = Command(
+    "explain", group: .session, summary: "Shows the requests that a command would send, without sending them",
+    parameters: [Parameter("command", .command, repeated: true)],
+    details: """
+      Prints each call by its name in etcd's gRPC services, with the fields of its request. If a request depends on an
+      earlier response, the output ends before it.
+      """,
+    examples: ["explain get --prefix /app/ --limit 10", "explain put /app/lock me --ttl 30s"], syntax: .literal
+  ) { invocation in
+    let session = invocation.session
+    let words = invocation.words
+    let parsed = try session.parse(words)
+    let command = try session.layers(of: parsed).last!.command
+    guard command.place != .session, command.name != invocation.command.name else {
+      throw ShellError("\(command.name) only affects this session, and sends nothing to etcd", at: words[0])
+    }
+    guard try session.effects(of: parsed).isDisjoint(with: [.usesFiles, .runsPrograms]) else {
+      throw ShellError(
+        "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
+    }
+    let calls = CallRecorder(endpoints: session.etcd.endpoints)
+    var node = session.node
+    node.etcd = calls
+    node.lab = nil
+    let rehearsal = Session(
+      node: node, console: Console(sink: NoSink()), input: session.input, mode: .script, table: session.table,
+      program: session.program
+    ) { _ in throw ShellError("explain opens no connections") }
+    rehearsal.viewpoint = invocation.viewpoint
+    rehearsal.change { $0.aliases = session.settings.aliases }
+    let task = Task { try await rehearsal.run(parsed) }
+    calls.whenOver { task.cancel() }
+    do {
+      try await task.value
+    } catch {
+      // An error before the first call is in the command itself. Later errors only mean that there was no answer.
+      if calls.all.isEmpty { throw error }
+    }
+    if calls.all.isEmpty { return invocation.showLine("\(command.name) sends no requests to etcd") }
+    for call in calls.all { invocation.showLine(call.text) }
+  }
+}
+
+private struct NoSink: Console.Sink {
+  func write(_ bytes: [UInt8], toErrors: Bool) {}
+}

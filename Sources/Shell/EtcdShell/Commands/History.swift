@@ -1,0 +1,33 @@
+import ShellCore
+import LineEditing
+import ShellLanguage
+
+extension Command {
+  static let history = Command(
+    "history", group: .session, summary: "Lists the lines typed at the prompt, in this session and earlier ones",
+    parameters: [Parameter("count", .integer, optional: true)],
+    details: """
+      The newest come last. Lines that hold a password are not kept. Ctrl-R searches. Up finds the lines that begin with
+      what you have typed.
+      """,
+    examples: ["history 20"], place: .session
+  ) { invocation in
+    guard let file = invocation.session.historyFile else {
+      throw ShellError(
+        invocation.session.mode == .prompt
+          ? "there is no history: it needs HOME, to keep lines in ~/.etch_history, and a terminal that can edit them"
+          : "there is no history: lines are kept only when they are typed at the prompt")
+    }
+    let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))
+    let entries: [String]
+    do throws(LineEditor.Failure) {
+      entries = try LineEditor.entries(inHistory: file)
+    } catch {
+      throw ShellError("cannot read the history: \(error.message)", status: ExitStatus.io)
+    }
+    for (index, entry) in entries.enumerated().suffix(count) {
+      let lines = entry.split(separator: "\n", omittingEmptySubsequences: false)
+      invocation.console.writeLine("\(index + 1)  \(lines.joined(separator: "\n   "))")
+    }
+  }
+}

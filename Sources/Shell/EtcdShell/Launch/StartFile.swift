@@ -1,0 +1,91 @@
+import ShellCore
+import DiskIO
+import ShellLanguage
+
+/// `~/.etchrc`: commands that run at the start of every prompt. Scripts and one-shots use only its contexts, so that
+/// they work the same everywhere.
+///
+///     context prod --endpoints 10.0.0.1:2379,10.0.0.2:2379 --user alice
+///     alias ll lease list -l
+///     :set timing on
+struct StartFile: Sendable {
+  let path: String
+
+  /// Nil if the file doesn't exist.
+  func reader() throws(ShellError) -> ScriptReader? { try exists ? ScriptReader.file(path) : nil }
+
+  func contexts(_ table: CommandTable) throws(ShellError) -> Contexts {
+    var contexts = Contexts()
+    guard try exists else { return contexts }
+    var file = TextFileReader(isFile: true)
+    let bytes = file.read(try self.bytes())
+    var position = 0
+    var tokenizer = Tokenizer()
+    while true {
+      var (name, line) = (String?.none, 1)
+      do throws(ShellError) {
+        var next = try bytes.withUnsafeBufferPointer { buffer throws(ShellError) in
+          try tokenizer.next(buffer, &position)
+        }
+        if next == nil { next = try tokenizer.finish() }
+        guard let statement = next else { return contexts }
+        guard statement.words.first?.text == Command.context.name else { continue }
+        line = statement.line
+        name = statement.words.dropFirst().first { !$0.looksLikeFlag }?.text
+        if let word = statement.words.first(where: { String(validating: $0.bytes, as: UTF8.self) == nil }) {
+          throw ShellError("\(word.shown) is not in UTF-8", remedy: "save the file as UTF-8", at: word)
+        }
+        let parsed = try table.parse(statement.words)
+        // `context --help` parses as `help`.
+        guard parsed.command.name == Command.context.name else { continue }
+        let word = parsed.words[0]
+        contexts.lines[word.text] = .success(try Connection(context: parsed.flags, at: word))
+      } catch {
+        let failure = error.rewording { "\(path):\(error.line ?? line):\(error.column ?? 1): \($0)" }
+        if let name { contexts.lines[name] = .failure(failure) } else { contexts.failure = contexts.failure ?? failure }
+      }
+    }
+  }
+
+  private var exists: Bool {
+    get throws(ShellError) {
+      do throws(DiskError) { return try PosixDisk().exists(path) } catch { throw ShellError(error) }
+    }
+  }
+
+  private func bytes() throws(ShellError) -> [UInt8] {
+    do throws(DiskError) { return try PosixDisk().read(path) } catch { throw ShellError(error) }
+  }
+}
+
+extension Session {
+  /// The contexts from `~/.etchrc`, and those defined in this session, which take precedence.
+  func contexts() throws(ShellError) -> Contexts {
+    var contexts = try startFile.map(StartFile.init)?.contexts(table) ?? Contexts()
+    for (name, connection) in settings.contexts { contexts.lines[name] = .success(connection) }
+    return contexts
+  }
+}
+
+/// The contexts that a session knows. An invalid definition doesn't affect the others.
+struct Contexts {
+  /// The last definition of each name, or the reason why it can't be read.
+  var lines: [String: Result<Connection, ShellError>] = [:]
+  /// The first error in a line that might have defined a context.
+  var failure: ShellError?
+
+  var known: [String: Connection] { lines.compactMapValues { try? $0.get() } }
+
+  /// The errors in lines that define no context, or might have.
+  var failures: [ShellError] {
+    let named = lines.sorted { $0.key < $1.key }.compactMap {
+      if case .failure(let error) = $0.value { error } else { nil }
+    }
+    return named + (failure.map { [$0] } ?? [])
+  }
+
+  func connection(named word: Word) throws(ShellError) -> Connection {
+    if let line = lines[word.text] { return try line.get() }
+    throw .noContext(word, among: self)
+  }
+}

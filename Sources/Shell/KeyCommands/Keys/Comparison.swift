@@ -1,0 +1,130 @@
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// A comparison in a transaction, as etcdctl writes it: `mod("/app/port") > "3"`.
+///
+///     version, ver      create, c     mod, m         numbers
+///     value, val                                     any bytes
+///     lease                                          a lease ID in hexadecimal
+///
+/// Key and value are in double quotes, with Go's escapes. On the command line, where words have their own quotes, it is
+/// `mod(/app/port) > 3`.
+package enum Comparison {
+  package static let targets = ["version", "create", "mod", "value", "lease"]
+  package static let signs = ["=", "!=", "<", ">"]
+
+  package static func isSign(_ byte: UInt8) -> Bool { "=!<>".utf8.contains(byte) }
+
+  /// Reads a comparison from the words of a command line, with or without blanks around the operator.
+  static func parse(_ words: ArraySlice<Word>) throws(ShellError) -> Compare {
+    let line = words.map(\.shown).joined(separator: " ")
+    let malformed = ShellError(
+      "malformed comparison: \(line)", remedy: "write it as mod(/app/port) = 3", at: words.first)
+
+    guard let first = words.first, let open = first.bytes.firstIndex(of: UInt8(ascii: "(")) else { throw malformed }
+    // The key may contain parentheses, too.
+    let close = first.bytes.indices.last { index in
+      first.bytes[index] == UInt8(ascii: ")") && (index + 1 == first.bytes.count || isSign(first.bytes[index + 1]))
+    }
+    guard let close, close > open else { throw malformed }
+    var rest = ([Array(first.bytes[(close + 1)...])] + words.dropFirst().map(\.bytes))[...]
+    if rest.first?.isEmpty == true { rest.removeFirst() }
+    guard var value = rest.popFirst() else { throw malformed }
+    let sign = Array(value.prefix(while: isSign))
+    value.removeFirst(sign.count)
+    // An empty value needs quotes: `value(/a) = ''`.
+    if value.isEmpty {
+      if let next = rest.popFirst() { value = next } else if words.last?.origin == .bare { throw malformed }
+    }
+    guard rest.isEmpty else { throw malformed }
+    do throws(ShellError) {
+      return try compare(
+        String(decoding: first.bytes[..<open], as: UTF8.self), Array(first.bytes[(open + 1)..<close]),
+        String(decoding: sign, as: UTF8.self), value, in: line)
+    } catch {
+      throw ShellError(error.message, remedy: error.remedy, at: first)
+    }
+  }
+
+  static func parse(_ line: [UInt8]) throws(ShellError) -> Compare {
+    let bytes = Array(line.trimmed)
+    let line = String(decoding: bytes, as: UTF8.self)
+    func malformed(_ remedy: String = #"write it as mod("KEY") = "3""#) -> ShellError {
+      ShellError("malformed comparison: \(line)", remedy: remedy)
+    }
+    guard let parenthesis = bytes.firstIndex(of: UInt8(ascii: "(")) else { throw malformed() }
+    let target = String(decoding: bytes[..<parenthesis], as: UTF8.self)
+
+    func skipBlanks(_ position: Int) -> Int {
+      bytes[position...].firstIndex { !RequestLine.isBlank($0) } ?? bytes.count
+    }
+    var position = skipBlanks(parenthesis + 1)
+    guard position < bytes.count, bytes[position] == UInt8(ascii: "\"") else {
+      throw malformed("put the key in double quotes")
+    }
+    let key: [UInt8]
+    (key, position) = try GoString.parse(bytes, from: position)
+    guard position < bytes.count, bytes[position] == UInt8(ascii: ")") else { throw malformed() }
+
+    position = skipBlanks(position + 1)
+    let operatorEnd =
+      bytes[position...].firstIndex { RequestLine.isBlank($0) || $0 == UInt8(ascii: "\"") } ?? bytes.count
+    let sign = String(decoding: bytes[position..<operatorEnd], as: UTF8.self)
+    position = skipBlanks(operatorEnd)
+    guard position < bytes.count, bytes[position] == UInt8(ascii: "\"") else {
+      throw malformed("put the value in double quotes")
+    }
+    let value: [UInt8]
+    (value, position) = try GoString.parse(bytes, from: position)
+    guard skipBlanks(position) == bytes.count else { throw malformed("nothing may follow the value") }
+    return try compare(target, key, sign, value, in: line)
+  }
+
+  private static func compare(
+    _ target: String, _ key: [UInt8], _ sign: String, _ value: [UInt8], in line: String
+  ) throws(ShellError) -> Compare {
+    var compare = Compare()
+    compare.key = Data(key)
+    switch sign {
+    case "=", "==": compare.result = .equal
+    case "!=": compare.result = .notEqual
+    case ">": compare.result = .greater
+    case "<": compare.result = .less
+    default:
+      throw ShellError("malformed comparison: \(line)", remedy: "use one of =, !=, < and >")
+    }
+    func number() throws(ShellError) -> Int64 {
+      let text = String(decoding: value, as: UTF8.self)
+      guard let number = Int64(text) else {
+        throw ShellError("invalid txn compare request: \(line)", remedy: "compare \(target) with a number")
+      }
+      return number
+    }
+    switch target {
+    case "ver", "version":
+      compare.target = .version
+      compare.version = try number()
+    case "c", "create":
+      compare.target = .create
+      compare.createRevision = try number()
+    case "m", "mod":
+      compare.target = .mod
+      compare.modRevision = try number()
+    case "val", "value":
+      compare.target = .value
+      compare.value = Data(value)
+    case "lease":
+      guard let id = Numbers.lease(String(decoding: value, as: UTF8.self)) else {
+        throw ShellError("invalid txn compare request: \(line)", remedy: "compare lease with a lease ID")
+      }
+      compare.target = .lease
+      compare.lease = id
+    default:
+      throw ShellError(
+        "malformed comparison: \(line) (unknown target \(target))",
+        remedy: "compare version, create, mod, value or lease")
+    }
+    return compare
+  }
+}

@@ -1,0 +1,90 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  fileprivate static let prefix = Flag.scope("prefix", "all keys with this prefix, replacing it by the new one")
+  fileprivate static let replacedRevision = Flag.integer(
+    "if-rev", "only when the keys to replace were last modified at this revision or before; 0 when there must be none")
+  private static let places = [Parameter("key", .key), Parameter("new_key", .key)]
+
+  package static let cp = Command(
+    "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
+    flags: Flag.list(prefix, replacedRevision) + Plan.flags,
+    details: "Overwrites an existing key. The copy has no lease.",
+    examples: ["set /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"], effects: .writesKeys
+  ) { invocation in
+    try await invocation.transfer(isMove: false)
+  }
+
+  package static let mv = Command(
+    "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: places,
+    flags: Flag.list(prefix, replacedRevision) + Plan.flags,
+    details: """
+      Overwrites an existing key. Each key moves in one transaction, together with its lease; a transaction moves as
+      many keys as fit into it.
+      """,
+    examples: ["set /app/port 8080", "mv /app/port /app/http-port", "mv --prefix /app/ /web/"], effects: .writesKeys
+  ) { invocation in
+    try await invocation.transfer(isMove: true)
+  }
+}
+
+extension Invocation {
+  /// Writes each key under its new name, and reports how many there were.
+  fileprivate func transfer(isMove: Bool) async throws {
+    let (old, new) = (Data(words[0].bytes), Data(words[1].bytes))
+    let isPrefix = self[Command.prefix]
+    if isPrefix { try refuseOverlap(old, new) }
+    if old == new { throw ShellError.badArguments("both names are the same key", at: words[1]) }
+    let replaced = try isGiven(Command.replacedRevision) ? count(Command.replacedRevision) : nil
+    let plan = Plan(invocation: self, isWide: isPrefix)
+    let revision = try await plan.baseRevision()
+    let changes = ChangeSet { take in
+      // Each key is guarded, so a later revision will do after a compaction.
+      var scan = KeyScan(isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), on: etcd, at: revision) {}
+      while let page = try await scan.next() {
+        let names = page.map { new + $0.key.dropFirst(old.count) }
+        // Without a preview, the new names are overwritten as by `put`, and need not be readable.
+        let targets = revision == 0 ? nil : try await etcd.pairs(of: names, at: revision)
+        for (kv, name) in zip(page, names) {
+          let source = KeyChange(key: kv.key, old: kv)
+          let target = KeyChange(
+            key: name, old: targets?[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))
+          var conditions = [source.condition]
+          if let replaced {
+            if target.old?.modRevision ?? 0 > replaced {
+              throw ShellError(
+                "\(Quoting.quoted(name)) was modified after revision \(replaced)", cause: "nothing was written")
+            }
+            conditions.append(
+              .with {
+                ($0.key, $0.target, $0.result, $0.modRevision) = (name, .mod, .less, min(replaced, .max - 1) + 1)
+              })
+          } else if targets != nil {
+            conditions.append(target.condition)
+          }
+          try await take(ChangeSet.Step(changes: isMove ? [target, source] : [target], conditions: conditions))
+        }
+      }
+      if scan.count == 0 { throw await missingKey(old, at: scan.revision) }
+    }
+    let done = isMove ? "moved" : "copied"
+    guard let summary = try await plan.carryOut(changes, as: done), !plan.isDryRun else { return }
+    showLine("\(keyCount(summary.stepCount)) \(done)")
+  }
+
+  private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {
+    func overlap(_ one: Data, _ other: Data) -> Bool { one.starts(with: other) || other.starts(with: one) }
+    guard overlap(old, new) else { return }
+    let isNested = overlap(DirectoryPath.prefix(of: old), DirectoryPath.prefix(of: new))
+    throw .badArguments(
+      "one prefix includes keys of the other",
+      remedy: isNested
+        ? "go in two steps, by way of a prefix outside both" : "end both with a slash, as in /app/ /app2/",
+      at: words[1])
+  }
+}

@@ -1,0 +1,85 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  package static let del = Command(
+    "del", group: .keys, summary: "Removes the specified key or range of keys",
+    parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
+    flags: DeleteFlags.all,
+    details: """
+      Prints the number of keys deleted. Refuses two keys without --range: `del a b` usually means these two keys, but
+      etcd would delete everything between them.
+
+      At the prompt, shows what a range contains and asks before deleting it, and then says how to get the keys
+      back. Scripts are never asked.
+      """,
+    examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
+    wordsMessage: "del command needs one argument as key and an optional argument as range_end"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let request = try invocation.deleteRequest()
+    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)
+    // Scripts read the bare keys.
+    if !invocation.isForPerson { plan.show = { invocation.showKey($0.key) } }
+    guard try await plan.clears(.deleting([range], on: invocation.etcd)) else { return }
+    if invocation.words.count == 2, !invocation[DeleteFlags.range] {
+      // Only etcdctl takes two keys for a range without being told.
+      let (first, last) = (Quoting.quoted(invocation.words[0].bytes), Quoting.quoted(invocation.words[1].bytes))
+      invocation.console.writeErrorLine(
+        "warning: every key from \(first) up to, not including, \(last) is deleted; --range says that this is meant")
+    }
+    let response = try await invocation.etcd.deleteRange(request)
+    try await invocation.show(.deleteRange(response))
+    guard invocation.isForPerson else { return }
+    if response.deleted > 0 {
+      if invocation.session.conventions.givesAdvice {
+        invocation.console.writeErrorLine("undo brings \(response.deleted == 1 ? "it" : "them") back")
+      }
+    } else if let hint = await invocation.wildcardHint(for: request.key) {
+      invocation.console.writeErrorLine("* is an ordinary character here; \(hint)")
+    } else if range.isSingleKey {
+      await invocation.warnOfDirectory(range.key)
+    }
+  }
+}
+
+/// The flags of `del`, which also has them in a transaction.
+enum DeleteFlags {
+  static let prefix = Flag.scope("prefix", "delete keys with matching prefix")
+  static let fromKey = Flag.scope(
+    "from-key", "delete keys that are greater than or equal to the given key using byte compare")
+  static let previous = Flag.bool("prev-kv", "return deleted key-value pairs")
+  static let range = Flag.scope(
+    "range", "treat two keys as a range: delete from the first up to, not including, the second")
+
+  static let all = Flag.list(prefix, fromKey, previous, range) + Plan.flags
+}
+
+extension Invocation {
+  /// The request of a `del`, on its own or in a transaction.
+  func deleteRequest() throws(ShellError) -> DeleteRangeRequest {
+    let range = try keyRange(isPrefix: self[DeleteFlags.prefix], isFromKey: self[DeleteFlags.fromKey])
+    let isRange = self[DeleteFlags.range] || (session.conventions.deletesBetweenTwoKeys && words.count == 2)
+    if words.count == 2, !isRange {
+      let (first, second) = (Quoting.quoted(words[0].bytes), Quoting.quoted(words[1].bytes))
+      throw .badArguments(
+        "del takes one key, and \(second) is a second one",
+        cause: "etcdctl would delete every key from \(first) up to, not including, \(second)",
+        remedy: "`del --range \(first) \(second)` for that, or `del \(first)` and `del \(second)` for the two keys",
+        at: words[1])
+    }
+    if isRange, words.count < 2 {
+      throw .badArguments(
+        "--range needs two keys, the first and the one to stop before", at: word(of: DeleteFlags.range))
+    }
+    var request = DeleteRangeRequest()
+    request.key = range.key
+    request.rangeEnd = range.end
+    request.prevKv = self[DeleteFlags.previous]
+    return request
+  }
+}

@@ -1,0 +1,85 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let edit = Command(
+    "edit", group: .keys, summary: "Edits a value in your editor", parameters: [Parameter("key", .key)],
+    details: """
+      Opens $VISUAL, $EDITOR or vi. Shows the changes, and writes them unless the key was changed in the meantime.
+      Creates a missing key, and keeps the key's lease. Refuses changes that make a protobuf message unreadable.
+
+      An object that Kubernetes keeps as protobuf is edited as `get` shows it. Its values can be changed; anything else is
+      refused, as are objects in CBOR and encrypted ones. kubectl is the better way while the API server works.
+      """,
+    examples: ["set /app/port 8080", "edit /app/port"], effects: .writesKeys
+  ) { invocation in
+    let key = Data(invocation.words[0].bytes)
+    let found = try await invocation.etcd.range(.with { $0.key = key })
+    let old = found.kvs.first
+    let form = old.flatMap { FragileForm(of: $0.value) }
+    let object = old.flatMap { KubernetesEdit($0.value) }
+    if form == .kubernetes, object == nil {
+      throw ShellError(
+        "\(invocation.words[0].shown) holds a Kubernetes object in a form that cannot be read here",
+        remedy: "change it with kubectl", status: ExitStatus.badFeature, at: invocation.words[0])
+    }
+    let shown = object.map { Data($0.text.utf8) } ?? old?.value ?? Data()
+    let file = try EditedFile(shown, of: key)
+    let status = try await invocation.runInSystemShell(EditedFile.editor, file.path)
+    guard status == 0 else {
+      file.remove()
+      throw ShellError("the editor exited with status \(status), so nothing was written")
+    }
+    var value = try file.read()
+    guard value != shown else {
+      file.remove()
+      return invocation.console.writeErrorLine("nothing was changed")
+    }
+    if let object {
+      do throws(KubernetesEdit.Refusal) {
+        value = try object.value(after: value)
+      } catch {
+        throw ShellError(
+          "only values can be changed in a Kubernetes object, and not like this: \(Quoting.shown(Array(error.line.utf8.trimmed)))",
+          cause: "nothing was written; your text is in \(file.path)", remedy: "change anything else with kubectl")
+      }
+    }
+    let isBroken = form != nil && FragileForm(of: value) != form
+    if isBroken, form == .protobuf {
+      throw ShellError(
+        "the value was a protobuf message, but isn't one after this change",
+        cause: "nothing was written; your text is in \(file.path)",
+        remedy: "let the program that owns the key change it; `put` writes any value")
+    }
+    if isBroken, try await !invocation.isConfirmed("the value was valid JSON, and is not any more. write it?") {
+      return invocation.console.writeErrorLine("nothing was written; your text is in \(file.path)")
+    }
+    let request = PutRequest.with {
+      ($0.key, $0.value, $0.ignoreLease) = (key, value, old != nil)
+    }
+    let outcome: WriteOutcome<PutResponse>
+    do {
+      outcome = try await invocation.etcd.put(request, when: .modified(old?.modRevision ?? 0))
+    } catch {
+      throw invocation.failure(error, leaving: "your text is in \(file.path)")
+    }
+    switch outcome {
+    case .done(let response):
+      file.remove()
+      let new = KeyValue.with { ($0.key, $0.value, $0.lease) = (key, value, old?.lease ?? 0) }
+      let change = KeyChange(key: key, old: old, new: new)
+      invocation.show(change, between: (found.header.revision, response.header.revision))
+    case .refused(let current, let revision):
+      throw ShellError(
+        current == nil
+          ? "the key was deleted in the meantime"
+          : "the key was changed in the meantime, in revision \(current?.modRevision ?? revision)",
+        cause: "nothing was written; your text is in \(file.path)",
+        remedy: "edit it again, and copy your text from that file")
+    }
+  }
+}

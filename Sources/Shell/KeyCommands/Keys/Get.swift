@@ -1,0 +1,197 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  private static let isStreamed = Flag.bool(
+    "stream", "let the server send the result in parts, for very large ones (etcd 3.7)")
+
+  package static let get = Command(
+    "get", group: .keys, summary: "Gets the key or a range of keys",
+    parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
+    flags: GetFlags.all + [isStreamed.flag],
+    details: """
+      Prints each key on one line and its value on the next. A range_end selects every key from the first up to, not
+      including, it.
+
+      In a pipe or a file that the line names, the value of a single key stands alone, without a newline after it:
+      get /app | jq .port, get /app > app.json.
+
+      Fails with error 100 and exit status 4 if the key is missing, except with --missing-ok, with a range, or in a
+      format for programs (-w fields, json, protobuf, ndjson).
+      """,
+    examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
+    wordsMessage: "get command needs one argument as key and an optional argument as range_end"
+  ) { invocation in
+    var request = try await invocation.rangeRequest()
+    // For a person, the number is the whole answer. etcdctl prints it in this format only.
+    let showsCount = request.countOnly && invocation.format == .simple && invocation.session.isForPerson
+    if request.countOnly, invocation.format != .fields, !showsCount {
+      throw ShellError.badArguments(
+        "--count-only is only for `--write-out=fields`", at: invocation.word(of: GetFlags.countOnly))
+    }
+    if invocation[GetFlags.valueOnly], invocation.format != .simple {
+      throw ShellError.badArguments(
+        "print-value-only is only for `--write-out=simple`", at: invocation.word(of: GetFlags.valueOnly))
+    }
+    let isTable = invocation.format == .table && invocation.session.conventions.extendsArguments
+    if !isTable { try invocation.checkFormat(for: .plain) }
+
+    let etcd = invocation.etcd
+    var response =
+      if invocation[isStreamed] { try await etcd.rangeInParts(request) } else { try await invocation.read(request) }
+    // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
+    if response.count == 0, invocation.words.count == 1, invocation.session.isAttended || invocation.isForPerson,
+      !invocation.isGiven(GetFlags.revision), !invocation[GetFlags.fromKey],
+      case (let key, let revision?) = try await invocation.keyAtRevision(invocation.words[0])
+    {
+      let range = request.rangeEnd.isEmpty ? KeyRange(key: key) : KeyRange(prefix: key)
+      (request.key, request.rangeEnd, request.revision) = (range.key, range.end, revision)
+      response = try await invocation.read(request)
+    }
+    if showsCount { return invocation.showLine("\(response.count)") }
+    let isMissing = request.rangeEnd.isEmpty && response.count == 0
+    let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
+    if isMissing, invocation.format == .simple, !isSilent {
+      throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
+    }
+    if isTable {
+      return try invocation.show(KeyRows(response.kvs).records(for: invocation))
+    }
+    // A program or a file gets the value alone, so that it can be read as JSON, or put back as it was.
+    let isPlain = invocation.format == .simple && !invocation.isHex && !request.keysOnly
+    if invocation.console.isRedirected, isPlain, request.rangeEnd.isEmpty, !invocation[GetFlags.valueOnly] {
+      guard let kv = response.kvs.first else { return }
+      invocation.console.result?.take(kv)
+      return invocation.console.write([UInt8](kv.value))
+    }
+    try await invocation.show(
+      .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly))
+    if invocation.session.isForPerson, invocation.words.count == 2 { try await invocation.warnOfLeftOutEnd(request) }
+  }
+}
+
+/// The flags of `get`, which also has them in a transaction.
+enum GetFlags {
+  static let prefix = Flag.scope("prefix", "get keys with matching prefix")
+  static let fromKey = Flag.scope(
+    "from-key", "get keys that are greater than or equal to the given key using byte compare")
+  static let revision = Flag.revision("rev", "specify the kv revision; -3 goes three revisions back")
+  static let limit = Flag.integer("limit", "maximum number of results")
+  static let order = Flag.choice("order", of: Order.self, "order of results") { "bad sort order \($0)" }
+  static let target = Flag.choice("sort-by", of: Target.self, "sort target") { "bad sort target \($0)" }
+  static let keysOnly = Flag.bool("keys-only", "get only the keys")
+  static let countOnly = Flag.bool("count-only", "get only the count (in a script with -w fields)")
+  static let minModRevision = Flag.integer("min-mod-rev", "leave out keys modified before this revision")
+  static let maxModRevision = Flag.integer("max-mod-rev", "leave out keys modified after this revision")
+  static let minCreateRevision = Flag.integer("min-create-rev", "leave out keys created before this revision")
+  static let maxCreateRevision = Flag.integer("max-create-rev", "leave out keys created after this revision")
+  static let valueOnly = Flag.bool("print-value-only", "only write values when using the \"simple\" output format")
+  static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error")
+
+  static let all = Flag.list(
+    prefix, fromKey, revision, limit, order, target, keysOnly, countOnly, Consistency.flag, minModRevision,
+    maxModRevision,
+    minCreateRevision, maxCreateRevision, valueOnly, missingOK)
+
+  enum Order: String, FlagChoice { case ascending = "ASCEND", descending = "DESCEND" }
+
+  enum Target: String, FlagChoice {
+    case created = "CREATE", key = "KEY", modified = "MODIFY", value = "VALUE", version = "VERSION"
+  }
+}
+
+extension Invocation {
+  /// The request of a `get`, on its own or in a transaction.
+  func rangeRequest() async throws -> RangeRequest {
+    let range = try keyRange(isPrefix: self[GetFlags.prefix], isFromKey: self[GetFlags.fromKey])
+    if self[GetFlags.keysOnly], self[GetFlags.countOnly] {
+      throw ShellError.badArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one")
+    }
+    var request = RangeRequest()
+    request.key = range.key
+    request.rangeEnd = range.end
+    // etcdctl sends negative numbers, which etcd ignores.
+    let isEtcdctl = !session.conventions.extendsArguments
+    if isEtcdctl { _ = try flags.time(of: GetFlags.revision, isAllowed: false) }
+    if !isGiven(GetFlags.revision) {
+      request.revision = viewpoint.revision
+    } else {
+      request.revision = isEtcdctl ? self[GetFlags.revision] : try await revision(of: GetFlags.revision)
+    }
+    request.limit = isEtcdctl ? self[GetFlags.limit] : try count(GetFlags.limit)
+    request.keysOnly = self[GetFlags.keysOnly]
+    request.countOnly = self[GetFlags.countOnly]
+    request.serializable = self[Consistency.flag] == .serializable
+    (request.minModRevision, request.maxModRevision) = try bounds(GetFlags.minModRevision, GetFlags.maxModRevision)
+    (request.minCreateRevision, request.maxCreateRevision) = try bounds(
+      GetFlags.minCreateRevision, GetFlags.maxCreateRevision)
+    request.sortTarget =
+      switch self[GetFlags.target] {
+      case .created: .create
+      case .modified: .mod
+      case .value: .value
+      case .version: .version
+      case .key, nil: .key
+      }
+    request.sortOrder =
+      switch self[GetFlags.order] {
+      // The server returns keys in ascending order anyway, and doesn't have to sort them then.
+      case .ascending: request.sortTarget == .key ? .none : .ascend
+      case .descending: .descend
+      case nil: .none
+      }
+    return request
+  }
+
+  /// Reads a plain range in pages, so that no size meets the time limit. Formats with lines are printed on the way.
+  ///
+  /// - Returns: the response, without the keys that were printed.
+  fileprivate func read(_ request: RangeRequest) async throws -> RangeResponse {
+    let plain = RangeRequest.with {
+      ($0.key, $0.rangeEnd, $0.revision, $0.keysOnly) = (
+        request.key, request.rangeEnd, request.revision, request.keysOnly
+      )
+    }
+    guard !request.rangeEnd.isEmpty, request == plain, session.conventions.readsInPages else {
+      return try await etcd.range(request)
+    }
+    let hasLines = (format == .simple || format == .ndjson) && console.result == nil
+    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    var scan = KeyScan(range, on: etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
+    var response = RangeResponse()
+    while let page = try await scan.next() {
+      response.kvs += page
+      guard hasLines else { continue }
+      try await show(.range(response, valueOnly: self[GetFlags.valueOnly], keysOnly: request.keysOnly))
+      response.kvs = []
+    }
+    (response.header, response.count) = (scan.header ?? ResponseHeader(), Int64(scan.count))
+    return response
+  }
+
+  /// Warns that two words are a range. A user who means two keys gets only the first, and may not notice.
+  fileprivate func warnOfLeftOutEnd(_ request: RangeRequest) async throws {
+    let end = try await etcd.range(
+      .with { ($0.key, $0.countOnly, $0.revision) = (request.rangeEnd, true, request.revision) })
+    guard end.count > 0 else { return }
+    let (first, second) = (Quoting.quoted(words[0].bytes), Quoting.quoted(words[1].bytes))
+    console.writeErrorLine(
+      "\(second) ends the range, and is left out; `get \(first)` and `get \(second)` show both keys")
+  }
+
+  /// The lowest and the highest revision, of which 0 is no limit.
+  private func bounds(
+    _ lowest: TypedFlag<Int64>, _ highest: TypedFlag<Int64>
+  ) throws(ShellError) -> (Int64, Int64) {
+    let (low, high) = (try count(lowest), try count(highest))
+    if high > 0, low > high {
+      throw ShellError(
+        "--\(lowest.flag.name) \(low) is above --\(highest.flag.name) \(high)",
+        remedy: "no key lies between them; exchange the two", status: ExitStatus.badFeature, at: word(of: lowest))
+    }
+    return (low, high)
+  }
+}

@@ -1,0 +1,79 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let `import` = Command(
+    "import", group: .keys, summary: "Puts the keys from a file that export wrote",
+    parameters: [Parameter("file", .file)],
+    flags: Plan.flags,
+    details: """
+      Skips keys that already have the same value, so an interrupted import can simply be run again. Keys that are not
+      in the file are left alone. A lease that has ended is granted anew, with the time to live from the file. Reads
+      standard input if the file is -.
+
+      Also takes what `etcdctl get --prefix / -w json` prints, whole or after `jq .kvs`.
+      """,
+    examples: ["set /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
+    effects: [.writesKeys, .readsInput], except: { .readsInput.when($0.words[0].text != "-") }
+  ) { invocation in
+    let path = invocation.words[0].text
+    let input: any LineInput = path == "-" ? invocation.session.input : try ScriptReader.file(path)
+    let plan = Plan(invocation: invocation)
+    let isGuarded = plan.isPreviewed
+    let changes = ChangeSet(isRepeatable: false) { take in
+      var keys = ExportedKeys(in: input, named: path)
+      var importing = Import(on: invocation.etcd, isGuarded: isGuarded)
+      while let page = try await keys.next() {
+        let stored = try await invocation.etcd.pairs(of: page.map(\.key))
+        for kv in page { try await take(try await importing.step(to: kv, from: stored[kv.key], lives: keys.lives)) }
+      }
+    }
+    guard let summary = try await plan.carryOut(changes, as: "imported") else { return }
+    let counts =
+      "\(summary[.create].count) new, \(summary[.overwrite].count) changed, \(summary.idleCount) the same already"
+    invocation.showLine("\(keyCount(summary.stepCount + summary.idleCount)): \(counts)")
+  }
+}
+
+/// Finds the keys of a file that differ from the store's.
+private struct Import {
+  private let isGuarded: Bool
+  private var leases: LeaseCache
+  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written.
+  private var planned: [Int: Int] = [:]
+
+  /// - Parameter isGuarded: false overwrites keys as `put` does.
+  init(on etcd: any Etcd, isGuarded: Bool) {
+    self.isGuarded = isGuarded
+    leases = LeaseCache(etcd: etcd)
+  }
+
+  /// - Parameter lives: the time to live of leases, to grant them again if they have ended.
+  mutating func step(to kv: KeyValue, from stored: KeyValue?, lives: [Int64: Int64]) async throws -> ChangeSet.Step {
+    var (kv, step) = (kv, ChangeSet.Step())
+    if try await !leases.contains(kv.lease) {
+      if let life = lives[kv.lease] {
+        step.lease = .with { ($0.id, $0.ttl) = (kv.lease, life) }
+        leases.add(kv.lease)
+      } else {
+        (kv.lease, step.remark) = (0, .withoutLease(kv.key))
+      }
+    }
+    var change = KeyChange(key: kv.key, old: stored, new: kv)
+    let (name, content) = (kv.key.fingerprint(), kv.value.fingerprint(with: kv.lease))
+    if let earlier = planned[name] {
+      if earlier == content { return step }
+      change.old = stored ?? KeyValue()
+    } else {
+      if change.isNone { return step }
+      if isGuarded { step.conditions = [change.condition] }
+    }
+    planned[name] = content
+    step.changes = [change]
+    return step
+  }
+}

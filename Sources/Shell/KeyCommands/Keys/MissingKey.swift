@@ -1,0 +1,78 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Invocation {
+  /// The error for a key that doesn't exist. On a terminal, it names the key as typed, and a similar one that exists.
+  /// Scripts get the text of etcdctl v2, which they may search for.
+  ///
+  /// - Parameters:
+  ///   - revision: the store's, for the text of etcdctl v2.
+  ///   - isDirectory: true if keys below this name were expected.
+  func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
+    guard console.isTerminal, session.conventions.adaptsToTerminal else {
+      return V2Error.keyNotFound(key).error(at: revision, word: words.first)
+    }
+    let name = Quoting.quoted(isDirectory ? DirectoryPath.prefix(of: key) : key)
+    let similar = (await similarKey(to: key)).map { "; \($0)" } ?? ""
+    return ShellError(
+      (isDirectory ? "\(name) is empty" : "no key \(name)") + similar, status: ExitStatus.badFeature, at: words.first)
+  }
+
+  /// The command for keys that begin with the text before a `*`, which is an ordinary character in a key.
+  func wildcardHint(for key: Data) async -> String? {
+    guard key.last == UInt8(ascii: "*") else { return nil }
+    let range = KeyRange(prefix: key.dropLast())
+    let request = RangeRequest.with {
+      ($0.key, $0.rangeEnd, $0.revision, $0.countOnly) = (range.key, range.end, viewpoint.revision, true)
+    }
+    guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
+    let (prefix, argument) = (Quoting.quoted(key.dropLast()), Quoting.argument(key.dropLast()))
+    return
+      "\(keyCount(Int(count))) \(count == 1 ? "begins" : "begin") with \(prefix): \(command.name) --prefix \(argument)"
+  }
+
+  /// Tells a person who has named a directory where a key was meant.
+  func warnOfDirectory(_ key: Data) async {
+    let directory = DirectoryPath.prefix(of: key)
+    guard !key.isEmpty, (try? await etcd.isDirectoryEmpty(directory)) == false,
+      (try? await etcd.pairs(of: [key]).isEmpty) == true
+    else { return }
+    console.writeErrorLine(
+      "\(Quoting.quoted(key)) is a directory; for its keys: \(command.name) --prefix \(Quoting.argument(directory))")
+  }
+
+  /// Finds the directory of the same name, or a name that differs only in its first or last slash.
+  ///
+  ///     /app   ->   /app/ holds 10 keys: ls /app, get --prefix /app/
+  ///     zz     ->   there is /zz
+  private func similarKey(to key: Data) async -> String? {
+    if let hint = await wildcardHint(for: key) { return hint }
+    let slash = DirectoryPath.separator
+    let other = key.first == slash ? key.dropFirst() : Data([slash]) + key
+    let names = [key, Data(other)].map { $0.last == slash ? Data($0.dropLast()) : $0 }
+    if names.contains(where: \.isEmpty) { return nil }
+    let requests = names.flatMap { name in
+      [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))].map { range in
+        RangeRequest.with {
+          ($0.key, $0.rangeEnd, $0.revision, $0.countOnly) = (range.key, range.end, viewpoint.revision, true)
+        }
+      }
+    }
+    // A user who may not read these keys gets the plain error.
+    guard let counts = try? await etcd.ranges(requests).map({ Int($0.count) }) else { return nil }
+    for (index, name) in names.enumerated() {
+      if counts[2 * index] > 0 { return "there is \(Quoting.quoted(name))" }
+      let count = counts[2 * index + 1]
+      let directory = DirectoryPath.prefix(of: name)
+      if count > 0 {
+        let commands = "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
+        return "\(Quoting.quoted(directory)) holds \(keyCount(count)): \(commands)"
+      }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,56 @@
+import ShellLanguage
+
+/// Splits a transaction that is typed on one line into its parts.
+///
+///     txn if mod(/a) = 3 and value(/b) != x then put /a 1 ; del /b else get /a
+///            ----------     --------------       --------   ------      ------
+///            comparisons                         success                failure
+///
+/// `if`, `and`, `then`, `else` and `;` are keywords only without quotes.
+package struct OneLineTransaction {
+  private(set) var comparisons: [ArraySlice<Word>] = []
+  private(set) var success: [ArraySlice<Word>] = []
+  private(set) var failure: [ArraySlice<Word>] = []
+
+  package static let requests = ["put", "get", "del"]
+  package static let keywords = ["if", "and", "then", "else", ";"]
+
+  init(_ words: [Word]) throws(ShellError) {
+    guard let first = words.first, first.isKeyword("if") || Self.requests.contains(where: first.isKeyword) else {
+      throw .badArguments(
+        "txn command does not accept argument", remedy: "on one line: txn if mod(/a) = 3 then put /a 1 ; del /b",
+        at: words.first)
+    }
+    var rest = Self.withSemicolonsApart(words)[...]
+    if first.isKeyword("if") {
+      guard let then = rest.firstIndex(where: { $0.isKeyword("then") }) else {
+        throw .badArguments("txn if … needs then", remedy: "for example txn if mod(/a) = 3 then put /a 1", at: first)
+      }
+      comparisons = try Self.split(rest[1..<then], at: "and", after: first)
+      rest = rest[(then + 1)...]
+    }
+    let end = rest.firstIndex { $0.isKeyword("else") } ?? rest.endIndex
+    success = try Self.split(rest[..<end], at: ";", after: first)
+    if end < rest.endIndex { failure = try Self.split(rest[(end + 1)...], at: ";", after: rest[end]) }
+  }
+
+  private static func split(
+    _ words: ArraySlice<Word>, at separator: String, after before: Word
+  ) throws(ShellError) -> [ArraySlice<Word>] {
+    let parts = words.split(omittingEmptySubsequences: false) { $0.isKeyword(separator) }
+    if parts.contains(where: \.isEmpty) {
+      throw .badArguments("a part of the transaction is empty", at: words.first ?? before)
+    }
+    return parts
+  }
+
+  /// Splits `1;` and `'1';` into a word and a semicolon, as a shell does.
+  package static func withSemicolonsApart(_ words: [Word]) -> [Word] {
+    words.flatMap { word in
+      guard word.endsInSemicolon, !word.isKeyword(";") else { return [word] }
+      var before = word
+      before.bytes.removeLast()
+      return [before, Word(";", line: word.line, column: word.column + before.bytes.count)]
+    }
+  }
+}

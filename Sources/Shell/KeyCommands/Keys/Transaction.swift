@@ -1,0 +1,212 @@
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  fileprivate static let interactive = Flag.bool(
+    "interactive", short: "i", "print a heading before each part, as etcdctl does")
+
+  package static let txn = Command(
+    "txn", group: .keys, summary: "Processes all the requests in one transaction",
+    parameters: [Parameter("request", .text, optional: true, repeated: true)],
+    flags: [interactive.flag] + Plan.flags,
+    details: """
+      On one line:
+
+        txn if mod(/app/port) = 3 and value(/app/host) != a then put /app/port 8081 ; get /app/host else get /app/port
+
+      The requests after else run when a comparison fails. Without if, the requests always run. A key or value that is
+      and, then, else or ; needs quotes.
+
+      Without arguments, txn reads three parts as in etcdctl, each ended by an empty line: comparisons, the requests
+      to run when all hold, and those to run when one fails. A here-document (txn <<EOF) can hold them, too.
+
+        mod("/app/port") = "3"            version, create, mod, value or lease; =, !=, < or >
+        value("/app/host") != "a"
+
+        put /app/port 8081                put, get and del, with their flags
+        get /app/host
+
+        get /app/port
+
+      The prompt reports a line that it cannot read and asks again; in a script it is an error, exit status 3.
+      """,
+    examples: [
+      "txn if version(/app/port) = 0 then put /app/port 8080 else get /app/port",
+      "txn put /app/host a ; put /app/port 8081",
+      """
+      txn
+      version("/app/port") = "0"
+
+      put /app/port 8080
+
+      get /app/port
+
+      """,
+    ], effects: [.writesKeys, .runsLines, .readsInput],
+    except: { parsed in
+      guard let line = try? OneLineTransaction(parsed.words) else {
+        return [.writesKeys, .readsInput.when(!parsed.words.isEmpty)]
+      }
+      let onlyReads = (line.success + line.failure).allSatisfy { $0.first?.text == "get" }
+      return [.runsLines, .readsInput, .writesKeys.when(onlyReads)]
+    }, syntax: .requests
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    var request = TxnRequest()
+    let document =
+      invocation.words.count == 1 && invocation.words[0].origin == .hereDocument ? invocation.words[0] : nil
+    var reader = TransactionReader(
+      invocation: invocation,
+      input: document.map { ScriptReader(name: "here-document", text: $0.bytes, line: $0.line + 1) }
+        ?? invocation.session.input)
+    if !invocation.words.isEmpty, document == nil {
+      let line = try OneLineTransaction(invocation.words)
+      for words in line.comparisons { request.compare.append(reader.fromHere(try Comparison.parse(words))) }
+      for words in line.success { request.success.append(try await reader.request(Array(words))) }
+      for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
+      return try await invocation.send(request)
+    }
+    defer { invocation.session.transactionPart = nil }
+    invocation.session.transactionPart = .comparisons
+    request.compare = try await reader.part("compares:") { line, reader in
+      reader.fromHere(try Comparison.parse(line))
+    }
+    invocation.session.transactionPart = .requests
+    request.success = try await reader.part("success requests (get, put, del):") { line, reader in
+      try await reader.request(line)
+    }
+    request.failure = try await reader.part("failure requests (get, put, del):", isLast: true) { line, reader in
+      try await reader.request(line)
+    }
+    if let failure = reader.failure { throw failure }
+    try await invocation.send(request)
+  }
+}
+
+extension Invocation {
+  fileprivate func send(_ request: TxnRequest) async throws {
+    // Comparisons always see the newest revision, which would mislead a session that reads an older one.
+    let needsPresent = request.mayWrite || viewpoint.revision != 0 && !request.compare.isEmpty
+    let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
+    let plan = Plan(invocation: self, isWide: deletesRange)
+    if needsPresent, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
+      throw ban.refusal(of: command, session.mode)
+    }
+    if try await plan.clears(.running(request, on: etcd)) { try await show(.txn(try await etcd.txn(request))) }
+  }
+}
+
+/// Reads the lines of a transaction that follow the command.
+struct TransactionReader {
+  let invocation: Invocation
+  private let input: any LineInput
+  /// The error in the first line that cannot be read. The lines after it still belong to the transaction, and must not
+  /// run as commands.
+  private(set) var failure: ShellError?
+
+  init(invocation: Invocation, input: any LineInput) {
+    self.invocation = invocation
+    self.input = input
+  }
+
+  /// Reads the lines up to the next empty one with `parse`.
+  ///
+  /// - Parameter isLast: true if the end of a file also ends the part. People leave out the last empty line.
+  mutating func part<Element>(
+    _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
+  ) async throws -> [Element] {
+    let mode = invocation.session.mode
+    if invocation[Command.interactive], mode != .prompt { invocation.console.write(heading + "\n") }
+    var elements: [Element] = []
+    // The user has to replace a line that couldn't be read. Otherwise the requests might run without a comparison that
+    // guards them.
+    var needsReplacement = false
+    while true {
+      guard let line = try await input.nextLine(prompt: heading + " ") else {
+        if isLast, failure == nil, !input.isTyped { return elements }
+        throw failure
+          ?? ShellError(
+            "the transaction ended before the empty line that ends its part \"\(heading)\"",
+            remedy: "three parts, each ended by an empty line: compares, success requests, failure requests",
+            status: ExitStatus.invalidInput)
+      }
+      if line.trimmed.isEmpty {
+        if !needsReplacement { return elements }
+        invocation.console.writeErrorLine("try again, or press Ctrl-C:")
+        continue
+      }
+      if failure != nil { continue }
+      do {
+        elements.append(try await parse(line, self))
+        needsReplacement = false
+      } catch {
+        var error = ShellError(any: error)
+        error.status = ExitStatus.invalidInput
+        error.line = input.lineNumber
+        error.column = error.column ?? 1
+        if mode == .oneShot {
+          // A script's errors start with the position; those of a one-shot don't.
+          error.cause = error.cause ?? "in line \(input.lineNumber) of the transaction"
+          throw error
+        }
+        guard input.isTyped else {
+          // Lines pasted together with the command end with it.
+          if input.person != nil { throw error }
+          failure = error
+          continue
+        }
+        needsReplacement = true
+        let text = error.text(forPerson: invocation.session.isForPerson)
+        invocation.console.writeErrorLine("Error: \(text)\ntry again, or press Ctrl-C:")
+      }
+    }
+  }
+
+  /// The comparison with its key resolved in the session's directory.
+  func fromHere(_ compare: Compare) -> Compare {
+    var compare = compare
+    compare.key = Data(invocation.viewpoint.key(Array(compare.key)))
+    return compare
+  }
+
+  func request(_ line: [UInt8]) async throws -> RequestOp {
+    try await request(try RequestLine(line).words(), in: String(decoding: line.trimmed, as: UTF8.self))
+  }
+
+  /// Reads a `put`, `get` or `del` with its flags, by the table that also parses them as commands.
+  ///
+  /// - Parameter line: the text for an error; nil to use the words.
+  func request(_ words: [Word], in line: String? = nil) async throws -> RequestOp {
+    let line = line ?? words.map(\.shown).joined(separator: " ")
+    guard words.count >= 2 else { throw ShellError("invalid txn request: \(line)", at: words.first) }
+    guard OneLineTransaction.requests.contains(words[0].text) else {
+      throw ShellError(
+        "invalid txn request: \(line)", remedy: "a transaction can contain put, get and del", at: words[0])
+    }
+    let parsed = try invocation.session.table.parse(words, globals: [])
+    let nested = invocation.nested(parsed)
+    var operation = RequestOp()
+    switch words[0].text {
+    case "put":
+      guard nested.words.count == 2 || nested[PutFlags.ignoresValue] else {
+        throw ShellError("invalid txn request: \(line)", remedy: "put needs a key and a value", at: words[0])
+      }
+      for flag in PutFlags.notInTransactions where nested.isGiven(flag) {
+        throw ShellError("put --\(flag.name) cannot be part of a transaction", at: nested.word(of: flag))
+      }
+      operation.requestPut = try await nested.putRequest()
+    case "get": operation.requestRange = try await nested.rangeRequest()
+    default:
+      if nested[DryRun.flag] {
+        throw ShellError(
+          "del --dry-run cannot be part of a transaction", remedy: "txn --dry-run … shows the changes of the whole",
+          at: nested.word(of: DryRun.flag))
+      }
+      try parsed.refuseEmptyVariable()
+      operation.requestDeleteRange = try nested.deleteRequest()
+    }
+    return operation
+  }
+}

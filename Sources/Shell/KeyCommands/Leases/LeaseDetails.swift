@@ -1,0 +1,47 @@
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let leaseOf = Command(
+    "lease of", group: .leases, summary: "Shows the lease that a key is attached to",
+    parameters: [Parameter("key", .key)],
+    details: "Like `lease timetolive`, but takes the key. A key without a lease is an error, exit status 4.",
+    examples: ["put /app/lock me --ttl 60s", "lease of /app/lock"]
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let word = invocation.words[0]
+    let found = try await invocation.etcd.range(
+      .with {
+        $0.key = Data(word.bytes)
+        $0.keysOnly = true
+        $0.revision = invocation.viewpoint.revision
+      })
+    guard let kv = found.kvs.first else {
+      throw await invocation.missingKey(Data(word.bytes), at: found.header.revision)
+    }
+    guard kv.lease != 0 else {
+      throw ShellError(
+        "\(word.shown) has no lease: it stays until it is deleted", remedy: "put KEY VALUE --ttl TIME gives it one",
+        status: ExitStatus.badFeature, at: word)
+    }
+    let response = try await invocation.etcd.leaseTimeToLive(.with { $0.id = kv.lease })
+    try await invocation.show(.leaseTimeToLive(response, keys: false))
+  }
+}
+
+extension Invocation {
+  /// `lease list -l`: sorted by the time left.
+  func listLeaseDetails() async throws {
+    try checkFormat(for: .records)
+    let leases = try await etcd.allLeases().sorted { ($0.ttl, $0.id) < ($1.ttl, $1.id) }
+    try show(
+      Records(
+        ["lease", "granted ttl", "ttl", "keys"],
+        rows: leases.map { lease in
+          [.text(leaseText(lease.id)), .count(lease.grantedTtl), .count(lease.ttl), .keys(lease.keys)]
+        }))
+  }
+}

@@ -1,0 +1,136 @@
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let leaseGrant = Command(
+    "lease grant", group: .leases, summary: "Creates leases", parameters: [Parameter("ttl", .text)],
+    details: "The time to live is in seconds, or as in 1m30s. Prints the lease's ID in hexadecimal.",
+    examples: ["lease grant 60"], effects: .administers, wordsMessage: "lease grant command needs TTL argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let word = invocation.words[0]
+    // etcdctl takes only whole seconds.
+    let time = invocation.session.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
+    guard let ttl = Int64(word.text) ?? time else {
+      throw ShellError.badArguments(
+        "bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)",
+        plainly: "\(word.shown) is not a time, such as 60 or 1m30s", at: word)
+    }
+    if ttl < 0 { throw ShellError.badArguments("bad TTL (\(ttl)): expected a number of seconds from 0 on", at: word) }
+    do {
+      try await invocation.show(.leaseGrant(try await invocation.etcd.leaseGrant(.with { $0.ttl = ttl })))
+    } catch let error as EtcdError {
+      throw ShellError(error).rewording { "failed to grant lease (\($0))" }
+    }
+  }
+
+  package static let leaseRevoke = Command(
+    "lease revoke", group: .leases, summary: "Revokes leases", parameters: [Parameter("lease_id", .lease)],
+    flags: Plan.flags,
+    details: "Deletes the keys that are attached to the lease, too. `undo` cannot take it back.",
+    examples: ["lease revoke 37e5a20db1ebf907"],
+    effects: .administers,
+    wordsMessage: "lease revoke command needs 1 argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .leaseRevoke)
+    let id = invocation.lease(at: 0)
+    do {
+      guard try await Plan(invocation: invocation).clears(.revoking(id, on: invocation.etcd)) else { return }
+      try await invocation.show(.leaseRevoke(id: id, try await invocation.etcd.leaseRevoke(.with { $0.id = id })))
+    } catch let error as EtcdError {
+      throw ShellError(error).rewording { "failed to revoke lease (\($0))" }
+    }
+  }
+
+  private static let withKeys = Flag.bool("keys", "get keys attached to this lease")
+
+  package static let leaseTimeToLive = Command(
+    "lease timetolive", group: .leases, summary: "Gets lease information", parameters: [Parameter("lease_id", .lease)],
+    flags: [withKeys],
+    examples: ["lease timetolive 37e5a20db1ebf907 --keys"],
+    wordsMessage: "lease timetolive command needs lease ID as argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let keys = invocation[withKeys]
+    let response = try await invocation.orBadConnection {
+      try await invocation.etcd.leaseTimeToLive(
+        .with {
+          $0.id = invocation.lease(at: 0)
+          $0.keys = keys
+        })
+    }
+    try await invocation.show(.leaseTimeToLive(response, keys: keys))
+  }
+
+  private static let isLong = Flag.bool(
+    "long", short: "l", "with the time granted, the time left, and the keys attached")
+
+  package static let leaseList = Command(
+    "lease list", group: .leases, summary: "Lists all active leases",
+    flags: [isLong],
+    examples: ["lease list", "lease list -l"]
+  ) { invocation in
+    if invocation[isLong] { return try await invocation.listLeaseDetails() }
+    try invocation.checkFormat(for: .plain)
+    let response = try await invocation.orBadConnection {
+      try await invocation.etcd.leaseLeases(LeaseLeasesRequest())
+    }
+    try await invocation.show(.leaseLeases(response))
+  }
+
+  private static let once = Flag.bool("once", "renew the lease once and exit")
+
+  package static let leaseKeepAlive = Command(
+    "lease keep-alive", group: .leases, summary: "Keeps leases alive (renew)",
+    parameters: [Parameter("lease_id", .lease)],
+    flags: [once],
+    details: """
+      Renews the lease after each third of its time to live, until Ctrl-C or until it has expired. Goes on after an
+      interruption, as long as the lease lives. With a trailing & it does so in the background.
+      """,
+    examples: ["lease keep-alive --once 37e5a20db1ebf907"], effects: [.administers, .keepsRunning],
+    except: { .keepsRunning.when($0.flags[once]) }, runsInBackground: true,
+    wordsMessage: "lease keep-alive command needs lease ID as argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let id = invocation.lease(at: 0)
+    if invocation[once] || invocation.isBackground {
+      let response = try await invocation.orBadConnection {
+        try await invocation.etcd.leaseKeepAlive(.with { $0.id = id })
+      }
+      if response.ttl <= 0 {
+        throw ShellError(EtcdError.leaseNotFound.message, status: ExitStatus.badConnection, at: invocation.words[0])
+      }
+      try await invocation.show(.leaseKeepAlive(response))
+      if invocation.isBackground, !invocation[once] {
+        let etcd = invocation.etcd
+        invocation.session.jobs.start("keeping the lease \(leaseText(id)) alive") { _ in
+          try await etcd.keepAlive(id, grantedFor: response.ttl) { _ in }
+        }
+      }
+      return
+    }
+    try await invocation.orBadConnection {
+      try await invocation.etcd.keepAlive(id) { response in
+        try await invocation.show(.leaseKeepAlive(response))
+        invocation.console.flush()
+      }
+    }
+    if invocation.format == .simple { invocation.showLine("lease \(leaseText(id)) expired or revoked.") }
+  }
+}
+
+extension Invocation {
+  /// Some of etcdctl's lease commands exit with status 2 for any error.
+  fileprivate func orBadConnection<Response>(_ call: () async throws -> Response) async throws -> Response {
+    do {
+      return try await call()
+    } catch let error as EtcdError where error.code != .cancelled {
+      var error = ShellError(error)
+      error.status = ExitStatus.badConnection
+      throw error
+    }
+  }
+}

@@ -1,0 +1,148 @@
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  private static let timeToLive = Flag.integer(
+    "ttl", default: 10, "seconds after which the lock of a dead client is released")
+
+  package static let lock = Command(
+    "lock", group: .locks, summary: "Acquires a named lock",
+    parameters: [Parameter("lockname", .key), Parameter("command", .text, optional: true, repeated: true)],
+    flags: [timeToLive],
+    details: """
+      Waits for the lock, then runs the program with ETCD_LOCK_KEY and ETCD_LOCK_REV in its environment, and exits
+      with the program's status. Without a program, prints the key that holds the lock, and holds it until Ctrl-C. Put
+      -- before a program with flags.
+
+      With a trailing & the next command can follow as soon as the lock is held. `unwatch` releases it, and so does the
+      end of the session.
+      """,
+    examples: ["lock /locks/backup echo nobody else does this now"],
+    effects: [.administers, .runsPrograms, .keepsRunning],
+    except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, runsInBackground: true,
+    wordsMessage: "lock takes a lock name argument and an optional command to execute"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let timeToLive = invocation[timeToLive]
+    let program = invocation.words.dropFirst().map(\.text)
+    try await invocation.untilInterrupted {
+      try await invocation.inTurn(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
+        try await recipe.lock(.with { ($0.name, $0.lease) = (name, lease) })
+      } then: { lock, lease in
+        if program.isEmpty { return try await invocation.hold(lock.key, lease, onLoss: "session expired") }
+        try await invocation.run(program, holding: lock)
+      }
+    }
+  }
+
+  private static let listens = Flag.bool("listen", short: "l", "observation mode")
+
+  package static let elect = Command(
+    "elect", group: .locks, summary: "Observes and participates in leader election",
+    parameters: [Parameter("election-name", .key), Parameter("proposal", .value, optional: true)],
+    flags: [listens],
+    details: """
+      Waits until it is elected, prints its key and proposal, and stays leader until Ctrl-C. With -l, prints the
+      current leader's proposal and each one that follows. With a trailing & it goes on in the background.
+      """,
+    examples: ["elect /elections/leader node-a", "elect -l /elections/leader"], effects: [.administers, .keepsRunning],
+    except: { .administers.when($0.flags[listens]) }, runsInBackground: true,
+    wordsMessage: "elect takes one election name argument and an optional proposal argument"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    guard invocation.words.count > 1 else {
+      let name = invocation.words[0].shown
+      guard invocation[listens] else {
+        throw ShellError.badArguments(
+          "no proposal argument but -l not set",
+          plainly: "elect \(name) VALUE stands for election, elect -l \(name) shows who is elected")
+      }
+      if invocation.isBackground {
+        return invocation.session.jobs.start("watching the election \(name)") { _ in
+          try await invocation.observeElection()
+        }
+      }
+      return try await invocation.untilInterrupted { try await invocation.observeElection() }
+    }
+    if invocation[listens] {
+      throw ShellError.badArguments("proposal given but -l is set", at: invocation.words[1])
+    }
+    let proposal = Data(invocation.words[1].bytes)
+    try await invocation.untilInterrupted {
+      try await invocation.inTurn(as: "elected in", timeToLive: 60) { recipe, name, lease in
+        try await recipe.campaign(.with { ($0.name, $0.lease, $0.value) = (name, lease, proposal) })
+      } then: { election, lease in
+        try await invocation.hold(election.leader.key, lease, onLoss: "elect: session expired")
+      }
+    }
+  }
+}
+
+extension Invocation {
+  /// Waits for a turn at the lock or election that the first word names, runs `body`, and gives the turn back. With a
+  /// trailing `&`, `body` runs in the background.
+  ///
+  /// - Parameter title: describes the background job, before the name.
+  fileprivate func inTurn<Turn: Sendable>(
+    as title: String, timeToLive: Int64, _ wait: (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
+    then body: @escaping @Sendable (Turn, KeptLease) async throws -> Void
+  ) async throws {
+    let lease = try await KeptLease(etcd, timeToLive: timeToLive)
+    let turn: Turn
+    do {
+      turn = try await wait(LockRecipe(etcd), Data(words[0].bytes), lease.id)
+    } catch {
+      await lease.revoke()
+      guard Task.isCancelled, session.mode == .oneShot else { throw error }
+      throw ShellError("context canceled", cause: "interrupted while \(command.name) was waiting for its turn")
+    }
+    @Sendable func use() async throws {
+      do {
+        try await body(turn, lease)
+      } catch {
+        await lease.revoke()
+        throw error
+      }
+      await lease.revoke()
+    }
+    guard isBackground else { return try await use() }
+    session.jobs.start("\(title) \(words[0].shown)") { _ in try await use() }
+  }
+
+  /// Prints the key, and waits until the lease is lost.
+  ///
+  /// - Throws: `CancellationError` when the user interrupts it, which is the usual end.
+  fileprivate func hold(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws {
+    let own = try await etcd.range(.with { $0.key = key })
+    // `campaign` doesn't check whether the lease has ended meanwhile.
+    if own.kvs.isEmpty { throw EtcdError.sessionExpired }
+    // A lock's key has no value, and a person needs no empty line for it.
+    try await show(.range(own, keysOnly: isForPerson && own.kvs[0].value.isEmpty))
+    console.flush()
+    try await lease.lost()
+    throw ShellError(message, cause: "its lease could not be renewed in time")
+  }
+
+  fileprivate func run(_ program: [String], holding lock: LockResponse) async throws {
+    console.flush()
+    let status = try await ChildProcess.run(
+      program,
+      adding: [
+        ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
+      ], printingOn: isBackground && session.conventions.collectsJobOutput ? console : nil, input: session.programInput)
+    if status != 0 { throw ShellError("exit status \(status)", status: status) }
+  }
+
+  /// Prints the current leader, and every new one.
+  fileprivate func observeElection() async throws {
+    var leaders = LockRecipe(etcd).observe(.with { $0.name = Data(words[0].bytes) })
+    defer { leaders.cancel() }
+    while true {
+      try await show(.range(try await leaders.next()))
+      console.flush()
+    }
+  }
+}

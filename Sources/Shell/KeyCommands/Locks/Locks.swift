@@ -1,0 +1,71 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let locks = Command(
+    "locks", group: .locks, summary: "Lists the clients that hold or wait for locks and elections",
+    parameters: [Parameter("lockname", .key, optional: true)],
+    details: """
+      Shows one line per client, in the order of their turns: the first one holds the lock or is elected. The time to
+      live is what is left of the client's lease in seconds, the value an election's proposal.
+
+      Without a name, finds all of them by their leases, since a client's key is named after its lease.
+      """,
+    examples: ["locks", "locks /locks/backup"]
+  ) { invocation in
+    try invocation.checkFormat(for: .records)
+    let etcd = invocation.etcd
+    let names: [Data]
+    if let word = invocation.words.first {
+      names = [Data(word.bytes)]
+    } else {
+      let leases = try await etcd.allLeases()
+      names = Set(leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } })
+        .sorted { $0.lexicographicallyPrecedes($1) }
+    }
+    var records = Records(["lock", "state", "lease", "ttl", "value"])
+    for name in names {
+      let places = try await etcd.places(in: name)
+      if let first = places.first, lockName(of: first.key, on: first.lease) != name {
+        invocation.console.writeErrorLine(
+          "\(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), which lies below its name")
+      }
+      let lives = try await etcd.leases(places.map(\.lease).filter { $0 != 0 })
+      for (index, place) in places.enumerated() where lockName(of: place.key, on: place.lease) == name {
+        records.rows.append([
+          .key(name), .text(index == 0 ? "held" : "waits"), .text(leaseText(place.lease)),
+          lives.first { $0.id == place.lease }.map { .count($0.ttl) } ?? .nothing,
+          place.value.isEmpty ? .nothing : .key(place.value),
+        ])
+      }
+    }
+    try invocation.show(records)
+  }
+}
+
+/// The name of the lock that this key is waiting for or holding; nil for other keys of the lease.
+private func lockName(of key: Data, on lease: Int64) -> Data? {
+  guard let slash = key.lastIndex(of: UInt8(ascii: "/")),
+    Numbers.lease(String(decoding: key[(slash + 1)...], as: UTF8.self)) == lease
+  else { return nil }
+  return Data(key[..<slash])
+}
+
+extension Etcd {
+  /// The queue of a lock. In etcd that is every key below its name, also those of other locks.
+  fileprivate func places(in name: Data) async throws(EtcdError) -> [KeyValue] {
+    let range = KeyRange(prefix: name + Data("/".utf8))
+    let response = try await self.range(
+      .with {
+        $0.key = range.key
+        $0.rangeEnd = range.end
+        $0.sortTarget = .create
+        $0.sortOrder = .ascend
+      })
+    return response.kvs
+  }
+}

@@ -1,0 +1,101 @@
+import Keyspace
+import ShellCore
+import Essentials
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  private static let countOnly = Flag.bool("count-only", short: "c", "count the keys without reading them")
+
+  package static let diskUsage = Command(
+    "du", group: .navigation, summary: "Shows the size and number of keys of each entry in a directory",
+    parameters: [Parameter("directory", .directory, optional: true)],
+    flags: [countOnly],
+    details: """
+      Prints bytes, keys and name; the directory itself comes last. The bytes are those of current keys and values,
+      without the history in the backend file. Reads every value, because etcd does not report sizes; --count-only
+      only counts the keys.
+      """,
+    examples: ["set /app/port 8080", "du", "du /app --count-only"]
+  ) { invocation in
+    try invocation.checkFormat(for: .lines)
+    let directory = invocation.directory(at: 0)
+    let prefix = DirectoryPath.prefix(of: directory)
+    let total =
+      invocation[countOnly]
+      ? try await invocation.countKeys(below: prefix) : try await invocation.measureKeys(below: prefix)
+    if total.keys == 0, !prefix.isEmpty { return invocation.showKey(try await invocation.file(directory)) }
+    invocation.show(total, of: prefix.isEmpty ? nil : prefix)
+  }
+}
+
+/// The size of an entry.
+private struct Usage {
+  var keys: Int64 = 0
+  /// Nil if only keys are counted.
+  var bytes: Int64?
+}
+
+extension Invocation {
+  fileprivate func measureKeys(below prefix: Data) async throws -> Usage {
+    var total = Usage(bytes: 0)
+    var entry: (name: Data, usage: Usage)?
+    var pages = scan(KeyRange(prefix: prefix))
+    while let page = try await pages.next() {
+      for kv in page {
+        let name = DirectoryPath.entry(of: kv.key, below: prefix).name
+        if let last = entry, last.name != name {
+          show(last.usage, of: last.name)
+          entry = nil
+        }
+        let size = Int64(kv.key.count + kv.value.count)
+        let usage = entry?.usage ?? Usage(bytes: 0)
+        entry = (name, Usage(keys: usage.keys + 1, bytes: (usage.bytes ?? 0) + size))
+        total = Usage(keys: total.keys + 1, bytes: (total.bytes ?? 0) + size)
+      }
+    }
+    if let entry { show(entry.usage, of: entry.name) }
+    return total
+  }
+
+  fileprivate func countKeys(below prefix: Data) async throws -> Usage {
+    var total = Usage()
+    let etcd = listedEtcd
+    var level = DirectoryLister(below: prefix, on: etcd, at: viewpoint.revision)
+    var entries: [Data] = []
+    func count() async throws {
+      if entries.isEmpty { return }
+      let counts = try await etcd.ranges(
+        entries.map { entry in
+          // A key that ends with the slash (`/app/`) is not a directory.
+          let isDirectory = entry.last == DirectoryPath.separator && entry != prefix
+          let range = isDirectory ? KeyRange(prefix: entry) : KeyRange(key: entry)
+          return .with {
+            ($0.key, $0.rangeEnd, $0.countOnly, $0.revision) = (range.key, range.end, true, level.revision)
+          }
+        })
+      for (entry, response) in zip(entries, counts) {
+        show(Usage(keys: response.count), of: entry)
+        total.keys += response.count
+      }
+      entries = []
+    }
+    while let entry = try await level.next() {
+      entries.append(entry)
+      if entries.count == 100 { try await count() }
+    }
+    try await count()
+    return total
+  }
+
+  /// Prints units and aligned columns for a person, and plain numbers for a program.
+  ///
+  /// - Parameter entry: nil for the whole store.
+  fileprivate func show(_ usage: Usage, of entry: Data?) {
+    let numbers = [usage.bytes.map { console.isTerminal ? sizeText($0) : "\($0)" }, "\(usage.keys)"].compactMap(\.self)
+    let columns = numbers.map { text in
+      console.isTerminal ? String(repeating: " ", count: max(0, 8 - text.count)) + text + "  " : text + "\t"
+    }
+    if let entry { showKey(nameHere(entry), after: columns.joined()) } else { showLine(columns.joined() + "total") }
+  }
+}

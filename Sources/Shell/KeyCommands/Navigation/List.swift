@@ -1,0 +1,71 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  private static let isRecursive = Flag.scope("recursive", short: "r", "list every key below the directory")
+  private static let isLong = Flag.bool("long", short: "l", "with the size of each value, its revision and its lease")
+
+  package static let ls = Command(
+    "ls", group: .navigation, summary: "Lists the keys and directories in a directory",
+    parameters: [Parameter("directory", .directory, optional: true)],
+    flags: [isRecursive, isLong],
+    details: """
+      A directory is a prefix that ends with a slash, and is listed with the slash. The cost depends on the number of
+      entries, not on the number of keys below them. With -l it reads the values, because etcd does not report sizes.
+      """,
+    examples: ["set /app/port 8080", "ls", "ls /app", "ls -l /app"]
+  ) { invocation in
+    let directory = invocation.directory(at: 0)
+    let prefix = DirectoryPath.prefix(of: directory)
+    let revision = invocation.viewpoint.revision
+    var listing = try Listing(["entry"], by: invocation, isLong: invocation[isLong])
+    if invocation[isRecursive] {
+      var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
+      while let page = try await pages.next() { for kv in page { listing.add(kv.key) } }
+    } else {
+      var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: revision)
+      // A key that ends with the slash (`/app/`) is the directory itself, not an entry.
+      while let entry = try await level.next() {
+        if entry != prefix { listing.add(entry) }
+      }
+    }
+    if listing.isEmpty, !prefix.isEmpty { listing.add(try await invocation.file(directory)) }
+    try await listing.end()
+  }
+}
+
+extension Etcd {
+  /// The key with exactly this name, if it exists, and the store's revision.
+  func file(_ key: Data, at revision: Int64 = 0) async throws(EtcdError) -> (KeyValue?, revision: Int64) {
+    var request = RangeRequest()
+    request.key = key
+    request.keysOnly = true
+    request.revision = revision
+    let response = try await range(request)
+    return (response.kvs.first, response.header.revision)
+  }
+
+  /// True if the directory has no keys.
+  func isDirectoryEmpty(_ directory: Data, at revision: Int64 = 0) async throws(EtcdError) -> Bool {
+    let below = KeyRange(prefix: DirectoryPath.prefix(of: directory))
+    var request = RangeRequest()
+    request.key = below.key
+    request.rangeEnd = below.end
+    request.limit = 1
+    request.keysOnly = true
+    request.revision = revision
+    return try await range(request).kvs.isEmpty
+  }
+}
+
+extension Invocation {
+  /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
+  func file(_ directory: Data) async throws -> Data {
+    let (file, revision) = try await etcd.file(directory, at: viewpoint.revision)
+    guard let file else { throw await missingKey(directory, at: revision, isDirectory: true) }
+    return file.key
+  }
+}

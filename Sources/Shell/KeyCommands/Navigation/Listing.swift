@@ -1,0 +1,72 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// Prints the results of `ls`, `find` and `grep`: as lines right away, or as records at the end in the other formats.
+struct Listing {
+  private let invocation: Invocation
+  private let hasLines: Bool
+  private let isLong: Bool
+  private var records: Records
+  private(set) var isEmpty = true
+
+  /// - Parameters:
+  ///   - names: the fields of a record.
+  ///   - isLong: adds what is known about each key. The records have one field then, the key.
+  init(_ names: [String], by invocation: Invocation, isLong: Bool = false) throws(ShellError) {
+    try invocation.checkFormat(for: .records)
+    self.invocation = invocation
+    self.isLong = isLong
+    hasLines = invocation.format == .simple && !isLong
+    records = Records(names)
+  }
+
+  mutating func add(_ key: Data) { add([.key(key)]) { $0.showKey($0.nameHere(key)) } }
+
+  mutating func add(_ record: [Records.Field], _ showLine: (Invocation) -> Void) {
+    isEmpty = false
+    if hasLines { showLine(invocation) } else { records.rows.append(record) }
+  }
+
+  func end() async throws {
+    if !hasLines { try invocation.show(isLong ? try await longRecords() : records) }
+  }
+
+  private func longRecords() async throws -> Records {
+    let ages = invocation.knownAges
+    var long = Records(["size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + records.names)
+    // Values may be large, so only a few are read at a time.
+    let step = 16
+    for start in stride(from: 0, to: records.rows.count, by: step) {
+      let rows = records.rows[start..<min(start + step, records.rows.count)]
+      let keys = rows.compactMap { if case .key(let key) = $0[0] { key } else { nil } }
+      let found = try await invocation.etcd.readablePairs(of: keys, at: invocation.viewpoint.revision)
+      for key in keys {
+        // A directory is no key.
+        let kv = found[key]
+        var row: [Records.Field] = [
+          kv.map { .size(Int64($0.value.count)) } ?? .nothing, kv.map { .count($0.modRevision) } ?? .nothing,
+          kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing,
+        ]
+        if let ages { row.append(kv.flatMap { ages.age(of: $0.modRevision) }.map { .text($0) } ?? .nothing) }
+        long.rows.append(row + [.key(invocation.format == .simple ? invocation.nameHere(key) : key)])
+      }
+    }
+    return long
+  }
+}
+
+extension Etcd {
+  /// A user may see a directory because of keys deep below it, without the right to read a key of its name.
+  fileprivate func readablePairs(of keys: [Data], at revision: Int64) async throws(EtcdError) -> [Data: KeyValue] {
+    do throws(EtcdError) {
+      return try await pairs(of: keys, at: revision)
+    } catch {
+      guard error.code == .permissionDenied else { throw error }
+      return try await pairs(of: keys.filter { $0.last != DirectoryPath.separator }, at: revision)
+    }
+  }
+}

@@ -1,0 +1,54 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Command {
+  private static let depth = Flag.integer("depth", short: "L", "descend at most this many levels")
+
+  package static let tree = Command(
+    "tree", group: .navigation, summary: "Shows the directories and keys below a directory as a tree",
+    parameters: [Parameter("directory", .directory, optional: true)],
+    flags: [depth],
+    examples: ["set /app/db/port 5432", "tree /app", "tree --depth 1"]
+  ) { invocation in
+    try invocation.checkFormat(for: .lines)
+    let directory = invocation.directory(at: 0)
+    let prefix = DirectoryPath.prefix(of: directory)
+    let depth = try invocation.count(depth)
+    var outline = KeyOutline(below: prefix)
+    var isEmpty = true
+    func show(_ key: Data) {
+      if isEmpty, !prefix.isEmpty { invocation.showKey(prefix) }
+      isEmpty = false
+      for line in outline.add(key) {
+        let indentation = line.depth + (prefix.isEmpty ? 0 : 1)
+        invocation.showKey(line.name, after: String(repeating: "  ", count: indentation))
+      }
+    }
+    if depth > 0 {
+      try await invocation.listedEtcd.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
+    } else {
+      var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
+      while let page = try await pages.next() { for kv in page { show(kv.key) } }
+    }
+    if isEmpty, !prefix.isEmpty { invocation.showKey(try await invocation.file(directory)) }
+  }
+}
+
+extension Etcd {
+  /// Visits the entries of several levels below a prefix, each directory before its contents.
+  fileprivate func eachEntry(below prefix: Data, at revision: Int64, depth: Int64, _ body: (Data) -> Void)
+    async throws(EtcdError)
+  {
+    var level = DirectoryLister(below: prefix, on: self, at: revision)
+    while let entry = try await level.next() {
+      body(entry)
+      // A key that ends with the slash has nothing below it.
+      if depth > 1, entry.last == DirectoryPath.separator, entry != prefix {
+        try await eachEntry(below: entry, at: level.revision, depth: depth - 1, body)
+      }
+    }
+  }
+}

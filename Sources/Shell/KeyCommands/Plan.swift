@@ -1,0 +1,188 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// Takes a change set through the same stages for every command: the dry run, the question at a prompt, the writes with
+/// their progress, and the account if they stop halfway.
+struct Plan: Sendable {
+  /// The flags of every command that writes many keys.
+  static let flags = Flag.list(DryRun.flag, Confirmation.yes)
+
+  let invocation: Invocation
+  /// False if the line names each key, so that a question would tell nothing new.
+  var isWide = true
+  /// Prints a change in a dry run, for a command with a form of its own.
+  var show: (@Sendable (KeyChange) -> Void)?
+
+  var isDryRun: Bool { invocation[DryRun.flag] }
+
+  /// True if the user sees the changes first. Their set must then know each key as it is, and give the same steps twice.
+  var isPreviewed: Bool { isDryRun || isWide && invocation.asks }
+
+  /// The revision to compute the changes from: a fixed one for a preview, otherwise 0.
+  func baseRevision() async throws(EtcdError) -> Int64 { isPreviewed ? try await invocation.etcd.currentRevision() : 0 }
+
+  /// - Parameter done: the action in the past tense, such as `moved`.
+  /// - Returns: the summary of what was written, or shown in a dry run; nil if the user declined.
+  func carryOut(_ changes: ChangeSet, as done: String) async throws -> ChangeSet.Summary? {
+    if isDryRun { return try await list(changes) }
+    guard isPreviewed else { return try await write(changes, as: done) }
+    let (summary, same) = try await survey(changes)
+    return try await isConfirmed(summary) ? try await write(same, as: done, total: summary.stepCount) : nil
+  }
+
+  /// The dry run and the question for a request that the server carries out by itself.
+  ///
+  /// - Returns: true if the request is to be sent.
+  func clears(_ preview: @autoclosure () -> ChangeSet) async throws -> Bool {
+    guard isPreviewed else { return true }
+    let preview = preview()
+    if isDryRun {
+      _ = try await list(preview)
+      return false
+    }
+    var agreed: Set<Int> = []
+    let summary: ChangeSet.Summary
+    do {
+      summary = try await survey(preview) { for change in $0.changes { agreed.insert(change.fingerprint) } }.summary
+    } catch let error as EtcdError where error.code == .permissionDenied {
+      return try await invocation.isConfirmed("you may not read the keys that this changes. continue?")
+    }
+    guard try await isConfirmed(summary) else { return false }
+    if summary.stepCount == 0 { return true }
+    try await preview.walk { step in
+      for change in step.changes where !agreed.contains(change.fingerprint) {
+        throw ShellError(
+          "by now this would also \(change.kind.rawValue) \(Quoting.quoted(change.key))", cause: "nothing was written",
+          remedy: "run it again to see the new list")
+      }
+    }
+    return true
+  }
+
+  // MARK: The stages
+
+  func list(_ changes: ChangeSet) async throws -> ChangeSet.Summary {
+    let summary = try await changes.walk { step in
+      for change in step.changes {
+        if let show { show(change) } else { invocation.showKey(change.key, after: change.kind.sign) }
+      }
+    }
+    if invocation.isForPerson { invocation.console.writeErrorLine("this would \(summary.text)") }
+    showRemarks(of: summary)
+    return summary
+  }
+
+  func survey(
+    _ changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void = { _ in }
+  ) async throws -> (summary: ChangeSet.Summary, changes: ChangeSet) {
+    let progress = ProgressBar(on: invocation.console, total: nil)
+    defer { progress.end() }
+    return try await changes.surveyed { step in
+      progress.advance()
+      visit(step)
+    }
+  }
+
+  func isConfirmed(_ summary: ChangeSet.Summary, lead: String = "") async throws -> Bool {
+    guard invocation.asks, summary.stepCount > 0 else { return true }
+    for line in summary.lines { invocation.tell(line) }
+    return try await invocation.isConfirmed("\(lead)\(summary.text)?")
+  }
+
+  func write(
+    _ changes: ChangeSet, as done: String, total: Int? = nil,
+    didWrite: @escaping @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void = { _, _ in }
+  ) async throws -> ChangeSet.Summary {
+    try await invocation.accountingForSignals {
+      let progress = ProgressBar(on: invocation.console, total: total)
+      var writer = ChangeWriter(etcd: invocation.etcd) { steps, revision in
+        didWrite(steps, revision)
+        progress.advance(by: steps.count)
+      }
+      do {
+        let summary = try await changes.walk { try await writer.add($0) }
+        try await writer.flush()
+        progress.end()
+        if let revisions = writer.revisions, revisions.count > 1 {
+          invocation.console.writeErrorLine(
+            "written in revisions \(revisions.lowerBound) to \(revisions.upperBound), since the keys did not fit into one transaction"
+          )
+        }
+        showRemarks(of: summary)
+        return summary
+      } catch {
+        progress.end()
+        throw await failure(error, of: writer, done)
+      }
+    }
+  }
+
+  private func showRemarks(of summary: ChangeSet.Summary) {
+    for (keys, remark) in [
+      (summary.withoutLease, "without a lease, since theirs has ended"), (summary.leftOut, "left out"),
+    ]
+    where keys.count > 0 {
+      let names = keys.first.map { Quoting.quoted($0) } + keys.rest
+      invocation.console.writeErrorLine("\(remark): \(names.joined(separator: " "))")
+    }
+  }
+
+  private func failure(_ error: any Error, of writer: ChangeWriter, _ done: String) async -> any Error {
+    let isConflict = error is ChangeWriter.Conflict
+    let isUntouched = writer.writtenCount + writer.unknownCount == 0
+    if isUntouched, !isConflict, !Task.isCancelled { return error }
+    var error = error
+    if isConflict {
+      error = ShellError("these keys were changed in the meantime", remedy: "check the new values, and run it again")
+    } else if let refusal = error as? EtcdError {
+      error = await invocation.explained(refusal)
+    }
+    if isUntouched { return invocation.failure(error, leaving: "nothing was written") }
+    var account = "\(keyCount(writer.writtenCount)) had been \(done)"
+    if writer.unknownCount > 0 { account += ", and perhaps \(writer.unknownCount) more, which etcd has not confirmed" }
+    // A revision such as -1 or 5m means another one by now.
+    let isRepeatable = !invocation.command.parameters.contains { $0.kind == .pastKey }
+    if Task.isCancelled, isRepeatable { account += "; the same line does the rest" }
+    return invocation.failure(error, leaving: account)
+  }
+}
+
+extension KeyChange {
+  fileprivate var fingerprint: Int { key.fingerprint(with: kind) }
+}
+
+extension KeyChange.Kind {
+  var sign: String {
+    switch self {
+    case .create: "+ "
+    case .overwrite: "~ "
+    case .delete: "- "
+    }
+  }
+}
+
+extension ChangeSet.Sample {
+  fileprivate var rest: [String] { count > first.count ? ["… and \(count - first.count) more"] : [] }
+}
+
+extension ChangeSet.Summary {
+  /// `create 3 keys, overwrite 1, delete 86`
+  fileprivate var text: String {
+    let parts = KeyChange.Kind.allCases.filter { self[$0].count > 0 }.enumerated().map { index, kind in
+      "\(kind.rawValue) \(index == 0 ? keyCount(self[kind].count) : String(self[kind].count))"
+    }
+    return parts.isEmpty ? "change no key" : parts.joined(separator: ", ")
+  }
+
+  /// The first keys of each kind.
+  var lines: [String] {
+    KeyChange.Kind.allCases.flatMap { kind in
+      (self[kind].first.map { Quoting.quoted($0) } + self[kind].rest).map { kind.sign + $0 }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+import Keyspace
+import ShellCore
+import Essentials
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  private static let prefix = Flag.scope("prefix", "all keys with matching prefix")
+  private static let limit = Flag.integer("limit", "show only this many of the newest changes")
+
+  package static let log = Command(
+    "log", group: .revisions, summary: "Shows the changes of a key, as far back as its history is kept",
+    parameters: [Parameter("key", .key)],
+    flags: [prefix, limit],
+    details: """
+      The newest change comes last. The label before each, such as /app/port@3, can be given to diff and revert. The
+      prompt adds the time if it was open then. The node reads its whole history for this, which takes long if it is never
+      compacted.
+      """,
+    examples: ["set /app/port 8080", "set /app/port 8081", "log /app/port"]
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let limit = Int(try invocation.count(limit))
+    let range = try invocation.keyRange(isPrefix: invocation[prefix])
+    let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
+    var isEmpty = true
+    var waiting: [KeyHistory.Entry] = []
+    if invocation.takesTimes { invocation.session.noteRevision(try await invocation.etcd.currentRevision()) }
+    let hasClock =
+      invocation.takesTimes && invocation.isForPerson && range.key.starts(with: KubernetesClock.prefix)
+    let clock = hasClock ? await KubernetesClock(of: invocation.etcd) : nil
+    let extent = try await history.read { entry in
+      isEmpty = false
+      waiting.append(entry)
+      if limit > 0 {
+        if waiting.count - limit > limit { waiting.removeFirst(limit) }
+      } else if clock == nil || waiting.count == 100 {
+        try await invocation.show(waiting, clock)
+        waiting = []
+      }
+    }
+    try await invocation.show(waiting.suffix(limit > 0 ? limit : .max), clock)
+    if extent.compacted != 0 {
+      invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted")
+    }
+    if !extent.isCertain { invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.doubt)") }
+    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, at: extent.last) }
+  }
+}
+
+extension Invocation {
+  /// - Parameter clock: knows the times of revisions from before this session.
+  fileprivate func show(
+    _ entries: some Collection<KeyHistory.Entry>, _ clock: KubernetesClock?
+  ) async throws(ShellError) {
+    var times: [Int64: String] = [:]
+    if takesTimes, isForPerson {
+      let known = session.revisionTimes
+      for entry in entries { times[entry.kv.modRevision] = known.text(of: entry.kv.modRevision) }
+      // A compacted revision can't be read.
+      let others = entries.filter { $0.revision == $0.kv.modRevision && times[$0.revision] == nil }
+      let older = await clock?.times(of: others.map(\.revision)) ?? [:]
+      times.merge(older.mapValues { "about \($0)" }) { $1 }
+    }
+    for entry in entries { try await show(entry, time: times[entry.kv.modRevision]) }
+  }
+
+  private func show(_ entry: KeyHistory.Entry, time: String?) async throws(ShellError) {
+    guard format == .simple else {
+      return try await show(
+        .watch(
+          .with {
+            $0.header.revision = entry.revision
+            $0.events = [
+              .with {
+                $0.type = entry.type
+                $0.kv = entry.kv
+              }
+            ]
+          }))
+    }
+    let name = shownKey(entry.kv.key, at: entry.revision)
+    if isForPerson {
+      let key = terminalStyle.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key)
+      let when = time.map { terminalStyle.paint("  \($0)", TerminalStyle.dim) } ?? ""
+      console.writeRaw("\(key) \(entry.type.name)\(when)\n")
+    } else {
+      showLine(name + Array(" \(entry.type.name)".utf8))
+    }
+    if entry.type == .put { try await show(.range(.with { $0.kvs = [entry.kv] }, valueOnly: true)) }
+  }
+}

@@ -1,0 +1,45 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Invocation {
+  /// The last revision with the value that a key had before its present state.
+  ///
+  /// - Parameter now: the revision of the present state.
+  func revisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
+    let name = Quoting.quoted(key)
+    let present = try await etcd.pairs(of: [key], at: now)[key]
+    if let present, present.version > 1 {
+      do throws(EtcdError) {
+        _ = try await etcd.pairs(of: [key], at: present.modRevision - 1)
+      } catch {
+        guard error.isCompacted else { throw error }
+        throw ShellError("the previous value of \(name) has been compacted away", at: words.first)
+      }
+      return present.modRevision - 1
+    }
+    // Only the history knows the values before a deletion.
+    var deletion: Int64?
+    let extent = try await KeyHistory(range: KeyRange(key: key), etcd: etcd, last: now).read { entry in
+      if entry.type == .delete { deletion = entry.revision }
+    }
+    guard extent.isCertain else {
+      throw ShellError(
+        "no previous value of \(name) is known", cause: KeyHistory.doubt,
+        remedy: "name a revision; `log \(Quoting.argument(key))` shows those found", at: words.first)
+    }
+    if let deletion { return deletion - 1 }
+    guard let present else { throw await missingKey(key, at: now) }
+    throw ShellError(
+      "\(name) has no previous value"
+        + (extent.compacted > 0 ? " since the compaction at revision \(extent.compacted)" : ""),
+      cause: "it was created in revision \(present.createRevision)", status: ExitStatus.badFeature, at: words.first)
+  }
+}
+
+extension KeyHistory {
+  static let doubt = "etcd before 3.5.13 and its gRPC proxy cannot confirm that a history is complete"
+}

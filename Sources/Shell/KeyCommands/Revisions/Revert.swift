@@ -1,0 +1,68 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  private static let prefix = Flag.scope(
+    "prefix", "all keys with matching prefix, removing those that did not exist then")
+  private static let revisionFlag = Flag.revision(
+    "rev", "the revision, unless it follows the key; -3 goes three revisions back")
+
+  package static let revert = Command(
+    "revert", group: .revisions, summary: "Restores the values that keys had at a revision",
+    parameters: [Parameter("key", .pastKey)],
+    flags: [prefix, revisionFlag, DryRun.described("show what would change, and change nothing"), Confirmation.yes],
+    details: """
+      With a key alone, restores its previous value, also after a deletion.
+
+      Writes the old values as a new revision, and keeps the history. Up to 128 changes are made in one transaction.
+      Never overwrites a change that another client makes in the meantime. A key gets its old lease back if that has
+      not ended.
+      """,
+    examples: [
+      "set /app/port 8080", "set /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
+    ], effects: .writesKeys
+  ) { invocation in
+    let (key, typed): (Data, Int64?) =
+      if invocation.isGiven(revisionFlag) {
+        (Data(invocation.words[0].bytes), try await invocation.revision(of: revisionFlag))
+      } else {
+        try await invocation.keyAtRevision(invocation.words[0])
+      }
+    let isPrefix = invocation[prefix]
+    if typed == 0 || typed == nil && isPrefix {
+      throw ShellError.badArguments(
+        "revert needs a revision",
+        remedy: "for example revert \(isPrefix ? "--dry-run --prefix " : "")\(Quoting.argument(key))@-1",
+        at: invocation.words[0])
+    }
+    let now = try await invocation.etcd.currentRevision()
+    let revision = if let typed { typed } else { try await invocation.revisionOfPreviousValue(of: key, at: now) }
+    let plan = Plan(invocation: invocation, isWide: isPrefix) { invocation.show($0, between: (now, revision)) }
+    let changes = invocation.reverting(key, isPrefix: isPrefix, from: now, to: revision)
+    let done = "reverted to revision \(revision)"
+    guard let count = try await plan.carryOut(changes, as: done)?.stepCount, !plan.isDryRun else { return }
+    invocation.showLine(count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(done)")
+  }
+}
+
+extension Invocation {
+  fileprivate func reverting(_ key: Data, isPrefix: Bool, from now: Int64, to revision: Int64) -> ChangeSet {
+    ChangeSet { take in
+      var changes = KeyChanges(isPrefix ? KeyRange(prefix: key) : KeyRange(key: key), on: etcd, from: now, to: revision)
+      var leases = LeaseCache(etcd: etcd)
+      while let some = try await changes.next() {
+        for var change in some {
+          let hasLease = try await leases.contains(change.new?.lease ?? 0)
+          if !hasLease { change.new?.lease = 0 }
+          if !change.isNone { try await take(.guarded(change, remark: hasLease ? nil : .withoutLease(change.key))) }
+        }
+      }
+      guard changes.isEmpty else { return }
+      if isPrefix { warnOfEmptyPrefix(key) } else { throw await missingKey(key, at: now) }
+    }
+  }
+}

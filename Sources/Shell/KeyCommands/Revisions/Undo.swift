@@ -1,0 +1,86 @@
+import Keyspace
+import ShellCore
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  fileprivate static let isPartial = Flag.bool("partial", "take back what can be, and leave the rest of that command")
+
+  package static let undo = Command(
+    "undo", group: .revisions, summary: "Takes back this session's last write; each further undo goes one more back",
+    flags: [isPartial.flag] + Plan.flags,
+    details: """
+      Restores the keys as they were before the command, from the store's history. Changes nothing if another client has
+      written one of them since, or if its lease has ended.
+
+      Stops at a command that got no answer, or that changed leases, locks, users, members or the history. Only --partial
+      gets past it.
+      """,
+    examples: ["put /app/port 8080", "del /app/port", "undo"], effects: .undoes, place: .session
+  ) { invocation in
+    guard let write = invocation.session.journal.last else {
+      throw ShellError("this session has no write to take back", remedy: "revert KEY restores a key's previous value")
+    }
+    if let obstacle = write.obstacle, !invocation[isPartial] {
+      throw ShellError(
+        obstacle == .irreversible
+          ? "\(write.title) cannot be taken back" : "it is not known what \(write.title) has written",
+        cause: obstacle == .irreversible
+          ? "it changed more than keys" : "etcd did not confirm it; `log KEY` shows what happened",
+        remedy: write.commits.isEmpty
+          ? "undo --partial leaves it as it is, so that the next undo reaches the command before"
+          : "undo --partial takes back the writes that were confirmed")
+    }
+    do {
+      try await invocation.takeBack(write)
+    } catch let error as EtcdError where error.isCompacted {
+      throw ShellError(
+        "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
+        remedy: "a backup may have them: etch --from-snapshot FILE")
+    }
+  }
+}
+
+extension Invocation {
+  fileprivate func takeBack(_ write: RecordedWrite) async throws {
+    let journal = session.journal
+    let reversal = Reversal(of: write, in: journal, on: etcd, isPartial: self[Command.isPartial])
+    let changes = ChangeSet { take in
+      do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal { throw ShellError(refusal) }
+    }
+    let plan = Plan(invocation: self)
+    if plan.isDryRun {
+      _ = try await plan.list(changes)
+      return
+    }
+    // Every key is checked before the first is written.
+    let (planned, checked) = try await plan.survey(changes)
+    let isAsked = asks && planned.stepCount > 1
+    if isAsked, try await !plan.isConfirmed(planned, lead: "take back \(write.title): ") { return }
+    let summary = try await plan.write(checked, as: "taken back", total: planned.stepCount) {
+      journal.noteRestored($0, at: $1)
+    }
+    journal.removeLast()
+    if !isAsked { for line in summary.lines { showLine(line) } }
+    showLine(
+      write.commits.isEmpty
+        ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(summary.stepCount))")
+  }
+}
+
+extension ShellError {
+  fileprivate init(_ refusal: Reversal.Refusal) {
+    let name = Quoting.quoted(refusal.key)
+    let message =
+      switch refusal.reason {
+      case .changed: "\(name) has been written again since"
+      case .deleted: "\(name) has been deleted since"
+      case .expired: "\(name) has ended with its lease since"
+      case .leaseEnded: "the lease of \(name) has ended, so the key would never expire"
+      }
+    self.init(
+      message, remedy: "log \(Quoting.argument(refusal.key)) shows its values; undo --partial leaves such keys out")
+  }
+}

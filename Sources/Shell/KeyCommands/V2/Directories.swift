@@ -1,0 +1,41 @@
+import ShellCore
+import Essentials
+
+extension Command {
+  package static let mkdir = Command(
+    "mkdir", group: .v2, summary: "Checks that no directory or key has this name; writes nothing",
+    parameters: [Parameter("directory", .key)],
+    details: """
+      Directories need not be created: `set /app/port 8080` is enough for /app/ to exist. This command is for scripts
+      written for etcdctl v2. It fails with error 105 and exit status 4 if a directory or key of that name exists.
+      """,
+    examples: ["mkdir /new"]
+  ) { invocation in
+    let directory = Data(invocation.words[0].bytes)
+    let (file, revision) = try await invocation.etcd.file(directory)
+    if file != nil {
+      throw V2Error.keyAlreadyExists(directory).error(at: revision, word: invocation.words[0])
+    }
+    if try await !invocation.etcd.isDirectoryEmpty(directory) {
+      throw V2Error.keyAlreadyExists(directory).error(at: revision, word: invocation.words[0])
+    }
+  }
+
+  package static let rmdir = Command(
+    "rmdir", group: .v2, summary: "Checks that a directory is empty; writes nothing",
+    parameters: [Parameter("directory", .key)],
+    details: """
+      The counterpart of mkdir. It fails with exit status 4 if the directory is not empty (error 108) or is a key
+      (error 104). `rm --recursive` removes a directory and everything in it.
+      """,
+    examples: ["rmdir /new"]
+  ) { invocation in
+    let directory = Data(invocation.words[0].bytes)
+    let (file, revision) = try await invocation.etcd.file(directory)
+    if try await !invocation.etcd.isDirectoryEmpty(directory) {
+      throw V2Error.directoryNotEmpty(directory).error(
+        at: revision, word: invocation.words[0], remedy: "`rm --recursive` removes a directory and everything in it")
+    }
+    if file != nil { throw V2Error.notADirectory(directory).error(at: revision, word: invocation.words[0]) }
+  }
+}

@@ -1,0 +1,60 @@
+import ShellCore
+import GoText
+import ShellLanguage
+
+extension Command {
+  private static let prefix = Flag.scope("prefix", "all keys with matching prefix")
+  private static let changeCount = Flag.integer("count", default: 1, "how many changes to wait for")
+  private static let timeLimit = Flag.duration("timeout", "give up after this time")
+  private static let revision = Flag.revision(
+    "rev", "start with what happened at this revision; -3 goes three revisions back")
+
+  package static let awaitChanges = Command(
+    "await", group: .watches, summary: "Waits for changes of a key, and shows them",
+    parameters: [Parameter("key", .key)],
+    flags: [prefix, changeCount, timeLimit, revision],
+    details: """
+      Like watch, but ends by itself: with success after the given number of changes, with status 5 when the time is
+      up. With --rev, no change is missed between two commands.
+      """,
+    examples: ["put /jobs/1/state done", "await /jobs/1/state --rev 2 --timeout 30s"]
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    let count = Int(try invocation.count(changeCount))
+    let range = try invocation.keyRange(isPrefix: invocation[prefix])
+    let start = try await invocation.revision(of: revision)
+    let stream = try await invocation.etcd.watch(
+      .with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, start) })
+    let timeout = invocation.given(timeLimit)
+    let timer = timeout.map { timeout in
+      Task {
+        try await Task.sleep(for: timeout)
+        stream.cancel()
+      }
+    }
+    defer {
+      timer?.cancel()
+      stream.cancel()
+    }
+    var seen = 0
+    // Never pages the output: a pager would hold back later changes.
+    invocation.console.flush()
+    try await withTaskCancellationHandler {
+      while seen < count, var response = try await stream.responses.next() {
+        response.events = Array(response.events.prefix(count - seen))
+        seen += response.events.count
+        if response.canceled || !response.events.isEmpty { try await invocation.showWatch(response, running: []) }
+        invocation.console.flush()
+      }
+    } onCancel: {
+      stream.cancel()
+    }
+    if seen < count {
+      try Task.checkCancellation()
+      let changes = "\(seen == 0 ? "no change" : "only \(seen) of \(count) changes") of \(invocation.words[0].shown)"
+      throw ShellError(
+        timeout.map { "\(changes) within \(GoValue.text($0))" } ?? "\(changes): the watch was ended by the server",
+        status: ExitStatus.interrupted)
+    }
+  }
+}

@@ -1,0 +1,62 @@
+import ShellCore
+import EtcdAPI
+import ShellLanguage
+
+/// `watch -i`: reads lines that start watches, and prints their events as they come.
+///
+///     watch --prefix /app/     begins one
+///     progress                 asks each how far it has come
+struct InteractiveWatch {
+  let invocation: Invocation
+
+  /// - Throws: at the end of the input, like etcdctl.
+  func run() async throws {
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      defer { group.cancelAll() }
+      var streams: [WatchStream] = []
+      while let line = try await invocation.session.input.nextLine(prompt: "watch> ") {
+        let text = String(decoding: line, as: UTF8.self)
+        let words: [Word]
+        do throws(ShellError) {
+          words = try RequestLine(line).words()
+        } catch {
+          refuse(text, error.message)
+          continue
+        }
+        switch words.first?.text {
+        case "watch":
+          do {
+            let (watch, stream, program) = try await begin(words)
+            streams.append(stream)
+            group.addTask { try await watch.follow(stream, running: program, showsProgress: true) }
+          } catch {
+            refuse(text, ShellError(any: error).message)
+          }
+        case "progress": for stream in streams { try await stream.requestProgress() }
+        case nil: invocation.console.writeErrorLine("Invalid command: \(text) (watch and progress supported)")
+        default: refuse(text, "only support watch")
+        }
+      }
+      throw ShellError("error reading watch request line: EOF", status: ExitStatus.invalidInput)
+    }
+  }
+
+  private func refuse(_ line: String, _ reason: String) {
+    invocation.console.writeErrorLine("Invalid command \(line) (\(reason))")
+  }
+
+  private func begin(_ words: [Word]) async throws -> (Invocation, WatchStream, program: [String]) {
+    let session = invocation.session
+    var parsed = try session.table.parse(words)
+    if parsed.leadingWordCount == 0 {
+      // `watch -i` itself has a key if ETCDCTL_WATCH_KEY is set.
+      parsed.words = invocation.words + parsed.words
+      parsed.wordsBeforeDashes = parsed.wordsBeforeDashes.map { $0 + invocation.words.count }
+    }
+    let watch = invocation.nested(parsed)
+    let (request, program) = try await watch.watchRequest()
+    let stream = try await watch.openWatch(request)
+    _ = try await stream.responses.next()
+    return (watch, stream, program)
+  }
+}

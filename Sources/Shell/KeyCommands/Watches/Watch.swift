@@ -1,0 +1,188 @@
+import Keyspace
+import ShellTerminal
+import ShellCore
+import Essentials
+import EtcdAPI
+import GoText
+import ShellLanguage
+import Synchronization
+
+extension Command {
+  private static let watchesInteractively = Flag.bool(
+    "interactive", short: "i", "read the watches to create from standard input")
+  fileprivate static let prefix = Flag.scope("prefix", "watch on a prefix")
+  fileprivate static let revision = Flag.revision("rev", "revision to start watching; -3 goes three revisions back")
+  fileprivate static let previous = Flag.bool("prev-kv", "get the previous key-value pair before the event happens")
+  fileprivate static let progress = Flag.bool(
+    "progress-notify", "get periodic watch progress notification from server")
+
+  package static let watch = Command(
+    "watch", group: .watches, summary: "Watches events stream on keys or prefixes",
+    parameters: [
+      Parameter("key", .key, optional: true), Parameter("range_end", .key, optional: true),
+      Parameter("command", .text, optional: true, repeated: true),
+    ],
+    flags: [watchesInteractively, prefix, revision, previous, progress],
+    details: """
+      Prints each event: PUT or DELETE, the key, its value. A terminal gets one line for each, with the time and the
+      revision, and no more than about a screen in a second; the others are counted. Ctrl-C ends it. With a trailing &
+      it runs in the background. A program after -- runs for each event, with ETCD_WATCH_KEY, ETCD_WATCH_VALUE,
+      ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION in its environment.
+
+      After a lost connection, the watch resumes where it stopped.
+
+      With -i, each input line creates a watch, as in `watch --prefix /app/`, or asks all watches how far they have
+      come: `progress`.
+      """,
+    examples: ["watch --prefix /app/ &"], effects: [.keepsRunning, .runsPrograms, .readsInput],
+    except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
+    syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
+  ) { invocation in
+    try invocation.checkFormat(for: .plain)
+    if invocation[watchesInteractively] { return try await InteractiveWatch(invocation: invocation).run() }
+    let (request, program) = try await invocation.watchRequest()
+    let stream = try await invocation.openWatch(request)
+    guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
+
+    let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
+    let title = "watching \(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
+    if invocation.isForPerson, request.rangeEnd.isEmpty { await invocation.warnOfDirectory(request.key) }
+    if invocation.isBackground {
+      let number = Mutex(0)
+      let limit = invocation.eventLimit(running: program) { number.withLock { $0 } }
+      invocation.session.jobs.startWatch(title, stream, replaysHistory: request.startRevision != 0) {
+        response, job in
+        number.withLock { $0 = job }
+        try await invocation.showWatch(response, running: program, job: job, within: limit)
+      }
+      return
+    }
+    // The person at the prompt waits, even if a file gets the events.
+    if invocation.session.isForPerson { invocation.console.writeErrorLine("\(title); Ctrl-C ends it") }
+    try await invocation.follow(stream, running: program)
+  }
+}
+
+extension ShellError {
+  fileprivate static let watchEnded = ShellError(
+    "watch is canceled by the server", status: ExitStatus.interrupted)
+}
+
+extension Invocation {
+  /// Opens a watch. If the server refuses it, reports that as the watch's end, as etcdctl does.
+  func openWatch(_ request: WatchCreateRequest) async throws -> WatchStream {
+    do throws(EtcdError) {
+      return try await etcd.watch(request)
+    } catch {
+      guard let reason = error.watchCancelReason else { throw error }
+      var refusal = WatchResponse()
+      refusal.canceled = true
+      refusal.cancelReason = reason
+      do {
+        try await showWatch(refusal, running: [])
+      } catch var ended as ShellError {
+        (ended.cause, ended.remedy) = (error.cause, error.remedy)
+        throw ended
+      }
+      throw error
+    }
+  }
+
+  /// Prints a watch's events until it is cancelled. Never pages them: a pager would hold back later events.
+  ///
+  /// - Parameter showsProgress: true if the user asks for progress while the watch runs.
+  func follow(_ stream: WatchStream, running program: [String], showsProgress: Bool = false) async throws {
+    console.flush()
+    let limit = eventLimit(running: program)
+    try await withTaskCancellationHandler {
+      while let response = try await stream.responses.next() {
+        try await showWatch(response, running: program, showsProgress: showsProgress, within: limit)
+        console.flush()
+      }
+    } onCancel: {
+      stream.cancel()
+    }
+    try Task.checkCancellation()
+    throw ShellError.watchEnded
+  }
+
+  /// The limit for a person who reads the events; nil if a program gets them.
+  ///
+  /// - Parameter job: returns the number of a background watch.
+  fileprivate func eventLimit(running program: [String], job: (@Sendable () -> Int)? = nil) -> EventLimit? {
+    guard isForPerson, program.isEmpty, format == .simple else { return nil }
+    let console = console
+    return EventLimit { skipped in
+      let number = job.map { "[\($0())] " } ?? ""
+      console.writeLine("\(number)\(ClockTime.now) and \(skipped) more \(skipped == 1 ? "change" : "changes")")
+      console.flush()
+    }
+  }
+
+  func watchRequest() async throws -> (WatchCreateRequest, program: [String]) {
+    let keys = wordsBeforeDashes ?? words.count
+    let program = words[keys...].map(\.text)
+    if wordsBeforeDashes != nil, program.isEmpty {
+      throw ShellError.badArguments("bad number of arguments (found separator --, but no commands)", at: words.last)
+    }
+    guard (1...2).contains(keys) else {
+      throw ShellError.badArguments(
+        "bad number of arguments", plainly: keys == 0 ? "watch needs a key" : "watch takes a key, or two for a range",
+        remedy: "usage: \(command.usage); put -- before the command", at: words.last)
+    }
+    if keys == 2, self[Command.prefix] {
+      throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: words[1])
+    }
+    let key = Data(words[0].bytes)
+    let range =
+      keys == 2
+      ? KeyRange(key: key, end: Data(words[1].bytes))
+      : self[Command.prefix] ? KeyRange(prefix: key) : KeyRange(key: key)
+    var request = WatchCreateRequest()
+    request.key = range.key
+    request.rangeEnd = range.end
+    request.startRevision = try await revision(of: Command.revision)
+    request.prevKv = self[Command.previous]
+    request.progressNotify = self[Command.progress]
+    return (request, program)
+  }
+
+  /// - Parameter job: the number of a background watch.
+  func showWatch(
+    _ response: WatchResponse, running program: [String], job: Int? = nil, showsProgress: Bool = false,
+    within limit: EventLimit? = nil
+  ) async throws {
+    if response.canceled {
+      let reason =
+        response.compactRevision == 0 ? response.cancelReason : EtcdError.compacted.message
+      console.writeErrorLine("watch was canceled (\(reason))")
+    } else if response.events.isEmpty {
+      // Prints progress only if it was requested. A job also requests it for itself.
+      guard showsProgress || flags[Command.progress] else { return }
+      console.write("progress notify: \(response.header.revision)\n")
+    }
+    let shown = limit?.shortened(response) ?? response
+    try await show(.watch(shown, lead: isForPerson ? (job.map { "[\($0)] " } ?? "") + "\(ClockTime.now) " : ""))
+    if response.canceled {
+      var error = ShellError.watchEnded
+      if response.compactRevision > 0 {
+        error.cause = "the history before revision \(response.compactRevision) was compacted"
+        error.remedy = "watch from revision \(response.compactRevision) on: --rev \(response.compactRevision)"
+      }
+      throw error
+    }
+    guard !program.isEmpty else { return }
+    for event in response.events {
+      console.flush()
+      let status = try await ChildProcess.run(
+        program,
+        adding: [
+          ("ETCD_WATCH_REVISION", "\(response.header.revision)"),
+          ("ETCD_WATCH_EVENT_TYPE", GoValue.quoted(event.type.name.utf8)),
+          ("ETCD_WATCH_KEY", GoValue.quoted(event.kv.key)), ("ETCD_WATCH_VALUE", GoValue.quoted(event.kv.value)),
+        ],
+        printingOn: isBackground && session.conventions.collectsJobOutput ? console : nil, input: session.programInput)
+      if status != 0 { throw ShellError("command \"\(program.joined(separator: " "))\" exited with status \(status)") }
+    }
+  }
+}

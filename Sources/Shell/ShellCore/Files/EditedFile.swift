@@ -1,0 +1,44 @@
+import Keyspace
+import DiskIO
+import Essentials
+import ShellLanguage
+
+/// A value in a temporary file for an editor.
+///
+/// Editors end a text with a newline. If the value has none, one is added for the editor and removed afterwards.
+package struct EditedFile {
+  /// Opens the file `$1` in the system's shell. The variables may contain flags as well as the editor's name.
+  package static let editor = "${VISUAL:-${EDITOR:-vi}} \"$1\""
+
+  package let path: String
+  private let hasNewline: Bool
+  private let disk = PosixDisk()
+  private static let newline = UInt8(ascii: "\n")
+
+  package init(_ value: Data, of key: Data) throws(ShellError) {
+    // Named after the key, so that the editor recognizes the type of text.
+    let name = String(decoding: key.split(separator: DirectoryPath.separator).last ?? Data(), as: UTF8.self)
+      .filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "." || $0 == "-") }
+    path = "/tmp/etch-\(String(UInt64.random(in: 0...UInt64.max), radix: 36))-\(name.suffix(64))"
+    hasNewline = value.last == Self.newline
+    do throws(DiskError) {
+      let file = try disk.open(path, .create)
+      defer { file.close() }
+      try file.write(Array(value) + (value.isEmpty || hasNewline ? [] : [Self.newline]), at: 0)
+    } catch {
+      throw ShellError(error)
+    }
+  }
+
+  package func read() throws(ShellError) -> Data {
+    do throws(DiskError) {
+      let bytes = try disk.read(path)
+      return Data(!hasNewline && bytes.last == Self.newline ? bytes.dropLast() : bytes[...])
+    } catch {
+      throw ShellError(error)
+    }
+  }
+
+  /// A leftover file does no harm.
+  package func remove() { try? disk.remove(path) }
+}

@@ -1,0 +1,63 @@
+import Platform
+import ShellLanguage
+
+/// A pipe, terminal or other device in the file system, which is written to directly.
+///
+/// Writing never blocks a thread, neither for a pipe's reader to open it nor for it to read on. Cancelling the task
+/// ends the wait.
+package struct OutputDevice {
+  private static let pause = Duration.milliseconds(5)
+
+  private let path: String
+  private let descriptor: Int32
+
+  /// - Returns: nil if the path is a regular file, or doesn't exist.
+  package init?(_ path: String) async throws {
+    var information = stat()
+    guard stat(path, &information) == 0, ![S_IFREG, S_IFDIR].contains(information.st_mode & S_IFMT) else { return nil }
+    self.path = path
+    while true {
+      let descriptor = open(path, O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)
+      if descriptor >= 0 {
+        self.descriptor = descriptor
+        return
+      }
+      // A pipe refuses a writer while it has no reader.
+      guard errno == ENXIO, information.st_mode & S_IFMT == S_IFIFO else { throw Self.failure(path) }
+      try await Task.sleep(for: Self.pause)
+    }
+  }
+
+  package func write(_ bytes: [UInt8]) async throws {
+    var rest = bytes[...]
+    while !rest.isEmpty {
+      let count = rest.withUnsafeBytes { systemWrite(descriptor, $0.baseAddress!, $0.count) }
+      if count >= 0 {
+        rest = rest.dropFirst(count)
+      } else if errno == EAGAIN {
+        try await Task.sleep(for: Self.pause)
+      } else if errno != EINTR {
+        throw Self.failure(path)
+      }
+    }
+  }
+
+  package func close() { _ = systemClose(descriptor) }
+
+  private static func failure(_ path: String) -> ShellError {
+    ShellError("cannot write to \(path): \(String(cString: strerror(errno)))", status: ExitStatus.io)
+  }
+}
+
+// The type's own methods hide these names.
+private func systemClose(_ descriptor: Int32) -> Int32 { close(descriptor) }
+private func systemWrite(_ descriptor: Int32, _ bytes: UnsafeRawPointer, _ count: Int) -> Int {
+  write(descriptor, bytes, count)
+}
+
+/// The path with its symbolic links resolved; the path itself if nothing exists there.
+package func withoutLinks(_ path: String) -> String {
+  guard let resolved = realpath(path, nil) else { return path }
+  defer { free(resolved) }
+  return String(cString: resolved)
+}

@@ -1,0 +1,107 @@
+import Dispatch
+import Platform
+import ShellLanguage
+import Synchronization
+
+/// Reads a file ahead on a separate thread, so that a script's commands run while its next lines are read, and no task
+/// blocks in `read`.
+///
+///     thread:  read | read | read | …      at most `depth` pieces ahead
+///     script:         run run run | run …
+package final class InputFile: Sendable {
+  private struct State {
+    var pieces: [[UInt8]] = []
+    var isAtEnd = false
+    var failure: ShellError?
+    var waiter: CheckedContinuation<Void, Never>?
+    var hasStarted = false
+  }
+
+  private let descriptor: Int32
+  private let name: String
+  private let isOwned: Bool
+  private let state = Mutex(State())
+  /// Counts the pieces that may still be read ahead. Starts at zero and is raised at once, because a semaphore must not
+  /// be destroyed below its initial value.
+  private let room = DispatchSemaphore(value: 0)
+  private static let pieceSize = 256 << 10
+  private static let depth = 4
+
+  /// - Parameter isOwned: closes the descriptor at the end.
+  package init(descriptor: Int32, name: String, isOwned: Bool = false) {
+    self.descriptor = descriptor
+    self.name = name
+    self.isOwned = isOwned
+    for _ in 0..<Self.depth { room.signal() }
+  }
+
+  /// Returns the next bytes, in pieces of any size; nil at the end.
+  ///
+  /// - Parameter beforeWaiting: called if nothing has been read ahead.
+  package func next(beforeWaiting: () -> Void) async throws(ShellError) -> [UInt8]? {
+    while true {
+      let (piece, isDone, failure) = take()
+      if let failure { throw failure }
+      if let piece {
+        room.signal()
+        return piece
+      }
+      if isDone { return nil }
+      beforeWaiting()
+      await withTaskCancellationHandler {
+        await withCheckedContinuation { continuation in
+          let isReady = state.withLock { state in
+            if !state.pieces.isEmpty || state.isAtEnd || Task.isCancelled { return true }
+            state.waiter = continuation
+            return false
+          }
+          if isReady { continuation.resume() }
+        }
+      } onCancel: {
+        state.withLock { $0.waiter.take() }?.resume()
+      }
+      if Task.isCancelled { throw ShellError(any: CancellationError()) }
+    }
+  }
+
+  private func take() -> ([UInt8]?, Bool, ShellError?) {
+    state.withLock { state in
+      if !state.hasStarted {
+        state.hasStarted = true
+        startThread { self.readAll() }
+      }
+      if state.pieces.isEmpty { return (nil, state.isAtEnd, state.failure) }
+      return (state.pieces.removeFirst(), false, nil)
+    }
+  }
+
+  private func readAll() {
+    while true {
+      room.wait()
+      var failure: ShellError?
+      let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceSize) { buffer, count in
+        var got = 0
+        repeat { got = read(descriptor, buffer.baseAddress!, buffer.count) } while got < 0 && errno == EINTR
+        if got < 0 {
+          failure = ShellError("cannot read \(name): \(String(cString: strerror(errno)))", status: ExitStatus.io)
+        }
+        count = max(0, got)
+      }
+      let waiter = state.withLock { state in
+        if piece.isEmpty {
+          state.isAtEnd = true
+          state.failure = failure
+        } else {
+          state.pieces.append(piece)
+        }
+        defer { state.waiter = nil }
+        return state.waiter
+      }
+      waiter?.resume()
+      if piece.isEmpty {
+        if isOwned { close(descriptor) }
+        return
+      }
+    }
+  }
+}

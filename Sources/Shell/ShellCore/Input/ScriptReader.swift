@@ -1,0 +1,141 @@
+import ShellLanguage
+import Synchronization
+
+/// Reads a script's statements, and plain lines for commands that read their own.
+package final class ScriptReader: LineInput {
+  private struct State {
+    var tokenizer = Tokenizer()
+    var input: [UInt8] = []
+    var position = 0
+    /// There is no line end between `position` and here. Without this, a line of 100 MiB would take minutes.
+    var searchedEnd = 0
+    var isAtEnd = false
+    var file: TextFileReader
+    var lineNumber = 0
+  }
+
+  /// The source for error messages: a file's name, `stdin`, `-c`.
+  package let name: String
+  package let isTyped: Bool
+  /// The number of bytes; nil if this isn't a regular file.
+  package let size: Int?
+  private let state: Mutex<State>
+  private let more: @Sendable (_ prompt: String?) async throws -> [UInt8]?
+
+  /// - Parameters:
+  ///   - isTyped: true if a person types the script at a prompt.
+  ///   - more: returns the next bytes; nil at the end. The prompt is that of a command that reads its own lines.
+  package init(
+    name: String, isTyped: Bool = false, size: Int? = nil,
+    more: @escaping @Sendable (_ prompt: String?) async throws -> [UInt8]?
+  ) {
+    self.name = name
+    self.isTyped = isTyped
+    self.size = size
+    self.more = more
+    state = Mutex(State(tokenizer: Tokenizer(isTyped: isTyped), file: TextFileReader(isFile: size != nil)))
+  }
+
+  /// A script in memory.
+  ///
+  /// - Parameter line: the number of its first line in error messages.
+  package convenience init(name: String, text: [UInt8], line: Int = 1, isTyped: Bool = false) {
+    let text = Mutex<[UInt8]?>(text)
+    self.init(name: name, isTyped: isTyped) { _ in text.withLock { $0.take() } }
+    state.withLock { $0.tokenizer = Tokenizer(line: line, isTyped: isTyped) }
+  }
+
+  /// Returns the next statement; nil at the end.
+  package func nextStatement() async throws -> Statement? {
+    while true {
+      let (statement, isDone) = try state.withLock { state throws(ShellError) in try Self.step(&state) }
+      if statement != nil || isDone { return statement }
+      try await fill()
+    }
+  }
+
+  private static func step(_ state: inout State) throws(ShellError) -> (Statement?, isDone: Bool) {
+    var position = state.position
+    defer { state.position = position }
+    let result = state.input.withUnsafeBufferPointer { buffer -> Result<Statement?, ShellError> in
+      Result { () throws(ShellError) in try state.tokenizer.next(buffer, &position) }
+    }
+    if let statement = try result.get() { return (statement, false) }
+    guard state.isAtEnd else { return (nil, false) }
+    return (try state.tokenizer.finish(), true)
+  }
+
+  private func fill(prompt: String? = nil) async throws {
+    let piece = try await more(prompt)
+    state.withLock { state in
+      guard let piece = piece.map({ state.file.read($0) }) else {
+        state.file.finish()
+        state.isAtEnd = true
+        return
+      }
+      state.searchedEnd = max(0, state.searchedEnd - state.position)
+      if state.position == state.input.count {
+        state.input = piece
+      } else {
+        state.input.removeFirst(state.position)
+        state.input += piece
+      }
+      state.position = 0
+    }
+  }
+
+  /// Forgets the start of a statement whose end has not been typed yet.
+  package func dropUnfinished() {
+    state.withLock { state in
+      state.tokenizer = Tokenizer(isTyped: isTyped)
+      state.position = state.input.count
+    }
+  }
+
+  package var lineNumber: Int { state.withLock { $0.lineNumber } }
+
+  /// The first line of a file that is not in UTF-8; nil if none has been read.
+  var foreignLine: Int? { state.withLock { $0.file.foreignLine } }
+
+  /// True if some of the bytes read so far are left.
+  package var hasMore: Bool { state.withLock { $0.position < $0.input.count } }
+
+  /// The number of lines read so far that hold more than a comment, and that no command has taken.
+  package var unreadLineCount: Int {
+    state.withLock { state in
+      var lines = state.input[state.position...].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+      // The rest of a line with an error belongs to the command that failed.
+      if state.tokenizer.isSkippingLine { lines.removeFirst() }
+      return lines.count { line in
+        let text = line.trimmed
+        return !text.isEmpty && text.first != UInt8(ascii: "#")
+      }
+    }
+  }
+
+  package func nextLine(prompt: String) async throws -> [UInt8]? {
+    while true {
+      let (line, isDone) = state.withLock { state -> ([UInt8]?, Bool) in
+        state.lineNumber = state.tokenizer.line
+        let rest = state.input[state.position...]
+        let unsearched = state.input[max(state.position, state.searchedEnd)...]
+        if let end = unsearched.firstIndex(of: UInt8(ascii: "\n")) {
+          state.position = end + 1
+          state.tokenizer.passLine()
+          var line = rest[..<end]
+          if line.last == UInt8(ascii: "\r") { line.removeLast() }
+          return (Array(line), false)
+        }
+        state.searchedEnd = state.input.count
+        guard state.isAtEnd else { return (nil, false) }
+        state.position = state.input.count
+        return (rest.isEmpty ? nil : Array(rest), true)
+      }
+      if line != nil || isDone { return line }
+      try await fill(prompt: prompt)
+    }
+  }
+
+  /// None: the rest consists of further commands.
+  package func remainingBytes() async throws -> [UInt8]? { nil }
+}

@@ -1,0 +1,62 @@
+import Keyspace
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+extension Invocation {
+  /// Adds the cause and the remedy that the client can't know, because they depend on the line or on further requests.
+  package func explained(_ error: EtcdError) async -> EtcdError {
+    // The command inside a wrapper has done it.
+    if command.wraps { return error }
+    if error.isCompacted { return await explained(compaction: error) }
+    if error.code == .permissionDenied, let user = session.connection.user, firstKey != nil, !command.effects.writes,
+      let ranges = try? await etcd.readableRanges(of: user)
+    {
+      return error.explained(cause: ranges.accessText(of: user))
+    }
+    guard session.conventions.givesAdvice else { return error }
+    if error.message == EtcdError.userEmpty.message {
+      return error.explained(cause: "authentication is enabled, and this session has no user", remedy: "login root")
+    }
+    guard error.isSilence, !session.node.isEmbedded else { return error }
+    let report = await CommandTimeout.$current.withValue(.seconds(1)) { await ClusterReport.gather(from: etcd) }
+    guard let voters = report.voters, voters.up < voters.quorum else { return error }
+    return error.explained(cause: "no quorum: \(voters.shortage)", remedy: "start the others; `status` shows them")
+  }
+
+  private func explained(compaction error: EtcdError) async -> EtcdError {
+    let namesRevision =
+      viewpoint.revision != 0 || command.flags.contains { $0.name == "rev" && isGiven($0) }
+      || zip(command.parameters, words).contains {
+        [.revision, .integer].contains($0.kind) || $1.splitAtRevision(withTimes: takesTimes) != nil
+      }
+    guard namesRevision else {
+      return error.explained(
+        cause: "the history was compacted while \(command.name) was reading it", remedy: "run it again")
+    }
+    // etcd's error doesn't name the oldest revision, so ask for it.
+    let key = firstKey.flatMap { $0.isEmpty ? nil : $0 } ?? KeyRange.all.key
+    guard let oldest = await etcd.oldestRevision(watching: key) else { return error }
+    return error.explained(
+      cause: "the history before revision \(oldest) was compacted away", remedy: "use a revision from \(oldest) on")
+  }
+
+  /// Nil for a command that isn't about keys.
+  private var firstKey: Data? {
+    guard command.parameters.first?.kind != .user else { return nil }
+    return command.parameters.firstIndex { $0.isKey || $0.kind == .directory }.map(directory(at:))
+  }
+}
+
+extension [KeyRange] {
+  /// `joe may read only /app/, /config`
+  package func accessText(of user: String) -> String {
+    let names = map { range in
+      let first = Quoting.quoted(range.key)
+      if range.isSingleKey { return first }
+      if range == KeyRange(prefix: range.key) { return range.key.last == DirectoryPath.separator ? first : first + "…" }
+      return range.end == KeyRange.all.end ? "from \(first) on" : "from \(first) up to \(Quoting.quoted(range.end))"
+    }
+    return "\(user) may read " + (isEmpty ? "no keys" : "only " + names.joined(separator: ", "))
+  }
+}

@@ -1,0 +1,156 @@
+import Keyspace
+import EtcdAPI
+import Essentials
+import ShellLanguage
+
+extension Invocation {
+  /// The range that the first words name, by the rules that etcdctl's `get` and `del` share.
+  ///
+  /// - Parameters:
+  ///   - isPrefix: true with `--prefix`.
+  ///   - isFromKey: true with `--from-key`.
+  package func keyRange(isPrefix: Bool, isFromKey: Bool = false) throws(ShellError) -> KeyRange {
+    if isPrefix, isFromKey {
+      throw .badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one")
+    }
+    let key = Data(words[0].bytes)
+    if words.count > 1 {
+      if isPrefix || isFromKey {
+        throw .badArguments(
+          "too many arguments, only accept one argument when `--prefix` or `--from-key` is set", at: words[1])
+      }
+      return KeyRange(key: key, end: Data(words[1].bytes))
+    }
+    if isPrefix { return KeyRange(prefix: key) }
+    return isFromKey ? KeyRange(from: key) : KeyRange(key: key)
+  }
+}
+
+extension Invocation {
+  /// The name that means this key in the session's directory, for a person. A script gets the key itself.
+  ///
+  ///     in /app/     /app/port  ->  port        /web  ->  /web
+  package func nameHere(_ key: Data) -> Data {
+    guard isForPerson, key.starts(with: viewpoint.directory) else { return key }
+    let name = key.dropFirst(viewpoint.directory.count)
+    return !name.isEmpty && viewpoint.key(Array(name)) == Array(key) ? Data(name) : key
+  }
+
+  /// True if a time can be typed in the place of a revision.
+  package var takesTimes: Bool { session.takesTimes }
+
+  /// The times of revisions, for a column with the age of each key. Nil in scripts, or if no time is known.
+  package var knownAges: RevisionTimes? {
+    guard takesTimes, isForPerson, format == .simple || format == .table else { return nil }
+    let times = session.revisionTimes
+    return times.hasTimes ? times : nil
+  }
+
+  /// - Returns: the revision; 0 for the newest.
+  package func revision(_ typed: TypedRevision, at word: Word) async throws -> Int64 {
+    switch typed {
+    case .now: return 0
+    case .number(let number): return number
+    case .before(let count):
+      let current = viewpoint.revision == 0 ? try await etcd.currentRevision() : viewpoint.revision
+      guard current > count else {
+        throw ShellError("\(word.shown): revision \(current) has only \(current - 1) before it", at: word)
+      }
+      return current - count
+    case .time(let time): return try await revision(at: time, word)
+    }
+  }
+
+  /// Reports which revision it has found, because times are not exact.
+  private func revision(at time: ClockTime, _ word: Word) async throws(ShellError) -> Int64 {
+    let times = session.revisionTimes
+    guard let (revision, lastSeen) = times.revision(at: time) else {
+      if let revision = await KubernetesClock(of: etcd)?.revision(at: time) {
+        console.writeErrorLine("revision \(revision) was the newest at about \(time), by the leases of Kubernetes")
+        return revision
+      }
+      throw ShellError(
+        "no revision is known for \(time)",
+        cause: times.start.map { "etcd keeps no times, and this session has noted them since \($0)" }
+          ?? "etcd keeps no times, and this session hasn't noted any yet",
+        remedy: "`log KEY` shows the revisions of a key", at: word)
+    }
+    if let lastSeen {
+      throw ShellError(
+        "no revision is known for \(time)", cause: "the cluster didn't answer this session then",
+        remedy: "revision \(revision) was the newest at \(lastSeen); `log KEY` shows what followed", at: word)
+    }
+    console.writeErrorLine("revision \(revision) was the newest at about \(time)")
+    return revision
+  }
+
+  /// The flag's revision, counted back from the newest if it is negative.
+  package func revision(of flag: TypedFlag<Int64>) async throws -> Int64 {
+    if let time = try flags.time(of: flag, isAllowed: takesTimes), let word = word(of: flag) {
+      return try await revision(at: time, word)
+    }
+    let number = self[flag]
+    guard number < 0, number != .min, let word = word(of: flag) else { return try count(flag) }
+    return try await revision(.before(-number), at: word)
+  }
+
+  /// Splits a word such as `/app/port@812`. The revision is nil if the word has none.
+  ///
+  /// If the key itself ends like that, another revision has to follow: `mail@7@now`.
+  package func keyAtRevision(_ word: Word) async throws -> (key: Data, revision: Int64?) {
+    guard let (key, typed) = word.splitAtRevision(withTimes: takesTimes) else { return (Data(word.bytes), nil) }
+    return (Data(key), try await revision(typed, at: word))
+  }
+
+  /// The node for commands that list keys. A person who may read only some of them gets those, and is told so.
+  package var listedEtcd: any Etcd {
+    guard session.isAttended || isForPerson, let user = session.connection.user else { return etcd }
+    return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
+  }
+
+  /// Reads keys for a list, at the session's revision.
+  package func scan(_ range: KeyRange, keysOnly: Bool = false) -> KeyScan {
+    KeyScan(range, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) { [console] in
+      console.writeErrorLine("the history was compacted meanwhile, so the rest is read at a later revision")
+    }
+  }
+}
+
+extension Session {
+  /// The node for Tab and `browse`: a user sees the keys that are permitted.
+  package var permittedEtcd: any Etcd { connection.user.map { PermittedEtcd(etcd, user: $0) { _ in } } ?? etcd }
+}
+
+extension Word {
+  /// Splits `/app/port@812`; nil if the word doesn't end in a revision.
+  func splitAtRevision(withTimes: Bool) -> (key: [UInt8], revision: TypedRevision)? {
+    guard let sign = bytes.lastIndex(of: UInt8(ascii: "@")) else { return nil }
+    return TypedRevision(bytes[(sign + 1)...], withTimes: withTimes).map { (Array(bytes[..<sign]), $0) }
+  }
+}
+
+extension CommandTable.Parsed {
+  /// The words, with keys and directories resolved from the session's directory.
+  ///
+  /// - Parameter withTimes: whether a word can be a time in the place of a revision.
+  package func words(from viewpoint: Viewpoint, withTimes: Bool) -> [Word] {
+    if viewpoint.directory.isEmpty, !command.parameters.contains(where: { $0.kind == .directory }) { return words }
+    // Words after `--` may belong to a program that the command runs.
+    let runsProgram = command.parameters.last.map { $0.kind == .text && $0.isRepeated } ?? false
+    let end = runsProgram ? wordsBeforeDashes ?? words.count : words.count
+    return words.enumerated().map { index, word in
+      guard index < end else { return word }
+      var word = word
+      switch command.parameters[min(index, command.parameters.count - 1)].kind {
+      case .key: word.bytes = viewpoint.key(word.bytes)
+      case .revision where TypedRevision(word.bytes, withTimes: withTimes) != nil: break
+      case .pastKey, .revision:
+        let key = word.splitAtRevision(withTimes: withTimes)?.key ?? word.bytes
+        word.bytes = viewpoint.key(key) + word.bytes[key.count...]
+      case .directory: word.bytes = viewpoint.directory(word.bytes)
+      default: break
+      }
+      return word
+    }
+  }
+}

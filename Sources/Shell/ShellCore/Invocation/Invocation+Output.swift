@@ -1,0 +1,89 @@
+import ShellTerminal
+import Essentials
+import ShellLanguage
+import ShellOutput
+
+extension Invocation {
+  /// True if a person reads the results, and not a program or a file that the line names.
+  package var isForPerson: Bool { session.isForPerson && !console.isRedirected }
+
+  /// Prints output in the chosen format, as the etcdctl of the server's release writes it.
+  package func show(_ output: CommandOutput) async throws(ShellError) {
+    var writer = outputWriter
+    if writer.dependsOnRelease(output) { writer.release = await serverRelease }
+    console.result?.take(output, in: format)
+    write(formatted: try written(output, by: writer))
+  }
+
+  /// Prints records in the chosen format.
+  package func show(_ records: Records) throws(ShellError) { write(formatted: try written(records)) }
+
+  /// The form for a terminal has colours, and has escaped the rest by itself.
+  private func write(formatted bytes: [UInt8]) {
+    if isForPerson, format == .simple, !isHex { console.writeRaw(bytes) } else { console.write(bytes) }
+  }
+
+  /// The records in the chosen format.
+  package func written(_ records: Records) throws(ShellError) -> [UInt8] {
+    try written(.records(records), by: outputWriter)
+  }
+
+  private func written(_ output: CommandOutput, by writer: OutputWriter) throws(ShellError) -> [UInt8] {
+    var out = ByteWriter()
+    do {
+      try writer.write(output, to: &out)
+    } catch {
+      throw ShellError(error.message, status: ExitStatus.badFeature)
+    }
+    return out.bytes
+  }
+
+  /// Throws if the chosen format cannot print this kind of output. Called before a command changes anything.
+  package func checkFormat(for kind: CommandOutput.Kind) throws(ShellError) {
+    do {
+      try format.check(canWrite: kind)
+    } catch {
+      throw ShellError(error.message, status: ExitStatus.badFeature)
+    }
+  }
+
+  /// Prints a line that is the same in every format, like etcdctl's results that are not responses.
+  package func showLine(_ text: String) { console.write(text + "\n") }
+
+  /// Prints a key or directory on its own line, quoted for a person to paste back.
+  package func showKey(_ key: Data, after lead: String = "") { showLine(shownKey(key), after: lead) }
+
+  /// A key with its revision: `/app/port@812`.
+  package func shownKey(_ key: Data, at revision: Int64? = nil) -> Data {
+    let suffix = Array((revision.map { "@\($0)" } ?? "").utf8)
+    return isForPerson && !isHex
+      ? Data(terminalStyle.text(ofKey: key + suffix).utf8) : written(key) + suffix
+  }
+
+  /// Bytes for a program: unchanged, or escaped with `--hex`.
+  package func written(_ bytes: Data) -> Data {
+    guard isHex else { return bytes }
+    var out = ByteWriter()
+    out.hexEscaped(bytes)
+    return Data(out.bytes)
+  }
+
+  package func showLine(_ bytes: Data, after lead: String = "") {
+    console.write { output in
+      output.append(contentsOf: lead.utf8)
+      output.append(contentsOf: bytes)
+      output.append(UInt8(ascii: "\n"))
+    }
+  }
+
+  /// The settings for text on a terminal.
+  package var terminalStyle: TerminalStyle {
+    let settings = session.settings
+    return TerminalStyle(
+      color: console.isColored && settings.isColored, decodes: settings.decodesValues, width: Terminal.size?.columns)
+  }
+
+  private var outputWriter: OutputWriter {
+    OutputWriter(format: format, hex: isHex, terminal: isForPerson ? terminalStyle : nil)
+  }
+}

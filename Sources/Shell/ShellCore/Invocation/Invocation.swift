@@ -1,0 +1,110 @@
+import ShellTerminal
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+
+/// A command that is about to run, with its words and flags.
+package struct Invocation: Sendable {
+  package let command: Command
+  /// The positional words. Keys and directories are already resolved from the session's directory.
+  package let words: [Word]
+  /// The number of words before `--`, if there was one.
+  package let wordsBeforeDashes: Int?
+  package let isBackground: Bool
+  package let session: Session
+  /// Receives the output: the session's console, or a page at the prompt.
+  package let console: Console
+  /// The session's position when the command was typed.
+  package let viewpoint: Viewpoint
+  /// All flags, for commands that pass them on.
+  package let flags: FlagValues
+  private let release = ServerRelease()
+  /// The pipe, file or view that gets the output, for a command that runs another one; nil if there is none.
+  package let divertedOutput: Console?
+  /// The node in use. It refuses writes unless the command's effects and the session allow them.
+  package let etcd: any Etcd
+
+  package init(
+    _ parsed: CommandTable.Parsed, isBackground: Bool = false, session: Session, viewpoint: Viewpoint, console: Console,
+    divertedOutput: Console? = nil, etcd: any Etcd
+  ) {
+    command = parsed.command
+    words = parsed.words(from: viewpoint, withTimes: session.takesTimes)
+    wordsBeforeDashes = parsed.wordsBeforeDashes
+    flags = parsed.flags.resolved(from: viewpoint)
+    self.isBackground = isBackground
+    self.session = session
+    self.viewpoint = viewpoint
+    self.console = console
+    self.divertedOutput = divertedOutput
+    self.etcd = etcd
+  }
+
+  /// A command inside this one, such as a request in a transaction.
+  package func nested(_ parsed: CommandTable.Parsed) -> Invocation {
+    Invocation(
+      parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
+  }
+
+  package func run() async throws {
+    do {
+      try await command.run(self)
+    } catch let error as EtcdError {
+      throw await explained(error)
+    }
+  }
+
+  /// The release of etcd that the server runs.
+  package var serverRelease: MinorVersion { get async { await release.found(by: etcd) } }
+
+  /// `-w` if given with this command, else the session's.
+  package var format: OutputFormat { given(GlobalFlags.format) ?? session.settings.format }
+
+  /// `--hex` if given with this command, else the session's.
+  package var isHex: Bool { given(GlobalFlags.hex) ?? session.settings.isHex }
+
+  // MARK: Flags
+
+  /// The flag's value, or its default when it was not given.
+  package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
+
+  /// The flag's value; nil when it was not given.
+  package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
+    assert(
+      (command.flags + GlobalFlags.everywhere).contains { $0.name == flag.flag.name },
+      "\(command.name) does not list its flag --\(flag.flag.name)")
+    return flags.given(flag)
+  }
+
+  package func isGiven(_ flag: any CommandFlag) -> Bool { flags.isGiven(flag) }
+
+  /// The word that the flag's value was typed in, for an error that points at it.
+  package func word(of flag: any CommandFlag) -> Word? { flags.word(of: flag) }
+
+  /// The flag's number, which must not be negative.
+  package func count(_ flag: TypedFlag<Int64>) throws(ShellError) -> Int64 {
+    let value = self[flag]
+    if value < 0 {
+      throw ShellError("--\(flag.flag.name) \(value): expected a number from 0 on", at: word(of: flag))
+    }
+    return value
+  }
+
+  // MARK: Positional words whose kind the parser has already checked
+
+  /// The word at `index` as a number. Its parameter must be of kind `integer` or `watch`.
+  package func integer(at index: Int) -> Int64 { try! Numbers.integer(words[index].text) { ShellError($0) } }
+
+  /// The word at `index` as a lease ID. Its parameter must be of kind `lease`.
+  package func lease(at index: Int) -> Int64 { Numbers.lease(words[index].text)! }
+
+  /// The word at `index` as a duration. Its parameter must be of kind `duration`.
+  package func duration(at index: Int) -> Duration { Numbers.duration(words[index].text)! }
+
+  /// The word at `index` as a directory, or the session's directory if there is no such word. Its parameter must be of
+  /// kind `directory`.
+  package func directory(at index: Int) -> Data {
+    Data(index < words.count ? words[index].bytes : viewpoint.directory)
+  }
+}

@@ -1,0 +1,17 @@
+import ShellTerminal
+import LineEditing
+import ShellLanguage
+
+extension ScreenLoop {
+  /// - Throws: if the session has no terminal that can move its cursor.
+  /// - Parameter remedy: the commands that do without one.
+  package convenience init(for invocation: Invocation, remedy: String) throws(ShellError) {
+    let session = invocation.session
+    guard session.console.isTerminal, !invocation.console.isRedirected, LineEditor.isPossible() else {
+      throw ShellError(
+        "\(invocation.command.name) needs a terminal that can move its cursor", remedy: remedy,
+        status: ExitStatus.badFeature)
+    }
+    self.init(on: session.console, isColored: session.console.isColored && session.settings.isColored)
+  }
+}

@@ -1,0 +1,103 @@
+import ShellTerminal
+import Essentials
+import EtcdAPI
+import EtcdClient
+import ShellLanguage
+import ShellOutput
+
+extension Connection {
+  /// Returns the same connection with its user's password, which is read if it wasn't given, as etcdctl does.
+  ///
+  /// - Parameter isInputTaken: whether standard input belongs to the command, so that only a terminal can be asked.
+  package func withPassword(isInputTaken: Bool) throws(ShellError) -> Connection {
+    guard let user, password == nil else { return self }
+    let prompt = "Password for \(user): "
+    guard let typed = isInputTaken ? Secret.ask(prompt) : Secret.read(prompt) else { throw noPassword(user) }
+    var complete = self
+    complete.password = typed
+    return complete
+  }
+
+  package static let authenticationIsDisabled =
+    "authentication is disabled: every client has full access until `auth enable`"
+
+  /// The line that etcdctl logs if the server ignores the user.
+  private static func etcdctlWarning() -> String {
+    let time = Date.now.formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
+    return """
+      {"level":"warn","ts":"\(time)","logger":"etcd-client","msg":"retrying of unary invoker failed",\
+      "method":"\(RPCs.authenticate.path)","attempt":0,\
+      "error":"rpc error: code = FailedPrecondition desc = \(EtcdError.authNotEnabled.message)"}
+      """
+  }
+
+  private func noPassword(_ user: String) -> ShellError {
+    .badArguments(
+      "user \(user) has no password", remedy: "give --user \(user):PASSWORD, --password or ETCDCTL_PASSWORD")
+  }
+
+  /// Creates a client for these nodes. It connects on the first call.
+  ///
+  /// - Parameter console: receives the log of `--debug`.
+  package func open(_ console: Console) throws -> Session.Node {
+    var configuration = RemoteEtcd.Configuration(endpoints: endpoints)
+    // In etcdctl zero means no limit. Then only the command timeout applies.
+    configuration.dialTimeout = dialTimeout == .zero ? CommandTimeout.unlimited : dialTimeout
+    configuration.commandTimeout = commandTimeout
+    configuration.keepAliveInterval = keepAliveTime
+    configuration.keepAliveTimeout = keepAliveTimeout
+    let namesFile = caFile != nil || certificateFile != nil || keyFile != nil
+    let meansTLS = namesFile || serverName != nil || !allowsPlaintext
+    if meansTLS || skipsVerification {
+      var tls = RemoteEtcd.TLS()
+      tls.authorityFile = caFile
+      tls.certificateFile = certificateFile
+      tls.keyFile = keyFile
+      tls.serverName = serverName
+      tls.skipsVerification = skipsVerification
+      // As in etcdctl, skipping verification doesn't enable TLS.
+      tls.coversBareEndpoints = meansTLS
+      configuration.tls = tls
+    }
+    if let user {
+      guard let password else { throw noPassword(user) }
+      configuration.user = RemoteEtcd.User(name: user, password: password)
+    }
+    configuration.token = token
+    configuration.waitsForFirstServer = followsEtcdctl
+    if reportsProblems {
+      configuration.waitObserver = RemoteEtcd.WaitObserver { failure in
+        console.writeErrorLine(failure.map { "waiting: \($0.message): \($0.cause ?? "")" } ?? "connected")
+      }
+      configuration.userIsIgnored = { [followsEtcdctl] in
+        console.writeErrorLine(followsEtcdctl ? Self.etcdctlWarning() : Connection.authenticationIsDisabled)
+      }
+    }
+    if isDebugging { configuration.observer = { console.writeErrorLine("debug: \($0.text)") } }
+    let etcd: RemoteEtcd
+    do throws(EtcdError) {
+      etcd = try RemoteEtcd(configuration)
+    } catch {
+      // etcdctl exits with status 128 for an unusable file, and with 1 for an unreachable address.
+      var refusal = ShellError(error)
+      if meansTLS { refusal.status = ExitStatus.badArguments }
+      throw refusal
+    }
+    let person = user.map { "\($0)@" } ?? ""
+    let count = endpoints.count > 1 ? " (\(endpoints.count))" : ""
+    var node = Session.Node(
+      etcd: etcd, name: person + endpoints.joined(separator: ","),
+      shortName: person + (context ?? endpoints[0] + count), isEmbedded: false, executor: etcd.preferredExecutor)
+    node.style = color?.style ?? node.style
+    return node
+  }
+}
+
+extension RemoteEtcd.CallReport {
+  /// `KV/Range at 127.0.0.1:2379 took 812 µs`, `Lease/LeaseRevoke at … failed after 1.20 ms: …`
+  fileprivate var text: String {
+    let name = method.split(separator: ".").last ?? method[...]
+    guard let failure else { return "\(name) at \(endpoint) took \(Timing.text(took))" }
+    return "\(name) at \(endpoint) failed after \(Timing.text(took)): \(failure)"
+  }
+}

@@ -1,0 +1,165 @@
+import EtcdClient
+import ShellLanguage
+
+/// How to reach remote nodes: etcdctl's connection flags and `--server-name`, from the command line or from ETCDCTL_
+/// variables.
+package struct Connection: Sendable, Equatable {
+  /// Empty if neither the flag nor the variable was given.
+  package var endpoints: [String] = []
+  /// The name of the `context` that the endpoints come from, and what marks its cluster.
+  package var context: String? { didSet { if context == nil { color = nil } } }
+  /// The name of the context, if sessions on its cluster begin read-only. `--endpoints` beside `--context` leaves it.
+  package var readOnlyContext: String?
+  /// The background of the cluster's name at the prompt.
+  package var color: ClusterColor?
+  /// Where to look up the endpoints, if they aren't given.
+  package var discovery = ServiceDiscovery()
+  var acceptsPlaintextDiscovery = true
+  package var caFile: String?
+  package var certificateFile: String?
+  package var keyFile: String?
+  /// The name expected in the server's certificate, if it isn't the endpoint's host.
+  package var serverName: String?
+  package var user: String?
+  package var password: String? { didSet { isPasswordOfUser = false } }
+  /// True if the password was given as `name:password`. Another user doesn't inherit it then.
+  private var isPasswordOfUser = false
+  /// A token to use instead of a user and password.
+  var token: String?
+  var dialTimeout = Duration.seconds(2)
+  var keepAliveTime = Duration.seconds(2)
+  var keepAliveTimeout = Duration.seconds(6)
+  package var commandTimeout = Duration.seconds(5)
+  var skipsVerification = false
+  package var allowsPlaintext = true
+  package var isDebugging = false
+  /// True if the program runs under the name etcdctl. The first command then waits for a server to start.
+  package var followsEtcdctl = false
+  /// Reports on standard error if a command waits for a connection, or if the server ignores the user. The prompt reports
+  /// the first anyway, and `login` the second.
+  package var reportsProblems = false
+
+  package enum ClusterColor: String, FlagChoice {
+    case red, yellow, green, blue, magenta, cyan
+
+    /// The parameters of an SGR sequence.
+    package var style: String {
+      switch self {
+      case .red: "1;97;41"
+      case .yellow: "30;43"
+      case .green: "30;42"
+      case .blue: "1;97;44"
+      case .magenta: "1;97;45"
+      case .cyan: "30;46"
+      }
+    }
+  }
+
+  package static let defaultEndpoints = ["127.0.0.1:2379"]
+
+  package init() {}
+
+  /// Splits a list of endpoints at its commas. Ignores blanks and quotes around each.
+  package static func endpoints(in text: String) -> [String] {
+    let isAround: (Character) -> Bool = { $0.isWhitespace || $0 == "\"" || $0 == "'" }
+    return text.split(separator: ",").compactMap { part in
+      guard let first = part.firstIndex(where: { !isAround($0) }), let last = part.lastIndex(where: { !isAround($0) })
+      else { return nil }
+      return String(part[first...last])
+    }
+  }
+
+  package var namesNodes: Bool { !endpoints.isEmpty || !discovery.domain.isEmpty }
+
+  /// Returns the same connection with the endpoints looked up, if it has a domain for that. They replace those given, as
+  /// in etcdctl.
+  package func withDiscoveredEndpoints() async throws -> Connection {
+    if discovery.domain.isEmpty { return self }
+    var found = self
+    found.endpoints = try await discovery.endpoints()
+    found.discovery = ServiceDiscovery()
+    if !acceptsPlaintextDiscovery {
+      found.endpoints.removeAll { !$0.hasPrefix("https:") }
+      if found.endpoints.isEmpty {
+        throw ShellError(
+          "the SRV records of \(discovery.domain) name no endpoint with TLS",
+          remedy: "leave out --insecure-discovery=false, or give the addresses with --endpoints")
+      }
+      // The certificates then have to be valid for the domain.
+      found.serverName = serverName ?? discovery.domain
+    }
+    return found
+  }
+
+  /// Only the timeouts, without the endpoints and everything that identifies this client.
+  package func withoutCredentials() -> Connection {
+    var connection = Connection()
+    connection.dialTimeout = dialTimeout
+    connection.keepAliveTime = keepAliveTime
+    connection.keepAliveTimeout = keepAliveTimeout
+    connection.commandTimeout = commandTimeout
+    connection.isDebugging = isDebugging
+    connection.followsEtcdctl = followsEtcdctl
+    connection.reportsProblems = reportsProblems
+    return connection
+  }
+
+  /// Reads etcdctl's notation, in which the password may follow the first colon.
+  package mutating func setUser(_ text: String) {
+    let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+    if parts[0] != user, isPasswordOfUser { password = nil }
+    user = parts[0]
+    token = nil
+    if parts.count == 2 {
+      password = parts[1]
+      isPasswordOfUser = true
+    }
+  }
+
+  /// Adds the password from the variables if the context has none, unless it belongs to another user. A context uses
+  /// nothing else from the variables, because their endpoints, certificates and users belong to other nodes.
+  package mutating func takePassword(from variables: Connection) {
+    guard password == nil, let user, variables.user == nil || variables.user == user else { return }
+    password = variables.password
+  }
+
+  package mutating func takeCredentials(from flags: FlagValues) {
+    if let text = flags.given(GlobalFlags.user) { setUser(text) }
+    if let text = flags.given(GlobalFlags.password) { password = text }
+  }
+
+  /// Applies the flags that were given.
+  package mutating func apply(_ flags: FlagValues) throws(ShellError) {
+    if flags.isGiven(GlobalFlags.endpoints) {
+      endpoints = flags.all(GlobalFlags.endpoints).flatMap(Self.endpoints)
+      context = nil
+      if endpoints.isEmpty {
+        throw .badArguments("--endpoints contains no address", remedy: "for example --endpoints 127.0.0.1:2379")
+      }
+    }
+    caFile = flags.given(GlobalFlags.authorityFile) ?? caFile
+    certificateFile = flags.given(GlobalFlags.certificateFile) ?? certificateFile
+    keyFile = flags.given(GlobalFlags.keyFile) ?? keyFile
+    if let name = flags.given(GlobalFlags.serverName) {
+      if name.isEmpty {
+        throw .badArguments("--server-name is empty", remedy: "for example --server-name etcd.example.com")
+      }
+      serverName = name
+    }
+    takeCredentials(from: flags)
+    if let text = flags.given(GlobalFlags.token) {
+      token = text
+      user = nil
+    }
+    dialTimeout = flags.given(GlobalFlags.dialTimeout) ?? dialTimeout
+    keepAliveTime = flags.given(GlobalFlags.keepAliveTime) ?? keepAliveTime
+    keepAliveTimeout = flags.given(GlobalFlags.keepAliveTimeout) ?? keepAliveTimeout
+    commandTimeout = flags.given(GlobalFlags.commandTimeout) ?? commandTimeout
+    skipsVerification = flags.given(GlobalFlags.skipsVerification) ?? skipsVerification
+    allowsPlaintext = flags.given(GlobalFlags.allowsPlaintext) ?? allowsPlaintext
+    isDebugging = flags.given(GlobalFlags.debug) ?? isDebugging
+    discovery.domain = flags.given(GlobalFlags.discoveryDomain) ?? discovery.domain
+    discovery.cluster = flags.given(GlobalFlags.discoveryName) ?? discovery.cluster
+    acceptsPlaintextDiscovery = flags.given(GlobalFlags.insecureDiscovery) ?? acceptsPlaintextDiscovery
+  }
+}

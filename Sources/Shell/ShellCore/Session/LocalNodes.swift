@@ -1,0 +1,72 @@
+import EtcdAPI
+import ShellLanguage
+
+/// Starts embedded nodes, and works with the files of nodes that don't run. The program provides it, because the shell
+/// itself only knows how to talk to nodes.
+public struct LocalNodes: Sendable {
+  /// The initial data of an embedded node.
+  public enum Start: Sendable, Equatable {
+    /// No data; kept in memory.
+    case empty
+    /// The data in this folder, which is created if necessary.
+    case folder(String)
+    /// A copy of the snapshot in this file, kept in memory. Its SHA-256 has been checked.
+    case copy(ofSnapshot: String)
+    /// A cluster with this many nodes, and the data in the folder. Kept in memory if there is no folder.
+    case cluster(nodeCount: Int, folder: String?)
+  }
+
+  /// A running embedded node or cluster.
+  public struct Node: Sendable {
+    package var etcd: any Etcd
+    /// Controls an embedded cluster.
+    public var lab: (any Lab)?
+    /// A message about the start, for the user.
+    public var notice: String?
+    /// The addresses for other clients, if any.
+    package var urls: [String]
+    /// Disconnects other clients. Called before the node is closed.
+    package var closePorts: @Sendable () async -> Void
+
+    public init(_ etcd: any Etcd, urls: [String] = [], closePorts: @escaping @Sendable () async -> Void = {}) {
+      self.etcd = etcd
+      self.urls = urls
+      self.closePorts = closePorts
+    }
+  }
+
+  /// Returns the flags of `etch serve`.
+  package var serveFlags: @Sendable () -> [ServeFlag] = { [] }
+  package let boot: @Sendable (Start, _ listenURLs: [String]) async throws -> Node
+  package let restore: @Sendable (SnapshotRestore) throws -> (memberID: UInt64, clusterID: UInt64)
+  package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse
+  package let v2Content: @Sendable (_ folder: String, _ logFolder: String) throws -> V2Content
+
+  /// For sessions without embedded nodes.
+  package static let none = LocalNodes { _, _ in
+    throw ShellError("there is no embedded node here")
+  } restore: { _ in
+    throw ShellError("no snapshot can be restored here")
+  } hash: { _, _ in
+    throw ShellError("no file can be hashed here")
+  } v2Content: { _, _ in
+    throw ShellError("no folder can be checked here")
+  }
+
+  /// - Parameters:
+  ///   - boot: starts a node, and opens these ports for other clients.
+  ///   - restore: restores a snapshot, and returns the new IDs of the member and the cluster.
+  ///   - hash: hashes the keys in a backend file up to a revision; 0 for the newest.
+  ///   - v2Content: finds what clients have written to etcd's v2 store.
+  public init(
+    boot: @escaping @Sendable (Start, _ listenURLs: [String]) async throws -> Node,
+    restore: @escaping @Sendable (SnapshotRestore) throws -> (memberID: UInt64, clusterID: UInt64),
+    hash: @escaping @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse,
+    v2Content: @escaping @Sendable (_ folder: String, _ logFolder: String) throws -> V2Content
+  ) {
+    self.boot = boot
+    self.restore = restore
+    self.hash = hash
+    self.v2Content = v2Content
+  }
+}

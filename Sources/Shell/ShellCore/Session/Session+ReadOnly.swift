@@ -1,0 +1,32 @@
+import Keyspace
+import EtcdAPI
+
+// A read-only context guards its cluster, however the session reaches it.
+extension Session {
+  /// Decides whether the session begins read-only on the cluster that it has just reached.
+  func guardCluster(_ identity: ClusterIdentity) {
+    let context = connection.readOnlyContext ?? readOnlyContext(guarding: identity)
+    let wasReadOnly = settings.isReadOnly
+    change { $0.isReadOnly = $0.staysReadOnly || context != nil }
+    if let context, context != connection.context {
+      console.writeErrorLine("read-only, because this looks like the cluster of the context \(context)")
+    } else if wasReadOnly, !settings.isReadOnly, conventions.givesAdvice {
+      console.writeErrorLine("no longer read-only")
+    }
+  }
+
+  /// Guards the cluster that a prompt was started on, once its start file has defined the contexts.
+  package func guardFirstCluster() async {
+    if node.isEmbedded || connection.readOnlyContext != nil || guardedClusters.isEmpty { return }
+    guardCluster(await ClusterIdentity(of: etcd))
+  }
+
+  /// The name of a read-only context for these nodes; nil if there is none.
+  package func readOnlyContext(guarding etcd: any Etcd) async -> String? {
+    guardedClusters.isEmpty ? nil : readOnlyContext(guarding: await ClusterIdentity(of: etcd))
+  }
+
+  private func readOnlyContext(guarding identity: ClusterIdentity) -> String? {
+    guardedClusters.filter { $1.mayBe(identity) }.keys.min()
+  }
+}

@@ -1,0 +1,151 @@
+import Keyspace
+import ShellTerminal
+import EtcdAPI
+import ShellLanguage
+
+extension Session {
+  /// Runs one statement.
+  ///
+  /// - Parameter other: receives the output in place of the session's console.
+  package func run(_ statement: Statement, on other: Console? = nil) async throws {
+    let statement = try resolved(statement)
+    do {
+      try await run(resolved: statement, on: other)
+    } catch {
+      throw PasswordMask(statement, table: table).applied(to: error)
+    }
+  }
+
+  private func run(resolved statement: Statement, on other: Console?) async throws {
+    var statement = statement
+    if let redirection = Redirection(statement, in: self, on: other) { return try await redirection.run() }
+    if let tail = statement.tail {
+      try replaceVariables(in: &statement.words, tail.index..<statement.words.count)
+    }
+    let parsed = try table.parse(statement.words)
+    // In a transaction a semicolon ends a request.
+    if let last = statement.words.last, last.endsInSemicolon, parsed.command.readsFlags,
+      parsed.command.syntax != .requests
+    {
+      let word = PasswordMask(statement, table: table).applied(to: last.shown)
+      console.writeErrorLine("warning: \(word) includes its semicolon; a command needs none at its end")
+    }
+    if isAttended, !parsed.command.wraps, let name = parsed.words.lazy.compactMap(variables.firstNamed).first {
+      console.writeErrorLine(
+        "warning: $\(name) is not replaced inside JSON, unless the whole value is in double quotes")
+    }
+    try await run(parsed, isBackground: statement.isBackground, on: other)
+  }
+
+  /// Replaces an alias by its command, and then the variables by their values. A program that the line names finds those
+  /// in its environment.
+  func resolved(_ statement: Statement) throws(ShellError) -> Statement {
+    var statement = settings.expanded(statement)
+    try replaceVariables(in: &statement.words, 0..<(statement.tail?.index ?? statement.words.count))
+    return statement
+  }
+
+  /// An alias keeps its variables, which are replaced whenever it is used.
+  private func replaceVariables(in words: inout [Word], _ range: Range<Int>) throws(ShellError) {
+    let variables = variables
+    guard !variables.values.isEmpty || isAttended, let first = words.first,
+      table[table.fullFirst(first.text)]?.syntax != .definition
+    else { return }
+    try variables.replace(in: &words, range)
+  }
+
+  /// A command and those that it wraps, from the outside in: `time put /a 1`, `put /a 1`.
+  package func layers(of parsed: CommandTable.Parsed) throws(ShellError) -> [CommandTable.Parsed] {
+    guard parsed.command.wraps, let words = parsed.innerWords else { return [parsed] }
+    return [parsed] + (try layers(of: try parse(words)))
+  }
+
+  /// All that a command may do, with the commands that it wraps.
+  package func effects(of parsed: CommandTable.Parsed) throws(ShellError) -> Effects {
+    try layers(of: parsed).reduce([]) { $0.union($1.effects) }
+  }
+
+  /// Parses the words of a command inside another one.
+  package func parse(_ words: [Word]) throws(ShellError) -> CommandTable.Parsed {
+    try table.parse(try resolved(Statement(words: words)).words)
+  }
+
+  /// - Parameters:
+  ///   - viewpoint: the position to resolve keys from, if not the session's own.
+  ///   - other: receives the output in place of the session's console.
+  package func run(
+    _ parsed: CommandTable.Parsed, isBackground: Bool = false, from viewpoint: Viewpoint? = nil,
+    on other: Console? = nil
+  ) async throws {
+    let command = parsed.command
+    let (node, settings, current) = position
+    let viewpoint = viewpoint ?? current
+    let console = other ?? console
+    let effects = parsed.effects
+    let ban = WriteBan(settings, viewpoint)
+    if effects.writes {
+      if let ban { throw ban.refusal(of: command, mode) }
+      try parsed.refuseEmptyVariable()
+    }
+    if isBackground, !command.runsInBackground {
+      throw ShellError.badArguments(
+        "\(command.name) cannot run in the background",
+        remedy: "\(table.backgroundCommands) take a trailing &; quote it if it is meant literally")
+    }
+    try command.check(node, mode)
+    let isPaged = conventions.pagesOutput && settings.isPaging && console.isTerminal && !isBackground && other == nil
+    let page = isPaged ? Page(on: console) : nil
+    let mayWrite = effects.writes || effects.contains(.runsLines) && ban == nil && !parsed.flags[DryRun.flag]
+    let isRecorded = mayWrite && conventions.keepsJournal && !effects.contains(.undoes)
+    let recorder =
+      isRecorded ? WriteRecorder(node.etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
+    defer { if let write = recorder?.write { journal.add(write) } }
+    let invocation = Invocation(
+      parsed, isBackground: isBackground, session: self, viewpoint: viewpoint,
+      console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
+      divertedOutput: other, etcd: mayWrite ? recorder ?? node.etcd : ReadOnlyEtcd(node.etcd))
+    func runWithin(_ timeout: Duration?) async throws {
+      if let timeout { return try await CommandTimeout.$current.withValue(timeout) { try await runWithin(nil) } }
+      if let page {
+        try await page.run(on: node.executor) { try await invocation.run() }
+      } else {
+        try await invocation.run()
+      }
+    }
+    let start = ContinuousClock.now
+    var failure: (any Error)?
+    do {
+      let isUnlimited = conventions.isUnlimited(command)
+      try await runWithin(
+        parsed.flags.given(GlobalFlags.commandTimeout) ?? (isUnlimited ? CommandTimeout.unlimited : node.commandTimeout)
+      )
+    } catch {
+      failure = error
+    }
+    let took = ContinuousClock.now - start
+    await page?.end()
+    if settings.showsTiming { failure = console.showTime(took, after: failure) }
+    if let failure { throw failure }
+  }
+
+}
+
+extension Command {
+  package func check(_ node: Session.Node, _ mode: Session.Mode) throws(ShellError) {
+    switch place {
+    case .remote where node.isEmbedded:
+      throw ShellError(
+        "\(name) needs remote nodes; this is the embedded one", remedy: "connect ENDPOINTS",
+        status: ExitStatus.badFeature)
+    case .lab where node.lab == nil:
+      throw ShellError(
+        "\(name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)",
+        remedy: "start one with: etch --nodes 5", status: ExitStatus.badFeature)
+    case .session where mode == .oneShot:
+      throw ShellError(
+        "\(name) works only at the prompt and in scripts", remedy: "etch -c '\(name) …' -c '…'",
+        status: ExitStatus.badFeature)
+    default: break
+    }
+  }
+}

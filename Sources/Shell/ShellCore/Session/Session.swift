@@ -1,0 +1,235 @@
+import Keyspace
+import ShellTerminal
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+import Synchronization
+
+/// A user's session: the node in use, the settings, the background jobs, and the console.
+package final class Session: Sendable {
+  /// Where commands come from. Decides whether a command can ask questions and read further lines.
+  package enum Mode: Sendable { case oneShot, script, prompt }
+
+  /// The kind of lines that `txn` reads.
+  package enum TransactionPart: Sendable { case comparisons, requests }
+
+  /// The node in use.
+  package struct Node: Sendable {
+    package var etcd: any Etcd
+    /// The node's addresses, its folder, or `memory`.
+    package var name: String
+    /// A shorter name for the prompt, and its style.
+    package var shortName: String
+    package var style = "1;36"
+    package var isEmbedded: Bool
+    /// True if the node's data ends with it.
+    package var isInMemory = false
+    /// Controls an embedded cluster; nil for a single node and for remote ones.
+    package var lab: (any Lab)?
+    /// How long a command may wait for an embedded cluster. A single node never waits, and a remote client has its own limit.
+    package var commandTimeout: Duration?
+    /// Runs calls to this node without switching threads; nil if it makes no difference.
+    package var executor: (any TaskExecutor)?
+    /// The addresses at which other clients can reach an embedded node.
+    package var urls: [String] = []
+    package var closePorts: @Sendable () async -> Void = {}
+
+    package init(
+      etcd: any Etcd, name: String, shortName: String? = nil, isEmbedded: Bool, executor: (any TaskExecutor)? = nil
+    ) {
+      self.etcd = etcd
+      self.name = name
+      self.shortName = shortName ?? name
+      self.isEmbedded = isEmbedded
+      self.executor = executor
+    }
+
+    /// Closes an embedded node, after disconnecting other clients, or the connection to remote ones.
+    package func close() async {
+      await closePorts()
+      await etcd.close()
+    }
+  }
+
+  private struct State {
+    var node: Node
+    var settings: Settings
+    var viewpoint = Viewpoint()
+    var inputs: [any LineInput]
+    var connection: Connection
+    var addedMembers: [UInt64: String] = [:]
+    var previousDirectory: [UInt8] = []
+    /// The clusters of the read-only contexts that this session has left, by their names.
+    var guardedClusters: [String: ClusterIdentity] = [:]
+    var variables = Variables()
+    var revisionTimes = RevisionTimes()
+    var outage: String?
+    var transactionPart: TransactionPart?
+  }
+
+  package let conventions: Conventions
+  package let table: CommandTable
+  package let console: Console
+  package let jobs: Jobs
+  package let journal = Journal()
+  /// Starts embedded nodes and restores folders.
+  package let localNodes: LocalNodes
+  /// The file that keeps the lines typed at the prompt.
+  package let historyFile: String?
+  /// `~/.etchrc`
+  package let startFile: String?
+  /// The user and password from the ETCDCTL_ variables.
+  package let credentials: Connection
+  private let connector: @Sendable (Connection) throws -> Node
+  private let state: Mutex<State>
+
+  package init(
+    node: Node, console: Console, input: any LineInput, mode: Mode, table: CommandTable,
+    settings: Settings = Settings(), program: ProgramName = .etch, localNodes: LocalNodes = .none,
+    historyFile: String? = nil, startFile: String? = nil, credentials: Connection = Connection(),
+    connection: Connection = Connection(), connector: @escaping @Sendable (Connection) throws -> Node
+  ) {
+    conventions = Conventions(program: program, mode: mode)
+    self.table = table
+    self.console = console
+    self.localNodes = localNodes
+    self.historyFile = historyFile
+    self.startFile = startFile
+    self.credentials = credentials
+    self.connector = connector
+    jobs = Jobs(console: console)
+    state = Mutex(State(node: node, settings: settings, inputs: [input], connection: connection))
+  }
+
+  package var mode: Mode { conventions.mode }
+  package var program: ProgramName { conventions.program }
+  package var node: Node { state.withLock { $0.node } }
+  package var etcd: any Etcd { state.withLock { $0.node.etcd } }
+  package var settings: Settings { state.withLock { $0.settings } }
+  /// The connection to remote nodes, from the program's flags until `login` or `use` changes it.
+  package var connection: Connection { state.withLock { $0.connection } }
+
+  /// All that a command starts from, read at once.
+  package var position: (Node, Settings, Viewpoint) { state.withLock { ($0.node, $0.settings, $0.viewpoint) } }
+
+  package func change(_ body: (inout Settings) -> Void) { state.withLock { body(&$0.settings) } }
+
+  /// The session's directory and revision, which `cd` and `at` change.
+  package var viewpoint: Viewpoint {
+    get { state.withLock { $0.viewpoint } }
+    set { state.withLock { $0.viewpoint = newValue } }
+  }
+
+  /// The directory before the last `cd`.
+  package var previousDirectory: [UInt8] { state.withLock { $0.previousDirectory } }
+
+  package func changeDirectory(to directory: [UInt8]) {
+    state.withLock { ($0.previousDirectory, $0.viewpoint.directory) = ($0.viewpoint.directory, directory) }
+  }
+
+  package var variables: Variables {
+    get { state.withLock { $0.variables } }
+    set { state.withLock { $0.variables = newValue } }
+  }
+
+  /// Set while `txn` asks for its lines, so that Tab completes those instead of commands.
+  package var transactionPart: TransactionPart? {
+    get { state.withLock { $0.transactionPart } }
+    set { state.withLock { $0.transactionPart = newValue } }
+  }
+
+  /// The times of revisions, as far as a prompt has seen them pass.
+  package var revisionTimes: RevisionTimes { state.withLock { $0.revisionTimes } }
+  package func noteRevision(_ revision: Int64, at time: ClockTime = .now) {
+    state.withLock { $0.revisionTimes.note(revision, at: time) }
+  }
+
+  /// The reason why remote nodes accept no writes, for the prompt: `no quorum 1/3`. Nil if they do.
+  package var outage: String? {
+    get { state.withLock { $0.outage } }
+    set { state.withLock { $0.outage = newValue } }
+  }
+
+  /// The names of members that this session has added. A member reports its name only once it has started.
+  package var addedMembers: [UInt64: String] { state.withLock { $0.addedMembers } }
+  package func nameMember(_ id: UInt64, _ name: String) { state.withLock { $0.addedMembers[id] = name } }
+
+  /// The input for commands that read their own lines: the innermost script, or the prompt.
+  package var input: any LineInput { state.withLock { $0.inputs.last! } }
+
+  package func push(_ input: any LineInput) { state.withLock { $0.inputs.append(input) } }
+  package var inputDepth: Int { state.withLock { $0.inputs.count } }
+  package func pop() { _ = state.withLock { $0.inputs.removeLast() } }
+
+  /// True if a person reads the output.
+  package var isForPerson: Bool { console.isTerminal && conventions.adaptsToTerminal }
+
+  /// True if a person has typed the line that runs.
+  package var isAttended: Bool { conventions.asksQuestions && input.person != nil }
+
+  /// True if a time can be typed in the place of a revision. Only a prompt stays open long enough to note them, and in a
+  /// script, `5m` is a key.
+  package var takesTimes: Bool { isAttended }
+
+  /// The standard input of programs that commands run.
+  package var programInput: ChildProcess.Input { mode == .script ? .nothing : .own }
+
+  /// Connects to other nodes, without switching to them.
+  package func open(_ connection: Connection) throws -> Node { try connector(connection) }
+
+  /// Switches to other nodes or another user, once one of the nodes has answered. Stops the watches on the old node.
+  package func connect(by connection: Connection, changesOnlyUser: Bool = false) async throws {
+    let next = try open(connection)
+    var identity = ClusterIdentity(addresses: connection.endpoints)
+    do throws(EtcdError) {
+      // Every member answers this request, even without a leader and for any user.
+      identity.add(try await next.etcd.memberList(MemberListRequest()))
+    } catch  where error.message == EtcdError.userEmpty.message {
+      // The server is there, and needs a login.
+    } catch {
+      await next.close()
+      throw error
+    }
+    for job in jobs.all { console.writeErrorLine("[\(job.number)] stopped: \(job.title)") }
+    await jobs.stopAll()
+    let isSameCluster = await leaveCluster().map(identity.isCertainly) ?? false
+    let left = state.withLock { state in
+      defer { (state.node, state.connection, state.outage) = (next, connection, nil) }
+      state.viewpoint.revision = 0
+      // Revision numbers of one cluster mean nothing in another.
+      if !isSameCluster { state.revisionTimes = RevisionTimes() }
+      return state.node
+    }
+    if !isSameCluster { journal.removeAll() }
+    if !changesOnlyUser || !isSameCluster { guardCluster(identity) }
+    await left.close()
+  }
+
+  /// Identifies the remote cluster in use, and remembers it if its context is read-only.
+  private func leaveCluster() async -> ClusterIdentity? {
+    if node.isEmbedded { return nil }
+    let identity = await ClusterIdentity(of: etcd)
+    if let context = connection.readOnlyContext {
+      state.withLock { $0.guardedClusters[context, default: identity].add(identity) }
+    }
+    return identity
+  }
+
+  /// The clusters of read-only contexts, by their names.
+  var guardedClusters: [String: ClusterIdentity] {
+    state.withLock { state in
+      let defined = state.settings.contexts.filter { conventions.guardsUnusedContexts && $1.readOnlyContext != nil }
+      return state.guardedClusters.merging(defined.mapValues { ClusterIdentity(addresses: $0.endpoints) }) { used, _ in
+        used
+      }
+    }
+  }
+
+  /// Ends the session. In a script, watches print all earlier writes first.
+  package func end() async {
+    if mode == .script { await jobs.catchUp(with: etcd) }
+    await jobs.stopAll()
+    console.flush()
+    await node.close()
+  }
+}

@@ -1,0 +1,34 @@
+import ShellOutput
+
+/// A setting that `:set` can change.
+package struct Setting: Sendable {
+  package let name: String
+  package let values: [String]
+  package let summary: String
+  package let read: @Sendable (Settings) -> String
+  package let write: @Sendable (inout Settings, String) -> Void
+
+  package static let all: [Setting] = [
+    Setting(
+      name: "output", values: OutputFormat.allCases.map(\.rawValue),
+      summary: "output format, like -w",
+      read: { $0.format.rawValue }, write: { $0.format = OutputFormat(rawValue: $1)! }),
+    onOff("hex", "print byte strings in hexadecimal, like --hex", \.isHex),
+    onOff("timing", "print how long each command took", \.showsTiming),
+    onOff("color", "use colours on a terminal", \.isColored),
+    onOff("decode", "on a terminal, format JSON, protobuf and Kubernetes objects", \.decodesValues),
+    onOff("pager", "at the prompt, show long output in a pager (PAGER, or less)", \.isPaging),
+    Setting(
+      name: "readonly", values: ["on", "off"], summary: "refuse every command that may write",
+      read: { $0.isReadOnly ? "on" : "off" }, write: { ($0.isReadOnly, $0.staysReadOnly) = ($1 == "on", $1 == "on") }),
+    onOff("keep-going", "continue scripts after an error", \.keepsGoing),
+  ]
+
+  private static func onOff(
+    _ name: String, _ summary: String, _ path: WritableKeyPath<Settings, Bool> & Sendable
+  ) -> Setting {
+    Setting(
+      name: name, values: ["on", "off"], summary: summary, read: { $0[keyPath: path] ? "on" : "off" },
+      write: { $0[keyPath: path] = $1 == "on" })
+  }
+}

@@ -1,0 +1,50 @@
+import ShellLanguage
+import ShellOutput
+
+/// The settings that `:set` changes, and the names defined by `alias` and `context`.
+package struct Settings: Sendable {
+  package var format = OutputFormat.simple
+  package var isHex = false
+  /// Prints after each command how long it took.
+  var showsTiming = false
+  /// Refuses every command that may write.
+  package var isReadOnly = false
+  /// True if the user has asked for that, so that it holds on every cluster.
+  package var staysReadOnly = false
+  /// Continues a script after an error.
+  package var keepsGoing = false
+  /// Colours results on a terminal.
+  package var isColored = true
+  /// Lays out JSON, protobuf and Kubernetes objects on a terminal.
+  package var decodesValues = true
+  /// Shows output in a pager if it doesn't fit on the screen.
+  var isPaging = true
+  /// The names defined by `alias`. The first word of each value is a command.
+  package var aliases: [String: [Word]] = [:]
+  /// The names defined by `context`.
+  package var contexts: [String: Connection] = [:]
+
+  package init() {}
+
+  /// Replaces an alias at the beginning of the words by its command.
+  ///
+  ///     alias ll lease list -l        ll -w json  ->  lease list -l -w json
+  package func expanded(_ words: [Word]) -> [Word] {
+    guard !aliases.isEmpty, let first = words.first, let meant = aliases[first.text] else { return words }
+    // Errors in the command are reported at the alias.
+    let placed = meant.map { word in
+      var word = word
+      (word.line, word.column) = (first.line, first.column)
+      return word
+    }
+    return placed + words.dropFirst()
+  }
+
+  package func expanded(_ statement: Statement) -> Statement {
+    if aliases.isEmpty { return statement }
+    var meant = statement
+    meant.words = expanded(statement.words)
+    meant.tail?.index += meant.words.count - statement.words.count
+    return meant
+  }
+}

@@ -1,0 +1,84 @@
+import ShellLanguage
+
+/// The results that `let` has kept. Until a script has one, a `$` in its lines is an ordinary character: keys and values
+/// have always been able to contain it.
+package struct Variables: Sendable {
+  /// Linux refuses to start a program with a longer variable.
+  private static let programLimit = 100_000
+
+  package private(set) var values: [String: [UInt8]] = [:]
+
+  package init() {}
+
+  /// - Parameter revision: kept as `NAME_revision`; nil if the command had none.
+  mutating func keep(_ value: [UInt8], revision: Int64?, as name: String) {
+    values[name] = value
+    values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
+  }
+
+  /// Replaces the variables in some of the words by their values.
+  func replace(in words: inout [Word], _ range: Range<Int>) throws(ShellError) {
+    for index in range {
+      try words[index].replaceVariables { name, word throws(ShellError) in
+        if let value = values[name] { return value }
+        throw unknown(name, in: word)
+      }
+    }
+  }
+
+  /// The first variable that a word of JSON names. JSON is taken as it is typed, so the name stays.
+  func firstNamed(inJSON word: Word) -> String? {
+    guard word.origin == .bare, word.variableParts.isEmpty, "{[".utf8.contains(word.bytes.first ?? 0) else {
+      return nil
+    }
+    return values.keys.sorted().first { Self.isNamed($0, in: word.text) }
+  }
+
+  private func unknown(_ name: String, in word: Word) -> ShellError {
+    let near = NearMiss.best(for: name, among: values.keys.sorted())
+    let known = near.map { "did you mean $\($0)?" } ?? "`let` lists the variables."
+    return .badArguments(
+      "there is no variable \(name)", remedy: "\(known) To keep the $: \(Quoting.quoted(word.bytes))", at: word)
+  }
+
+  /// The variables for the programs that a line of the system's shell starts. One that a program can't be given is left
+  /// out, and an error if the line needs it.
+  func forPrograms(in line: String) throws(ShellError) -> [(String, String)] {
+    var given: [(String, String)] = []
+    for (name, value) in values {
+      let text = String(validating: value, as: UTF8.self)
+      if let text, value.count < Self.programLimit, !value.contains(0) {
+        given.append((name, text))
+      } else if Self.isNamed(name, in: line) {
+        throw ShellError(
+          "a program can't be given the variable \(name)",
+          cause: value.count < Self.programLimit
+            ? "it isn't text" : "it has \(value.count) bytes, and \(Self.programLimit) are too many",
+          remedy: "write the value into a pipe or a file, as in: get KEY | PROGRAM")
+      }
+    }
+    return given
+  }
+
+  /// True if the line has `$NAME` or `${NAME`.
+  private static func isNamed(_ name: String, in line: String) -> Bool {
+    line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst().contains { text in
+      text.drop { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "#") }.prefix(while: Word.isNameCharacter)
+        .elementsEqual(name.utf8)
+    }
+  }
+}
+
+extension CommandTable.Parsed {
+  /// Refuses a write to all keys that is caused by an empty variable: `del --prefix $name`.
+  package func refuseEmptyVariable() throws(ShellError) {
+    guard words.contains(where: { $0.origin == .variable }),
+      let (parameter, word) = zip(command.parameters, words).first(where: \.0.isKey), word.origin == .variable,
+      word.bytes.isEmpty || parameter.kind == .pastKey && word.bytes.lastIndex(of: UInt8(ascii: "@")) == 0,
+      command.flags.contains(where: { $0.role == .scope && flags[Flag.bool($0.name, "")] })
+    else { return }
+    throw .badArguments(
+      "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",
+      remedy: "check the `let` that sets it", at: word)
+  }
+}

@@ -1,0 +1,130 @@
+import EtcdAPI
+import ShellLanguage
+
+/// A command: everything that the parser, help, hints, completion, the read-only check and the completion scripts know
+/// about it. It runs the same way on remote and embedded nodes, at the prompt, in a script and as a one-shot.
+package final class Command: Sendable {
+  /// One word, or two for a command such as `lease grant`.
+  package let name: String
+  package let aliases: [String]
+  package let group: Group
+  package let summary: String
+  package let parameters: [Parameter]
+  package let flags: [Flag]
+  /// The text that `help NAME` adds to the summary, in paragraphs.
+  package let details: String
+  /// Lines that can be typed as they are.
+  package let examples: [String]
+  /// All that the command may do, and the part of it that a line doesn't.
+  package let effects: Effects
+  let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
+  let fileFlags: [Flag]
+  package let place: Place
+  package let syntax: Syntax
+  /// True if a trailing `&` runs the command in the background.
+  package let runsInBackground: Bool
+  /// etcdctl's message for a wrong number of words, if it has one.
+  package let wordsMessage: String?
+  package let run: @Sendable (Invocation) async throws -> Void
+
+  package enum Group: String, Sendable, CaseIterable {
+    case keys, navigation, revisions, watches, leases, locks, members, health, lab, auth, maintenance, session, v2
+
+    package var title: String {
+      switch self {
+      case .keys: "Keys"
+      case .navigation: "Navigation"
+      case .revisions: "Time travel"
+      case .watches: "Watches"
+      case .leases: "Leases"
+      case .locks: "Locks"
+      case .members: "Members"
+      case .health: "Health"
+      case .lab: "Lab"
+      case .auth: "Auth"
+      case .maintenance: "Maintenance"
+      case .session: "Session"
+      case .v2: "As in etcdctl v2"
+      }
+    }
+  }
+
+  /// How the words after a command's name are read.
+  package enum Syntax: Sendable {
+    /// Flags may stand anywhere.
+    case usual
+    /// `watch KEY -- PROGRAM`
+    case programAfterDashes
+    /// Flags, and then requests with their own flags: `txn`.
+    case requests
+    /// The words are taken as they are.
+    case literal
+    /// The last words are a command that this one runs: `time`.
+    case wrapper
+    /// A wrapper that also takes the pipe after its command: `let`.
+    case assignment
+    /// The whole line is kept for later, with its variables and operators: `alias`.
+    case definition
+  }
+
+  /// Where a command can run.
+  package enum Place: Sendable {
+    case anywhere
+    /// Anywhere, and without a node: works on files, or on nothing.
+    case offline
+    /// Anywhere, and without a node if the line names a file.
+    case nodeOrFile
+    /// Only on remote nodes.
+    case remote
+    /// Only on an embedded cluster, whose nodes and network can be controlled.
+    case lab
+    /// Only at the prompt and in scripts, not as a one-shot.
+    case session
+  }
+
+  package init(
+    _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
+    flags: [any CommandFlag] = [], details: String = "", examples: [String] = [], effects: Effects = [],
+    except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, place: Place = .anywhere,
+    syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
+    run: @escaping @Sendable (Invocation) async throws -> Void
+  ) {
+    self.name = name
+    self.aliases = aliases
+    self.group = group
+    self.summary = summary
+    self.parameters = parameters
+    self.flags = flags.map(\.flag)
+    self.details = details
+    self.examples = examples
+    self.effects = effects.union(.usesFiles.when(parameters.contains { $0.kind == .file }))
+    self.exceptions = exceptions
+    fileFlags = self.flags.filter { $0.kind == .file }
+    self.place = place
+    self.syntax = syntax
+    self.runsInBackground = runsInBackground
+    self.wordsMessage = wordsMessage
+    self.run = run
+    minimumWords = parameters.count { !$0.isOptional }
+    maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count
+  }
+
+  package var readsFlags: Bool { syntax == .usual || syntax == .programAfterDashes || syntax == .requests }
+
+  /// True if the command runs the one in its last words.
+  var wraps: Bool { syntax == .wrapper || syntax == .assignment }
+
+  /// True if the word is a flag of this command. `-3` isn't if the command takes revisions.
+  package func takesAsFlag(_ word: Word) -> Bool {
+    guard word.looksLikeFlag else { return false }
+    return TypedRevision(word.bytes) == nil || !parameters.contains { $0.kind == .revision }
+  }
+
+  package let minimumWords: Int
+  package let maximumWords: Int
+
+  /// `get [flags] <key> [range-end]`
+  package var usage: String {
+    ([name] + (flags.isEmpty ? [] : ["[flags]"]) + parameters.map(\.usage)).joined(separator: " ")
+  }
+}

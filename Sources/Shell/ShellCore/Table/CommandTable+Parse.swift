@@ -1,0 +1,207 @@
+import ShellLanguage
+
+extension CommandTable {
+  /// A parsed command line that has not run yet.
+  package struct Parsed: Sendable {
+    package var command: Command
+    package var words: [Word] = []
+    package var wordsBeforeDashes: Int?
+    package var flags = FlagValues()
+  }
+
+  /// Parses a line into a command, its flags and its positional words, as pflag does: flags may stand anywhere, also
+  /// before the command's name, `--` ends them, shorthands may be combined, and a value follows `=` or is the next word.
+  ///
+  /// - Parameter globals: flags that every command accepts here.
+  package func parse(_ words: [Word], globals: [Flag] = GlobalFlags.everywhere) throws(ShellError) -> Parsed {
+    var flags = FlagValues()
+    var position = 0
+    // The command's own flags that stand before its name, or between its two words.
+    var early: [Word] = []
+    try skipFlags(words, &position, globals, &flags, &early)
+    guard position < words.count else { throw .badArguments("no command given", remedy: "`help` lists them") }
+    let first = words[position]
+    position += 1
+
+    let command: Command
+    let name = fullFirst(first.text)
+    let family = family(name)
+    if !family.isEmpty {
+      let afterFirst = (position, early)
+      try skipFlags(words, &position, globals, &flags, &early)
+      let second = position < words.count ? words[position] : nil
+      if let second, let found = self["\(name) \(fullSecond(second.text, name))"] {
+        command = found
+        position += 1
+      } else if let found = self[name] {
+        command = found
+        (position, early) = afterFirst
+      } else if let help = self["help"], flags[GlobalFlags.help] || program != .etch {
+        // As in etcdctl, a family without a valid subcommand shows its help.
+        return Parsed(command: help, words: [first])
+      } else {
+        throw Self.notInFamily(name, family, second, first)
+      }
+    } else if let found = self[name] {
+      command = found
+    } else {
+      // No command needs quotes, so the advice to add some would be of no use: \q
+      if let typed = first.verbatim { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
+      if !first.isArgument { try first.checkTyping() }
+      if let meant = first.plainFlag { throw Self.noPlainFlag(first, meant) }
+      throw unknownCommand(first)
+    }
+
+    var parsed = Parsed(command: command, flags: flags)
+    let rest = early.isEmpty ? words[position...] : (early + words[position...])[...]
+    if command.readsFlags {
+      try checkTyping(of: rest, flags: command.flags + globals)
+      try parsed.sort(rest, globals: globals)
+    } else {
+      parsed.words = Array(rest)
+    }
+    if parsed.flags[GlobalFlags.help], let help = self["help"] {
+      return Parsed(command: help, words: [Word(command.name, line: first.line, column: first.column)])
+    }
+    try parsed.checkWords(first)
+    parsed.expandPaths()
+    return parsed
+  }
+
+  /// The first word of a command as the table spells it. etcdctl accepts an unambiguous prefix, and etch any case.
+  package func fullFirst(_ typed: String) -> String {
+    func isKnown(_ word: String) -> Bool { self[word] != nil || !family(word).isEmpty }
+    if isKnown(typed) { return typed }
+    switch program {
+    case .etch: return isKnown(typed.lowercased()) ? typed.lowercased() : typed
+    case .etcdctl:
+      // What 3.5 accepted as an abbreviation stays one, even if a later command begins with it, too.
+      let first = only(EtcdctlHelp.names.map(Self.firstWord), beginningWith: typed)
+      return first != typed ? first : only(EtcdctlHelp.laterNames.map(Self.firstWord), beginningWith: typed)
+    case .etcdutl: return typed
+    }
+  }
+
+  package func fullSecond(_ typed: String, _ first: String) -> String {
+    if self["\(first) \(typed)"] != nil { return typed }
+    switch program {
+    case .etch: return self["\(first) \(typed.lowercased())"] != nil ? typed.lowercased() : typed
+    case .etcdctl: return only(family(first).map { String($0.name.dropFirst(first.count + 1)) }, beginningWith: typed)
+    case .etcdutl: return typed
+    }
+  }
+
+  private static func firstWord(_ name: String) -> String { String(name.prefix { $0 != " " }) }
+
+  private func only(_ names: [String], beginningWith typed: String) -> String {
+    let matching = Set(names.filter { $0.hasPrefix(typed) })
+    return matching.count == 1 ? matching.first! : typed
+  }
+
+  private func skipFlags(
+    _ words: [Word], _ position: inout Int, _ globals: [Flag], _ flags: inout FlagValues, _ early: inout [Word]
+  ) throws(ShellError) {
+    while position < words.count, words[position].looksLikeFlag {
+      try readEarlyFlag(words[...], &position, globals, into: &flags, others: &early)
+    }
+  }
+
+  /// Reads a flag that stands before the command it belongs to, as in `--cluster=true endpoint health`.
+  ///
+  /// - Parameters:
+  ///   - known: the flags to read into `flags`.
+  ///   - others: receives a command's own flag, with its value. Only the command's name, which follows, decides whether the
+  ///     command has it.
+  package func readEarlyFlag(
+    _ words: ArraySlice<Word>, _ position: inout Int, _ known: [Flag], into flags: inout FlagValues,
+    others: inout [Word]
+  ) throws(ShellError) {
+    let start = position
+    var changed = flags
+    if (try? FlagReader(flags: known, commandName: nil).read(words, &position, into: &changed)) != nil {
+      flags = changed
+      return
+    }
+    position = start
+    let all = known + commands.flatMap(\.flags)
+    try FlagReader(flags: all, commandName: nil).read(words, &position, into: &changed)
+    others += words[start..<position]
+  }
+}
+
+extension CommandTable.Parsed {
+  /// The number of words before `--`.
+  package var leadingWordCount: Int { wordsBeforeDashes ?? words.count }
+
+  /// The words of the command that follows the others, as in `repeat 2 1s put /a 1`. Nil if there is none.
+  var innerWords: [Word]? {
+    var index = 0
+    for position in words.indices {
+      index = command.parameterIndex(of: words[position], from: index)
+      if command.parameters[index].kind == .command { return Array(words[position...]) }
+      index += 1
+    }
+    return nil
+  }
+
+  package mutating func sort(_ rest: ArraySlice<Word>, globals: [Flag]) throws(ShellError) {
+    var position = rest.startIndex
+    words.reserveCapacity(rest.count)
+    while position < rest.endIndex {
+      let word = rest[position]
+      guard command.takesAsFlag(word) else {
+        if command.syntax == .requests { return words += rest[position...] }
+        words.append(word)
+        position += 1
+        continue
+      }
+      if word.bytes == [UInt8(ascii: "-"), UInt8(ascii: "-")] {
+        wordsBeforeDashes = words.count
+        words.append(contentsOf: rest[(position + 1)...])
+        return
+      }
+      try FlagReader(flags: command.flags + globals, commandName: command.name).read(rest, &position, into: &flags)
+    }
+  }
+
+  /// Checks the number of words, and each word against its parameter's kind.
+  func checkWords(_ first: Word) throws(ShellError) {
+    if words.count < command.minimumWords {
+      let missing = command.parameters.filter { !$0.isOptional }.dropFirst(words.count).map(\.usage)
+      let plainMessage = "\(command.name) needs \(missing.joined(separator: " "))"
+      throw .badArguments(
+        command.wordsMessage ?? plainMessage, plainly: plainMessage, remedy: "usage: \(command.usage)", at: first)
+    }
+    if words.count > command.maximumWords {
+      let extra = words[command.maximumWords]
+      let plainMessage = "\(command.name) does not take \"\(extra.shown)\""
+      throw .badArguments(
+        command.wordsMessage ?? plainMessage, plainly: plainMessage, remedy: remedyForExtra(), at: extra)
+    }
+    var index = 0
+    for word in words {
+      index = command.parameterIndex(of: word, from: index)
+      try command.parameters[index].check(word)
+      index += 1
+    }
+  }
+
+  private func remedyForExtra() -> String {
+    let operators = [";", "&&", "||", "&"]
+    if let found = words.first(where: { $0.origin == .bare && operators.contains($0.text) || $0.endsInSemicolon }) {
+      return "there are no lists of commands here; quote \(found.text) if it is meant literally"
+    }
+    return "usage: \(command.usage)" + (command.parameters.isEmpty ? "" : "; a value with blanks needs quotes")
+  }
+}
+
+extension Command {
+  /// Finds the parameter that a word is for, if the words before it took those before `index`. Skips an optional
+  /// parameter that the word cannot be, if a required one follows: `repeat 3 get a`, `repeat 3 1s get a`.
+  package func parameterIndex(of word: Word, from index: Int) -> Int {
+    let index = min(index, parameters.count - 1)
+    let isBeforeRequired = index + 1 < parameters.count && !parameters[index + 1].isOptional
+    guard parameters[index].isOptional, isBeforeRequired else { return index }
+    return (try? parameters[index].check(word)) == nil ? index + 1 : index
+  }
+}

@@ -1,0 +1,55 @@
+/// All commands, by name and alias.
+package struct CommandTable: Sendable {
+  package let commands: [Command]
+  /// The program's name, which decides how unknown commands are reported.
+  package let program: ProgramName
+  /// The names of the commands that help lists; nil for all.
+  package let listed: Set<String>?
+  private let byName: [String: Command]
+  /// `lease` -> `lease grant`, `lease revoke`, …
+  private let families: [String: [Command]]
+
+  package init(_ commands: [Command]) { self.init(commands, for: .etch) }
+
+  package init(_ commands: [Command], for program: ProgramName, listing listed: Set<String>? = nil) {
+    self.commands = commands
+    self.program = program
+    self.listed = listed
+    var byName: [String: Command] = [:]
+    var families: [String: [Command]] = [:]
+    byName.reserveCapacity(commands.count * 2)
+    for command in commands {
+      for name in [command.name] + command.aliases {
+        precondition(byName.updateValue(command, forKey: name) == nil, "two commands are called \(name)")
+      }
+      if let space = command.name.firstIndex(of: " ") {
+        families[String(command.name[..<space]), default: []].append(command)
+      }
+    }
+    self.byName = byName
+    self.families = families
+  }
+
+  /// The flags that every command takes on the program's line.
+  package var globalFlags: [Flag] { program == .etcdutl ? Flag.list(GlobalFlags.format) : GlobalFlags.all }
+
+  package subscript(name: String) -> Command? { byName[name] }
+
+  /// The commands whose names start with this word and a space.
+  package func family(_ word: String) -> [Command] { families[word] ?? [] }
+
+  /// The commands that take a trailing `&`, as a part of a sentence.
+  var backgroundCommands: String {
+    let names = commands.filter(\.runsInBackground).map(\.name)
+    return names.dropLast().joined(separator: ", ") + " and " + (names.last ?? "")
+  }
+
+  /// The possible first words of a line, in the order of the table.
+  package var firstWords: [String] {
+    var seen: Set<String> = []
+    return commands.compactMap { command in
+      let word = String(command.name.prefix { $0 != " " })
+      return seen.insert(word).inserted ? word : nil
+    }
+  }
+}

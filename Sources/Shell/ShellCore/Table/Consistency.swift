@@ -1,0 +1,10 @@
+/// Linearizable reads see every earlier write. Serializable ones may be answered by a member that is behind.
+package enum Consistency: String, FlagChoice {
+  case linearizable = "l", serializable = "s"
+
+  package static let flag = Flag.choice(
+    "consistency", default: Self.linearizable, "linearizable (l) or serializable (s)"
+  ) {
+    "unknown consistency flag \"\($0)\""
+  }
+}

@@ -1,0 +1,76 @@
+import ShellOutput
+
+/// Flags that belong to no single command. Each of ``all`` can also be set by a variable, `ETCDCTL_COMMAND_TIMEOUT`; the
+/// flag wins.
+package enum GlobalFlags {
+  // MARK: For every command, also in scripts and at the prompt
+
+  package static let format = Flag.choice(
+    "write-out", short: "w", default: OutputFormat.simple, "set the output format"
+  ) { _ in
+    "unsupported output format"
+  }
+  package static let hex = Flag.bool("hex", "print byte strings as hex encoded strings")
+  package static let commandTimeout = Flag.duration(
+    "command-timeout", default: .seconds(5), "timeout for a command, not counting the time to connect")
+  package static let help = Flag.bool("help", short: "h", "help for the command")
+
+  package static let everywhere = Flag.list(format, hex, commandTimeout, help)
+
+  // MARK: For connecting: on the program's command line, and with `context`
+
+  package static let endpoints = Flag.text(
+    "endpoints", default: "127.0.0.1:2379", "addresses of the nodes, separated by commas; may be repeated")
+  package static let context = Flag.text(
+    "context", "use the context of this name from ~/.etchrc (see `help context`)")
+  package static let authorityFile = Flag.file("cacert", "verify certificates of TLS servers with this CA bundle")
+  package static let certificateFile = Flag.file("cert", "identify this client with this TLS certificate file")
+  package static let keyFile = Flag.file("key", "identify this client with this TLS key file")
+  static let serverName = Flag.text(
+    "server-name", "name expected in the TLS server's certificate instead of the endpoint's host")
+  package static let user = Flag.secret(
+    .account, "user", "username[:password] for authentication; asked for when the password is missing")
+  package static let password = Flag.secret(.password, "password", "password for authentication")
+  static let token = Flag.secret(
+    .password, "auth-jwt-token", "JWT token for authentication, instead of a user and a password")
+  static let dialTimeout = Flag.duration(
+    "dial-timeout", default: .seconds(2), "timeout for a node to accept a connection")
+  static let keepAliveTime = Flag.duration(
+    "keepalive-time", default: .seconds(2), "time after which a silent connection is probed")
+  static let keepAliveTimeout = Flag.duration(
+    "keepalive-timeout", default: .seconds(6), "time after which a probed connection is given up")
+  static let skipsVerification = Flag.bool(
+    "insecure-skip-tls-verify", "do not verify the server's certificate (only for tests)")
+  package static let allowsPlaintext = Flag.bool("insecure-transport", default: true, "allow connections without TLS")
+  static let insecureDiscovery = Flag.bool(
+    "insecure-discovery", default: true, "accept SRV records of endpoints without TLS")
+  package static let discoveryDomain = Flag.text(
+    "discovery-srv", short: "d", "find the nodes by the SRV records of this domain")
+  static let discoveryName = Flag.text(
+    "discovery-srv-name", "name of the cluster in the SRV records, if the domain has several")
+  static let requestLimit = Flag.integer("max-request-bytes", "ignored: only the server limits requests")
+  static let responseLimit = Flag.integer("max-recv-bytes", "ignored: responses may have any size")
+  static let debug = Flag.bool("debug", "log every call to a remote node on standard error")
+
+  package static let connection = Flag.list(
+    endpoints, context, authorityFile, certificateFile, keyFile, serverName, user, password, token, dialTimeout,
+    keepAliveTime, keepAliveTimeout, requestLimit, responseLimit, skipsVerification, allowsPlaintext, insecureDiscovery,
+    discoveryDomain, discoveryName, debug)
+
+  package static let all = everywhere + connection
+
+  // MARK: Only on the program's command line, before the command
+
+  package static let file = Flag.file("file", short: "f", "run the commands in a file")
+  package static let line = Flag.bytes("command", short: "c", "run this line; may be repeated")
+  package static let keepGoing = Flag.bool("keep-going", "continue after an error")
+  package static let readOnly = Flag.bool("readonly", "refuse every command that may write")
+  package static let dataFolder = Flag.file("data-dir", "start an embedded node that keeps its data in this folder")
+  package static let snapshot = Flag.file("from-snapshot", "start an embedded node from a copy of a saved snapshot")
+  package static let version = Flag.bool("version", "print the version")
+  package static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
+  package static let listen = Flag.text("listen", "let other clients connect to the embedded node at this URL")
+
+  package static let program = Flag.list(
+    file, line, keepGoing, readOnly, dataFolder, snapshot, version, nodeCount, listen)
+}

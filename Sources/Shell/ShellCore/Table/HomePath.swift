@@ -1,0 +1,25 @@
+import Platform
+import ShellLanguage
+
+/// Replaces `~` at the start of a path by the home folder, as a shell does. Leaves the program's arguments unchanged,
+/// because the calling shell has already expanded them.
+package enum HomePath {
+  package static func expanded(_ path: [UInt8], in word: Word) -> [UInt8] { word.isArgument ? path : expanded(path) }
+
+  package static func expanded(_ path: [UInt8]) -> [UInt8] {
+    guard path.first == UInt8(ascii: "~"), path.count == 1 || path[1] == UInt8(ascii: "/"),
+      let home = getenv("HOME")
+    else { return path }
+    return Array(String(cString: home).utf8) + path.dropFirst()
+  }
+}
+
+extension CommandTable.Parsed {
+  /// Expands `~` in the words that name files.
+  mutating func expandPaths() {
+    guard command.parameters.contains(where: { $0.kind == .file }) else { return }
+    for index in words.indices where command.parameters[min(index, command.parameters.count - 1)].kind == .file {
+      words[index].bytes = HomePath.expanded(words[index].bytes, in: words[index])
+    }
+  }
+}

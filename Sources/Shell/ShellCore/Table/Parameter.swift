@@ -1,0 +1,112 @@
+import ShellLanguage
+
+/// A positional word of a command.
+package struct Parameter: Sendable {
+  package let name: String
+  package let kind: Kind
+  package let isOptional: Bool
+  /// Takes all remaining words, at least one unless it is optional. Only the last parameter may be repeated.
+  package let isRepeated: Bool
+  /// True if a password may follow the name, after a colon or by mistake.
+  private(set) var isAccount = false
+
+  /// The kind of word, which decides how it is checked and completed.
+  package enum Kind: Sendable, Equatable {
+    /// A key, completed by the path's next segment.
+    case key
+    /// A prefix that ends with a slash, which may be left out. Completed like a key.
+    case directory
+    /// A key, or a key at a revision: `/app/port@812`.
+    case pastKey
+    /// A revision (`812`, `-3`, `now`), or a key at a revision.
+    case revision
+    /// Any bytes.
+    case value
+    /// A member's name or hexadecimal ID.
+    case member
+    /// The name of an embedded node.
+    case node
+    /// Names of embedded nodes in groups: `a,b|c,d,e`.
+    case nodeGroups
+    /// A lease's hexadecimal ID.
+    case lease
+    /// A user's name.
+    case user
+    /// A role's name.
+    case role
+    /// The number of a background watch.
+    case watch
+    case file
+    /// A decimal number.
+    case integer
+    /// Go's notation, such as `1m30s`, or plain seconds.
+    case duration
+    /// One of these words.
+    case choice([String])
+    case url
+    case endpoint
+    /// A name defined by `context`.
+    case context
+    /// The name of a command, with one or two words.
+    case command
+    /// Any other text.
+    case text
+  }
+
+  package init(_ name: String, _ kind: Kind, optional: Bool = false, repeated: Bool = false) {
+    self.name = name
+    self.kind = kind
+    self.isOptional = optional
+    self.isRepeated = repeated
+  }
+
+  package static func account(_ name: String) -> Parameter {
+    var parameter = Parameter(name, .user)
+    parameter.isAccount = true
+    return parameter
+  }
+
+  /// True if the word names a key, perhaps at a revision.
+  var isKey: Bool { kind == .key || kind == .pastKey }
+
+  /// `<key>`, `[range-end]`, `<endpoint>...`
+  package var usage: String {
+    if case .choice(let words) = kind, words.count == 1 { return words[0] }
+    return (isOptional ? "[\(name)]" : "<\(name)>") + (isRepeated ? "..." : "")
+  }
+}
+
+extension ShellError {
+  /// - Parameter what: the beginning of etcdctl's message.
+  static func badLease(_ what: String, _ word: Word, _ shown: String) -> ShellError {
+    .badArguments(
+      "\(what) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
+      plainly: "\(shown) is not a lease's ID; `lease list` shows them", at: word)
+  }
+}
+
+extension Parameter {
+  package func check(_ word: Word) throws(ShellError) {
+    func refuse(_ reason: String) -> ShellError {
+      ShellError("bad \(name) \"\(word.shown)\": \(reason)", at: word)
+    }
+    switch kind {
+    case .integer:
+      _ = try Numbers.integer(word.text) { refuse($0) }
+    case .watch:
+      guard let number = Int64(word.text), number > 0 else { throw refuse("expected the number of a watch") }
+    case .lease:
+      guard Numbers.lease(word.text) != nil else {
+        throw .badLease("bad lease ID arg", word, word.shown)
+      }
+    case .duration:
+      guard Numbers.duration(word.text) != nil else { throw refuse("expected a duration such as 5s, 1m30s or 500ms") }
+    // A single choice is a part of the command's grammar, which the command explains itself.
+    case .choice(let choices) where choices.count > 1:
+      guard choices.contains(word.text) else { throw refuse("expected one of \(choices.joined(separator: ", "))") }
+    case .key, .directory, .pastKey, .revision, .value, .member, .node, .nodeGroups, .user, .role, .file, .url,
+      .endpoint, .context, .command, .text, .choice:
+      break
+    }
+  }
+}

@@ -1,0 +1,100 @@
+import Essentials
+
+/// The difference between two texts, line by line with some context, like `diff -u`.
+package struct LineDifference {
+  package enum Line: Equatable {
+    case removed(Data)
+    case added(Data)
+    case kept(Data)
+    /// Lines were left out. The next line has these numbers, counted from 1.
+    case skipped(toOld: Int, toNew: Int)
+  }
+
+  /// The number of unchanged lines to show before and after a change.
+  private static let context = 3
+  /// If there are more pairs of lines to compare, everything in between counts as changed.
+  private static let pairsMax = 4_000_000
+
+  /// - Parameters:
+  ///   - old: nil if there was no text, which differs from an empty one.
+  package static func lines(from old: Data?, to new: Data?) -> [Line] {
+    let (old, new) = (split(old), split(new))
+    let head = zip(old, new).prefix { $0 == $1 }.count
+    let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0 == $1 }.count
+    let (oldMiddle, newMiddle) = (old[head..<(old.count - tail)], new[head..<(new.count - tail)])
+    var all = old[..<head].map(Line.kept)
+    if oldMiddle.count * newMiddle.count <= pairsMax {
+      all += merged(Array(oldMiddle), Array(newMiddle))
+    } else {
+      all += oldMiddle.map(Line.removed) + newMiddle.map(Line.added)
+    }
+    return shortened(all + old[(old.count - tail)...].map(Line.kept))
+  }
+
+  /// The values as `get` lays them out for a person, so that only the changed members differ. Long JSON is laid out
+  /// only if both sides are long JSON; otherwise every line would differ.
+  ///
+  /// - Parameter decodes: false for the values as they are stored.
+  package static func comparable(_ old: Data?, _ new: Data?, decodes: Bool) -> (Data?, Data?) {
+    guard decodes else { return (old, new) }
+    if let one = old.flatMap(PrettyJSON.layOut), let other = new.flatMap(PrettyJSON.layOut) {
+      return (Data(one.utf8), Data(other.utf8))
+    }
+    func laidOut(_ value: Data?) -> Data? { value.map { kubernetesText(of: $0).map { Data($0.utf8) } ?? $0 } }
+    return (laidOut(old), laidOut(new))
+  }
+
+  private static func split(_ text: Data?) -> [Data] {
+    text?.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { Data($0) } ?? []
+  }
+
+  private static func merged(_ old: [Data], _ new: [Data]) -> [Line] {
+    let difference = new.difference(from: old)
+    var removed = Set<Int>()
+    var added = Set<Int>()
+    for change in difference {
+      switch change {
+      case .remove(let offset, _, _): removed.insert(offset)
+      case .insert(let offset, _, _): added.insert(offset)
+      }
+    }
+    var lines: [Line] = []
+    var (oldIndex, newIndex) = (0, 0)
+    while oldIndex < old.count || newIndex < new.count {
+      if removed.contains(oldIndex) {
+        lines.append(.removed(old[oldIndex]))
+        oldIndex += 1
+      } else if added.contains(newIndex) {
+        lines.append(.added(new[newIndex]))
+        newIndex += 1
+      } else {
+        lines.append(.kept(old[oldIndex]))
+        (oldIndex, newIndex) = (oldIndex + 1, newIndex + 1)
+      }
+    }
+    return lines
+  }
+
+  /// Leaves out lines that are far from every change.
+  private static func shortened(_ lines: [Line]) -> [Line] {
+    let changes = lines.indices.filter { if case .kept = lines[$0] { false } else { true } }
+    var shown = Set<Int>()
+    for index in changes { shown.formUnion(max(0, index - context)...min(lines.count - 1, index + context)) }
+    var result: [Line] = []
+    var (oldNumber, newNumber) = (1, 1)
+    var isSkipping = false
+    for (index, line) in lines.enumerated() {
+      if shown.contains(index) {
+        if isSkipping { result.append(.skipped(toOld: oldNumber, toNew: newNumber)) }
+        result.append(line)
+      }
+      isSkipping = !shown.contains(index)
+      switch line {
+      case .removed: oldNumber += 1
+      case .added: newNumber += 1
+      default: (oldNumber, newNumber) = (oldNumber + 1, newNumber + 1)
+      }
+    }
+    return result
+  }
+}

@@ -1,0 +1,174 @@
+import CSpawn
+import Dispatch
+import Platform
+import ShellLanguage
+import Synchronization
+
+/// Runs other programs, with this process's input and output, or beside a prompt that is using them.
+package enum ChildProcess {
+  /// Runs a program to its end, and waits for it on a separate thread.
+  ///
+  /// - Parameters:
+  ///   - words: the program, which is looked up in PATH, and its arguments.
+  ///   - variables: additions to the environment.
+  ///   - console: prints the program's output, such as above a line that is being typed. The program doesn't read this
+  ///     process's own input then.
+  ///   - withErrors: whether the console gets standard error, too.
+  ///   - input: the program's standard input.
+  ///   - endsWhenCancelled: sends SIGTERM if the caller is cancelled. False for a program that owns the terminal, which
+  ///     sends it Ctrl-C.
+  /// - Returns: the exit status, or 128 + the number of the signal that ended the program.
+  package static func run(
+    _ words: [String], adding variables: [(String, String)], printingOn console: Console? = nil,
+    withErrors: Bool = true, input: Input = .own, endsWhenCancelled: Bool = true
+  ) async throws(ShellError) -> Int32 {
+    let output = console.map { _ in Pipe() }
+    defer { if let output { close(output.read) } }
+    var input = input
+    if output != nil, case .own = input { input = .nothing }
+    let pid = try spawn(
+      words, environment: environment(adding: variables), output: output?.write, withErrors: withErrors, input: input)
+    // Held while signalling, so that the process ID cannot belong to another program by then.
+    let hasEnded = Mutex(false)
+    return await withTaskCancellationHandler {
+      await withCheckedContinuation { continuation in
+        DispatchQueue.global().async {
+          if let console, let output { printLines(from: output.read, on: console) }
+          waitForEnd(of: pid)
+          let status = hasEnded.withLock { hasEnded in
+            hasEnded = true
+            var status: Int32 = 0
+            while waitpid(pid, &status, 0) < 0, errno == EINTR {}
+            return status
+          }
+          let signal = status & 0x7f
+          continuation.resume(returning: signal == 0 ? (status >> 8) & 0xff : 128 + signal)
+        }
+      }
+    } onCancel: {
+      hasEnded.withLock { if !$0, endsWhenCancelled { _ = kill(pid, SIGTERM) } }
+    }
+  }
+
+  /// Waits without reaping the process, so that its ID stays reserved.
+  private static func waitForEnd(of pid: pid_t) {
+    var facts = siginfo_t()
+    while waitid(P_PID, id_t(pid), &facts, WEXITED | WNOWAIT) < 0, errno == EINTR {}
+  }
+
+  package enum Input {
+    /// This process's own input.
+    case own
+    /// No input. Used if this process reads a script, whose further lines are not for the program.
+    case nothing
+    /// The reading end of a pipe, which is closed here.
+    case pipe(Int32)
+  }
+
+  /// True if the program exists, in PATH or at this path.
+  static func isInstalled(_ program: String) -> Bool {
+    if program.contains("/") { return access(program, X_OK) == 0 }
+    let folders = getenv("PATH").map { String(cString: $0) } ?? ""
+    return folders.split(separator: ":").contains { access("\($0)/\(program)", X_OK) == 0 }
+  }
+
+  struct Pipe {
+    let read: Int32
+    let write: Int32
+
+    init() {
+      var ends: [Int32] = [0, 0]
+      precondition(pipe(&ends) == 0, "no pipe for a program's output: \(String(cString: strerror(errno)))")
+      for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+      (read, write) = (ends[0], ends[1])
+    }
+  }
+
+  /// Prints whole lines until the program closes its output.
+  private static func printLines(from descriptor: Int32, on console: Console) {
+    var held: [UInt8] = []
+    var buffer = [UInt8](repeating: 0, count: 4096)
+    while true {
+      let count = read(descriptor, &buffer, buffer.count)
+      if count < 0, errno == EINTR { continue }
+      guard count > 0 else { break }
+      held += buffer[..<count]
+      if let end = held.lastIndex(of: UInt8(ascii: "\n")) {
+        console.writeRaw(Array(held[...end]))
+        held.removeSubrange(...end)
+      }
+    }
+    if !held.isEmpty { console.writeRaw(held + [UInt8(ascii: "\n")]) }
+  }
+
+  /// - Parameters:
+  ///   - output: receives the program's output; closed here.
+  ///   - withErrors: whether it receives standard error, too.
+  private static func spawn(
+    _ words: [String], environment: [String], output: Int32?, withErrors: Bool, input: Input
+  ) throws(ShellError) -> pid_t {
+    var arguments = words.map { strdup($0) } + [nil]
+    var variables = environment.map { strdup($0) } + [nil]
+    defer {
+      for pointer in arguments + variables { free(pointer) }
+      if let output { close(output) }
+      if case .pipe(let end) = input { close(end) }
+    }
+    // The prompt ignores SIGINT and pool threads block signals, and a program would inherit both. Ctrl-C must end it.
+    #if canImport(Darwin)
+      var attributes: posix_spawnattr_t?
+      var actions: posix_spawn_file_actions_t?
+    #else
+      var attributes = posix_spawnattr_t()
+      var actions = posix_spawn_file_actions_t()
+    #endif
+    posix_spawn_file_actions_init(&actions)
+    defer { posix_spawn_file_actions_destroy(&actions) }
+    switch input {
+    case .own: break
+    case .nothing: posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
+    case .pipe(let end): posix_spawn_file_actions_adddup2(&actions, end, STDIN_FILENO)
+    }
+    if let output {
+      for stream in withErrors ? [STDOUT_FILENO, STDERR_FILENO] : [STDOUT_FILENO] {
+        posix_spawn_file_actions_adddup2(&actions, output, stream)
+      }
+    }
+    // NIO's sockets stay open across exec. A program would keep a node's port taken, and could use the connections.
+    let inherited = InheritedDescriptors.all
+    #if canImport(Darwin)
+      let closesOthers = POSIX_SPAWN_CLOEXEC_DEFAULT
+      for descriptor in inherited { posix_spawn_file_actions_addinherit_np(&actions, descriptor) }
+    #else
+      let closesOthers: Int32 = 0
+      let end = (inherited.max() ?? STDERR_FILENO) + 1
+      for own in 0..<end where !inherited.contains(own) { posix_spawn_file_actions_addclose(&actions, own) }
+      posix_spawn_file_actions_addclosefrom_np(&actions, end)
+    #endif
+    posix_spawnattr_init(&attributes)
+    defer { posix_spawnattr_destroy(&attributes) }
+    var signals = sigset_t()
+    sigemptyset(&signals)
+    posix_spawnattr_setsigmask(&attributes, &signals)
+    // Ignored in this process, but programs expect SIGPIPE to end them when their reader has gone.
+    sigaddset(&signals, SIGPIPE)
+    posix_spawnattr_setsigdefault(&attributes, &signals)
+    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | closesOthers))
+    var pid: pid_t = 0
+    let code = posix_spawnp(&pid, words[0], &actions, &attributes, &arguments, &variables)
+    guard code == 0 else { throw ShellError("cannot run \(words[0]): \(String(cString: strerror(code)))") }
+    return pid
+  }
+
+  /// This process's environment with the added variables, which replace those of the same name.
+  private static func environment(adding variables: [(String, String)]) -> [String] {
+    var result = variables.map { "\($0)=\($1)" }
+    var pointer = environ
+    while let entry = pointer.pointee {
+      let text = String(cString: entry)
+      if !variables.contains(where: { text.hasPrefix("\($0.0)=") }) { result.append(text) }
+      pointer += 1
+    }
+    return result
+  }
+}

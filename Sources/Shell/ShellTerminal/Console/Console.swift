@@ -1,0 +1,131 @@
+import ShellOutput
+import Synchronization
+
+/// Writes results to standard output, and everything else to standard error.
+///
+/// Output is buffered, and flushed before the shell waits for input, before anything goes to standard error, and
+/// immediately on a terminal. Control characters are escaped there, because a server's names and values may be in any text.
+package final class Console: Sendable {
+  /// Receives the bytes: the process's files, a test's memory, or the line editor.
+  package protocol Sink: Sendable {
+    func write(_ bytes: [UInt8], toErrors: Bool)
+    /// Makes everything written so far visible.
+    func flush()
+  }
+
+  /// True if a person reads the results, on a terminal that knows the usual escapes.
+  package let isTerminal: Bool
+  /// True if results may be coloured: on a terminal, without NO_COLOR.
+  package let isColored: Bool
+  /// True if the results go to a program or a file that the line names.
+  package let isRedirected: Bool
+  /// Takes the result that a command has beside its output, for `let`; nil if nothing keeps it.
+  package let result: KeptResult?
+  private let sink: any Sink
+  private let passesControls: Bool
+  private let buffer = Mutex<[UInt8]>([])
+  /// Output held back while another program has the terminal; nil if none has.
+  private let kept = Mutex<[(bytes: [UInt8], toErrors: Bool)]?>(nil)
+  private static let bufferSize = 64 << 10
+
+  /// - Parameter passesControls: writes control characters as they are, like etcdctl.
+  package init(
+    sink: any Sink, isTerminal: Bool = false, isColored: Bool = false, isRedirected: Bool = false,
+    passesControls: Bool = false
+  ) {
+    self.sink = sink
+    self.isTerminal = isTerminal
+    self.isColored = isColored
+    self.isRedirected = isRedirected
+    self.passesControls = passesControls
+    result = sink as? KeptResult
+  }
+
+  private var escapesOutput: Bool { isTerminal && !passesControls }
+
+  package func write(_ bytes: [UInt8]) { writeRaw(escapesOutput ? bytes.escapingControls : bytes) }
+
+  package func write(_ text: String) { writeRaw(escapesOutput ? text.escapingControls : text) }
+
+  /// Writes control sequences as they are. The caller has escaped all that came from a server.
+  package func writeRaw(_ bytes: [UInt8]) { append { $0 += bytes } }
+
+  package func writeRaw(_ text: String) { append { $0 += text.utf8 } }
+
+  package func writeLine(_ text: String) { write(text + "\n") }
+
+  /// Appends to the output without creating an array first.
+  package func write(_ body: (inout [UInt8]) -> Void) {
+    guard escapesOutput else { return append(body) }
+    var bytes: [UInt8] = []
+    body(&bytes)
+    write(bytes)
+  }
+
+  private func append(_ body: (inout [UInt8]) -> Void) {
+    buffer.withLock { buffer in
+      body(&buffer)
+      if isTerminal || buffer.count >= Self.bufferSize { drain(&buffer) }
+    }
+  }
+
+  /// Writes a line that isn't a result: a warning, an error, a note.
+  package func writeErrorLine(_ text: String) {
+    // Standard error may be a terminal even if the output is not.
+    let text = fitted(passesControls ? text : text.escapingControls)
+    buffer.withLock { buffer in
+      drain(&buffer)
+      send(Array(text.utf8) + [UInt8(ascii: "\n")], toErrors: true)
+    }
+  }
+
+  /// Wraps a text for people between words, at the width of the terminal.
+  package func fitted(_ text: String) -> String {
+    isTerminal ? Terminal.size.map { text.wrapped(to: $0.columns) } ?? text : text
+  }
+
+  /// Writes to standard error without escaping, such as a progress bar that is redrawn in place.
+  package func writeError(_ text: String) {
+    buffer.withLock { buffer in
+      drain(&buffer)
+      send(Array(text.utf8), toErrors: true)
+    }
+  }
+
+  /// Writes a text for a person even while another program has the terminal.
+  package func writeAtOnce(_ text: String) { sink.write(Array(text.utf8), toErrors: true) }
+
+  package func flush() {
+    buffer.withLock { buffer in
+      drain(&buffer)
+      sink.flush()
+    }
+  }
+
+  private func drain(_ buffer: inout [UInt8]) {
+    guard !buffer.isEmpty else { return }
+    send(buffer, toErrors: false)
+    buffer.removeAll(keepingCapacity: true)
+  }
+
+  private func send(_ bytes: [UInt8], toErrors: Bool) {
+    let isKept = kept.withLock { kept in
+      kept?.append((bytes, toErrors))
+      return kept != nil
+    }
+    if !isKept { sink.write(bytes, toErrors: toErrors) }
+  }
+
+  /// Lends the terminal to another program. Output, such as that of background watches, is held back until the terminal
+  /// is taken back.
+  package func lendTerminal() { kept.withLock { $0 = $0 ?? [] } }
+
+  package func takeTerminalBack() {
+    let waiting = kept.withLock { $0.take() }
+    for (bytes, toErrors) in waiting ?? [] { sink.write(bytes, toErrors: toErrors) }
+  }
+}
+
+extension Console.Sink {
+  package func flush() {}
+}

@@ -1,0 +1,54 @@
+import EtcdAPI
+import ShellLanguage
+import ShellOutput
+import Synchronization
+
+/// Collects the output of a command whose result `let` keeps.
+package final class KeptResult: Console.Sink {
+  private struct State {
+    var output: [UInt8] = []
+    var value: [UInt8]?
+    var revision: Int64?
+  }
+
+  private let state = Mutex(State())
+  private let errors: Console
+
+  /// - Parameter errors: prints what isn't a result.
+  package init(errors: Console) { self.errors = errors }
+
+  /// The result itself where a command has one, otherwise its output without the last newline.
+  package var value: [UInt8] {
+    state.withLock { state in
+      if let value = state.value { return value }
+      return state.output.last == UInt8(ascii: "\n") ? state.output.dropLast() : state.output
+    }
+  }
+
+  package var revision: Int64? { state.withLock { $0.revision } }
+
+  package func write(_ bytes: [UInt8], toErrors: Bool) {
+    if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+    state.withLock { $0.output += bytes }
+  }
+
+  /// Takes a key's value, byte for byte.
+  package func take(_ kv: KeyValue) { state.withLock { ($0.value, $0.revision) = ([UInt8](kv.value), kv.modRevision) } }
+
+  /// Takes the ID or the revision from a response that is about to be printed.
+  package func take(_ output: CommandOutput, in format: OutputFormat) {
+    let (text, revision): (String?, Int64?) =
+      switch output {
+      case .put(let response): ("\(response.header.revision)", response.header.revision)
+      case .deleteRange(let response): (nil, response.header.revision)
+      case .txn(let response): (nil, response.header.revision)
+      case .range(let response, _, _): (nil, response.kvs.count == 1 ? response.kvs[0].modRevision : nil)
+      case .leaseGrant(let response): (leaseText(response.id), nil)
+      default: (nil, nil)
+      }
+    state.withLock { state in
+      state.revision = revision
+      state.value = format == .simple ? text.map { Array($0.utf8) } : nil
+    }
+  }
+}

@@ -1,0 +1,111 @@
+import ShellLanguage
+import Synchronization
+
+/// The output of one command at a prompt: printed if it fits on the screen, otherwise shown in a pager.
+///
+///     rows  1 … 23      held back
+///     row   24          the pager begins, with all that was held
+///     after             goes to the pager as it comes
+///
+/// A command that never ends, such as `watch`, flushes before it prints. From then on its output is printed at once and
+/// never paged.
+package final class Page: Console.Sink {
+  private enum State {
+    case holding([UInt8], rows: Int)
+    case paging(Pager)
+    case passing
+  }
+
+  /// The size of the screen.
+  private let size: (columns: Int, rows: Int)
+  private let program: [String]
+  private let screen: Console
+  private let state = Mutex(State.holding([], rows: 0))
+  /// The command whose output this is.
+  private let command = Mutex<Task<Void, any Error>?>(nil)
+
+  /// Nil if there is no pager.
+  package convenience init?(on screen: Console) {
+    guard let program = Pager.program(), let size = Terminal.size else { return nil }
+    self.init(on: screen, size: size, program: program)
+  }
+
+  package init(on screen: Console, size: (columns: Int, rows: Int), program: [String]) {
+    self.size = size
+    self.program = program
+    self.screen = screen
+  }
+
+  /// Runs the command whose output this is. Leaving the pager cancels the command, which is not an error.
+  package func run(on executor: (any TaskExecutor)?, _ body: @escaping @Sendable () async throws -> Void) async throws {
+    let task = command.withLock { command in
+      let task = Task(executorPreference: executor) { try await body() }
+      command = task
+      return task
+    }
+    do {
+      try await withTaskCancellationHandler {
+        try await task.value
+      } onCancel: {
+        task.cancel()
+      }
+    } catch {
+      if Task.isCancelled || !task.isCancelled { throw error }
+    }
+  }
+
+  package func write(_ bytes: [UInt8], toErrors: Bool) {
+    state.withLock { state in
+      switch state {
+      case .holding(let held, let rows):
+        if toErrors {
+          screen.writeRaw(held)
+          screen.writeError(String(decoding: bytes, as: UTF8.self))
+          state = .holding([], rows: rows)
+          return
+        }
+        let rows = rows + Self.rows(of: bytes, columns: size.columns)
+        state = .holding(held + bytes, rows: rows)
+        // The prompt needs the last row.
+        guard rows >= size.rows else { return }
+        screen.lendTerminal()
+        let pager = Pager(program) { [self] in command.withLock { $0 }?.cancel() }
+        pager.write(held + bytes)
+        state = .paging(pager)
+      case .paging(let pager): pager.write(bytes)
+      case .passing:
+        if toErrors { screen.writeError(String(decoding: bytes, as: UTF8.self)) } else { screen.writeRaw(bytes) }
+      }
+    }
+  }
+
+  package func flush() {
+    state.withLock { state in
+      guard case .holding(let held, _) = state else { return }
+      screen.writeRaw(held)
+      state = .passing
+    }
+  }
+
+  /// Prints what was held back, and waits until the user leaves the pager.
+  package func end() async {
+    flush()
+    let pager = state.withLock { state -> Pager? in
+      if case .paging(let pager) = state { pager } else { nil }
+    }
+    guard let pager else { return }
+    await pager.end()
+    screen.takeTerminalBack()
+  }
+
+  /// The number of screen rows that a text takes. Colours take no space.
+  package static func rows(of bytes: [UInt8], columns width: Int) -> Int {
+    bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast().reduce(0) { rows, line in
+      var text = String(decoding: line, as: UTF8.self)
+      while let start = text.firstRange(of: "\u{1b}["), let end = text[start.upperBound...].firstIndex(of: "m") {
+        text.removeSubrange(start.lowerBound...end)
+      }
+      return rows + max(1, (text.columnCount + width - 1) / width)
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import Dispatch
+import Platform
+
+/// A program that reads a text, such as `less`, which takes over the terminal to show it.
+package final class Pager: Sendable {
+  private let process: Task<Int32, Never>
+  private let input: Int32
+  /// Writes block until the user scrolls, so they run on a separate queue.
+  private let queue = DispatchQueue(label: "etch.pager")
+
+  /// The program in PAGER, otherwise `less`; nil if it isn't installed.
+  package static func program() -> [String]? {
+    let wanted = getenv("PAGER").map { String(cString: $0) } ?? ""
+    let words = wanted.split(separator: " ").map(String.init)
+    let program = words.isEmpty ? ["less"] : words
+    return ChildProcess.isInstalled(program[0]) ? program : nil
+  }
+
+  /// - Parameters:
+  ///   - variables: additions to the program's environment.
+  ///   - output: receives what the program prints; nil for the terminal.
+  ///   - whenLeft: called when the user leaves the pager.
+  package init(
+    _ program: [String], adding variables: [(String, String)] = [], output: Console? = nil,
+    whenLeft: @escaping @Sendable () -> Void = {}
+  ) {
+    // Leaving the pager early must not end this process.
+    signal(SIGPIPE, SIG_IGN)
+    let pipe = ChildProcess.Pipe()
+    input = pipe.write
+    // The same options as git's: show colours, and leave the text on the screen.
+    let options = getenv("LESS") == nil ? [("LESS", "FRX")] : []
+    process = Task {
+      let status = try? await ChildProcess.run(
+        program, adding: options + variables, printingOn: output, withErrors: false, input: .pipe(pipe.read),
+        endsWhenCancelled: false)
+      whenLeft()
+      return status ?? 127
+    }
+  }
+
+  package func write(_ bytes: [UInt8]) {
+    // The rest is lost if the user has left the pager.
+    queue.async { [input] in SystemCalls.write(bytes, to: input) }
+  }
+
+  /// The program's exit status. Waits until the program ends.
+  package var status: Int32 { get async { await process.value } }
+
+  /// Ends the text, and returns when the user leaves the pager.
+  package func end() async {
+    queue.async { [input] in close(input) }
+    _ = await status
+  }
+}

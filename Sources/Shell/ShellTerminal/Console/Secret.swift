@@ -1,0 +1,65 @@
+import Platform
+
+/// Reads a password where there is no line editor: before the prompt starts, and in one-shots.
+package enum Secret {
+  /// Reads the next line of standard input if that's a pipe or a file, as etcdctl does. At a terminal, or when the input
+  /// has ended, asks the user.
+  package static func read(_ prompt: String) -> String? {
+    if isatty(STDIN_FILENO) == 0, let line = nextLine(of: STDIN_FILENO) { return line }
+    return ask(prompt)
+  }
+
+  /// Reads a line byte by byte, because what follows it is for the command, or for the next program.
+  private static func nextLine(of descriptor: Int32) -> String? {
+    var bytes: [UInt8] = []
+    var byte: UInt8 = 0
+    while readByte(descriptor, &byte) {
+      if byte == UInt8(ascii: "\n") { return text(bytes) }
+      bytes.append(byte)
+    }
+    return bytes.isEmpty ? nil : text(bytes)
+  }
+
+  /// A line without the carriage return that Windows puts at its end.
+  private static func text(_ line: [UInt8]) -> String {
+    String(decoding: line.last == UInt8(ascii: "\r") ? line.dropLast() : line[...], as: UTF8.self)
+  }
+
+  /// Asks at the terminal, and doesn't show what is typed.
+  ///
+  /// - Returns: nil if there is no terminal.
+  package static func ask(_ prompt: String) -> String? {
+    let terminal = open("/dev/tty", O_RDWR | O_CLOEXEC)
+    guard terminal >= 0 else { return nil }
+    defer { close(terminal) }
+    var usual = termios()
+    guard tcgetattr(terminal, &usual) == 0 else { return nil }
+    var silent = usual
+    // Reads Ctrl-C as a key, because the terminal has to be restored before the process ends.
+    silent.c_lflag &= ~tcflag_t(ECHO | ISIG)
+    FileSink.write(Array(prompt.utf8), to: terminal)
+    tcsetattr(terminal, TCSAFLUSH, &silent)
+    defer {
+      tcsetattr(terminal, TCSAFLUSH, &usual)
+      FileSink.write([UInt8(ascii: "\n")], to: terminal)
+    }
+    var bytes: [UInt8] = []
+    var byte: UInt8 = 0
+    while readByte(terminal, &byte), byte != UInt8(ascii: "\n") {
+      if byte == usual.controlC {
+        tcsetattr(terminal, TCSAFLUSH, &usual)
+        raise(SIGINT)
+        return nil
+      }
+      bytes.append(byte)
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+}
+
+extension termios {
+  /// The key that interrupts a program.
+  fileprivate var controlC: UInt8 { withUnsafeBytes(of: c_cc) { $0[Int(VINTR)] } }
+}
+
+private func readByte(_ descriptor: Int32, _ byte: inout UInt8) -> Bool { read(descriptor, &byte, 1) == 1 }

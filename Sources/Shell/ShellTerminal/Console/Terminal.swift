@@ -1,0 +1,24 @@
+import Platform
+
+/// The terminal on which the process was started, if any.
+package struct Terminal {
+  /// True if a person types the input.
+  package let isInputTerminal: Bool
+  /// True if a person reads the results.
+  package let isOutputTerminal: Bool
+  /// True if the terminal supports colours, and NO_COLOR isn't set.
+  package let isColored: Bool
+
+  package init(environment: [String: String]) {
+    let isDumb = environment["TERM"].map { $0 == "dumb" || $0.isEmpty } ?? true
+    isInputTerminal = isatty(STDIN_FILENO) == 1
+    isOutputTerminal = isatty(STDOUT_FILENO) == 1
+    isColored = isOutputTerminal && !isDumb && environment["NO_COLOR"]?.isEmpty ?? true
+  }
+  /// The current size of the terminal; nil if the output isn't one.
+  package static var size: (columns: Int, rows: Int)? {
+    var size = winsize()
+    guard ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0, size.ws_row > 1 else { return nil }
+    return (Int(size.ws_col), Int(size.ws_row))
+  }
+}
