@@ -33,7 +33,7 @@ _etch() {
   esac
   case $first,$second in
     ,)
-      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --data-dir --from-snapshot --version --nodes --listen $everywhere"
+      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --version --nodes --listen $everywhere"
       else _etch_words 'get put del txn edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
       return ;;
     lease,) _etch_words 'grant revoke timetolive list of keep-alive'; return ;;
@@ -59,17 +59,17 @@ _etch() {
     del,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --from-key --prev-kv --range --dry-run --yes $everywhere"; fi ;;
     txn,*)
-      if [[ $current == -* ]]; then _etch_words "--interactive $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--interactive --dry-run --yes $everywhere"; fi ;;
     edit,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     cp,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes $everywhere"; fi ;;
     mv,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes $everywhere"; fi ;;
     export,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     import,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     browse,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     ls,*)
@@ -87,7 +87,7 @@ _etch() {
     diff,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --keys-only $everywhere"; fi ;;
     revert,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --rev --dry-run $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --rev --dry-run --yes $everywhere"; fi ;;
     watch,*)
       if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify $everywhere"; fi ;;
     await,*)
@@ -95,7 +95,7 @@ _etch() {
     lease,grant)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     lease,revoke)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes $everywhere"; fi ;;
     lease,timetolive)
       if [[ $current == -* ]]; then _etch_words "--keys $everywhere"; fi ;;
     lease,list)
@@ -241,7 +241,7 @@ _etch() {
     update,*)
       if [[ $current == -* ]]; then _etch_words "--ttl $everywhere"; fi ;;
     rm,*)
-      if [[ $current == -* ]]; then _etch_words "--recursive --with-value --with-index --yes $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--recursive --with-value --with-index --dry-run --yes $everywhere"; fi ;;
     mkdir,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     rmdir,*)

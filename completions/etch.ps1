@@ -29,24 +29,25 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   } elseif ($current.StartsWith('-')) {
     '--write-out --hex --command-timeout --help --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
     switch -CaseSensitive ($first, "$first $second") {
-      '' { '--file --command --keep-going --data-dir --from-snapshot --version --nodes --listen' }
+      '' { '--file --command --keep-going --readonly --data-dir --from-snapshot --version --nodes --listen' }
       'serve' { '--config-file --version --name --data-dir --wal-dir --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-txn-ops --max-request-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --socket-reuse-port --raft-read-timeout --raft-write-timeout --initial-advertise-peer-urls --initial-cluster --initial-cluster-state --initial-cluster-token --advertise-client-urls --strict-reconfig-check --max-learners --pre-vote --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-cert-auth --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --auto-tls --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-client-cert-auth --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-auto-tls --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --enable-grpc-gateway --logger --log-outputs --log-level --log-format --enable-log-rotation --log-rotation-config-json --feature-gates --experimental-initial-corrupt-check --experimental-corrupt-check-time --experimental-compact-hash-check-enabled --experimental-compact-hash-check-time --experimental-enable-lease-checkpoint --experimental-peer-skip-client-san-verification --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --force-new-cluster --debug --log-output' }
       'get' { '--prefix --from-key --rev --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream' }
       'put' { '--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev' }
       'del' { '--prefix --from-key --prev-kv --range --dry-run --yes' }
-      'txn' { '--interactive' }
-      'cp' { '--prefix --if-rev' }
-      'mv' { '--prefix --if-rev' }
-      'import' { '--dry-run' }
+      'txn' { '--interactive --dry-run --yes' }
+      'cp' { '--prefix --if-rev --dry-run --yes' }
+      'mv' { '--prefix --if-rev --dry-run --yes' }
+      'import' { '--dry-run --yes' }
       'ls' { '--recursive --long' }
       'tree' { '--depth' }
       'grep' { '--ignore-case --keys-only' }
       'du' { '--count-only' }
       'log' { '--prefix --limit' }
       'diff' { '--prefix --keys-only' }
-      'revert' { '--prefix --rev --dry-run' }
+      'revert' { '--prefix --rev --dry-run --yes' }
       'watch' { '--interactive --prefix --rev --prev-kv --progress-notify' }
       'await' { '--prefix --count --timeout --rev' }
+      'lease revoke' { '--dry-run --yes' }
       'lease timetolive' { '--keys' }
       'lease list' { '--long' }
       'lease keep-alive' { '--once' }
@@ -86,7 +87,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'set' { '--ttl --swap-with-value --swap-with-index' }
       'mk' { '--ttl' }
       'update' { '--ttl' }
-      'rm' { '--recursive --with-value --with-index --yes' }
+      'rm' { '--recursive --with-value --with-index --dry-run --yes' }
     }
   } elseif (-not $second) {
     switch -CaseSensitive ($first) {

@@ -70,7 +70,7 @@ struct BrowseTerminalTests {
     #expect(piped.status == 4 && piped.errorText.contains("remedy: `ls` and `tree` print the keys"))
     let home = TemporaryFolder()
     let dumb = try PromptTests.start(home: home, environment: ["TERM": "dumb"])
-    try dumb.wait(for: "etch> ")
+    try dumb.wait(for: "etch:memory> ")
     dumb.type("browse\n")
     try dumb.wait(for: "browse needs a terminal that can move its cursor")
   }

@@ -157,7 +157,7 @@ struct BrowserTests {
     #expect(screen.lines.contains { $0.hasSuffix("│ +three") })
     await screen.type("j")
     #expect(screen.lines.contains { $0.hasSuffix("│ -two") } && screen.lines.contains { $0.hasSuffix("│ +2") })
-    #expect(screen.text.contains("the key was created here"))
+    #expect(screen.text.contains("created here; `log` looks further"))
     _ = try await etcd.compact(.with { $0.revision = 4 })
     await screen.type("qh")
     #expect(screen.text.contains("older revisions were compacted"))
@@ -250,7 +250,7 @@ struct BrowserTests {
       let etcd = StubEtcd(keys: names.flatMap { name in (0..<count).map { "/registry/\(name)/\(100_000 + $0)" } })
       let screen = try await BrowsedScreen("/registry", of: CapturedSession(etcd).session)
       #expect(screen.browser.rows.count == names.count)
-      await screen.type("\r \u{6}G/7\r")
+      await screen.type("\r \u{6}/7\r")
       #expect(screen.browser.level.prefix == "/registry/configmaps/".data)
       return etcd.asked
     }

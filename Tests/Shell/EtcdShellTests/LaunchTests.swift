@@ -244,7 +244,9 @@ struct LaunchTests {
       "context prod --endpoints a:1 --readonly --color red\ncontext dev --endpoints b:1\n", to: ".etchrc")
     let launch = try Self.launch("--context prod", ["HOME": home.path])
     #expect(launch.settings.isReadOnly)
-    #expect(try !Self.launch("--context prod --endpoints c:1", ["HOME": home.path]).settings.isReadOnly)
+    #expect(try Self.launch("--context prod --endpoints c:1", ["HOME": home.path]).settings.isReadOnly)
+    #expect(try !Self.launch("--context dev", ["HOME": home.path]).settings.isReadOnly)
+    #expect(try Self.launch("--context dev --readonly", ["HOME": home.path]).settings.isReadOnly)
     #expect(try launch.connection.open(Console(sink: CapturedSession.Sink())).style == "1;97;41")
 
     let session = Session(

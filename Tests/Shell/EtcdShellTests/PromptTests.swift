@@ -30,6 +30,8 @@ struct PromptTests {
     try terminal.wait(for: "no key nothing")
     try terminal.wait(for: "etch:memory")
     terminal.type("\u{4}")
+    try terminal.wait(for: "this loses the in-memory node and its 1 key. exit? [y/N] ")
+    terminal.type("\u{4}")
     #expect(try terminal.waitForExit() == 0)
     #expect(terminal.isCooked)
   }
@@ -91,7 +93,7 @@ struct PromptTests {
     terminal.type("unwatch 1\recho 'do''ne'\r")
     try terminal.wait(for: "done\r\n")
     try terminal.wait(for: "etch:memory")
-    terminal.type("\u{4}")
+    terminal.type("exit\r")
     #expect(try terminal.waitForExit() == 0)
   }
 
@@ -321,7 +323,7 @@ struct PromptTests {
     #expect(!colourless.output.contains("\u{1b}[1;3"))
 
     let dumb = try Self.start(home: home, environment: ["TERM": "dumb"])
-    try dumb.wait(for: "etch> ")
+    try dumb.wait(for: "etch:memory> ")
     dumb.type("put a 1\n")
     try dumb.wait(for: "OK")
     dumb.type("get nothing\nget a --print-value-only\n")
@@ -333,7 +335,7 @@ struct PromptTests {
       dumb.type("\(line)\n")
       try dumb.wait(for: output)
       dumb.type("\u{3}")
-      try dumb.wait(for: "etch> ")
+      try dumb.wait(for: "etch:memory> ")
     }
     dumb.type("\u{4}")
     #expect(try dumb.waitForExit() == 0)
@@ -345,16 +347,16 @@ struct PromptTests {
   func interruptPlain() throws {
     let home = TemporaryFolder()
     let terminal = try Self.start(home: home, environment: ["TERM": "dumb"])
-    try terminal.wait(for: "etch> ")
+    try terminal.wait(for: "etch:memory> ")
     terminal.type("put a 1\n")
     try terminal.wait(for: "OK")
-    try terminal.wait(for: "etch> ")
+    try terminal.wait(for: "etch:memory> ")
     // Each interrupt is awaited. One that is still on its way would cancel the next command.
     for (unfinished, shown) in [("put a 2", "a 2"), ("put a 'open\nquote", "> "), ("", nil), ("", nil)] {
       terminal.type(unfinished)
       if let shown { try terminal.wait(for: shown) }
       terminal.type("\u{3}")
-      try terminal.wait(for: "etch> ")
+      try terminal.wait(for: "etch:memory> ")
     }
     terminal.type("get a --print-value-only\n")
     try terminal.wait(for: "1\r\n")

@@ -16,7 +16,7 @@ struct PromptWritingTests {
       try terminal.wait(for: answer)
     }
     for key in 1...6 { try type("put /a/\(key) here", until: "OK") }
-    try type("del --prefix /a/", until: "/a/1\r\n/a/2\r\n/a/3\r\n/a/4\r\n/a/5\r\n… and 1 more\r\n")
+    try type("del --prefix /a/", until: "- /a/1\r\n- /a/2\r\n- /a/3\r\n- /a/4\r\n- /a/5\r\n- … and 1 more\r\n")
     try terminal.wait(for: "delete 6 keys? [y/N] ")
     terminal.type("\r")
     try type("get /a/6", until: "here\r\n")
@@ -34,7 +34,7 @@ struct PromptWritingTests {
     let home = TemporaryFolder()
     let terminal = try PromptTests.start(home: home, environment: ["NO_COLOR": "1"])
     terminal.type("put /app 1\rput /app/port 2\rput /apple 3\rrm -r /app\r")
-    try terminal.wait(for: "/app\r\n/app/port\r\n")
+    try terminal.wait(for: "- /app\r\n- /app/port\r\n")
     try terminal.wait(for: "delete 2 keys? [y/N] ")
     terminal.type("y\r")
     try terminal.wait(for: "etch:memory")

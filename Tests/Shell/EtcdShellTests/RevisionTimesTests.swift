@@ -25,7 +25,7 @@ struct RevisionTimesTests {
 
   @Test(
     "The newest revision at a time is known, with a doubt if nothing was heard then",
-    arguments: [(-1, nil, nil), (0, 7, nil), (1, 7, nil), (2, 9, nil), (60, 9, nil), (600, 9, 3), (9000, 41, 1801)]
+    arguments: [(-1, nil, nil), (0, 7, nil), (1, 7, nil), (2, 9, nil), (8, 9, nil), (60, 9, 3), (9000, 41, 1801)]
       as [(Int, Int64?, Int?)])
   func revision(second: Int, revision: Int64?, lastSeen: Int?) {
     let found = Self.times.revision(at: Self.after(second))

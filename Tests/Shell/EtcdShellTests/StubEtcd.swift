@@ -140,7 +140,8 @@ final class CapturedSession: Sendable {
 
   init(
     _ etcd: any Etcd, lab: (any Lab)? = nil, mode: Session.Mode = .script, isTerminal: Bool = false,
-    program: ProgramName = .etch, input: any LineInput = NoInput(), isRemote: Bool = false
+    program: ProgramName = .etch, input: any LineInput = NoInput(), isRemote: Bool = false,
+    connection: Connection = Connection()
   ) {
     let console = Console(sink: sink, isTerminal: isTerminal)
     var node = Session.Node(etcd: etcd, name: isRemote ? "remote" : "memory", isEmbedded: !isRemote)
@@ -148,7 +149,7 @@ final class CapturedSession: Sendable {
     node.lab = lab
     session = Session(
       node: node, console: console, input: input, mode: mode, table: .standard, program: program,
-      localNodes: .forTests
+      localNodes: .forTests, connection: connection
     ) { connection in try connection.open(console) }
   }
 

@@ -166,7 +166,7 @@ struct TimeTravelTests {
   @Test(
     "A revert uses one revision if it fits into a transaction, and otherwise reports that it used several",
     arguments: [
-      (128, 131, ""), (301, 306, "in revisions 304 to 306, since they did not fit into one transaction\n"),
+      (128, 131, ""), (301, 306, "written in revisions 304 to 306, since the keys did not fit into one transaction\n"),
     ])
   func large(count: Int, revision: Int, note: String) async throws {
     let shell = Shell()
@@ -241,7 +241,7 @@ struct TimeTravelTests {
     _ = try await shell.run("put /k/1 1\nput /k/2 2\nput /k/3 \(large)")
     if done == "reverted" { _ = try await shell.run("del --prefix /k/") }
     let error = await #expect(throws: ShellError.self) { try await shell.run(line) }
-    #expect(error?.cause?.hasSuffix("2 keys had been \(done)") == true, "\(String(describing: error))")
+    #expect(error?.cause?.contains("2 keys had been \(done)") == true, "\(String(describing: error))")
     await shell.captured.session.end()
   }
 

@@ -30,34 +30,48 @@ struct UndoTests {
     }
   }
 
-  @Test("It takes back a put, a deletion, a move and a transaction, and a second one takes back the first")
+  @Test("It takes back a put, a deletion, a move and a transaction, and each further undo one more")
   func restores() async throws {
     try await run("put /a 1", "put /b 2")
-    for line in ["put /a 9", "put /new 9", "del --prefix /", "mv /a /c", "txn if mod(/a) > 0 then put /a 9 ; del /b"] {
-      let before = try await pairs()
+    let lines = ["put /a 9", "put /new 9", "mv /a /c", "txn if mod(/c) > 0 then put /c 8 ; del /b", "del --prefix /"]
+    var states: [[String]] = []
+    for line in lines {
+      states.append(try await pairs())
       try await run(line)
-      let after = try await pairs()
-      #expect(after != before)
+    }
+    for (line, before) in zip(lines, states).reversed() {
       try await run("undo")
       #expect(try await pairs() == before, "\(line)")
-      try await run("undo")
-      #expect(try await pairs() == after, "\(line)")
-      try await run("undo")
     }
+    captured.session.console.flush()
+    #expect(captured.sink.output.hasSuffix("- /new\ntook back put: 1 key\n~ /a\ntook back put: 1 key\n"))
   }
 
-  @Test("The command that del prints brings back any key", arguments: ["/a", "-k", "a b"])
-  func wayBack(key: String) async throws {
-    let prompt = CapturedSession(etcd, mode: .prompt, isTerminal: true)
-    prompt.session.change { $0.isPaging = false }
-    _ = try await etcd.put(PutRequest(key, "1"))
-    for statement in try Tokenizer.statements(in: "del \(Quoting.argument(key.utf8))") {
-      try await prompt.session.run(statement)
-    }
+  @Test("It never skips over a command that it cannot take back")
+  func irreversible() async throws {
+    let lease = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (7, 600) }).id
+    try await run("put /m 1 --lease \(lease)", "put /k new", "lease revoke \(lease)")
+    let error = await #expect(throws: ShellError.self) { try await run("undo") }
+    #expect(error?.message == "lease revoke cannot be taken back")
+    #expect(try await pairs() == ["/k=new"])
+    try await run("undo --partial")
+    #expect(try await pairs() == ["/k=new"])
+    try await run("undo")
     #expect(try await pairs() == [])
-    let printed = try #require(prompt.sink.errors.split(separator: "\n").first { $0.hasSuffix(" brings it back") })
-    try await run(String(printed.dropLast(" brings it back".count)))
-    #expect(try await pairs() == ["\(key)=1"])
+  }
+
+  @Test("It does not make a key permanent whose lease has ended, and knows an expiry from a deletion")
+  func leases() async throws {
+    for id: Int64 in [7, 8] { _ = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (id, 600) }) }
+    try await run("put /t x --lease 7", "del /t")
+    _ = try await etcd.leaseRevoke(.with { $0.id = 7 })
+    var error = await #expect(throws: ShellError.self) { try await run("undo") }
+    #expect(error?.message == "the lease of /t has ended, so the key would never expire")
+    try await run("put /u old", "put /u x --lease 8")
+    _ = try await etcd.leaseRevoke(.with { $0.id = 8 })
+    error = await #expect(throws: ShellError.self) { try await run("undo") }
+    #expect(error?.message == "/u has ended with its lease since")
+    #expect(try await pairs() == [])
   }
 
   @Test("It changes nothing if another client has written a key since")
@@ -65,7 +79,7 @@ struct UndoTests {
     try await run("put /a 1", "put /b 1", "del --prefix /")
     _ = try await etcd.put(PutRequest("/b", "theirs"))
     let error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "/b was changed since by another client")
+    #expect(error?.message == "/b has been written again since")
     #expect(try await pairs() == ["/b=theirs"])
   }
 
@@ -75,7 +89,7 @@ struct UndoTests {
     _ = try await etcd.deleteRange(.with { $0.key = "/x".data })
     try await run("txn if version(/x) = 0 then del /x")
     let error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "this session has written no keys")
+    #expect(error?.message == "this session has no write to take back")
     #expect(try await pairs() == [])
   }
 
@@ -113,13 +127,16 @@ struct UndoTests {
     #expect(try await pairs() == ["/a=theirs", "/b=old"])
   }
 
-  @Test("It says when there is nothing to take back, or too much")
-  func refusals() async throws {
-    var error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "this session has written no keys")
-    for number in 0..<200 { _ = try await etcd.put(PutRequest("/a/\(number)", "1")) }
-    try await run("mv --prefix /a/ /b/")
-    error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "mv wrote too many keys for one transaction")
+  @Test("It takes back more keys than fit into a transaction, until the history is compacted")
+  func large() async throws {
+    for number in 0..<300 { _ = try await etcd.put(PutRequest("/a/\(number)", "1")) }
+    let before = try await pairs()
+    try await run("mv --prefix /a/ /b/", "del --range /b/1 /b/8", "undo", "undo")
+    #expect(try await pairs() == before)
+    try await run("put /a/1 2")
+    let revision = try await etcd.currentRevision()
+    _ = try await etcd.compact(.with { $0.revision = revision })
+    let error = await #expect(throws: ShellError.self) { try await run("undo") }
+    #expect(error?.message == "put can no longer be taken back")
   }
 }

@@ -34,6 +34,8 @@ package struct RecordedWrite: Sendable {
   package var title: String
   package var commits: [Commit] = []
   package var obstacle: Obstacle?
+  /// True if the user has stopped the command while a write was under way.
+  package var isInterrupted = false
 }
 
 /// Passes calls on, and remembers what they write, for `undo`.
@@ -79,6 +81,7 @@ package final class WriteRecorder: EtcdWrapper {
 
   private func noted(_ error: EtcdError) -> EtcdError {
     if !error.isRefusal { record.withLock { $0.obstacle = .unknownOutcome } }
+    if error.code == .cancelled { record.withLock { $0.isInterrupted = true } }
     return error
   }
 

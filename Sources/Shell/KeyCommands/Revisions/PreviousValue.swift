@@ -6,21 +6,22 @@ import ShellLanguage
 import ShellOutput
 
 extension Invocation {
-  /// The last revision with the value that a key had before its present state.
+  /// The revision that wrote the value that a key had before its present state, or if that one is compacted, the last with
+  /// this value.
   ///
   /// - Parameter now: the revision of the present state.
   func revisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
+    let last = try await lastRevisionOfPreviousValue(of: key, at: now)
+    guard let previous = try await etcd.readablePair(key, at: last) else {
+      throw ShellError("the previous value of \(Quoting.quoted(key)) has been compacted away", at: words.first)
+    }
+    return try await etcd.readablePair(key, at: previous.modRevision)?.modRevision ?? last
+  }
+
+  private func lastRevisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
     let name = Quoting.quoted(key)
     let present = try await etcd.pairs(of: [key], at: now)[key]
-    if let present, present.version > 1 {
-      do throws(EtcdError) {
-        _ = try await etcd.pairs(of: [key], at: present.modRevision - 1)
-      } catch {
-        guard error.isCompacted else { throw error }
-        throw ShellError("the previous value of \(name) has been compacted away", at: words.first)
-      }
-      return present.modRevision - 1
-    }
+    if let present, present.version > 1 { return present.modRevision - 1 }
     // Only the history knows the values before a deletion.
     var deletion: Int64?
     let extent = try await KeyHistory(range: KeyRange(key: key), etcd: etcd, last: now).read { entry in
@@ -37,6 +38,18 @@ extension Invocation {
       "\(name) has no previous value"
         + (extent.compacted > 0 ? " since the compaction at revision \(extent.compacted)" : ""),
       cause: "it was created in revision \(present.createRevision)", status: ExitStatus.badFeature, at: words.first)
+  }
+}
+
+extension Etcd {
+  /// Nil if the revision is compacted.
+  fileprivate func readablePair(_ key: Data, at revision: Int64) async throws(EtcdError) -> KeyValue? {
+    do throws(EtcdError) {
+      return try await pairs(of: [key], at: revision)[key]
+    } catch {
+      guard error.isCompacted else { throw error }
+      return nil
+    }
   }
 }
 

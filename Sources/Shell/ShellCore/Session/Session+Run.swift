@@ -124,6 +124,10 @@ extension Session {
     }
     let took = ContinuousClock.now - start
     await page?.end()
+    // Ctrl-C is the usual end of a command that waits, such as for a lock.
+    if effects.isDisjoint(with: [.keepsRunning, .runsPrograms]), recorder?.write?.isInterrupted == true {
+      console.writeErrorLine("\nthe write was under way, and may have been applied")
+    }
     if settings.showsTiming { failure = console.showTime(took, after: failure) }
     if let failure { throw failure }
   }
