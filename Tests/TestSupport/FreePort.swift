@@ -24,6 +24,16 @@ public enum FreePort {
       }
     }
   }
+
+  static func isListening(_ port: UInt16) -> Bool {
+    guard let socket = SilentListener.bind(0) else { return false }
+    defer { close(socket) }
+    return withUnsafePointer(to: SilentListener.loopback(port)) {
+      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        connect(socket, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
+      }
+    }
+  }
 }
 
 /// A socket that listens on 127.0.0.1 and never accepts: clients can connect but get no answer.
@@ -60,7 +70,7 @@ public final class SilentListener: Sendable {
     return nil
   }
 
-  private static func loopback(_ port: UInt16) -> sockaddr_in {
+  fileprivate static func loopback(_ port: UInt16) -> sockaddr_in {
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_port = port.bigEndian

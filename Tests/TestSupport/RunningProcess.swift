@@ -49,8 +49,12 @@ struct RunningProcess: Sendable {
 
   /// Waits until the log reports that the server is ready to serve clients.
   func waitUntilServing() async throws {
+    try await wait { Self.log(in: folder).contains("ready to serve client requests") }
+  }
+
+  func wait(until isServing: () -> Bool) async throws {
     let deadline = ContinuousClock.now + .seconds(60)
-    while !Self.log(in: folder).contains("ready to serve client requests") {
+    while !isServing() {
       guard isRunning else { throw failure("ended while starting") }
       guard ContinuousClock.now < deadline else { throw failure("doesn't serve clients after 60 s") }
       try await Task.sleep(for: .milliseconds(5))
