@@ -24,9 +24,8 @@ import Testing
     }
     _ = stateMachine.apply(entries[..<2])
     #expect(stateMachine.apply(entries[...]).results.count == 3)
-    let (position, revision) = stateMachine.core.withLock { ($0.position, $0.state.store.revision) }
-    #expect(position == LogPosition(index: 3, term: 1))
-    #expect(revision == 4)
+    #expect(stateMachine.position == LogPosition(index: 3, term: 1))
+    #expect(stateMachine.revision == 4)
   }
 
   @Test("Only a leader looks for expired leases, and schedules each look once")

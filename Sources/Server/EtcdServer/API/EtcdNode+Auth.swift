@@ -15,9 +15,7 @@ extension EtcdNode {
     let hash: Data
     let revision: UInt64
     do throws(EtcdError) {
-      (hash, revision) = try stateMachine.core.withLock { core throws(EtcdError) in
-        (try core.state.access.passwordHash(of: request.name), core.state.access.revision)
-      }
+      (hash, revision) = try stateMachine.passwordHash(of: request.name)
     } catch {
       stateMachine.credentials.noteRefusal(of: request.name, error)
       return then(.failure(error))
@@ -44,7 +42,7 @@ extension EtcdNode {
   ) {
     guard case .success(let response) = result else { return then(result) }
     // The password may have been changed since it was checked.
-    if stateMachine.core.withLock({ $0.state.access.revision }) != revision {
+    if stateMachine.authRevision != revision {
       return authenticate(request, by: .anonymous, then: then)
     }
     guard case .web(let tokens) = stateMachine.credentials.tokens else { return then(result) }
@@ -134,14 +132,14 @@ extension EtcdNode {
     _ request: AuthStatusRequest, by caller: Caller, then: @escaping Completion<AuthStatusResponse>
   ) {
     whenCurrent(or: then) { [self] in
-      answer(then) { core throws(EtcdError) in try core.state.authStatus(by: caller) }
+      answer(then) { () throws(EtcdError) in try stateMachine.authStatus(by: caller) }
     }
   }
 
   public func userGet(_ request: AuthUserGetRequest, by caller: Caller, then: @escaping Completion<AuthUserGetResponse>)
   {
     whenCurrent(or: then) { [self] in
-      answer(then) { core throws(EtcdError) in try core.state.userGet(request, by: caller) }
+      answer(then) { () throws(EtcdError) in try stateMachine.userGet(request, by: caller) }
     }
   }
 
@@ -156,7 +154,7 @@ extension EtcdNode {
   public func roleGet(_ request: AuthRoleGetRequest, by caller: Caller, then: @escaping Completion<AuthRoleGetResponse>)
   {
     whenCurrent(or: then) { [self] in
-      answer(then) { core throws(EtcdError) in try core.state.roleGet(request, by: caller) }
+      answer(then) { () throws(EtcdError) in try stateMachine.roleGet(request, by: caller) }
     }
   }
 
@@ -169,11 +167,6 @@ extension EtcdNode {
   }
 
   // MARK: Helpers
-
-  /// Checks the permissions that etcd checks before a command goes into the log.
-  func admit(_ command: LogCommand, by caller: Caller) throws(EtcdError) {
-    try stateMachine.core.withLock { core throws(EtcdError) in try core.state.admit(command, by: caller) }
-  }
 
   private func change<Response: ResponseWithHeader>(
     _ command: LogCommand, by caller: Caller, _ response: Response, _ then: @escaping Completion<Response>

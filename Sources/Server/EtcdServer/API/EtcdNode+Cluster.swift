@@ -59,7 +59,7 @@ extension EtcdNode {
       return then(.failure(error))
     }
     // etcd 3.5 omits this, and then treats a learner as a voter.
-    member.isLearner = stateMachine.core.withLock { $0.state.membership[request.id]?.isLearner ?? false }
+    member.isLearner = stateMachine.membership[request.id]?.isLearner ?? false
     change(.init(updating: member), by: caller, then: then) { state, _ throws(EtcdError) in
       try state.checkAdministrator(caller)
     } response: { members in

@@ -16,7 +16,7 @@ extension EtcdNode {
     }
     whenCurrent(isStaleFine: request.serializable, or: then) { [self] in
       if request.isShort {
-        answer(then) { core throws(EtcdError) in try core.state.range(request, by: caller) }
+        answer(then) { () throws(EtcdError) in try stateMachine.range(request, by: caller) }
       } else {
         answerInBackground(then) { state throws(EtcdError) in try state.range(request, by: caller) }
       }
@@ -71,7 +71,9 @@ extension EtcdNode {
 
   /// Compacts the history. With `physical`, the response comes after the compacted revisions have been removed.
   public func compact(_ request: CompactionRequest, by caller: Caller, then: @escaping Completion<CompactionResponse>) {
-    do throws(EtcdError) { try admit(.compaction(request), by: caller) } catch { return then(.failure(error)) }
+    do throws(EtcdError) { try stateMachine.admit(.compaction(request), by: caller) } catch {
+      return then(.failure(error))
+    }
     propose(.compaction(request), by: caller) { [self] result in
       let answer: @Sendable () -> Void = { [self] in
         then(

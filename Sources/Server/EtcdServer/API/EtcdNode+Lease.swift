@@ -8,7 +8,9 @@ extension EtcdNode {
   ) {
     var request = request
     if request.id == 0 { request.id = Int64(nextID()) }
-    do throws(EtcdError) { try admit(.leaseGrant(request), by: caller) } catch { return then(.failure(error)) }
+    do throws(EtcdError) { try stateMachine.admit(.leaseGrant(request), by: caller) } catch {
+      return then(.failure(error))
+    }
     propose(.leaseGrant(request), by: caller, then: then) {
       if case .leaseGrant(let response) = $0 { response } else { nil }
     }
@@ -17,7 +19,9 @@ extension EtcdNode {
   public func leaseRevoke(
     _ request: LeaseRevokeRequest, by caller: Caller, then: @escaping Completion<LeaseRevokeResponse>
   ) {
-    do throws(EtcdError) { try admit(.leaseRevoke(request), by: caller) } catch { return then(.failure(error)) }
+    do throws(EtcdError) { try stateMachine.admit(.leaseRevoke(request), by: caller) } catch {
+      return then(.failure(error))
+    }
     propose(.leaseRevoke(request), by: caller, then: then) {
       if case .leaseRevoke(let response) = $0 { response } else { nil }
     }
@@ -28,9 +32,7 @@ extension EtcdNode {
     _ request: LeaseKeepAliveRequest, by caller: Caller, then: @escaping Completion<LeaseKeepAliveResponse>
   ) {
     do throws(EtcdError) {
-      try stateMachine.core.withLock { core throws(EtcdError) in
-        try core.state.checkLeaseRenewal(request.id, by: caller)
-      }
+      try stateMachine.checkLeaseRenewal(request.id, by: caller)
     } catch {
       return then(.failure(error))
     }
@@ -45,24 +47,10 @@ extension EtcdNode {
 
   /// - Parameter response: complete but for the time to live.
   private func renew(_ response: LeaseKeepAliveResponse, then: @escaping Completion<LeaseKeepAliveResponse>) {
-    let (id, now, term) = (response.id, now, term.load(ordering: .relaxed))
-    let renewal: StateMachine.Core.Renewal?
+    let (id, term) = (response.id, term.load(ordering: .relaxed))
+    let renewal: StateMachine.Renewal
     do throws(EtcdError) {
-      renewal = try stateMachine.core.withLock { core throws(EtcdError) in
-        if core.isClosed { throw .stopped }
-        if !core.isPrimary { return nil }
-        let renewal = core.renew(id, now: now)
-        if case .checkpointing = renewal {
-          core.awaitingCheckpoint[id]?.append(Waker { [weak self] in self?.renew(response, then: then) })
-        }
-        if case .expired = renewal {
-          // While this alarm is raised, leases can't be revoked.
-          if core.state.alarms.contains(.corrupt) { throw .corrupt }
-          // A client that learns that its lease is gone must not find its keys.
-          core.awaitingRevocation[id, default: []].append(Waker { [weak self] in self?.renew(response, then: then) })
-        }
-        return renewal
-      }
+      renewal = try stateMachine.renewLease(id, retry: Waker { [weak self] in self?.renew(response, then: then) })
     } catch {
       return then(.failure(error))
     }
@@ -72,7 +60,7 @@ extension EtcdNode {
       return response
     }
     switch renewal {
-    case .expired, .checkpointing: break
+    case .postponed: break
     case .gone: then(.success(respond(0)))
     case .renewed(let grant):
       metrics.leasesRenewed.add()
@@ -84,7 +72,7 @@ extension EtcdNode {
       var request = LeaseCheckpointRequest()
       request.checkpoints = [checkpoint]
       propose(.leaseCheckpoint(request), by: .root, leadingIn: term) { then($0.map { _ in response }) }
-    case nil:
+    case .notPrimary:
       askLeader(.renewLease(id), then: { then($0.whereLeaseIsGone(respond(0))) }) {
         if case .leaseRenewed(let timeToLive) = $0 { respond(timeToLive) } else { nil }
       }
@@ -95,14 +83,12 @@ extension EtcdNode {
     _ request: LeaseTimeToLiveRequest, by caller: Caller, then: @escaping Completion<LeaseTimeToLiveResponse>
   ) {
     do throws(EtcdError) {
-      try stateMachine.core.withLock { core throws(EtcdError) in try core.state.checkTimeToLive(request, by: caller) }
+      try stateMachine.checkTimeToLive(request, by: caller)
     } catch {
       return then(.failure(error))
     }
     whenLeaseKnown(of: request.id, or: then) { [self] in
-      let now = now
-      let known = stateMachine.core.withLock { core in core.isPrimary ? core.timeToLive(request, now: now) : nil }
-      guard var response = known else {
+      guard var response = stateMachine.timeToLive(request) else {
         var gone = LeaseTimeToLiveResponse()
         gone.id = request.id
         gone.ttl = -1
@@ -123,25 +109,16 @@ extension EtcdNode {
   private func whenLeaseKnown<Response>(
     of id: Int64, or refused: @escaping Completion<Response>, _ then: @escaping @Sendable () -> Void
   ) {
-    let (isPrimary, isKnown) = stateMachine.core.withLock { ($0.isPrimary, $0.state.leases[id] != nil) }
+    guard let isKnown = stateMachine.leaderKnowsLease(id) else { return then() }
     let isAwake = (replicator?.silence ?? .zero) <= configuration.heartbeatInterval * 3
-    if !isPrimary || isKnown && isAwake { return then() }
+    if isKnown && isAwake { return then() }
     whenCurrent(or: refused, then)
   }
 
   public func leaseLeases(
     _ request: LeaseLeasesRequest, by caller: Caller, then: Completion<LeaseLeasesResponse>
   ) {
-    answer(then) { core throws(EtcdError) in
-      try core.state.checkLeaseList(by: caller)
-      var response = LeaseLeasesResponse()
-      response.leases = core.expiry.idsByDeadline.map { id in
-        var status = LeaseStatus()
-        status.id = id
-        return status
-      }
-      return response
-    }
+    answer(then) { () throws(EtcdError) in try stateMachine.leases(by: caller) }
   }
 }
 

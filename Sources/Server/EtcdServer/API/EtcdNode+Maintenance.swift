@@ -7,29 +7,25 @@ import Platform
 
 extension EtcdNode {
   public func alarm(_ request: AlarmRequest, by caller: Caller, then: @escaping Completion<AlarmResponse>) {
-    do throws(EtcdError) { try admit(.alarm(request), by: caller) } catch { return then(.failure(error)) }
+    do throws(EtcdError) { try stateMachine.admit(.alarm(request), by: caller) } catch { return then(.failure(error)) }
     propose(.alarm(request), by: caller, then: then) { if case .alarm(let response) = $0 { response } else { nil } }
   }
 
   public func status(_ request: StatusRequest, by caller: Caller, then: Completion<StatusResponse>) {
     let checkpoint = replicator?.lastCheckpoint
     let (databaseSize, raftStatus, quota) = (databaseSize, raftStatus, stateMachine.quota)
-    answer(then) { core throws(EtcdError) in
-      try core.state.checkIdentified(caller)
-      var response = StatusResponse()
+    answer(then) { () throws(EtcdError) in
+      var response = try stateMachine.status(by: caller)
       response.version = EtcdRelease.version
       response.leader = raftStatus.leader
-      response.raftIndex = max(raftStatus.committed, core.position.index)
-      response.raftAppliedIndex = core.position.index
+      response.raftIndex = max(raftStatus.committed, response.raftAppliedIndex)
       response.raftTerm = raftStatus.term
       response.isLearner = raftStatus.isLearner
       response.dbSize = databaseSize
-      response.dbSizeInUse = core.databaseSize
       // Added by etcd 3.6; older clients ignore them.
       response.storageVersion = NodeConfiguration.clusterVersion
       response.dbSizeQuota = quota.limit ?? 0
-      if raftStatus.leader == 0 { response.errors = [EtcdError.noLeader.message] }
-      response.errors += core.state.alarms.alarms.map(\.text)
+      if raftStatus.leader == 0 { response.errors.insert(EtcdError.noLeader.message, at: 0) }
       if let failure = checkpoint?.failure {
         response.errors.append(failure.cause.map { "\(failure.message): \($0)" } ?? failure.message)
       }
@@ -66,7 +62,7 @@ extension EtcdNode {
       let begun = now
       defer { metrics.hashTime.observe(now - begun) }
       try state.checkMaintenance(caller)
-      let kept = stateMachine.core.withLock { $0.compactionHashes.last { $0.revision == request.revision } }
+      let kept = stateMachine.compactionHashes.last { $0.revision == request.revision }
       if usesKept, let kept {
         return .with {
           ($0.hash, $0.compactRevision, $0.hashRevision) = (kept.hash, kept.compactedRevision, kept.revision)
@@ -130,11 +126,12 @@ extension EtcdNode {
 
   /// Refuses every downgrade. The cluster's version would stay, and members of the older release could then serve nothing.
   public func downgrade(_ request: DowngradeRequest, by caller: Caller, then: Completion<DowngradeResponse>) {
-    answer(then) { core throws(EtcdError) in
-      try core.state.checkAdministrator(caller)
+    answer(then) { () throws(EtcdError) in
+      let state = try stateMachine.snapshot()
+      try state.checkAdministrator(caller)
       switch request.action {
       case .validate, .enable:
-        try Self.checkDowngrade(to: request.version, from: core.state.membership.clusterVersion)
+        try Self.checkDowngrade(to: request.version, from: state.membership.clusterVersion)
         throw .downgradeUnsupported
       case .cancel: throw .noInflightDowngrade
       case .UNRECOGNIZED: throw EtcdError(.unknown, "etcdserver: unknown method")
@@ -153,11 +150,7 @@ extension EtcdNode {
   public func openSnapshot(by caller: Caller, then: @escaping Completion<SnapshotSender>) {
     let checkpoint: Checkpoint
     do throws(EtcdError) {
-      checkpoint = try stateMachine.core.withLock { core throws(EtcdError) in
-        if core.isClosed { throw .stopped }
-        try core.state.checkMaintenance(caller)
-        return Checkpoint(state: core.state, position: core.position)
-      }
+      checkpoint = try stateMachine.checkpoint(for: caller)
     } catch {
       return then(.failure(error))
     }
@@ -178,5 +171,5 @@ extension EtcdNode {
 
 extension AlarmMember {
   /// The alarm as etcd shows it in a status.
-  fileprivate var text: String { "memberID:\(memberID) alarm:\(alarm == .nospace ? "NOSPACE" : "CORRUPT") " }
+  var statusText: String { "memberID:\(memberID) alarm:\(alarm == .nospace ? "NOSPACE" : "CORRUPT") " }
 }

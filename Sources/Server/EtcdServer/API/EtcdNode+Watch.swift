@@ -7,7 +7,7 @@ extension EtcdNode {
   /// now, and the range must not be empty.
   public func checkWatch(_ request: WatchCreateRequest, by caller: Caller) throws(EtcdError) {
     if request.startRevision < 0 { throw .compacted }
-    try stateMachine.core.withLock { core throws(EtcdError) in try core.state.checkRead(request, by: caller) }
+    try stateMachine.checkRead(request, by: caller)
     let range = request.range
     if case .below(let end) = range.end, !range.start.lexicographicallyPrecedes(end) { throw .emptyWatchRange }
   }
@@ -20,11 +20,7 @@ extension EtcdNode {
     let interest = WatchTable.Interest(
       range: request.range, startRevision: request.startRevision, wantsPuts: !request.filters.contains(.noput),
       wantsDeletes: !request.filters.contains(.nodelete), wantsPrevious: request.prevKv)
-    let (entry, revision) = try stateMachine.core.withLock { core throws(EtcdError) -> (WatchTable.ID, Int64) in
-      if core.isClosed { throw .stopped }
-      let revision = core.state.store.revision
-      return (core.watches.open(interest, at: revision), revision)
-    }
+    let (entry, revision) = try stateMachine.openWatch(interest)
 
     var created = WatchResponse()
     created.header = header(revision: revision)

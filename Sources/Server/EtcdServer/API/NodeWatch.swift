@@ -9,9 +9,6 @@ import Synchronization
 ///
 /// A watch that isn't read costs the node next to nothing: see ``WatchTable``.
 public final class NodeWatch: Sendable {
-  /// A watch that is further behind than this reads the history from a snapshot, so that it doesn't hold the lock.
-  private static let longBacklog: Int64 = 1000
-
   private let node: EtcdNode
   fileprivate let entry: WatchTable.ID
   public let watchID: Int64
@@ -88,20 +85,10 @@ public final class NodeWatch: Sendable {
   /// Returns the next response, if there is one.
   public func poll() -> Next {
     if let next = state.withLock({ $0.takeNext() }) { return next }
-    enum Found {
-      case delivery(WatchDelivery)
-      case instead(Next)
-    }
-    let found = node.stateMachine.core.withLock { core -> Found in
-      if let delivery = core.watches.takeQueued(entry) { return .delivery(delivery) }
-      if let backlog = core.watches.backlog(entry), core.state.store.revision - backlog.from > Self.longBacklog {
-        return .instead(.behind)
-      }
-      if let delivery = core.watches.take(entry, from: core.state.store) { return .delivery(delivery) }
-      return .instead(core.isClosed ? .ended : .nothing)
-    }
-    switch found {
-    case .instead(let next): return next
+    switch node.stateMachine.pollWatch(entry) {
+    case .nothing: return .nothing
+    case .behind: return .behind
+    case .closed: return .ended
     case .delivery(let delivery) where !isFragmented:
       note(delivery, [])
       return .response(message(for: delivery))
@@ -115,14 +102,8 @@ public final class NodeWatch: Sendable {
 
   /// Reads a batch of a long history on the calling thread.
   public func replay() {
-    let (backlog, store) = node.stateMachine.core.withLock { ($0.watches.backlog(entry), $0.state.store) }
-    guard let backlog else { return }
-    let replay = WatchTable.replay(backlog.interest, from: backlog.from, in: store)
-    state.withLock { $0.isReplaying = true }
+    let delivery = node.stateMachine.replayWatch(entry) { state.withLock { $0.isReplaying = true } }
     defer { state.withLock { $0.isReplaying = false } }
-    let delivery = node.stateMachine.core.withLock { core in
-      core.watches.finishReplay(entry, replay, at: core.state.store.revision)
-    }
     if let delivery { note(delivery, messages(for: delivery)) }
   }
 
@@ -137,12 +118,7 @@ public final class NodeWatch: Sendable {
   /// Calls `action` once, on any thread, when there may be something to read; at once if there may be now.
   public func wake(_ action: @escaping @Sendable () -> Void) {
     if state.withLock({ !$0.ready.isEmpty || $0.isEnded }) { return action() }
-    let isReady = node.stateMachine.core.withLock { core in
-      if core.isClosed || core.watches.isReady(entry, at: core.state.store.revision) { return true }
-      core.wakers[entry] = Waker(action: action)
-      return false
-    }
-    if isReady { action() }
+    node.stateMachine.whenWatchIsReady(entry, Waker(action: action))
   }
 
   fileprivate var hasHandedOutAll: Bool { state.withLock { $0.ready.isEmpty && !$0.isReplaying } }
@@ -152,14 +128,12 @@ public final class NodeWatch: Sendable {
       $0.isEnded = true
       $0.ready = []
     }
-    node.stateMachine.core.withLock { $0.watches.close(entry) }
-    awaken()
+    node.stateMachine.closeWatch(entry)
   }
 
   /// Requests a response with the watch's revision. It comes after all events up to that revision.
   public func requestProgress() {
-    node.stateMachine.core.withLock { $0.watches.requestProgress(entry) }
-    awaken()
+    node.stateMachine.requestProgress(ofWatch: entry)
   }
 
   /// Requests progress whenever there were no events for a while, for as long as the watch is open.
@@ -177,11 +151,6 @@ public final class NodeWatch: Sendable {
   }
 
   // MARK: Helpers
-
-  private func awaken() {
-    let waker = node.stateMachine.core.withLock { $0.wakers.removeValue(forKey: entry) }
-    waker?()
-  }
 
   private func note(_ delivery: WatchDelivery, _ messages: [Message]) {
     state.withLock { state in
@@ -222,10 +191,7 @@ extension EtcdNode {
   /// The revision up to which all of these watches have delivered everything; nil while one of them has something to
   /// read, or begins later. A client continues after this revision when its connection breaks.
   public func revisionTold(to watches: some Collection<NodeWatch>) -> Int64? {
-    let revision = stateMachine.core.withLock { core in
-      let revision = core.state.store.revision
-      return watches.allSatisfy { core.watches.isCurrent($0.entry, at: revision) } ? revision : nil
-    }
+    let revision = stateMachine.revision(deliveredTo: watches.map(\.entry))
     // Check this last: everything that the table has handed out is in the watches by now.
     return watches.allSatisfy(\.hasHandedOutAll) ? revision : nil
   }

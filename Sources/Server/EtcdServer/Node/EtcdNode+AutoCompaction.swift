@@ -3,7 +3,6 @@ import EtcdAPI
 extension EtcdNode {
   /// Compacts the history from time to time, by the configured rule.
   func beginAutoCompaction(_ mode: AutoCompaction) {
-    let revision = stateMachine.core.withLock { $0.state.store.revision }
     guard let schedule = CompactionSchedule(mode, at: now, revision: revision) else { return }
     wait(for: schedule)
   }
@@ -16,8 +15,7 @@ extension EtcdNode {
 
   private func follow(_ schedule: CompactionSchedule) {
     var schedule = schedule
-    let (revision, isClosed) = stateMachine.core.withLock { ($0.state.store.revision, $0.isClosed) }
-    if isClosed { return }
+    if stateMachine.isClosed { return }
     guard let target = schedule.due(at: now, revision: revision) else { return wait(for: schedule) }
     logger.info("starting auto compaction", metadata: ["revision": "\(target)"])
     let begun = now

@@ -71,7 +71,7 @@ extension EtcdNode {
 
   /// Refuses a node that has other members, but no network.
   private func checkReachability() throws(EtcdError) {
-    let members = stateMachine.core.withLock { $0.state.membership.members }
+    let members = stateMachine.membership.members
     guard links == nil, members.map(\.id) != [memberID] else { return }
     throw EtcdError(
       .failedPrecondition, "etcdserver: the folder belongs to a cluster of several members",
@@ -157,8 +157,8 @@ extension EtcdNode {
 
   /// Starts everything that runs in the background.
   private func beginDuties() {
-    if let expiry = stateMachine.core.withLock({ $0.expiryToSchedule() }) { scheduleExpiry(at: expiry) }
-    if stateMachine.core.withLock({ $0.beginSweep() }) { stateMachine.sweep() }
+    if let expiry = stateMachine.expiryToSchedule() { scheduleExpiry(at: expiry) }
+    stateMachine.resumeSweep()
     beginLeaseCheckpoints()
     beginAutoCompaction(configuration.autoCompaction)
     if links != nil {
@@ -172,7 +172,7 @@ extension EtcdNode {
   /// Drives Raft's clock for as long as the node runs.
   private func tick() {
     runtime.after(configuration.heartbeatInterval) { [weak self] in
-      guard let self, !stateMachine.core.withLock({ $0.isClosed }) else { return }
+      guard let self, !stateMachine.isClosed else { return }
       replicator?.tick()
       tick()
     }

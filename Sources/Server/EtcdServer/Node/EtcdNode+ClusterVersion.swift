@@ -22,9 +22,8 @@ extension EtcdNode {
   }
 
   private func askForVersions(awaitingAllUntil deadline: Duration) {
-    let (others, current) = stateMachine.core.withLock { core in
-      (core.state.membership.members.map(\.id).filter { $0 != memberID }, core.state.membership.clusterVersion)
-    }
+    let membership = stateMachine.membership
+    let (others, current) = (membership.members.map(\.id).filter { $0 != memberID }, membership.clusterVersion)
     let own = MinorVersion(NodeConfiguration.clusterVersion)!
     guard let links, !others.isEmpty else {
       // A sole member doesn't raise an existing version: etcd 3.4 can then still open a folder that it wrote.
@@ -42,7 +41,7 @@ extension EtcdNode {
       // A restarted leader finds the version that was set while members were missing.
       let isUndecided = current.isEmpty || MinorVersion(current) == Self.undecidedVersion
       if isUndecided && !known.contains(where: { $0 < .etcd35 }) {
-        stateMachine.core.withLock { $0.excludesEtcd34 = true }
+        stateMachine.excludeEtcd34()
       }
       setClusterVersion(areAllKnown ? known.reduce(own, min) : Self.undecidedVersion, over: current)
       askForVersions(after: Self.versionInterval, awaitingAllUntil: deadline)
@@ -61,7 +60,7 @@ extension EtcdNode {
   private func askForVersions(after pause: Duration, awaitingAllUntil deadline: Duration) {
     runtime.after(pause) { [weak self] in
       guard let self else { return }
-      if raftStatus.role == .leader && !stateMachine.core.withLock({ $0.isClosed }) {
+      if raftStatus.role == .leader && !stateMachine.isClosed {
         return askForVersions(awaitingAllUntil: deadline)
       }
       duties.withLock { $0.isDecidingVersion = false }
@@ -81,7 +80,7 @@ extension StateMachine {
   /// False once this member knows that none of the others runs etcd 3.4.
   /// - Parameter command: may set the cluster's version, after every member has reported its own.
   func mayHaveEtcd34(with command: LogCommand? = nil) -> Bool {
-    let (membership, excludesEtcd34) = core.withLock { ($0.state.membership, $0.excludesEtcd34) }
+    let (membership, excludesEtcd34) = versionFacts
     if excludesEtcd34 { return false }
     let version = if case .clusterVersion(let request)? = command { request.ver } else { membership.clusterVersion }
     guard let version = MinorVersion(version) else { return membership.members.map(\.id) != [memberID] }

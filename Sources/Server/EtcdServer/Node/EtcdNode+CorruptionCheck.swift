@@ -42,7 +42,7 @@ extension EtcdNode {
   /// Compares the newest hash of a compacted revision that all other members have, too.
   private func checkCompactions() {
     let checked = duties.withLock { $0.checkedCompaction }
-    let hashes = stateMachine.core.withLock { $0.compactionHashes.filter { $0.revision > checked } }
+    let hashes = stateMachine.compactionHashes.filter { $0.revision > checked }
     checkNewest(of: hashes[...])
   }
 
@@ -53,7 +53,7 @@ extension EtcdNode {
       let comparable = others.filter { $0.hash.compactRevision == own.compactedRevision }
       if comparable.contains(where: { $0.hash.hash != own.hash }) {
         raiseCorruption(own: own.hash, comparable, at: own.revision)
-      } else if comparable.count == stateMachine.core.withLock({ $0.state.membership.members.count }) - 1 {
+      } else if comparable.count == stateMachine.membership.members.count - 1 {
         duties.withLock { $0.checkedCompaction = own.revision }
       } else {
         checkNewest(of: hashes.dropLast())
@@ -76,9 +76,7 @@ extension EtcdNode {
 
   private func compare(_ own: HashKVResponse, with others: Hashes) {
     guard raftStatus.role == .leader else { return }
-    let (revision, compacted) = stateMachine.core.withLock {
-      ($0.state.store.revision, $0.state.store.compactedRevision)
-    }
+    let (revision, compacted) = stateMachine.revisions
     let comparable = others.filter { $0.hash.compactRevision == own.compactRevision }
     // No member can be ahead of the leader.
     let ahead = others.filter { $0.hash.header.revision > revision || $0.hash.compactRevision > compacted }
@@ -106,7 +104,7 @@ extension EtcdNode {
 
   /// - Parameter then: receives the hashes of the members that answered.
   private func askForHashes(at revision: Int64, then: @escaping @Sendable (Hashes) -> Void) {
-    let others = stateMachine.core.withLock { $0.state.membership.members.map(\.id).filter { $0 != memberID } }
+    let others = stateMachine.membership.members.map(\.id).filter { $0 != memberID }
     guard let links, !others.isEmpty else { return then([]) }
     let answers = AnswerCollector<(member: UInt64, hash: HashKVResponse)?>(count: others.count) {
       then($0.compactMap { $0 })

@@ -20,7 +20,7 @@ extension EtcdNode {
   /// The member's view of its cluster.
   public var raftStatus: RaftStatus {
     if let replicator { return replicator.raftStatus }
-    let position = stateMachine.core.withLock { $0.position }
+    let position = stateMachine.position
     return RaftStatus(
       role: .leader, isLearner: false, term: position.term, leader: memberID, committed: position.index,
       applied: position.index, lastIndex: position.index, commitsAlone: true, progress: [])
@@ -40,22 +40,11 @@ extension EtcdNode {
   /// Takes over the duties of a leader, or gives them up.
   private func follow(from before: RaftStatus, to now: RaftStatus) {
     let isPrimary = now.role == .leader
-    if before.commitsAlone != now.commitsAlone { stateMachine.core.withLock { $0.commitsAlone = now.commitsAlone } }
+    if before.commitsAlone != now.commitsAlone { stateMachine.commitsAlone = now.commitsAlone }
     if before.term != now.term || before.leader != now.leader || before.role != now.role {
       term.store(now.term, ordering: .relaxed)
       logLeaderChange(before, now)
-      let time = self.now
-      let (expiry, renewals) = stateMachine.core.withLock { core in
-        if isPrimary && !core.isPrimary {
-          core.isPrimary = true
-          // Clients may have been unable to reach the previous leader for a while.
-          core.renewLeases(now: time, extension: configuration.electionTimeout)
-        }
-        core.isPrimary = isPrimary
-        return (core.expiryToSchedule(), isPrimary ? [] : core.takeAwaitingRevocation())
-      }
-      if let expiry { scheduleExpiry(at: expiry) }
-      for renewal in renewals { renewal() }
+      if let expiry = stateMachine.setPrimary(isPrimary) { scheduleExpiry(at: expiry) }
     }
     if now.leader != 0 { catchUp() }
     if isPrimary && before.role != .leader { decideClusterVersion() }
@@ -64,7 +53,7 @@ extension EtcdNode {
   /// Performs a duty at intervals, whenever this member leads.
   func whileLeading(every interval: Duration, _ duty: @escaping @Sendable (EtcdNode) -> Void) {
     runtime.after(interval) { [weak self] in
-      guard let self, !stateMachine.core.withLock({ $0.isClosed }) else { return }
+      guard let self, !stateMachine.isClosed else { return }
       if raftStatus.role == .leader { duty(self) }
       whileLeading(every: interval, duty)
     }

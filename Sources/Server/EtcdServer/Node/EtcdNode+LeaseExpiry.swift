@@ -2,7 +2,7 @@ import EtcdAPI
 
 /// Revokes expired leases while this member leads.
 extension EtcdNode {
-  /// Schedules a check for expired leases at a time that ``StateMachine/Core/expiryToSchedule()`` returned.
+  /// Schedules a check for expired leases at a time that ``StateMachine/expiryToSchedule()`` returned.
   func scheduleExpiry(at due: Duration) {
     // A timer may fire slightly early by this clock. Without a minimum, it would then fire again and again.
     runtime.after(max(.milliseconds(1), due - now)) { [weak self] in self?.revokeExpired(due) }

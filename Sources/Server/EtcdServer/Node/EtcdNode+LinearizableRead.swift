@@ -9,7 +9,7 @@ extension EtcdNode {
   func whenCurrent<Response>(
     isStaleFine: Bool = false, or refused: @escaping Completion<Response>, _ then: @escaping @Sendable () -> Void
   ) {
-    guard !isStaleFine, let replicator, !stateMachine.core.withLock({ $0.commitsAlone }) else { return then() }
+    guard !isStaleFine, let replicator, !stateMachine.commitsAlone else { return then() }
     replicator.read { error in
       if let error { refused(.failure(error)) } else { then() }
     }

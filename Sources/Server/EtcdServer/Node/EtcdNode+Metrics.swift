@@ -13,10 +13,10 @@ extension EtcdNode {
       Double(node.raftStatus.committed)
     }
     of(.gauge, "etcd_server_proposals_applied_total", "The total number of consensus proposals applied.") { node in
-      Double(node.stateMachine.core.withLock { $0.position.index })
+      Double(node.stateMachine.position.index)
     }
     of(.gauge, "etcd_debugging_auth_revision", "The current revision of auth store.") { node in
-      Double(node.stateMachine.core.withLock { $0.state.access.revision })
+      Double(node.stateMachine.authRevision)
     }
     store()
     watches()
@@ -71,13 +71,13 @@ extension EtcdNode {
 
   private func store() {
     of(.gauge, "etcd_debugging_mvcc_keys_total", "Total number of keys.") { node in
-      Double(node.stateMachine.core.withLock { $0.state.store.keyCount })
+      Double(node.stateMachine.keyCount)
     }
     of(.gauge, "etcd_debugging_mvcc_current_revision", "The current revision of store.") { node in
-      Double(node.stateMachine.core.withLock { $0.state.store.revision })
+      Double(node.stateMachine.revision)
     }
     of(.gauge, "etcd_debugging_mvcc_compact_revision", "The revision of the last compaction in store.") { node in
-      Double(node.stateMachine.core.withLock { $0.state.store.compactedRevision })
+      Double(node.stateMachine.revisions.compacted)
     }
     of(
       .gauge, "etcd_mvcc_db_total_size_in_bytes",
@@ -86,18 +86,18 @@ extension EtcdNode {
     of(
       .gauge, "etcd_mvcc_db_total_size_in_use_in_bytes",
       "Total size of the underlying database logically in use in bytes."
-    ) { node in Double(node.stateMachine.core.withLock { $0.databaseSize }) }
+    ) { node in Double(node.stateMachine.databaseSize) }
   }
 
   private func watches() {
     of(.gauge, "etcd_debugging_mvcc_watcher_total", "Total number of watchers.") { node in
-      Double(node.stateMachine.core.withLock { $0.watches.count })
+      Double(node.stateMachine.watchCount)
     }
     of(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Total number of unsynced slow watchers.") { node in
-      Double(node.stateMachine.core.withLock { $0.watches.unsyncedCount })
+      Double(node.stateMachine.unsyncedWatchCount)
     }
     of(.gauge, "etcd_debugging_mvcc_pending_events_total", "Total number of pending events to be sent.") { node in
-      Double(node.stateMachine.core.withLock { $0.watches.queuedEventCount })
+      Double(node.stateMachine.queuedEventCount)
     }
   }
 

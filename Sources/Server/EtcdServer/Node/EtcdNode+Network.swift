@@ -13,18 +13,18 @@ extension EtcdNode: NetworkNode {
   }
   public func reportRemoved() { endRemoved() }
   public func hasRemoved(_ member: UInt64) -> Bool {
-    stateMachine.core.withLock { $0.state.membership.removed.contains(member) }
+    stateMachine.membership.removed.contains(member)
   }
 
   public func answer(_ question: PeerQuestion, then: @escaping @Sendable (Result<PeerAnswer, EtcdError>) -> Void) {
     switch question {
     case .renewLease(let id):
-      guard stateMachine.core.withLock({ $0.isPrimary }) else { return then(.failure(.notLeader)) }
+      guard stateMachine.isPrimary else { return then(.failure(.notLeader)) }
       var request = LeaseKeepAliveRequest()
       request.id = id
       leaseKeepAlive(request, by: .root) { then($0.map { .leaseRenewed(timeToLive: $0.ttl) }) }
     case .timeToLive(let request):
-      guard stateMachine.core.withLock({ $0.isPrimary }) else { return then(.failure(.notLeader)) }
+      guard stateMachine.isPrimary else { return then(.failure(.notLeader)) }
       leaseTimeToLive(request, by: .root) { then($0.map { .timeToLive($0) }) }
     case .promote(let id, _):
       guard raftStatus.role == .leader else { return then(.failure(.notLeader)) }
@@ -37,7 +37,7 @@ extension EtcdNode: NetworkNode {
       // The other checks compare current data, and would pass over a cluster whose last revision is compacted.
       hashKV(request, by: .root, usesKept: configuration.compactionHashInterval != nil) { then($0.map { .hashKV($0) }) }
     case .members:
-      then(.success(.members(clusterID: clusterID, stateMachine.core.withLock { $0.state.membership.members })))
+      then(.success(.members(clusterID: clusterID, stateMachine.membership.members)))
     case .versions: then(.success(.versions(server: EtcdRelease.version, cluster: clusterVersion)))
     }
   }

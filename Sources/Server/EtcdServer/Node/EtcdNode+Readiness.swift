@@ -45,12 +45,12 @@ extension EtcdNode {
   /// its name. A sole member needn't wait for that.
   func catchUp() {
     guard duties.withLock({ $0.readiness.stage == .behind }) else { return }
-    let membership = stateMachine.core.withLock { $0.state.membership }
+    let membership = stateMachine.membership
     guard !membership.clusterVersion.isEmpty || membership.members.map(\.id) == [memberID] else { return }
     duties.withLock { $0.readiness.stage = .catchingUp }
     whenCurrent(or: { [weak self] (_: Result<HashKVResponse, EtcdError>) in self?.catchUpLater() }) { [weak self] in
       guard let self else { return }
-      let member = stateMachine.core.withLock { $0.state.membership[memberID] }
+      let member = stateMachine.membership[memberID]
       if configuration.mustPublish(over: member) { publish() } else { becomeReady() }
     }
   }
@@ -109,9 +109,9 @@ extension EtcdNode {
   /// no data yet.
   func awaitFirstLeader() {
     runtime.after(Self.leaderTimeout) { [weak self] in
-      guard let self, !stateMachine.core.withLock({ $0.isClosed }), !duties.withLock({ $0.readiness.isOpenToClients })
+      guard let self, !stateMachine.isClosed, !duties.withLock({ $0.readiness.isOpenToClients })
       else { return }
-      guard raftStatus.leader == 0, stateMachine.core.withLock({ $0.hasTakenPart(memberID) }) else {
+      guard raftStatus.leader == 0, stateMachine.hasTakenPart else {
         return awaitFirstLeader()
       }
       logger.warning(
@@ -120,10 +120,4 @@ extension EtcdNode {
       openToClients()
     }
   }
-}
-
-extension StateMachine.Core {
-  /// Whether the state has entries of an elected leader, including the member's own addition. The entries that add the
-  /// initial members have term 1.
-  fileprivate func hasTakenPart(_ member: UInt64) -> Bool { position.term > 1 && state.membership[member] != nil }
 }

@@ -51,7 +51,7 @@ public final class EtcdNode: Sendable {
     memberID = identity.nodeID
     runtime = environment.runtime
     ended = environment.ended
-    term = Atomic(stateMachine.core.withLock { $0.position.term })
+    term = Atomic(stateMachine.position.term)
     // As in etcd (pkg/idutil), two bytes tell the members apart, and the next five the runs of one member.
     requestIDs = Atomic(identity.nodeID << 48 | (environment.seed & 0xff_ffff_ffff) << 8)
     registerMetrics()
@@ -125,12 +125,10 @@ public final class EtcdNode: Sendable {
 
   // MARK: Reading
 
-  /// Answers from the state under its lock: only what takes a few microseconds.
-  func answer<Response: ResponseWithHeader>(
-    _ then: Completion<Response>, _ body: (inout StateMachine.Core) throws(EtcdError) -> Response
-  ) {
+  /// Answers on the calling thread: only what takes a few microseconds.
+  func answer<Response: ResponseWithHeader>(_ then: Completion<Response>, _ body: () throws(EtcdError) -> Response) {
     do throws(EtcdError) {
-      var response = try stateMachine.read(body)
+      var response = try body()
       fill(&response.header)
       then(.success(response))
     } catch {
@@ -179,11 +177,11 @@ public final class EtcdNode: Sendable {
     header.clusterID = clusterID
     header.memberID = memberID
     header.raftTerm = term.load(ordering: .relaxed)
-    if header.revision == 0 { header.revision = stateMachine.core.withLock { $0.state.store.revision } }
+    if header.revision == 0 { header.revision = stateMachine.revision }
   }
 
   /// The revision of the last write that was applied.
-  public var revision: Int64 { stateMachine.core.withLock { $0.state.store.revision } }
+  public var revision: Int64 { stateMachine.revision }
 
   /// The bytes of the largest message that a client may send: the largest request, and what gRPC adds.
   public var maxMessageSize: Int { maxRequestBytes + 512 * 1024 }

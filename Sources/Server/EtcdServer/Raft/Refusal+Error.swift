@@ -21,7 +21,7 @@ extension Refusal {
   }
 
   private static func quorumCause(_ stateMachine: StateMachine, _ links: (any PeerLinks)?) -> String {
-    let voters = stateMachine.core.withLock { $0.state.membership.members.filter { !$0.isLearner } }
+    let voters = stateMachine.membership.members.filter { !$0.isLearner }
     let lost = voters.filter { $0.id != stateMachine.memberID && links?.connectedTime(of: $0.id) == nil }
     let (reached, quorum) = (voters.count - lost.count, voters.count / 2 + 1)
     if reached >= quorum { return "no leader has been elected yet" }

@@ -79,7 +79,7 @@ extension Replicator.Deciding {
     guard messages.contains(where: { $0.type == .msgSnap }) else { return links.send(messages) }
     links.send(messages.filter { $0.type != .msgSnap })
     for var message in messages where message.type == .msgSnap {
-      let checkpoint = stateMachine.core.withLock { Checkpoint(state: $0.state, position: $0.position) }
+      let checkpoint = stateMachine.checkpointToSend
       // The state may have advanced since Raft asked for the snapshot.
       message.snapshot.metadata.index = checkpoint.position.index
       message.snapshot.metadata.term = checkpoint.position.term

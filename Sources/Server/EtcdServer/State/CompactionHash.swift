@@ -23,12 +23,15 @@ extension StateMachine {
     // Ahead of the sweep, so that the hash is there when a physical compaction is answered.
     runtime.run(on: .sweep) { [self] in
       guard let hash = try? store.hash(at: revision) else { return }
-      let kept = CompactionHash(revision: revision, compactedRevision: store.compactedRevision, hash: hash)
-      core.withLock { core in
-        let next = core.compactionHashes.firstIndex { $0.revision > revision } ?? core.compactionHashes.endIndex
-        core.compactionHashes.insert(kept, at: next)
-        if core.compactionHashes.count > CompactionHash.limit { core.compactionHashes.removeFirst() }
-      }
+      keep(CompactionHash(revision: revision, compactedRevision: store.compactedRevision, hash: hash))
     }
+  }
+}
+
+extension StateMachine.Core {
+  mutating func keep(_ hash: CompactionHash) {
+    let next = compactionHashes.firstIndex { $0.revision > hash.revision } ?? compactionHashes.endIndex
+    compactionHashes.insert(hash, at: next)
+    if compactionHashes.count > CompactionHash.limit { compactionHashes.removeFirst() }
   }
 }

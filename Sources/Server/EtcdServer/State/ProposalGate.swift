@@ -40,10 +40,3 @@ struct ProposalGate {
     return .raiseAlarm
   }
 }
-
-extension StateMachine {
-  /// Decides which commands of the next batch go into the log.
-  var proposalGate: ProposalGate {
-    core.withLock { ProposalGate(quota, size: $0.databaseSize, $0.state) }
-  }
-}

@@ -2,47 +2,39 @@ import EtcdAPI
 import EtcdState
 
 extension StateMachine {
-  /// Removes the expired leases from the queue, and returns them with the time of the next check.
-  /// - Parameter due: the time for which this check was scheduled.
-  func takeExpiredLeases(due: Duration) -> (expired: [Int64], next: Duration?) {
-    let now = now
-    return core.withLock { core in
-      // An earlier check has replaced this one, and has scheduled the next.
-      if core.scheduledExpiry != due { return ([], nil) }
-      core.scheduledExpiry = nil
-      if core.isClosed || !core.isPrimary { return ([], nil) }
-      // etcd's limit. It leaves room for other requests when many leases expire together.
-      return (core.expiry.takeExpired(now: now, limit: 500), core.expiryToSchedule())
-    }
-  }
-
-  /// The time that leases have left, if they were granted for longer than the interval. Their renewals wait until
-  /// ``finish(_:)``.
-  func beginLeaseCheckpoints(every interval: Duration) -> [LeaseCheckpoint] {
-    let now = now
-    return core.withLock { core in
-      guard core.isPrimary, core.awaitingCheckpoint.isEmpty else { return [] }
-      return core.state.leases.ids.compactMap { id in
-        guard let granted = core.state.leases[id]?.timeToLive, .seconds(granted) > interval,
-          let remaining = core.expiry.remaining(id, now: now), remaining > .zero
-        else { return nil }
-        let seconds = Int64((remaining / .seconds(1)).rounded(.up))
-        guard seconds < granted else { return nil }
-        core.awaitingCheckpoint[id] = []
-        return .with { ($0.id, $0.remainingTtl) = (id, seconds) }
-      }
-    }
-  }
-
-  func finish(_ checkpoints: [LeaseCheckpoint]) {
-    let renewals = core.withLock { core in
-      checkpoints.flatMap { core.awaitingCheckpoint.removeValue(forKey: $0.id) ?? [] }
-    }
-    for renew in renewals { renew() }
+  enum Renewal {
+    case renewed(LeaseBook.Grant)
+    /// The lease is about to be revoked, or a checkpoint of it is on its way into the log.
+    case postponed
+    case gone
+    /// Only the leader renews leases.
+    case notPrimary
   }
 }
 
 extension StateMachine.Core {
+  mutating func takeExpiredLeases(due: Duration, now: Duration) -> (expired: [Int64], next: Duration?) {
+    // An earlier check has replaced this one, and has scheduled the next.
+    if scheduledExpiry != due { return ([], nil) }
+    scheduledExpiry = nil
+    if isClosed || !isPrimary { return ([], nil) }
+    // etcd's limit. It leaves room for other requests when many leases expire together.
+    return (expiry.takeExpired(now: now, limit: 500), expiryToSchedule())
+  }
+
+  mutating func beginLeaseCheckpoints(every interval: Duration, now: Duration) -> [LeaseCheckpoint] {
+    guard isPrimary, awaitingCheckpoint.isEmpty else { return [] }
+    return state.leases.ids.compactMap { id in
+      guard let granted = state.leases[id]?.timeToLive, .seconds(granted) > interval,
+        let remaining = expiry.remaining(id, now: now), remaining > .zero
+      else { return nil }
+      let seconds = Int64((remaining / .seconds(1)).rounded(.up))
+      guard seconds < granted else { return nil }
+      awaitingCheckpoint[id] = []
+      return .with { ($0.id, $0.remainingTtl) = (id, seconds) }
+    }
+  }
+
   /// The time of the next check for expired leases, if this member leads and no earlier one is scheduled.
   mutating func expiryToSchedule() -> Duration? {
     guard isPrimary, let next = expiry.nextDeadline, scheduledExpiry.map({ next < $0 }) ?? true else { return nil }
@@ -55,20 +47,22 @@ extension StateMachine.Core {
     for (id, grant) in state.leases.grants { expiry.set(id, deadline: now + `extension` + .seconds(grant.renewal)) }
   }
 
-  enum Renewal {
-    case renewed(LeaseBook.Grant)
-    /// The lease is past its deadline, and about to be revoked. It can't be renewed.
-    case expired
-    /// A checkpoint of the lease is on its way into the log. It would shorten a renewal that came first.
-    case checkpointing
-    case gone
-  }
-
-  /// Gives a lease its full time again.
-  mutating func renew(_ id: Int64, now: Duration) -> Renewal {
+  mutating func renew(_ id: Int64, now: Duration, retry: Waker) throws(EtcdError) -> StateMachine.Renewal {
+    if isClosed { throw .stopped }
+    if !isPrimary { return .notPrimary }
     guard let grant = state.leases[id], let remaining = expiry.remaining(id, now: now) else { return .gone }
-    if remaining <= .zero { return .expired }
-    if awaitingCheckpoint[id] != nil { return .checkpointing }
+    if remaining <= .zero {
+      // While this alarm is raised, leases can't be revoked.
+      if state.alarms.contains(.corrupt) { throw .corrupt }
+      // A client that learns that its lease is gone must not find its keys.
+      awaitingRevocation[id, default: []].append(retry)
+      return .postponed
+    }
+    if awaitingCheckpoint[id] != nil {
+      // The checkpoint would shorten a renewal that came first.
+      awaitingCheckpoint[id]?.append(retry)
+      return .postponed
+    }
     // A later deadline needs no timer of its own: the timer for the old deadline finds it.
     expiry.set(id, deadline: now + .seconds(grant.timeToLive))
     return .renewed(grant)

@@ -3,18 +3,8 @@ import MVCC
 
 /// Removes compacted revisions in the background.
 extension StateMachine {
-  /// Calls back when all compacted revisions have been removed.
-  func whenSwept(_ then: @escaping @Sendable () -> Void) {
-    let isSwept = core.withLock { core in
-      if core.isClosed || !core.state.needsSweep { return true }
-      core.sweepWaiters.append(then)
-      return false
-    }
-    if isSwept { then() }
-  }
-
-  /// The number of records that a step visits while it holds the lock.
-  private static let sweepStep = 256
+  /// The records that a step has removed and, after the last step, the calls that waited for the sweep.
+  typealias SweepStep = (removed: [Record], waiters: [@Sendable () -> Void]?)
 
   /// Removes compacted revisions on a separate thread. Call it when ``Core/beginSweep()`` returns true.
   func sweep() {
@@ -25,21 +15,14 @@ extension StateMachine {
     let begun = now
     while true {
       let stepBegun = now
-      let (removed, waiters) = core.withLock { core -> ([Record], [@Sendable () -> Void]?) in
-        let removed = core.isClosed ? [] : core.state.sweep(visiting: Self.sweepStep)
-        if core.state.needsSweep && !core.isClosed { return (removed, nil) }
-        core.isSweeping = false
-        defer { core.sweepWaiters = [] }
-        return (removed, core.sweepWaiters)
-      }
+      let (removed, waiters) = sweepStep()
       metrics.compactionPause.observe((now - stepBegun) / .milliseconds(1))
       metrics.compactedRecords.add(removed.count)
       // Freed here, outside the lock.
       _ = consume removed
       guard let waiters else { continue }
       metrics.countCompaction(took: now - begun)
-      let revision = core.withLock { $0.isClosed ? nil : $0.state.store.sweptRevision }
-      if let revision {
+      if let revision = sweptRevision {
         logger.info(
           "finished scheduled compaction",
           metadata: ["compact-revision": .stringConvertible(revision), "took": .stringConvertible(now - begun)])
@@ -56,5 +39,16 @@ extension StateMachine.Core {
     guard state.needsSweep, !isSweeping, !isClosed else { return false }
     isSweeping = true
     return true
+  }
+
+  /// The number of records that a step visits while it holds the lock.
+  private static let recordsPerStep = 256
+
+  mutating func sweepStep() -> StateMachine.SweepStep {
+    let removed = isClosed ? [] : state.sweep(visiting: Self.recordsPerStep)
+    if state.needsSweep && !isClosed { return (removed, nil) }
+    isSweeping = false
+    defer { sweepWaiters = [] }
+    return (removed, sweepWaiters)
   }
 }

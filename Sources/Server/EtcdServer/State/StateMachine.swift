@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import EtcdState
 import Logging
@@ -6,11 +7,9 @@ import Synchronization
 
 /// Holds a member's state: applies committed entries to it, and answers reads from it. Knows neither Raft nor clients.
 ///
-///     proposalGate   decides which commands may go into the log
-///     apply          entries in the order of the log -> a result for each; wakes the watches that they concern
-///     read           answers under the lock: only what takes a few microseconds
-///     snapshot       copies the state in constant time, for reads that take longer
-///     install        replaces the state with a received checkpoint
+/// Every write needs its lock. So the lock is private, and this file lists all that runs under it; the longer steps are
+/// methods of ``Core``. None of them waits for the disk or calls back: wakers are called after the lock is released.
+/// A read that takes more than a few microseconds works on a ``snapshot()``.
 final class StateMachine: Sendable {
   let memberID: UInt64
   let configuration: NodeConfiguration
@@ -19,37 +18,7 @@ final class StateMachine: Sendable {
   let runtime: any NodeRuntime
   let metrics: NodeMetrics
   let logger: Logger
-  let core: Mutex<Core>
-
-  /// Everything behind the lock.
-  struct Core: Sendable {
-    var state: ClusterState
-    var watches = WatchTable()
-    var expiry = ExpiryQueue()
-    var tokens: SimpleTokens
-    /// The last entry that was applied.
-    var position: LogPosition
-    /// Whether this member leads, and so revokes the leases that expire.
-    var isPrimary = false
-    /// Whether this member leads and is the only voter. Its state then has everything that was ever acknowledged.
-    var commitsAlone = false
-    /// Wake the watches that wait for something to read.
-    var wakers: [WatchTable.ID: Waker] = [:]
-    /// The next time at which to look for expired leases, if one is scheduled.
-    var scheduledExpiry: Duration?
-    /// True once no member can be running etcd 3.4, even if the cluster has no version yet.
-    var excludesEtcd34 = false
-    /// Called when an expired lease has been revoked, or when this member no longer leads.
-    var awaitingRevocation: [Int64: [Waker]] = [:]
-    /// The leases whose checkpoint is being proposed, each with the renewals that wait for it.
-    var awaitingCheckpoint: [Int64: [Waker]] = [:]
-    /// Ascending by revision.
-    var compactionHashes: [CompactionHash] = []
-    /// Whether compacted revisions are being removed, and the calls to make when that is done.
-    var isSweeping = false
-    var sweepWaiters: [@Sendable () -> Void] = []
-    var isClosed = false
-  }
+  private let core: Mutex<Core>
 
   /// - Parameters:
   ///   - position: the last entry that `state` has applied.
@@ -76,51 +45,6 @@ final class StateMachine: Sendable {
 
   var now: Duration { runtime.now }
 
-  // MARK: Reading
-
-  /// Answers under the lock. The response gets the current revision unless it has its own.
-  func read<Response: ResponseWithHeader>(
-    _ body: (inout Core) throws(EtcdError) -> Response
-  ) throws(EtcdError) -> Response {
-    try core.withLock { core throws(EtcdError) in
-      if core.isClosed { throw .stopped }
-      var response = try body(&core)
-      if response.header.revision == 0 { response.header.revision = core.state.store.revision }
-      return response
-    }
-  }
-
-  /// The state as it is now. Later writes don't change it.
-  func snapshot() throws(EtcdError) -> ClusterState {
-    let state = core.withLock { $0.isClosed ? nil : $0.state }
-    guard let state else { throw .stopped }
-    return state
-  }
-
-  /// The content of a checkpoint written now. Nil while this member applies entries from before it was added: the
-  /// checkpoint would lack the member itself.
-  var checkpoint: Checkpoint? {
-    core.withLock { core in
-      core.state.membership[memberID] == nil ? nil : Checkpoint(state: core.state, position: core.position)
-    }
-  }
-
-  /// The members to connect with, as far as this one knows.
-  ///
-  /// A joining member applies the log from its first entry. Until it reaches its own addition, the members that the
-  /// cluster named when it was asked are newer than those of the state.
-  var knownMembers: [Member] {
-    let membership = core.withLock { $0.state.membership }
-    if case .joining(_, let members) = configuration.bootstrap, membership[memberID] == nil,
-      !membership.removed.contains(memberID)
-    {
-      return members
-    }
-    return membership.members
-  }
-
-  // MARK: Closing
-
   /// Ends all watches, and refuses further reads.
   func close() {
     let wakers = core.withLock { core in
@@ -132,11 +56,338 @@ final class StateMachine: Sendable {
   }
 }
 
-/// Wakes something that waits for the state, such as a watch. Called once, outside all locks.
-///
-/// A struct, because a bare closure is allocated again each time that it is put into a collection or taken out.
-struct Waker: Sendable {
-  let action: @Sendable () -> Void
+// MARK: Writing
 
-  func callAsFunction() { action() }
+extension StateMachine {
+  /// Decides which commands of the next batch go into the log.
+  var proposalGate: ProposalGate { core.withLock { ProposalGate(quota, size: $0.databaseSize, $0.state) } }
+
+  /// Applies committed entries, and wakes the watches that they concern.
+  ///
+  /// - Returns: the result of each entry, and the time at which to look for expired leases, unless that is already
+  ///   scheduled.
+  func apply(
+    _ entries: ArraySlice<AppliedEntry>
+  ) -> (results: [Result<ApplyResult, EtcdError>], leaseExpiry: Duration?) {
+    var awoken: [Waker] = []
+    let (results, leaseExpiry, beginsSweep) = core.withLock { core in
+      (core.apply(entries, in: self, awoken: &awoken), core.expiryToSchedule(), core.beginSweep())
+    }
+    for wake in awoken { wake() }
+    if beginsSweep { sweep() }
+    return (results, leaseExpiry)
+  }
+
+  /// Replaces the state with a received one.
+  func install(_ checkpoint: Checkpoint) {
+    let now = now
+    for wake in core.withLock({ $0.install(checkpoint, configuration, now: now) }) { wake() }
+  }
+}
+
+// MARK: Single values
+
+extension StateMachine {
+  var isClosed: Bool { core.withLock { $0.isClosed } }
+  /// The last entry that was applied.
+  var position: LogPosition { core.withLock { $0.position } }
+  var revision: Int64 { core.withLock { $0.state.store.revision } }
+  var revisions: (current: Int64, compacted: Int64) {
+    core.withLock { ($0.state.store.revision, $0.state.store.compactedRevision) }
+  }
+  var keyCount: Int { core.withLock { $0.state.store.keyCount } }
+  var databaseSize: Int64 { core.withLock { $0.databaseSize } }
+  var alarms: [AlarmMember] { core.withLock { $0.state.alarms.alarms } }
+  var membership: Membership { core.withLock { $0.state.membership } }
+  var isAuthEnabled: Bool { core.withLock { $0.state.access.isEnabled } }
+  var authRevision: UInt64 { core.withLock { $0.state.access.revision } }
+}
+
+// MARK: Copies, in constant time
+
+extension StateMachine {
+  /// The state as it is now. Later writes don't change it.
+  func snapshot() throws(EtcdError) -> ClusterState {
+    let state = core.withLock { $0.isClosed ? nil : $0.state }
+    guard let state else { throw .stopped }
+    return state
+  }
+
+  /// The state and its position, to send to another member.
+  var checkpointToSend: Checkpoint { core.withLock { $0.checkpoint } }
+
+  /// The state and its position, to send to a client.
+  func checkpoint(for caller: Caller) throws(EtcdError) -> Checkpoint {
+    try core.withLock { core throws(EtcdError) in
+      if core.isClosed { throw .stopped }
+      try core.state.checkMaintenance(caller)
+      return core.checkpoint
+    }
+  }
+
+  /// The content of a checkpoint written now. Nil while this member applies entries from before it was added: the
+  /// checkpoint would lack the member itself.
+  var checkpoint: Checkpoint? { core.withLock { $0.state.membership[memberID] == nil ? nil : $0.checkpoint } }
+}
+
+// MARK: Short reads
+
+extension StateMachine {
+  /// Only for a single key, or the first few of a range.
+  func range(_ request: RangeRequest, by caller: Caller) throws(EtcdError) -> RangeResponse {
+    try read { core throws(EtcdError) in try core.state.range(request, by: caller) }
+  }
+
+  func authStatus(by caller: Caller) throws(EtcdError) -> AuthStatusResponse {
+    try read { core throws(EtcdError) in try core.state.authStatus(by: caller) }
+  }
+
+  func userGet(_ request: AuthUserGetRequest, by caller: Caller) throws(EtcdError) -> AuthUserGetResponse {
+    try read { core throws(EtcdError) in try core.state.userGet(request, by: caller) }
+  }
+
+  func roleGet(_ request: AuthRoleGetRequest, by caller: Caller) throws(EtcdError) -> AuthRoleGetResponse {
+    try read { core throws(EtcdError) in try core.state.roleGet(request, by: caller) }
+  }
+
+  func leases(by caller: Caller) throws(EtcdError) -> LeaseLeasesResponse {
+    try read { core throws(EtcdError) in
+      try core.state.checkLeaseList(by: caller)
+      return .with { $0.leases = core.expiry.idsByDeadline.map { id in .with { $0.id = id } } }
+    }
+  }
+
+  /// The part of a member's status that its state knows: the applied index, the size in use, and the alarms.
+  func status(by caller: Caller) throws(EtcdError) -> StatusResponse {
+    try read { core throws(EtcdError) in
+      try core.state.checkIdentified(caller)
+      var response = StatusResponse()
+      response.raftAppliedIndex = core.position.index
+      response.dbSizeInUse = core.databaseSize
+      response.errors = core.state.alarms.alarms.map(\.statusText)
+      return response
+    }
+  }
+
+  /// The response gets the current revision unless it has its own.
+  private func read<Response: ResponseWithHeader>(
+    _ body: (inout Core) throws(EtcdError) -> Response
+  ) throws(EtcdError) -> Response {
+    try core.withLock { core throws(EtcdError) in
+      if core.isClosed { throw .stopped }
+      var response = try body(&core)
+      if response.header.revision == 0 { response.header.revision = core.state.store.revision }
+      return response
+    }
+  }
+}
+
+// MARK: Users and permissions
+
+extension StateMachine {
+  /// Checks the permissions that etcd checks before a command goes into the log.
+  func admit(_ command: LogCommand, by caller: Caller) throws(EtcdError) {
+    try core.withLock { core throws(EtcdError) in try core.state.admit(command, by: caller) }
+  }
+
+  func checkRead(_ request: WatchCreateRequest, by caller: Caller) throws(EtcdError) {
+    try core.withLock { core throws(EtcdError) in try core.state.checkRead(request, by: caller) }
+  }
+
+  func checkLeaseRenewal(_ id: Int64, by caller: Caller) throws(EtcdError) {
+    try core.withLock { core throws(EtcdError) in try core.state.checkLeaseRenewal(id, by: caller) }
+  }
+
+  func checkTimeToLive(_ request: LeaseTimeToLiveRequest, by caller: Caller) throws(EtcdError) {
+    try core.withLock { core throws(EtcdError) in try core.state.checkTimeToLive(request, by: caller) }
+  }
+
+  func passwordHash(of user: String) throws(EtcdError) -> (hash: Data, authRevision: UInt64) {
+    try core.withLock { core throws(EtcdError) in
+      (try core.state.access.passwordHash(of: user), core.state.access.revision)
+    }
+  }
+
+  func identify(token: String?, commonName: String?) throws(EtcdError) -> Identification {
+    let now = now
+    return try core.withLock { core throws(EtcdError) in
+      try core.identify(token: token, commonName: commonName, credentials, now: now)
+    }
+  }
+
+  /// Recovers the tokens of kind `simple` that these log entries created. A checkpoint doesn't have them, and without
+  /// them every client would have to log in again after a restart.
+  func recoverTokens(from entries: [RaftEntry]) {
+    guard isAuthEnabled else { return }
+    for entry in entries {
+      guard let command = try? AppliedEntry(entry, hashingPasswordsWith: credentials.hash).command else { continue }
+      core.withLock { $0.tokens.follow(command, index: entry.index, now: now) }
+    }
+  }
+}
+
+// MARK: Watches
+
+extension StateMachine {
+  func openWatch(_ interest: WatchTable.Interest) throws(EtcdError) -> (id: WatchTable.ID, revision: Int64) {
+    try core.withLock { core throws(EtcdError) in
+      if core.isClosed { throw .stopped }
+      let revision = core.state.store.revision
+      return (core.watches.open(interest, at: revision), revision)
+    }
+  }
+
+  func pollWatch(_ id: WatchTable.ID) -> WatchPoll { core.withLock { $0.pollWatch(id) } }
+
+  /// Reads a batch of a watch's history. The lock is only held before and after.
+  ///
+  /// - Parameter willDeliver: called before the table counts the batch as delivered.
+  func replayWatch(_ id: WatchTable.ID, willDeliver: () -> Void) -> WatchDelivery? {
+    let (backlog, store) = core.withLock { ($0.watches.backlog(id), $0.state.store) }
+    guard let backlog else { return nil }
+    let replay = WatchTable.replay(backlog.interest, from: backlog.from, in: store)
+    willDeliver()
+    return core.withLock { $0.watches.finishReplay(id, replay, at: $0.state.store.revision) }
+  }
+
+  /// Calls `wake` once, when the watch may have something to read; at once if it may have now.
+  func whenWatchIsReady(_ id: WatchTable.ID, _ wake: Waker) {
+    let isReady = core.withLock { core in
+      if core.isClosed || core.watches.isReady(id, at: core.state.store.revision) { return true }
+      core.wakers[id] = wake
+      return false
+    }
+    if isReady { wake() }
+  }
+
+  func requestProgress(ofWatch id: WatchTable.ID) {
+    core.withLock { core in
+      core.watches.requestProgress(id)
+      return core.wakers.removeValue(forKey: id)
+    }?()
+  }
+
+  func closeWatch(_ id: WatchTable.ID) {
+    core.withLock { core in
+      core.watches.close(id)
+      return core.wakers.removeValue(forKey: id)
+    }?()
+  }
+
+  /// The current revision, if the table has delivered everything up to it to all of these watches.
+  func revision(deliveredTo ids: [WatchTable.ID]) -> Int64? {
+    core.withLock { core in
+      let revision = core.state.store.revision
+      return ids.allSatisfy { core.watches.isCurrent($0, at: revision) } ? revision : nil
+    }
+  }
+
+  var watchCount: Int { core.withLock { $0.watches.count } }
+  var unsyncedWatchCount: Int { core.withLock { $0.watches.unsyncedCount } }
+  var queuedEventCount: Int { core.withLock { $0.watches.queuedEventCount } }
+}
+
+// MARK: Leadership
+
+extension StateMachine {
+  var isPrimary: Bool { core.withLock { $0.isPrimary } }
+
+  var commitsAlone: Bool {
+    get { core.withLock { $0.commitsAlone } }
+    set { core.withLock { $0.commitsAlone = newValue } }
+  }
+
+  /// What tells whether a member may be running etcd 3.4.
+  var versionFacts: (membership: Membership, excludesEtcd34: Bool) {
+    core.withLock { ($0.state.membership, $0.excludesEtcd34) }
+  }
+
+  func excludeEtcd34() { core.withLock { $0.excludesEtcd34 = true } }
+
+  /// Takes over the leases, or gives them up.
+  ///
+  /// - Returns: the time at which to look for expired leases, unless that is already scheduled.
+  func setPrimary(_ isPrimary: Bool) -> Duration? {
+    let now = now
+    let (expiry, renewals) = core.withLock { core in
+      // Clients may have been unable to reach the previous leader for a while.
+      if isPrimary && !core.isPrimary { core.renewLeases(now: now, extension: configuration.electionTimeout) }
+      core.isPrimary = isPrimary
+      return (core.expiryToSchedule(), isPrimary ? [] : core.takeAwaitingRevocation())
+    }
+    for renew in renewals { renew() }
+    return expiry
+  }
+}
+
+// MARK: Leases
+
+extension StateMachine {
+  /// Whether this member knows the lease; nil unless it leads.
+  func leaderKnowsLease(_ id: Int64) -> Bool? { core.withLock { $0.isPrimary ? $0.state.leases[id] != nil : nil } }
+
+  /// Nil unless this member leads.
+  func timeToLive(_ request: LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse? {
+    let now = now
+    return core.withLock { $0.isPrimary ? $0.timeToLive(request, now: now) : nil }
+  }
+
+  /// Gives a lease its full time again.
+  ///
+  /// - Parameter retry: called later if the renewal is postponed.
+  func renewLease(_ id: Int64, retry: Waker) throws(EtcdError) -> Renewal {
+    let now = now
+    return try core.withLock { core throws(EtcdError) in try core.renew(id, now: now, retry: retry) }
+  }
+
+  /// The time of the next check for expired leases, if this member leads and no earlier one is scheduled.
+  func expiryToSchedule() -> Duration? { core.withLock { $0.expiryToSchedule() } }
+
+  /// Removes the expired leases from the queue, and returns them with the time of the next check.
+  /// - Parameter due: the time for which this check was scheduled.
+  func takeExpiredLeases(due: Duration) -> (expired: [Int64], next: Duration?) {
+    let now = now
+    return core.withLock { $0.takeExpiredLeases(due: due, now: now) }
+  }
+
+  /// The time that leases have left, if they were granted for longer than the interval. Their renewals wait until
+  /// ``finish(_:)``.
+  func beginLeaseCheckpoints(every interval: Duration) -> [LeaseCheckpoint] {
+    let now = now
+    return core.withLock { $0.beginLeaseCheckpoints(every: interval, now: now) }
+  }
+
+  func finish(_ checkpoints: [LeaseCheckpoint]) {
+    let renewals = core.withLock { core in
+      checkpoints.flatMap { core.awaitingCheckpoint.removeValue(forKey: $0.id) ?? [] }
+    }
+    for renew in renewals { renew() }
+  }
+}
+
+// MARK: Compaction
+
+extension StateMachine {
+  /// Ascending by revision.
+  var compactionHashes: [CompactionHash] { core.withLock { $0.compactionHashes } }
+
+  func keep(_ hash: CompactionHash) { core.withLock { $0.keep(hash) } }
+
+  /// Goes on removing compacted revisions, after a restart.
+  func resumeSweep() { if core.withLock({ $0.beginSweep() }) { sweep() } }
+
+  func sweepStep() -> SweepStep { core.withLock { $0.sweepStep() } }
+
+  /// The revision up to which compacted ones have been removed; nil once closed.
+  var sweptRevision: Int64? { core.withLock { $0.isClosed ? nil : $0.state.store.sweptRevision } }
+
+  /// Calls back when all compacted revisions have been removed.
+  func whenSwept(_ then: @escaping @Sendable () -> Void) {
+    let isSwept = core.withLock { core in
+      if core.isClosed || !core.state.needsSweep { return true }
+      core.sweepWaiters.append(then)
+      return false
+    }
+    if isSwept { then() }
+  }
 }

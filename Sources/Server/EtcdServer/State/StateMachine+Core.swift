@@ -1,0 +1,57 @@
+import EtcdAPI
+import EtcdState
+import MVCC
+
+extension StateMachine {
+  /// Everything behind the lock.
+  struct Core: Sendable {
+    var state: ClusterState
+    var watches = WatchTable()
+    var expiry = ExpiryQueue()
+    var tokens: SimpleTokens
+    /// The last entry that was applied.
+    var position: LogPosition
+    /// Whether this member leads, and so revokes the leases that expire.
+    var isPrimary = false
+    /// Whether this member leads and is the only voter. Its state then has everything that was ever acknowledged.
+    var commitsAlone = false
+    /// Wake the watches that wait for something to read.
+    var wakers: [WatchTable.ID: Waker] = [:]
+    /// The next time at which to look for expired leases, if one is scheduled.
+    var scheduledExpiry: Duration?
+    /// True once no member can be running etcd 3.4, even if the cluster has no version yet.
+    var excludesEtcd34 = false
+    /// Called when an expired lease has been revoked, or when this member no longer leads.
+    var awaitingRevocation: [Int64: [Waker]] = [:]
+    /// The leases whose checkpoint is being proposed, each with the renewals that wait for it.
+    var awaitingCheckpoint: [Int64: [Waker]] = [:]
+    /// Ascending by revision.
+    var compactionHashes: [CompactionHash] = []
+    /// Whether compacted revisions are being removed, and the calls to make when that is done.
+    var isSweeping = false
+    var sweepWaiters: [@Sendable () -> Void] = []
+    var isClosed = false
+  }
+}
+
+extension StateMachine.Core {
+  /// Sets what isn't part of a checkpoint.
+  mutating func configure(_ configuration: NodeConfiguration) {
+    state.minimumLeaseTimeToLive = configuration.minimumLeaseTimeToLive
+    state.maxLearners = configuration.maxLearners
+  }
+
+  var checkpoint: Checkpoint { Checkpoint(state: state, position: position) }
+
+  /// Bytes of the backend file that a checkpoint would write now, to within a few percent.
+  var databaseSize: Int64 { Int64(Checkpoint.emptySize + state.store.byteCount) }
+}
+
+/// Wakes something that waits for the state, such as a watch. Called once, outside all locks.
+///
+/// A struct, because a bare closure is allocated again each time that it is put into a collection or taken out.
+struct Waker: Sendable {
+  let action: @Sendable () -> Void
+
+  func callAsFunction() { action() }
+}
