@@ -20,15 +20,12 @@ extension EtcdError {
       self = .cancelled
     case .local(.deadlineExceeded, _):
       self = .unanswered(facts)
-    case .local(.connectionClosed, _):
+    case .local where status.isBroken:
       self = .broken(status, facts)
-    case .local(.notGRPC, _) where status.code == .internal:
-      // Incomplete gRPC. A server with TLS that shuts down leaves its open calls like that.
-      self = .broken(status, facts)
+    case .local(.httpStatus(let number), _):
+      self = .fromProxy(number, code, facts) ?? .notEtcd(status, code, facts)
     case .local(.notGRPC, _):
-      self = EtcdError(
-        code, "\(facts.endpoint) is not etcd", cause: status.message,
-        remedy: "give a client URL of an etcd server, 3.4 or later")
+      self = .notEtcd(status, code, facts)
     case .local:
       self = EtcdError(code, status.message, cause: "the call to \(facts.endpoint) ended with its connection")
     }
@@ -39,6 +36,42 @@ extension EtcdError {
       .unavailable, "the connection to \(facts.endpoint) broke before the response arrived", cause: status.message,
       remedy: facts.isWrite
         ? "check whether the write was applied before retrying" : "try again, or give more endpoints")
+  }
+
+  private static func notEtcd(_ status: GRPCStatus, _ code: Code, _ facts: CallFacts) -> EtcdError {
+    EtcdError(
+      code, "\(facts.endpoint) is not etcd", cause: status.message,
+      remedy: "give a client URL of an etcd server, 3.4 or later")
+  }
+
+  /// Explains an HTTP status that a proxy in front of etcd sends; nil for others.
+  private static func fromProxy(_ status: Int, _ code: Code, _ facts: CallFacts) -> EtcdError? {
+    let proxy = "the proxy at \(facts.endpoint)"
+    func unanswered(_ cause: String, _ remedy: String) -> EtcdError {
+      EtcdError(
+        code, "\(proxy) got no answer from etcd", cause: "\(cause) (HTTP status \(status))",
+        remedy: (facts.isWrite ? "check whether the write was applied before retrying; " : "") + remedy)
+    }
+    return switch status {
+    case 502: unanswered("its connection to the member failed or broke", "check the members behind it, and its log")
+    case 503: unanswered("it has no member that is up", "check the members behind it, and its log")
+    case 504: unanswered("its own time limit ran out", "check the members behind it, or raise its limit")
+    case 413:
+      // The code and the last words are those of etcd's own refusal, by which callers know to send less.
+      EtcdError(
+        .invalidArgument, "\(proxy) refused the call: request is too large",
+        cause: "it has a size limit of its own (HTTP status 413); nothing was applied",
+        remedy: "store less in one value or transaction, or raise that limit (client_max_body_size in nginx)")
+    case 429:
+      EtcdError(
+        code, "\(proxy) refused the call", cause: "it limits the rate of requests (HTTP status 429)",
+        remedy: "try again later")
+    case 401, 403:
+      EtcdError(
+        code, "\(facts.endpoint) refused the call", cause: "the refusal is not from etcd (HTTP status \(status))",
+        remedy: "if it is a proxy, check its access rules; otherwise give a client URL of an etcd server")
+    default: nil
+    }
   }
 
   /// There was no response within the command's time limit.
@@ -142,6 +175,24 @@ extension EtcdError {
     tooManyRequests.message: ("the server has too many unapplied requests", "try again later"),
     stopped.message: ("the member is shutting down", "try again, or give more endpoints"),
   ]
+}
+
+extension GRPCStatus {
+  /// Whether the call was cut off. A proxy that loses its member resets the call, or ends it without a status. So does a
+  /// server with TLS that shuts down.
+  var isBroken: Bool {
+    switch origin {
+    case .local(.connectionClosed, _): true
+    case .local(.notGRPC, _): code == .internal
+    case .local(.reset, _): [.internal, .cancelled, .unavailable].contains(code)
+    default: false
+    }
+  }
+
+  /// Whether the status was sent by a member or by a proxy.
+  var isResponse: Bool {
+    if case .local(.httpStatus, _) = origin { true } else { origin == .peer }
+  }
 }
 
 extension CallFacts {

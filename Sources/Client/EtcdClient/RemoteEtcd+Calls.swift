@@ -42,6 +42,7 @@ extension RemoteEtcd {
     var hasRenewedToken = false
     /// The server's last error. If the time runs out after it, it explains more than a timeout does.
     var refusal: (status: GRPCStatus, facts: CallFacts)?
+    var loginFailure: EtcdError?
     while true {
       let live: Connector.Live
       if let present = connector.live {
@@ -50,15 +51,16 @@ extension RemoteEtcd {
         do throws(EtcdError) {
           live = try await connection(of: connector, isSingle: single != nil, until: deadline)
         } catch {
-          guard error.code == .unavailable, let refusal else { throw error }
-          throw EtcdError(refusal.status, refusal.facts)
+          guard error.code == .unavailable else { throw error }
+          throw refusal.map { EtcdError($0.status, $0.facts) } ?? loginFailure ?? error
         }
       }
       if authenticator.metadata == nil {
         do throws(EtcdError) {
           try await authenticator.renew(after: 0, over: live, timeout: deadline - .now)
         } catch {
-          guard hasOthers, error.message == EtcdError.noLeader.message, deadline > .now else { throw error }
+          guard hasOthers, error.code == .unavailable, deadline > .now else { throw error }
+          loginFailure = error
           connector.leave(live)
           continue
         }
@@ -81,7 +83,8 @@ extension RemoteEtcd {
           method: method, endpoint: live.endpoint.text, user: authenticator.user?.name, commandTimeout: timeout)
         let lacksLeader = demandsLeader && error.origin == .peer && error.message == EtcdError.noLeader.message
         let decision = method.retryPolicy.decide(
-          code: EtcdError.Code(rawValue: error.code.rawValue) ?? .unknown, message: error.message,
+          code: error.isBroken ? .unavailable : EtcdError.Code(rawValue: error.code.rawValue) ?? .unknown,
+          message: error.message,
           isUnsent: lacksLeader || error.isSafeToRetry && error.code == .unavailable,
           hasUser: authenticator.user != nil, hasRenewedToken: hasRenewedToken, hasOthers: hasOthers)
         // An election can take longer than the permitted number of attempts.
@@ -96,7 +99,7 @@ extension RemoteEtcd {
         default:
           throw await failure(error, facts, after: refusal, over: live, of: connector)
         }
-        if error.origin == .peer { refusal = (error, facts) }
+        if error.isResponse { refusal = (error, facts) }
       }
     }
   }

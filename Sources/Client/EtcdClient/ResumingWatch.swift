@@ -183,6 +183,7 @@ final class ResumingWatch: Sendable {
   private func response(in message: ByteBuffer) async throws(EtcdError) -> WatchResponse {
     let (endpoint, callersID) = state.withLock { ($0.live!.endpoint, $0.position.request.watchID) }
     var response = try WatchResponse.decoded(from: message, of: endpoint)
+    if response.created { etcd.connector.endOutage() }
     guard response.watchID == Self.watchID else { return response }
     response.watchID = callersID
     guard response.created else { return response }
@@ -243,9 +244,12 @@ final class ResumingWatch: Sendable {
   /// Throws if reopening the watch can't help. etcd's client continues only after `unavailable` and `internal`.
   private func throwIfPermanent(_ status: GRPCStatus, over live: Connector.Live) throws(EtcdError) {
     switch status.origin {
-    case .local(.connectionClosed, _), .local(.refused, _), .local(.reset, _): return
-    case .local(.notGRPC, _) where status.code == .internal: return
+    case .local(.refused, _), .local(.reset, _): return
+    case .local where status.isBroken: return
     case .peer where status.code == .unavailable || status.code == .internal: etcd.connector.leave(live)
+    case .local(.httpStatus, _) where status.code == .unavailable:
+      etcd.connector.noteOutage(EtcdError(status, facts(live)))
+      etcd.connector.leave(live)
     default: throw EtcdError(status, facts(live))
     }
   }

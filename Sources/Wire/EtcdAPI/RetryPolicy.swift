@@ -1,8 +1,8 @@
 /// When to repeat a failed call. Equal to etcd's own client (client/v3/retry.go and retry_interceptor.go of 3.5).
 ///
 ///     the call failed …                                   repeatable     write once
-///     before any of it was sent, or the server's HTTP/2
-///     layer refused it unprocessed                         again          again
+///     before any of it was sent, or the server's GOAWAY
+///     showed that it was unprocessed                       again          again
 ///     with code `unavailable`, from the server or because
 ///     the connection broke with the answer outstanding     again          fails
 ///     with "invalid auth token", or "user name is empty"
@@ -13,7 +13,8 @@
 ///     endpoints to ask                                     again          again
 ///     in any other way                                     fails          fails
 ///
-/// "Again" means at the next endpoint, up to 100 times and within the call's time limit.
+/// "Again" means at the next endpoint, up to 100 times and within the call's time limit. Unlike etcd's client, etch
+/// doesn't repeat a write after REFUSED_STREAM: HAProxy sends that for calls that it has forwarded, too.
 public enum RetryPolicy: Sendable {
   case repeatable
   case writeOnce

@@ -23,11 +23,13 @@ public struct GRPCStatus: Error, Equatable, Sendable {
     case deadlineExceeded
     /// The connection is closed; the message has the reason.
     case connectionClosed
-    /// The server refused the stream without processing it: REFUSED_STREAM, or GOAWAY with an earlier last stream.
+    /// The server refused the stream without processing it: its GOAWAY has an earlier last stream.
     case refused
     /// The server reset the stream with this code and sent no status.
     case reset(HTTP2ErrorCode)
-    /// The response isn't valid gRPC, because of its HTTP status, content type or frames.
+    /// The response has this HTTP status and no gRPC status. It is from a proxy, or from another kind of server.
+    case httpStatus(Int)
+    /// The response isn't valid gRPC, because of its content type or frames.
     case notGRPC
     /// A message is too large, or compressed with an unsupported encoding.
     case messageRefused
@@ -72,14 +74,16 @@ extension GRPCStatus {
       case 429, 502, 503, 504: .unavailable
       default: .unknown
       }
-    self = .local(code, "the server responded with HTTP status \(httpStatus) instead of gRPC", .notGRPC)
+    self = .local(code, "the server responded with HTTP status \(httpStatus) instead of gRPC", .httpStatus(httpStatus))
   }
 
   /// The status for RST_STREAM (gRPC's PROTOCOL-HTTP2.md, "Errors").
   init(reset code: HTTP2ErrorCode) {
     let text = "the server reset the call with \(code)"
     switch code {
-    case .refusedStream: self = .local(.unavailable, text, .refused, mayHaveBeenProcessed: false)
+    // The code promises that nothing was processed. But HAProxy also sends it for a call that it has forwarded, if the
+    // server then closes the connection.
+    case .refusedStream: self = .local(.unavailable, text, .reset(code))
     case .cancel: self = .local(.cancelled, text, .reset(code))
     case .enhanceYourCalm: self = .local(.resourceExhausted, text, .reset(code))
     case .inadequateSecurity: self = .local(.permissionDenied, text, .reset(code))

@@ -78,19 +78,18 @@ import Testing
   }
 
   @Test(
-    "RST_STREAM is converted by gRPC's table; only a refused call was certainly not processed",
+    "RST_STREAM is converted by gRPC's table; the call may have been processed",
     arguments: [
-      (HTTP2ErrorCode.refusedStream, GRPCStatus.Code.unavailable, true), (.cancel, .cancelled, false),
-      (.enhanceYourCalm, .resourceExhausted, false), (.inadequateSecurity, .permissionDenied, false),
-      (.internalError, .internal, false), (.noError, .internal, false),
-      (HTTP2ErrorCode(rawValue: 99), .internal, false),
+      (HTTP2ErrorCode.refusedStream, GRPCStatus.Code.unavailable), (.cancel, .cancelled),
+      (.enhanceYourCalm, .resourceExhausted), (.inadequateSecurity, .permissionDenied),
+      (.internalError, .internal), (.noError, .internal), (HTTP2ErrorCode(rawValue: 99), .internal),
     ])
-  func resets(reset: HTTP2ErrorCode, code: GRPCStatus.Code, isSafe: Bool) throws {
+  func resets(reset: HTTP2ErrorCode, code: GRPCStatus.Code) throws {
     var test = CodecUnderTest(.client)
     test.feed(TestFrame(.reset, stream: 1, bigEndian(reset.rawValue)))
     let status = try #require(test.status(1))
     #expect(status.code == code)
-    #expect(status.isSafeToRetry == isSafe)
+    #expect(!status.isSafeToRetry)
   }
 
   @Test(
