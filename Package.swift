@@ -53,6 +53,12 @@ let package = Package(
       .target(
         name: "GRPCWire", dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, protobuf]),
       .target(
+        name: "CCertificateUsage", dependencies: [nioSSL],
+        linkerSettings: [
+          "CNIOBoringSSL_X509_check_purpose",
+          "_ZN4bssl13CNIOBoringSSL24ssl_cert_check_key_usageEPK6cbs_stNS0_15ssl_key_usage_tE",
+        ].map { .unsafeFlags(["-Xlinker", "--wrap=\($0)"], .when(platforms: [.linux])) }),
+      .target(
         name: "TransportSecurity",
         dependencies: [
           "Essentials", "Platform", "GRPCWire", "EtcdAPI", "DiskIO", nioCore, nioPosix, nioSSL, crypto, logging,
@@ -106,7 +112,8 @@ let package = Package(
       .target(
         name: "EtcdClient",
         dependencies: [
-          "CResolver", "Platform", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore, nioPosix, nioSSL, protobuf,
+          "CResolver", "Essentials", "Platform", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore, nioPosix, nioSSL,
+          protobuf,
         ])
     ),
     wing(
@@ -160,8 +167,7 @@ let package = Package(
         name: "etch",
         dependencies: [
           "Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices",
-          "EtcdServer", "EtcdAPI",
-          "DiskIO",
+          "EtcdServer", "EtcdAPI", "DiskIO", "CCertificateUsage",
         ],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
         linkerSettings: [

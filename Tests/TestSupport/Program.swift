@@ -31,7 +31,9 @@ public enum Program {
   /// `swift test` itself sets NO_COLOR when its output isn't a terminal.
   public static var environment: [String: String] {
     let personal: Set = ["NO_COLOR", "PAGER", "LESS", "VISUAL", "EDITOR", "EDITRC", "TMUX", "NOTIFY_SOCKET"]
-    return ProcessInfo.processInfo.environment.filter { !personal.contains($0.key) && !$0.key.hasPrefix("ETCD") }
+    return ProcessInfo.processInfo.environment.filter { name, _ in
+      !personal.contains(name) && !name.hasPrefix("ETCD") && !name.uppercased().hasSuffix("_PROXY")
+    }
   }
 
   /// Runs a program to its end, without blocking the cooperative thread pool.

@@ -37,6 +37,15 @@ public struct TestCertificates: Sendable {
   /// Like ``server``, but valid only for the name `my_etcd`, as containers may have.
   public var underscore: Pair { pair("underscore") }
 
+  /// Like ``server``, with an RSA key whose key usage is only keyEncipherment.
+  public var enciphering: Pair { pair("enciphering") }
+  /// Like ``server``, with anyExtendedKeyUsage instead of serverAuth and clientAuth.
+  public var anyUsage: Pair { pair("anyusage") }
+  /// Like ``anyUsage``, but signed by ``otherAuthority``.
+  public var strangeAnyUsage: Pair { pair("strangeanyusage") }
+  /// Like ``server``, but only for signing code.
+  public var wrongUsage: Pair { pair("wrongusage") }
+
   public enum KeyKind: String, Sendable, CaseIterable {
     case p384 = "ec_paramgen_curve:P-384"
     /// The kind that etcd's `--auto-tls` generates.
@@ -99,6 +108,10 @@ public struct TestCertificates: Sendable {
     try makeCertificate("intermediate", extensions: "authority")
     try makeCertificate("issued", extensions: "server", authority: "intermediate")
     try makeCertificate("underscore", extensions: "underscore")
+    try makeCertificate("enciphering", .rsa, extensions: "enciphering")
+    try makeCertificate("anyusage", extensions: "anyusage")
+    try makeCertificate("strangeanyusage", extensions: "anyusage", authority: "otherauthority")
+    try makeCertificate("wrongusage", extensions: "wrongusage")
     for kind in KeyKind.allCases { try makeCertificate("server-\(kind)", kind, extensions: "server") }
     try makeCertificate("strangeclient", extensions: "client", authority: "otherauthority")
     try makeCertificate("expiredclient", extensions: "client", dates: ["-startdate", start, "-enddate", end])
@@ -179,6 +192,16 @@ public struct TestCertificates: Sendable {
     [underscore]
     extendedKeyUsage = serverAuth, clientAuth
     subjectAltName = DNS:my_etcd
+    [enciphering]
+    keyUsage = critical, keyEncipherment
+    extendedKeyUsage = serverAuth, clientAuth
+    subjectAltName = DNS:localhost, IP:127.0.0.1
+    [anyusage]
+    extendedKeyUsage = anyExtendedKeyUsage
+    subjectAltName = DNS:localhost, IP:127.0.0.1
+    [wrongusage]
+    extendedKeyUsage = critical, codeSigning
+    subjectAltName = DNS:localhost, IP:127.0.0.1
     [client]
     extendedKeyUsage = clientAuth
     [namedclient]

@@ -47,6 +47,8 @@ private enum Remedy {
 extension ConnectionFailure {
   init(_ error: GRPCConnectionError, _ endpoint: Endpoint, _ tls: TLSSetup) {
     switch error {
+    case .proxy(let proxy, let failure):
+      self.init(failure, of: proxy)
     case .refused:
       self.init(cause: "connection refused: no server is listening there", remedy: Remedy.start)
     case .unreachable(let error):
@@ -94,6 +96,10 @@ extension ConnectionFailure {
       self.init(
         cause: "the server's certificate '\(server.subject)' \(problem)",
         remedy: "renew the server's certificate, or correct this machine's clock")
+    } else if text.contains("VERIFY_FAILED"), let problem = server.usageProblem(for: .serverAuth) {
+      self.init(
+        cause: "the server's certificate '\(server.subject)' \(problem)",
+        remedy: "renew the server's certificate with that usage")
     } else if text.contains("VERIFY_FAILED") {
       self.init(
         cause: "the server's certificate '\(server.subject)' \(server.signerProblem)",
@@ -106,7 +112,7 @@ extension ConnectionFailure {
         remedy: "use one of these names in the endpoint or with --server-name, or renew the server's "
           + "certificate with this name")
     } else {
-      self.init(cause: "the TLS handshake failed: \(text)", remedy: Remedy.clientURL)
+      self.init(cause: "the TLS handshake failed: \(TLSFailure.reason(in: text))", remedy: Remedy.clientURL)
     }
   }
 
@@ -121,7 +127,7 @@ extension ConnectionFailure {
         cause: "the server and this client have no cipher suite in common",
         remedy: "enable more of them on the server (etcd's --cipher-suites)")
     } else {
-      self.init(cause: "the TLS handshake failed: \(text)", remedy: Remedy.clientURL)
+      self.init(cause: "the TLS handshake failed: \(TLSFailure.reason(in: text))", remedy: Remedy.clientURL)
     }
   }
 
@@ -150,11 +156,13 @@ extension ConnectionFailure {
         remedy: "give one signed by the server's authority, with --cert and --key")
       return
     }
+    let usageProblem = own.usageProblem(for: .clientAuth)
     self.init(
       cause: "the server refused the client certificate '\(own.subject)': it "
-        + (own.validityProblem() ?? "is signed by '\(own.issuer)'")
+        + (own.validityProblem() ?? usageProblem ?? "is signed by '\(own.issuer)'")
         + (problem.map { "; its files have changed since, but \($0.message): \($0.cause ?? "")" } ?? ""),
-      remedy: "give one signed by the server's authority, with --cert and --key")
+      remedy:
+        "give one \(usageProblem == nil ? "signed by the server's authority" : "for clients"), with --cert and --key")
   }
 
   private static func quoted(_ bytes: [UInt8]) -> String {

@@ -62,9 +62,9 @@ struct Dialer: Sendable {
 
   /// Whether the endpoint uses TLS, or plain HTTP/2.
   private func accepts(tls usesTLS: Bool, _ endpoint: Endpoint) async -> Bool {
+    guard let probe = try? tls.probe(of: endpoint, usingTLS: usesTLS) else { return false }
     do throws(GRPCConnectionError) {
-      let connection = try await GRPCConnection.connect(
-        to: tls.probe(of: endpoint, usingTLS: usesTLS), on: loop, timeout: timeout)
+      let connection = try await GRPCConnection.connect(to: probe, on: loop, timeout: timeout)
       connection.close(graceful: false)
       return true
     } catch {

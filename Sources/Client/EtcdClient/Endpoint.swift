@@ -42,13 +42,7 @@ struct Endpoint: Sendable, Hashable {
     }
   }
 
-  /// The value of HTTP/2's :authority: `host:port`, or `localhost` for a socket file.
-  var authority: String {
-    switch address {
-    case .host(let host, let port): host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
-    case .unix: "localhost"
-    }
-  }
+  var authority: String { address.authority }
 
   private static func split(_ text: String) -> (scheme: String?, rest: Substring) {
     if let colon = text.utf8.firstIndex(of: UInt8(ascii: ":")) {

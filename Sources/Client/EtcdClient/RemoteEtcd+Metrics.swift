@@ -1,7 +1,6 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
-import NIOPosix
 import NIOSSL
 
 extension RemoteEtcd {
@@ -12,6 +11,8 @@ extension RemoteEtcd {
       return try await MetricsRequest(dialer: dialer, endpoint: endpoint).answer()
     } catch let error as EtcdError {
       throw error
+    } catch GRPCConnectionError.proxy(let proxy, let failure) {
+      throw ConnectionFailure.combined([(endpoint, ConnectionFailure(failure, of: proxy))])
     } catch {
       throw EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: "\(error)")
     }
@@ -33,9 +34,7 @@ private struct MetricsRequest {
   }
 
   private func answer(from target: GRPCTarget) async throws -> String {
-    let connected = ClientBootstrap(group: dialer.loop)
-      .connectTimeout(TimeAmount(dialer.timeout))
-      .connect(to: endpoint.address)
+    let connected = target.dial(on: dialer.loop, timeout: dialer.timeout)
     let request = "GET /metrics HTTP/1.0\r\nHost: \(endpoint.authority)\r\nAccept: text/plain\r\n\r\n"
     let response = try await connected.flatMap { channel in
       let body = channel.eventLoop.makePromise(of: ByteBuffer.self)

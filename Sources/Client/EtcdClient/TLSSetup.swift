@@ -26,6 +26,7 @@ final class TLSSetup: Sendable {
   }
 
   let options: RemoteEtcd.TLS?
+  private let proxyRules = ProxyRules()
   private let state = Mutex(State())
 
   /// - Throws: if a file can't be read or used.
@@ -61,16 +62,17 @@ final class TLSSetup: Sendable {
 
   /// Returns the address to connect to, with its TLS context if it uses TLS.
   ///
-  /// - Throws: if the options' files can't be used, or there are no authorities to trust.
+  /// - Throws: if the options' files can't be used, there are no authorities to trust, or the proxy is invalid.
   func target(for endpoint: Endpoint, over http: HTTPVersion = .two) throws(EtcdError) -> GRPCTarget {
-    var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
+    var target = try plainTarget(for: endpoint)
     guard isUsed(for: endpoint) else { return target }
     let contents = try current()
     var configuration = contents.configuration
     configuration.applicationProtocols = [http.rawValue]
     target.tls = http == .two ? contents.context : TLSSetup.made(configuration)
     target.serverHostname = nameToVerify(of: endpoint)
-    if let name = target.serverHostname, !name.utf8.allSatisfy(isInDNS), options?.skipsVerification != true {
+    let isCheckedByNIOSSL = target.proxy == nil && target.serverHostname?.utf8.allSatisfy(isInDNS) != false
+    if !isCheckedByNIOSSL, options?.skipsVerification != true, let name = expectedName(of: endpoint) {
       configuration.certificateVerification = .noHostnameVerification
       target.tls = TLSSetup.made(configuration)
       let expected = AllowedName(name)
@@ -87,12 +89,11 @@ final class TLSSetup: Sendable {
     guard let contents = state.withLock({ $0.contents }), let bytes = try? certificate.toDERBytes(),
       contents.authorities.contains(where: { (try? $0.toDERBytes()) == bytes }),
       CertificateSummary(certificate).validityProblem() == nil,
-      let name = expectedName(of: endpoint)
+      let name = expectedName(of: endpoint), var target = try? plainTarget(for: endpoint)
     else { return nil }
     var configuration = contents.configuration
     configuration.applicationProtocols = [http.rawValue]
     configuration.certificateVerification = .none
-    var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
     target.tls = TLSSetup.made(configuration)
     target.serverHostname = nameToVerify(of: endpoint)
     let expected = AllowedName(name)
@@ -101,12 +102,18 @@ final class TLSSetup: Sendable {
   }
 
   /// Like ``target(for:over:)``, but only to find out whether a server uses TLS. Accepts any certificate.
-  func probe(of endpoint: Endpoint, usingTLS: Bool) -> GRPCTarget {
-    var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
+  func probe(of endpoint: Endpoint, usingTLS: Bool) throws(EtcdError) -> GRPCTarget {
+    var target = try plainTarget(for: endpoint)
     if usingTLS {
       target.tls = TLSSetup.probingContext
       target.serverHostname = nameToVerify(of: endpoint)
     }
+    return target
+  }
+
+  private func plainTarget(for endpoint: Endpoint) throws(EtcdError) -> GRPCTarget {
+    var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
+    target.proxy = try proxyRules.proxy(for: endpoint.address)
     return target
   }
 

@@ -1,4 +1,4 @@
-import Platform
+import GRPCWire
 import NIOSSL
 
 /// A host name or an IP address that a certificate must contain in its subject alternative names (RFC 6125). There, a DNS
@@ -9,7 +9,7 @@ public struct AllowedName: Sendable {
 
   public init(_ text: String) {
     self.text = text
-    address = Self.address(text)
+    address = NetworkAddress.bytes(ofIP: text)
   }
 
   public func isIn(_ certificate: NIOSSLCertificate) -> Bool {
@@ -34,14 +34,5 @@ public struct AllowedName: Sendable {
       found.removeFirst()
     }
     return wanted == found
-  }
-
-  /// The bytes of an IP address; nil for a host name.
-  static func address(_ text: String) -> [UInt8]? {
-    var v4 = in_addr()
-    if inet_pton(AF_INET, text, &v4) == 1 { return withUnsafeBytes(of: &v4) { Array($0) } }
-    var v6 = in6_addr()
-    if inet_pton(AF_INET6, text, &v6) == 1 { return withUnsafeBytes(of: &v6) { Array($0) } }
-    return nil
   }
 }

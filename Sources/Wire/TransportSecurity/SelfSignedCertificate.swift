@@ -37,7 +37,7 @@ struct SelfSignedCertificate {
     let name = DER.sequence(
       DER.element(DER.set, DER.sequence(DER.identifier(0x55, 4, 10), DER.element(DER.utf8String, Array("etcd".utf8)))))
     let hosts = hosts.map { host in
-      AllowedName.address(host).map { DER.element(0x87, $0) } ?? DER.element(0x82, Array(host.utf8))
+      NetworkAddress.bytes(ofIP: host).map { DER.element(0x87, $0) } ?? DER.element(0x82, Array(host.utf8))
     }
     // Mark it as an authority, so that clients accept it as --cacert. They refuse etcd's, which aren't.
     let extensions = DER.sequence(

@@ -11,12 +11,14 @@ public struct CertificateSummary: Sendable {
   /// Seconds since 1970, like ``notAfter``.
   public let notBefore: time_t
   public let notAfter: time_t
+  private let usages: ExtendedKeyUsages
 
   public init(_ certificate: NIOSSLCertificate) {
     let bytes = (try? certificate.toDERBytes()) ?? []
     let names = DistinguishedName.read(certificate: bytes)
     subject = names?.subject.text ?? "unknown"
     issuer = names?.issuer.text ?? "unknown"
+    usages = ExtendedKeyUsages(certificate: bytes)
     notBefore = certificate.notValidBefore
     notAfter = certificate.notValidAfter
     self.names = certificate._subjectAlternativeNames().compactMap { name in
@@ -35,7 +37,12 @@ public struct CertificateSummary: Sendable {
     return nil
   }
 
-  /// The reason for refusing a certificate that hasn't expired.
+  /// Why the certificate can't be used on this side of a connection; nil if it can.
+  public func usageProblem(for usage: CertificateUsage) -> String? {
+    usages.allow(usage) ? nil : "lacks the extended key usage \(usage)"
+  }
+
+  /// The reason for refusing a certificate that has no other problem.
   public var signerProblem: String { "is signed by '\(issuer)', which is not trusted here" }
 
   /// The date in UTC, such as `2021-01-31`.

@@ -33,6 +33,14 @@ public struct PEMFile {
     if text.contains("ENCRYPTED") {
       throw Problem(description: "its private key has a passphrase; `openssl pkey` removes it")
     }
+    // Like Go, try every form of key, whatever its label says.
+    for label in ["PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"] {
+      let lines = text.split(whereSeparator: \.isNewline).map { line in
+        line.contains("PRIVATE KEY-----")
+          ? "-----\(line.contains("BEGIN") ? "BEGIN" : "END") \(label)-----\n" : "\(line)\n"
+      }
+      if let key = try? NIOSSLPrivateKey(bytes: Array(lines.joined().utf8), format: .pem) { return key }
+    }
     throw problem(wanted: "private key", "a private key")
   }
 

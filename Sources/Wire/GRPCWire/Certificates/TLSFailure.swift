@@ -23,10 +23,16 @@ public struct TLSFailure: Error, CustomStringConvertible {
     }
     if hasAny(of: "CERTIFICATE_VERIFY_FAILED"), let certificate {
       let client = CertificateSummary(certificate)
-      let problem = client.validityProblem() ?? "\(client.signerProblem), or isn't a client certificate"
+      let problem = client.validityProblem() ?? client.usageProblem(for: .clientAuth) ?? client.signerProblem
       return "the client's certificate '\(client.subject)' \(problem)"
     }
-    return text
+    return Self.reason(in: text)
+  }
+
+  /// BoringSSL's reason in an error's text, without its numbers and source file: `key usage bit incorrect`.
+  public static func reason(in text: String) -> String {
+    guard let start = text.firstRange(of: "OPENSSL_internal:")?.upperBound else { return text }
+    return text[start...].prefix { $0.isLetter || $0.isNumber || $0 == "_" }.replacing("_", with: " ").lowercased()
   }
 
   /// The alert in readable form: `bad certificate` for `SSLV3_ALERT_BAD_CERTIFICATE`.

@@ -1,6 +1,5 @@
 import Platform
 import NIOCore
-import NIOPosix
 import NIOSSL
 import Synchronization
 
@@ -187,14 +186,10 @@ extension GRPCConnection {
       timer = loop.scheduleTask(in: TimeAmount(timeout)) {
         self.finish(.failure(.timedOut(isConnected: self.isConnected)))
       }
-      let channel = ClientBootstrap(group: loop)
-        .connectTimeout(TimeAmount(dialTimeout))
-        .resolver(target.resolver)
-        .connect(to: target.address)
-      channel.whenComplete { result in
+      target.dial(on: loop, timeout: dialTimeout).whenComplete { result in
         switch result {
         case .success(let channel): self.dialled(channel)
-        case .failure(let error): self.finish(.failure(self.explain(error)))
+        case .failure(let error): self.finish(.failure(GRPCConnectionError(dialling: error)))
         }
       }
     }
@@ -235,20 +230,6 @@ extension GRPCConnection {
       connection = made
       self.connection = made
       try channel.pipeline.syncOperations.addHandler(handler)
-    }
-
-    private func explain(_ error: any Error) -> GRPCConnectionError {
-      switch error {
-      case let error as NIOConnectionError:
-        guard let first = error.connectionErrors.first else {
-          return .nameNotResolved(host: error.host, error.dnsAError ?? error.dnsAAAAError ?? error)
-        }
-        return explain(first.error)
-      case let error as IOError where error.errnoCode == ECONNREFUSED: return .refused
-      case ChannelError.connectTimeout: return .timedOut(isConnected: false)
-      case let error as GRPCConnectionError: return error
-      default: return .unreachable(error)
-      }
     }
   }
 }

@@ -14,6 +14,9 @@ public struct GRPCTarget: Sendable {
   public var serverHostname: String?
   /// A further check of the server's certificate, after TLS has verified it.
   public var accepts: (@Sendable (NIOSSLCertificate) -> Bool)?
+  /// Nil for a direct connection. With a proxy, TLS takes the proxy's IP address for the server's, so check the
+  /// certificate's names in ``accepts``.
+  public var proxy: HTTPProxy?
   public var userAgent: String
   /// Looks up the addresses of a host name; nil for the system's resolver.
   var resolver: (any Resolver & Sendable)?
@@ -62,6 +65,7 @@ public enum GRPCConnectionError: Error, Sendable {
   case closedDuringHandshake
   /// The server's first bytes aren't HTTP/2 but, for example, an HTTP/1 response or a TLS alert.
   case notHTTP2(firstBytes: ByteBuffer)
+  indirect case proxy(HTTPProxy, HTTPProxy.Failure)
   case cancelled
 }
 

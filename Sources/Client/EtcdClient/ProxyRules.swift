@@ -1,0 +1,79 @@
+import Essentials
+import EtcdAPI
+import GRPCWire
+import Platform
+
+/// Which endpoints are reached through a proxy. The rules are those of gRPC for Go, and so etcdctl's:
+///
+///     HTTPS_PROXY   [http://][USER[:PASSWORD]@]HOST[:PORT]   for all endpoints, with or without TLS
+///     NO_PROXY      exceptions, separated by commas:
+///                     example.com    that name and those below it      10.0.0.1      that address
+///                     .example.com   only those below; also *.         10.0.0.0/8    those addresses
+///                     NAME:PORT      only on that port; also IP:PORT   *             all
+///
+/// Socket files, `localhost` and loopback addresses are always reached directly.
+struct ProxyRules: Sendable {
+  private let url: String?
+  private let exceptions: [String]
+
+  /// - Parameter variable: looks up an environment variable.
+  init(variable: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
+    func value(of name: String) -> String? { [name, name.lowercased()].compactMap(variable).first { !$0.isEmpty } }
+    url = value(of: "HTTPS_PROXY")
+    exceptions = (value(of: "NO_PROXY") ?? "").lowercased().split(separator: ",").map { $0.filter { !$0.isWhitespace } }
+  }
+
+  /// - Throws: if a proxy is needed, and its URL is invalid.
+  func proxy(for address: NetworkAddress) throws(EtcdError) -> HTTPProxy? {
+    guard let url, case .host(let host, let port) = address else { return nil }
+    let name = host.lowercased()
+    if name == "localhost" || Self.isIn("127.0.0.0/8", name) || Self.isIn("::1/128", name) { return nil }
+    if exceptions.contains(where: { Self.exception($0, covers: name, port) }) { return nil }
+    guard let proxy = Self.proxy(at: url) else {
+      // Any part of the value may be a password.
+      throw EtcdError(
+        .invalidArgument, "HTTPS_PROXY is not the URL of a proxy",
+        remedy: "set it to http://[USER:PASSWORD@]HOST:PORT, with %XX for special characters, or unset it")
+    }
+    return proxy
+  }
+
+  // MARK: The proxy's URL
+
+  private static func proxy(at url: String) -> HTTPProxy? {
+    guard let parts = URLComponents(string: url.contains("://") ? url : "http://\(url)"),
+      let defaultPort = ["http": 80, "https": 443][parts.scheme?.lowercased() ?? ""],
+      let host = parts.host?.filter({ $0 != "[" && $0 != "]" }), !host.isEmpty,
+      (1...65535).contains(parts.port ?? defaultPort),
+      // After a `/`, `?` or `#` in a password, its beginning would be taken for the port, and be shown.
+      !(parts.path + (parts.query ?? "") + (parts.fragment ?? "")).contains("@")
+    else { return nil }
+    let credentials = parts.user.map { Data("\($0):\(parts.password ?? "")".utf8).base64EncodedString() }
+    return HTTPProxy(.host(host, port: parts.port ?? defaultPort), authorization: credentials.map { "Basic \($0)" })
+  }
+
+  // MARK: Exceptions
+
+  private static func exception(_ entry: String, covers host: String, _ port: Int) -> Bool {
+    if entry == "*" { return true }
+    if entry.contains("/") { return isIn(entry, host) }
+    var name = entry
+    if NetworkAddress.bytes(ofIP: entry) == nil, let colon = entry.lastIndex(of: ":") {
+      guard [":", ":\(port)"].contains(entry[colon...]) else { return false }
+      name = entry[..<colon].filter { $0 != "[" && $0 != "]" }
+    }
+    if let address = NetworkAddress.bytes(ofIP: host) { return address == NetworkAddress.bytes(ofIP: name) }
+    if name.hasPrefix("*.") { name.removeFirst() }
+    return name.hasPrefix(".") ? host.hasSuffix(name) : !name.isEmpty && (host == name || host.hasSuffix(".\(name)"))
+  }
+
+  /// Whether a host is an address of a network such as `10.0.0.0/8`.
+  private static func isIn(_ network: String, _ host: String) -> Bool {
+    let parts = network.split(separator: "/")
+    guard parts.count == 2, let prefix = NetworkAddress.bytes(ofIP: String(parts[0])), let length = Int(parts[1]),
+      (0...prefix.count * 8).contains(length), let address = NetworkAddress.bytes(ofIP: host),
+      address.count == prefix.count
+    else { return false }
+    return (0..<length).allSatisfy { bit in (prefix[bit / 8] ^ address[bit / 8]) & (0x80 >> (bit % 8)) == 0 }
+  }
+}

@@ -1,0 +1,42 @@
+import NIOCore
+import NIOPosix
+import Platform
+
+extension GRPCTarget {
+  /// Opens a connection to the server, or a tunnel through the proxy. It has no TLS yet.
+  ///
+  /// - Parameter timeout: for the connection, and again for the proxy's response.
+  public func dial(on loop: any EventLoop, timeout: Duration) -> EventLoopFuture<any Channel> {
+    let connected = ClientBootstrap(group: loop)
+      .connectTimeout(TimeAmount(timeout))
+      .resolver(resolver)
+      .connect(to: proxy?.address ?? address)
+    guard let proxy else { return connected }
+    let opened = loop.makePromise(of: (any Channel).self)
+    connected.whenComplete { result in
+      do {
+        try result.get().pipeline.syncOperations.addHandler(
+          TunnelOpener(for: self, at: proxy, timeout: timeout, opened: opened))
+      } catch {
+        opened.fail(GRPCConnectionError.proxy(proxy, .unreachable(GRPCConnectionError(dialling: error))))
+      }
+    }
+    return opened.futureResult
+  }
+}
+
+extension GRPCConnectionError {
+  /// Converts an error of ``GRPCTarget/dial(on:timeout:)``.
+  init(dialling error: any Error) {
+    switch error {
+    case let error as NIOConnectionError:
+      self =
+        error.connectionErrors.first.map { Self(dialling: $0.error) }
+        ?? .nameNotResolved(host: error.host, error.dnsAError ?? error.dnsAAAAError ?? error)
+    case let error as IOError where error.errnoCode == ECONNREFUSED: self = .refused
+    case ChannelError.connectTimeout: self = .timedOut(isConnected: false)
+    case let error as GRPCConnectionError: self = error
+    default: self = .unreachable(error)
+    }
+  }
+}
