@@ -73,7 +73,8 @@ struct ReverseProxyTests {
     members[1].kill()
     // After the first call, HAProxy reports the loss with REFUSED_STREAM instead of a status.
     async let script = etch(
-      "--endpoints", proxy.clientURL, "--debug", "--command-timeout", "30s", "-c", "endpoint status", "-c", "put a 1")
+      "--endpoints", proxy.clientURL, "--debug", "--command-timeout", "30s", "-c",
+      "get a --consistency s --missing-ok", "-c", "put a 1")
     let direct = try RemoteEtcd(.init(endpoints: [members[0].clientURL]))
     let started = #"grpc_server_started_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"} 1"#
     try await eventually { (try? await direct.metrics(at: members[0].clientURL))?.contains(started) == true }
