@@ -243,6 +243,16 @@ struct BrowserTests {
     #expect(screen.browser.selection == "/app/lock".data)
   }
 
+  @Test("The filter and G read on to the last of many entries")
+  func readsOn() async throws {
+    let etcd = StubEtcd(keys: (100_000..<103_000).map { "/big/item-\($0)" })
+    for keys in ["/2999\r", "G"] {
+      let screen = try await BrowsedScreen("/big", of: CapturedSession(etcd).session)
+      await screen.type(keys)
+      #expect(screen.browser.selection == "/big/item-102999".data, "\(keys)")
+    }
+  }
+
   @Test("The requests do not depend on the number of keys")
   func requests() async throws {
     let names = ["configmaps", "events", "leases", "pods", "secrets", "services"]

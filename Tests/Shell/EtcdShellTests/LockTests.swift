@@ -6,10 +6,24 @@ import Testing
 
 @testable import KeyCommands
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("Clients waiting for a lock", .timeLimit(.minutes(1)))
 struct LockTests {
+  @Test("A client that waits for a lock below its own name is not listed as the holder")
+  func nested() async throws {
+    let etcd = try EtcdNode.boot()
+    for (key, lease) in [("/jobs/a/1", Int64(1)), ("/jobs/2", 2)] {
+      _ = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (lease, 600) })
+      _ = try await etcd.put(PutRequest(key, lease: lease))
+    }
+    let captured = CapturedSession(etcd)
+    #expect(await captured.run(ScriptReader(name: "-", text: Array("locks".utf8))) == 0)
+    #expect(captured.sink.output.contains(/\/jobs\W+waits/) && captured.sink.output.contains(/\/jobs\/a\W+held/))
+    #expect(captured.sink.errors == "/jobs is blocked by the key /jobs/a/1, which lies below its name\n")
+  }
+
   @Test("Clients get the lock one after another, in the order they came")
   func inOrder() async throws {
     let etcd = try EtcdNode.boot()

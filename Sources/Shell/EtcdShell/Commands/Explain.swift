@@ -33,7 +33,8 @@ extension Command {
     ) { _ in throw ShellError("explain opens no connections") }
     rehearsal.viewpoint = invocation.viewpoint
     rehearsal.change { $0.aliases = session.settings.aliases }
-    let task = Task { try await rehearsal.run(parsed) }
+    // Detached from a ban on writes, such as that of `every`: these go nowhere.
+    let task = Task.detached { try await rehearsal.run(parsed) }
     calls.whenOver { task.cancel() }
     do {
       try await task.value

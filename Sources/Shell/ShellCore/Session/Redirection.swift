@@ -84,7 +84,7 @@ struct Redirection {
     let command = Task(executorPreference: session.node.executor) { try await session.run(parsed, on: console) }
     // A program such as `head` may end first. That ends a watch, but must not end a write halfway.
     let effects = (try? session.effects(of: parsed)) ?? []
-    let isWriting = effects.writes || effects.contains(.runsLines)
+    let isWriting = effects.writes || effects.contains(.runsLines) && !effects.contains(.keepsRunning)
     Task {
       _ = await program.status
       if !isWriting { command.cancel() }

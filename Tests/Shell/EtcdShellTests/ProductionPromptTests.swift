@@ -1,0 +1,114 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("The prompt on a cluster that matters", .serialized, .timeLimit(.minutes(5)))
+struct ProductionPromptTests {
+  /// A prompt without colours, whose lines can be awaited as they are.
+  private func prompt(_ arguments: [String], home: TemporaryFolder) throws -> PseudoTerminal {
+    try PromptTests.start(arguments, home: home, environment: ["NO_COLOR": "1"])
+  }
+
+  @Test("A read-only context guards its cluster, however the session reaches it")
+  func readOnly() async throws {
+    let (prod, dev, home) = (try await RealEtcd.start(.etch), try await RealEtcd.start(.etch), TemporaryFolder())
+    let other = "localhost:\(prod.clientPort)"
+    try home.write(
+      """
+      context prod --endpoints \(prod.clientAddress) --readonly
+      context again --endpoints \(other)
+      context dev --endpoints \(dev.clientAddress)
+      """, to: ".etchrc")
+    let terminal = try prompt(["--context", "prod"], home: home)
+    let refused = "put may write, and this session is read-only"
+    for (line, answer) in [
+      ("put /x 1", refused), (":set readonly off\rput /y 1", "OK"), ("use prod\rput /x 1", refused),
+      ("use dev", "no longer read-only"), ("put /x 1", "OK"),
+      ("use again", "read-only, because this looks like the cluster of the context prod"), ("put /x 1", refused),
+      ("use dev\rconnect \(other)\rput /x 1", refused), ("txn get /y", "SUCCESS"),
+      ("use dev\rmake-mirror \(other)", "read-only"), ("set readonly on", "remedy: :set readonly on"),
+      (":set readonly on\ruse prod\ruse dev\rput /x 2", refused),
+    ] {
+      terminal.type(line + "\r")
+      try terminal.wait(for: answer)
+    }
+    for arguments in [["--context", "prod", "--endpoints", other], ["--readonly", "--endpoints", other]] {
+      let output = try await Program.run(
+        Program.etch, arguments + ["put", "/x", "1"], environment: ["HOME": home.path])
+      #expect(output.status == 4 && output.errorText.contains(refused), "\(output)")
+    }
+    #expect(try await prod.etcdctl("get", "--prefix", "").text == "/y\n1\n")
+  }
+
+  @Test(
+    "A user who may read only a directory is told so, and finds it, and times work there",
+    arguments: [RealEtcd.newest, .etch])
+  func restricted(release: RealEtcd.Release) async throws {
+    let (etcd, home) = (try await RealEtcd.start(release), TemporaryFolder())
+    func root(_ script: String) async throws {
+      let output = try await Program.run(
+        Program.etch, ["--endpoints", etcd.clientURL, "--user", "root:secret"], input: Array(script.utf8))
+      try #require(output.status == 0, "\(output)")
+    }
+    try await root(
+      """
+      put /app/port 1
+      put /other/secret 1
+      user add root:secret
+      role add root
+      user grant-role root root
+      user add joe:secret
+      role add app
+      role grant-permission app --prefix readwrite /app/
+      user grant-role joe app
+      auth enable
+      """)
+    let terminal = try prompt(["--endpoints", etcd.clientURL, "--user", "joe:secret"], home: home)
+    try terminal.wait(for: "joe may read only /app/")
+    for (line, answer) in [
+      ("ls", "\n/app/\r\n"), ("tree", "port"), ("find port", "/app/port"), ("du", "/app/"),
+      ("get /other/secret", "cause:  joe may read only /app/"),
+    ] {
+      terminal.type(line + "\r")
+      try terminal.wait(for: answer)
+    }
+    terminal.type("get /a")
+    try terminal.pressTab(until: "pp/")
+    terminal.type("\u{3}browse\r")
+    try terminal.waitForScreen { $0.lines.contains { $0.hasPrefix("> /app/") } }
+    terminal.type("q")
+    try terminal.waitForScreen { $0.lines[$0.cursorRow].hasPrefix("joe@") }
+    // The prompt notes the newest revision by itself, so a time soon stands for another client's write.
+    try await root("put /app/port 2")
+    try await eventually {
+      terminal.type("get /app/port --rev 1s\r")
+      return (try? terminal.wait(for: "revision 4 was the newest", seconds: 0.5)) != nil
+    }
+    #expect(!terminal.output.contains("/other/\r"))
+  }
+
+  @Test("A stopped import says how many keys it has written, and the same line does the rest")
+  func interrupted() async throws {
+    let (etcd, folder) = (try await RealEtcd.start(.etch), TemporaryFolder())
+    let lines = (10_000..<30_000).map { "{\"key\":\"/k/\($0)\",\"value\":\"1\"}\n" }
+    let file = try folder.write(lines.joined(), to: "keys")
+    func count() async throws -> Int {
+      let output = try await etcd.etcdctl("get", "--prefix", "/k/", "--count-only", "-w", "fields")
+      return try #require(output.text.firstMatch(of: /"Count" : (\d+)/).flatMap { Int($0.1) })
+    }
+    // The pipe stays open, so the import can't end before the signal.
+    let terminal = try PseudoTerminal.run(
+      "/bin/sh",
+      arguments: [
+        "-c", "trap : INT; cat \(file) - | \(Program.etch) --endpoints \(etcd.clientURL) import -; echo ended",
+      ])
+    try await eventually { try await count() > 0 }
+    terminal.type("\u{3}")
+    try terminal.wait(for: "ended")
+    let account = try #require(terminal.output.firstMatch(of: /(\d+) keys had been imported/), "\(terminal.output)")
+    let written = try await count()
+    #expect(Int(account.1) == written)
+    let rest = try await Program.run(Program.etch, ["--endpoints", etcd.clientURL, "import", file])
+    #expect(rest.text == "20000 keys: \(20_000 - written) new, 0 changed, \(written) the same already\n")
+  }
+}
