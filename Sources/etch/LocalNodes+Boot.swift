@@ -31,6 +31,7 @@ extension LocalNodes.Node {
   fileprivate static func single(
     _ durability: NodeConfiguration.Durability, listeningAt urls: [String]
   ) async throws -> LocalNodes.Node {
+    let urls = FreePorts().choose(for: urls)
     var configuration = NodeConfiguration.inMemory
     configuration.durability = durability
     if !urls.isEmpty {

@@ -10,8 +10,9 @@ extension LocalNodes.Node {
   /// - Parameter count: the size of a new cluster; nil if the folder already contains one.
   static func cluster(of count: Int?, in folder: String?, listeningAt urls: [String]) async throws -> LocalNodes.Node {
     var configuration = EmbeddedCluster.Configuration(nodeCount: count ?? 1, folder: folder)
+    let free = FreePorts()
     configuration.listenURLs = { number throws(EtcdError) in
-      urls.isEmpty ? [] : try ClientPorts.check(try ClientPorts.urls(urls, ofNode: number))
+      urls.isEmpty ? [] : try ClientPorts.check(free.choose(for: try ClientPorts.urls(urls, ofNode: number), ofNode: number))
     }
     configuration.openPorts = { node, urls throws(EtcdError) in
       let ports = try await ClientPorts.open(at: urls, for: node)

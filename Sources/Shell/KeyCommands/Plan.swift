@@ -69,7 +69,7 @@ struct Plan: Sendable {
   func list(_ changes: ChangeSet) async throws -> ChangeSet.Summary {
     let summary = try await changes.walk { step in
       for change in step.changes {
-        if let show { show(change) } else { invocation.showKey(change.key, after: change.kind.sign) }
+        if let show { show(change) } else { invocation.showKey(of: change) }
       }
     }
     if invocation.isForPerson { invocation.console.writeErrorLine("this would \(summary.text)") }

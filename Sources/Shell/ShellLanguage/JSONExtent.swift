@@ -77,8 +77,9 @@ struct JSONExtent {
 
   /// Returns the position after the JSON object or array that begins at `start`; nil if there is none.
   static func end(in bytes: [UInt8], from start: Int) -> Int? {
-    guard let end = closing(in: bytes, from: start), isJSON(Array(bytes[start..<end])) else { return nil }
-    return end
+    guard let end = closing(in: bytes, from: start) else { return nil }
+    let text = Array(bytes[start..<end])
+    return isJSON(text) || Word.Template(json: text) != nil ? end : nil
   }
 
   /// Returns the position after the bracket that closes the one at `start`.

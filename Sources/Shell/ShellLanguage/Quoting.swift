@@ -19,7 +19,7 @@ public enum Quoting {
   }
 
   /// The word as a user would type it, so that its variables are replaced again.
-  static func quoted(_ word: Word) -> String {
+  public static func quoted(_ word: Word) -> String {
     if word.variableParts.isEmpty { return quoted(word.bytes) }
     if word.origin == .bare { return word.text }
     var result = ""

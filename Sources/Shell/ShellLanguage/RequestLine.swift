@@ -12,6 +12,10 @@ public struct RequestLine {
       while position < bytes.count, Self.isBlank(bytes[position]) { position += 1 }
       guard position < bytes.count else { return words }
       let column = position + 1
+      defer {
+        let typed = bytes[(column - 1)..<position]
+        if typed.first != UInt8(ascii: "'"), typed.contains(UInt8(ascii: "$")) { words[words.count - 1].template = .text }
+      }
       switch bytes[position] {
       case UInt8(ascii: "\""):
         let (value, end) = try GoString.parse(bytes, from: position)

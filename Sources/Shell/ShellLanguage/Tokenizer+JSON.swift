@@ -5,6 +5,7 @@ extension Tokenizer {
   mutating func takeJSON() {
     countLines(of: heldBack)
     current = heldBack
+    template = Word.Template(json: heldBack).map { ($0, heldBack.count) }
     verbatim = heldBack
     heldBack = []
     bareCount = 0

@@ -39,7 +39,7 @@ public struct Tokenizer {
     /// After a carriage return outside quotes, which is a blank only before a line feed.
     case carriageReturn(inWord: Bool)
     case hereDocument
-    /// After a `!` at the start of a line.
+    /// After a `!` in the place of a command.
     case systemLine
     /// After an error, up to the end of the line.
     case skip
@@ -63,6 +63,8 @@ public struct Tokenizer {
   /// Text that may turn out to be JSON.
   var heldBack: [UInt8] = []
   var isRereading = false
+  /// Set if the current word begins with JSON of this length that has a `$`.
+  var template: (kind: Word.Template, count: Int)?
   private var tail: Statement.Tail?
   /// True if the tail begins in text that is being read a second time.
   var tailIsReread = false
@@ -81,7 +83,9 @@ public struct Tokenizer {
   private let isTyped: Bool
 
   /// A longer statement is a mistake, such as an unclosed quote; etcd refuses requests of more than 1.5 MiB.
-  static let statementLimit = 64 << 20
+  public static let statementLimit = 64 << 20
+  /// True after a statement that was too long. Its end is unknown, so the rest of the input may be its data.
+  public private(set) var isLost = false
 
   /// - Parameter isTyped: true at a prompt. There a row after an open bracket was meant to belong to it, while in a script
   ///   it may be the next command.
@@ -136,8 +140,10 @@ public struct Tokenizer {
     let begin = position
     defer { size += position - begin }
     if size > Self.statementLimit {
+      let place = Word([], line: words.first?.line ?? line)
       abandon()
-      throw .badArguments("a statement cannot be longer than \(Self.statementLimit >> 20) MiB")
+      isLost = true
+      throw .badArguments("a statement cannot be longer than \(Self.statementLimit >> 20) MiB", at: place)
     }
 
     while position < input.count {
@@ -178,9 +184,9 @@ public struct Tokenizer {
         case UInt8(ascii: "#"):
           position += 1
           mode = .comment
-        case UInt8(ascii: "!") where words.isEmpty:
+        case UInt8(ascii: "!") where words.isEmpty || isBeforeInnerCommand:
           position += 1
-          statementLine = line
+          if words.isEmpty { statementLine = line }
           wordStart = (line, column)
           mode = .systemLine
         default:
@@ -198,7 +204,7 @@ public struct Tokenizer {
         }
         heldBack += input[start..<position]
         let isEnded = isClosed || position < input.count && input[position] != 0
-        if isClosed, JSONExtent.isJSON(heldBack) {
+        if isClosed, JSONExtent.isJSON(heldBack) || Word.Template(json: heldBack) != nil {
           takeJSON()
           lineStart = position - consumedOfLine
         } else if isEnded, extent.spansLines || isTyped && heldBack.contains(UInt8(ascii: "\n")) {
@@ -334,6 +340,11 @@ public struct Tokenizer {
       if extent.spansLines || !extent.literal.isEmpty { throw refuseJSON(isClosed: false) }
       if let ended = try readHeldBack() { return ended }
     }
+    if isCutAfterBackslash {
+      throw .badArguments(
+        "the last line ends with a backslash, and none follows", cause: "the input may have been cut off",
+        at: words.first)
+    }
     switch mode {
     case .single, .ansi, .ansiEscape, .ansiNumber, .double, .doubleEscape, .escapedReturn(isQuoted: true):
       let quote = if case .quote(let quote)? = opening { quote } else { Character("'") }
@@ -397,6 +408,17 @@ public struct Tokenizer {
   // MARK: Words and lines
 
   private var isHereDocument: Bool { if case .hereDocument = mode { true } else { false } }
+  private var isCutAfterBackslash: Bool {
+    if case .bare = mode { consumedOfLine == 0 } else { continues && !words.isEmpty }
+  }
+
+  /// True after `let NAME =` and `assert --fails`, where a command begins as it does in a new line.
+  private var isBeforeInnerCommand: Bool {
+    guard tail == nil, hereDocuments.isEmpty, let last = words.last, last.origin == .bare else { return false }
+    let name = words[0].text.lowercased()
+    return name == "let" && words.count == 3 && last.text == "=" || name == "assert" && last.text == "--fails"
+  }
+
   private var isSkipping: Bool {
     switch mode {
     case .skip, .comment: true
@@ -416,6 +438,7 @@ public struct Tokenizer {
     variables.end(at: current.count)
     word.variableParts = variables.found
     variables = VariableParts()
+    if let template = template.take(), template.count == current.count { word.template = template.kind }
     current = []
     if losesCharacters { word.verbatim = verbatim }
     losesCharacters = false
@@ -431,7 +454,8 @@ public struct Tokenizer {
           at: word)
       }
       hereDocuments.append((words.count, delimiter, stripsTabs))
-      (word.bytes, word.variableParts) = ([], [])
+      // As in a shell, quotes around the delimiter keep every `$`.
+      (word.bytes, word.variableParts, word.template) = ([], [], word.origin == .bare ? .text : nil)
       word.origin = .hereDocument
     }
     if tail == nil, word.origin == .bare, !words.isEmpty, word.bytes.count <= 2, let first = word.bytes.first,
@@ -469,12 +493,21 @@ public struct Tokenizer {
   }
 
   private mutating func takeSystemLine() -> Statement {
-    words = [Word("!", line: wordStart.line, column: wordStart.column)]
     if current.last == UInt8(ascii: "\r") { current.removeLast() }
+    if !words.isEmpty, let line = Self.quotedLine(current) { current = line }
+    words.append(Word("!", line: wordStart.line, column: wordStart.column))
     if current.contains(where: { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: "\t") }) {
       words.append(Word(current, line: wordStart.line, column: wordStart.column + 1, origin: .quoted))
     }
     return takeStatement()
+  }
+
+  /// The line in `let d = ! 'date +%F'`, where `!` is a command with one word.
+  private static func quotedLine(_ text: [UInt8]) -> [UInt8]? {
+    guard text.first == UInt8(ascii: " "), let text = String(validating: text, as: UTF8.self),
+      let words = try? firstStatement(in: text)?.words, words.count == 1, words[0].origin == .quoted
+    else { return nil }
+    return words[0].bytes
   }
 
   mutating func abandon() {
@@ -488,6 +521,7 @@ public struct Tokenizer {
     variables = VariableParts()
     losesCharacters = false
     heldBack = []
+    template = nil
     hereDocuments = []
     hereLine = []
     blankedDelimiter = nil

@@ -23,34 +23,69 @@ struct VariableParts {
 }
 
 extension Word {
+  /// The places of `$NAME` and `${NAME}`.
+  public var references: [(name: String, place: Range<Int>)] {
+    var found: [(String, Range<Int>)] = []
+    for part in variableParts {
+      var position = part.lowerBound
+      while let sign = bytes[position..<part.upperBound].firstIndex(of: UInt8(ascii: "$")) {
+        position = sign + 1
+        guard let (name, end) = Self.variableName(in: bytes[position..<part.upperBound]) else { continue }
+        found.append((name, sign..<end))
+        position = end
+      }
+    }
+    return found
+  }
+
   /// Replaces `$NAME` and `${NAME}` by the values of the variables. Any other `$` stays.
   ///
   /// The value of a variable is never taken for a flag, an operator or a keyword.
+  ///
+  /// - Parameter keepsJSON: if the word is JSON, escapes the values so that it stays so.
   public mutating func replaceVariables(
-    by value: (_ name: String, _ word: Word) throws(ShellError) -> [UInt8]
+    keepingJSON keepsJSON: Bool = false, by value: (_ name: String, _ word: Word) throws(ShellError) -> [UInt8]
   ) throws(ShellError) {
     if variableParts.isEmpty { return }
+    let references = references
+    var json = keepsJSON && isJSONWithVariables ? JSONFiller() : nil
     var result: [UInt8] = []
     var position = 0
-    var beginsWithVariable = false
-    for part in variableParts {
-      while let sign = bytes[max(position, part.lowerBound)..<part.upperBound].firstIndex(of: UInt8(ascii: "$")) {
-        result += bytes[position..<sign]
-        position = sign + 1
-        guard let (name, end) = Self.variableName(in: bytes[position..<part.upperBound]) else {
-          result.append(UInt8(ascii: "$"))
-          continue
-        }
-        if sign == 0 { beginsWithVariable = true }
-        result += try value(name, self)
-        position = end
-        endsBare = endsBare && end < bytes.count
-        origin = .quoted
-      }
+    for (name, place) in references {
+      let before = bytes[position..<place.lowerBound]
+      json?.pass(before)
+      let plain = try value(name, self)
+      let filled = try json?.filling(plain, of: name, in: self) ?? plain
+      result += before
+      valueParts.append(result.count..<result.count + filled.count)
+      result += filled
+      position = place.upperBound
     }
-    if beginsWithVariable { origin = .variable }
+    if let first = references.first, origin != .hereDocument { origin = first.place.lowerBound == 0 ? .variable : .quoted }
+    if !references.isEmpty, position == bytes.count { endsBare = false }
     bytes = result + bytes[position...]
     variableParts = []
+  }
+
+  /// Marks the variables of a template, as strict mode reads it.
+  public mutating func openTemplate() {
+    guard let template = template.take() else { return }
+    guard template == .text else { return variableParts = [bytes.indices] }
+    let pieces = bytes.split(separator: Array("\\$".utf8), omittingEmptySubsequences: false)
+    bytes = []
+    for (index, piece) in pieces.enumerated() {
+      if index > 0 { bytes.append(UInt8(ascii: "$")) }
+      variableParts.append(bytes.count..<bytes.count + piece.count)
+      bytes += piece
+    }
+  }
+
+  /// True if the word is JSON once its variables are replaced. Without a string, as in `[$host]`, it is taken for text.
+  var isJSONWithVariables: Bool {
+    guard JSONExtent.begins(with: bytes.trimmed.first), bytes.contains(UInt8(ascii: "\"")) else { return false }
+    var sample = bytes
+    for (_, place) in references.reversed() { sample.replaceSubrange(place, with: [UInt8(ascii: "0")]) }
+    return JSONExtent.isJSON(sample)
   }
 
   /// The start of a variable's name at the end of the word, after its `$` or `${`. Nil if there is none.

@@ -14,6 +14,18 @@ public struct Word: Sendable, Equatable {
 
   /// The parts in which `$NAME` can stand for a variable.
   public var variableParts: [Range<Int>] = []
+  /// The parts that variables have filled. They are data, whatever signs they contain.
+  public var valueParts: [Range<Int>] = []
+  /// Set if the word has a `$` that only strict mode takes for a variable.
+  public var template: Template?
+
+  public enum Template: Sendable {
+    case json
+    /// JSON with a variable in the place of a value: `{"port": $port}`.
+    case jsonWithGaps
+    /// A here-document, or a word in the lines of a transaction. `\$` is a `$` there.
+    case text
+  }
 
   /// How the word was written. Quotes don't change what a word means, as in a shell. A here-document, and a word that
   /// begins with the value of a variable, is never a flag, even if it starts with a dash.

@@ -57,7 +57,7 @@ public enum CommandOutput: Sendable {
     case endpoints
     /// Data that etcd has no message for.
     case records
-    /// Text laid out for people, which has no other format.
+    /// Text laid out for people, which has no other format but `ndjson`.
     case lines
   }
 

@@ -10,8 +10,8 @@ public enum OutputFormat: String, CaseIterable, Sendable {
   public func check(canWrite kind: CommandOutput.Kind) throws(UnsupportedFormat) {
     let isRefused =
       switch self {
-      case .simple: false
-      case .json, .ndjson: kind == .lines
+      case .simple, .ndjson: false
+      case .json: kind == .lines
       case .fields: kind == .memberChange || kind == .users || kind == .records || kind == .lines
       case .protobuf: kind == .endpoints || kind == .leaseRevoke || kind == .records || kind == .lines
       case .table: kind != .endpoints && kind != .memberList && kind != .records

@@ -50,7 +50,7 @@ extension ChangeSet {
 
 extension Compare {
   /// Decides as etcd does: a missing key has the numbers 0, and fails every comparison of its value.
-  fileprivate func holds(for found: KeyValue?) -> Bool {
+  package func holds(for found: KeyValue?) -> Bool {
     let kv = found ?? KeyValue()
     let (isLess, isEqual) =
       switch target {

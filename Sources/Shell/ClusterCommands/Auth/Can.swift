@@ -42,7 +42,7 @@ extension Command {
     }
     await invocation.warnIfAuthenticationIsDisabled()
     let answer = question.answer(for: user, with: names, roles)
-    invocation.showLine(answer.text)
+    invocation.showLine(answer.text, as: ["permitted": .flag(answer.isYes), "text": .text(answer.text)])
     if !answer.isYes { throw ExitAfterReport(status: ExitStatus.error) }
   }
 }

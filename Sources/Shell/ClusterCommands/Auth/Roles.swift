@@ -7,13 +7,17 @@ import ShellLanguage
 extension Command {
   package static let roleAdd = Command(
     "role add", group: .auth, summary: "Adds a new role", parameters: [Parameter("role", .role)],
-    examples: ["role add app"], effects: .administers,
+    flags: [existsOK], examples: ["role add app", "role add app --exists-ok"], effects: .administers,
     wordsMessage: "role add command requires role name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
-    let response = try await invocation.etcd.roleAdd(.with { $0.name = name })
-    try await invocation.show(.accessChange("Role \(name) created", response.header))
+    do {
+      let response = try await invocation.etcd.roleAdd(.with { $0.name = name })
+      try await invocation.show(.accessChange("Role \(name) created", response.header))
+    } catch let error as EtcdError where error.message == EtcdError.roleAlreadyExists.message && invocation[existsOK] {
+      try await invocation.show(.accessChange("Role \(name) exists already", ResponseHeader()))
+    }
   }
 
   package static let roleDelete = Command(

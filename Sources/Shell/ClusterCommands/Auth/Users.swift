@@ -8,13 +8,14 @@ extension Command {
   fileprivate static let newPassword = Flag.secret(.password, "new-user-password", "the password")
   fileprivate static let noPassword = Flag.bool(
     "no-password", "a user without a password, identified by the common name of a certificate")
+  static let existsOK = Flag.bool("exists-ok", "if it exists already, leave it as it is, and succeed")
 
   package static let userAdd = Command(
     "user add", group: .auth, summary: "Adds a new user", parameters: [.account("name")],
-    flags: [isInteractive, newPassword, noPassword],
+    flags: [isInteractive, newPassword, noPassword, existsOK],
     details: """
       Asks for the password without showing it, unless it is given as NAME:PASSWORD or by a flag. Lines that contain a
-      password are not kept in the history. A one-shot also reads it from a pipe, twice as at the prompt:
+      password are not kept in the history. A one-shot or a script also reads it from a pipe, twice as at the prompt:
       printf 'pw\\npw\\n' | etch user add alice.
       """,
     examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
@@ -22,8 +23,12 @@ extension Command {
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let request = try await invocation.userAddRequest()
-    let response = try await invocation.etcd.userAdd(request)
-    try await invocation.show(.accessChange("User \(request.name) created", response.header))
+    do {
+      let response = try await invocation.etcd.userAdd(request)
+      try await invocation.show(.accessChange("User \(request.name) created", response.header))
+    } catch let error as EtcdError where error.message == EtcdError.userAlreadyExists.message && invocation[existsOK] {
+      try await invocation.show(.accessChange("User \(request.name) exists already", ResponseHeader()))
+    }
   }
 
   package static let userDelete = Command(
@@ -51,7 +56,7 @@ extension Command {
     let response = try await invocation.etcd.userGet(.with { $0.name = name })
     guard isDetailed else { return try await invocation.show(.userGet(name: name, response)) }
     // etcdctl prints the name as text in every format.
-    invocation.showLine("User: \(name)")
+    invocation.showLine("User: \(name)", as: ["user": .text(name)])
     for role in response.roles {
       invocation.showLine("")
       try await invocation.show(.roleGet(name: role, try await invocation.etcd.roleGet(.with { $0.role = role })))
@@ -68,14 +73,16 @@ extension Command {
 
   package static let userPassword = Command(
     "user passwd", group: .auth, summary: "Changes password of user", parameters: [.account("name")],
-    flags: [isInteractive],
+    flags: [isInteractive, newPassword],
     details: "Asks for the password without showing it; --interactive=false reads it from standard input.",
     examples: ["user passwd alice"], effects: .administers,
     wordsMessage: "user passwd command requires user name as its argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
-    let password = try await invocation.newPassword(of: name)
+    let given = invocation.given(newPassword)
+    if given?.isEmpty == true { throw ShellError.badArguments("empty password", at: invocation.word(of: newPassword)) }
+    let password = if let given { given } else { try await invocation.newPassword(of: name) }
     let response = try await invocation.etcd.userChangePassword(
       .with {
         $0.name = name
@@ -142,7 +149,7 @@ extension Invocation {
   /// Asks for a password twice, or reads the next word of the input with `--interactive=false`.
   fileprivate func newPassword(of user: String) async throws -> String {
     if !self[Command.isInteractive] {
-      let input = session.input
+      let input = try await session.input.data()
       if input.isTyped { return try await input.nextSecret(prompt: "") ?? "" }
       // Input that never came must not leave an account that anyone can open.
       guard let line = try await input.nextLine(prompt: "") else {
@@ -150,7 +157,10 @@ extension Invocation {
           "empty password", cause: "standard input is empty",
           remedy: isAddingUser ? "for a user without a password, give --no-password" : nil, at: words[0])
       }
-      return String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first.map(String.init) ?? ""
+      let text = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first ?? ""
+      var word = Word(String(text), line: input.lineNumber)
+      if input.scriptName != nil { word.template = .text }
+      return try session.filled(word).text
     }
     guard let password = try await session.input.nextSecret(prompt: "Password of \(user): "), !password.isEmpty else {
       throw ShellError.badArguments(

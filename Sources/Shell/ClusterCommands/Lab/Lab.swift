@@ -30,7 +30,7 @@ extension Command {
 
   package static let labKill = onNodes(
     "kill", "Kills nodes at once, as SIGKILL does", details: "Acknowledged writes are kept.",
-    examples: ["lab kill node-2"], action: LabAction.kill)
+    examples: ["lab kill leader"], action: LabAction.kill)
 
   package static let labPause = onNodes(
     "pause", "Freezes nodes, as SIGSTOP does",
@@ -51,8 +51,9 @@ extension Command {
     ) { invocation in
       // A member that was added by another client gets its name when it is started.
       let isNaming = verb == "start"
-      if !isNaming { for word in invocation.words { _ = try invocation.node(word) } }
-      for word in invocation.words { try await invocation.perform(action(word.text), at: word) }
+      var names: [String] = []
+      for word in invocation.words { names.append(isNaming ? word.text : try await invocation.node(word)) }
+      for (name, word) in zip(names, invocation.words) { try await invocation.perform(action(name), at: word) }
     }
   }
 
@@ -65,7 +66,7 @@ extension Command {
       """,
     examples: ["lab partition node-1,node-2|node-3", "lab partition node-1"], place: .lab
   ) { invocation in
-    try await invocation.perform(.partition(try invocation.groups()), at: invocation.words[0])
+    try await invocation.perform(.partition(try await invocation.groups()), at: invocation.words[0])
   }
 
   private static let route = [Parameter("from", .node), Parameter("to", .node)]
@@ -76,7 +77,7 @@ extension Command {
     details: "Does not affect the other direction. A time of 0s ends the delay.",
     examples: ["lab delay node-1 node-2 200ms"], place: .lab
   ) { invocation in
-    let (from, to) = try invocation.route()
+    let (from, to) = try await invocation.route()
     try await invocation.perform(.delay(invocation.duration(at: 2), from: from, to: to), at: invocation.words[0])
   }
 
@@ -86,7 +87,7 @@ extension Command {
     details: "Does not affect the other direction. A share of 0 ends the loss.",
     examples: ["lab drop node-1 node-2 30%"], place: .lab
   ) { invocation in
-    let (from, to) = try invocation.route()
+    let (from, to) = try await invocation.route()
     let word = invocation.words[2]
     guard let share = Percent.share(word.text) else {
       throw ShellError("bad percent \"\(word.shown)\": expected a share such as 30%", at: word)
@@ -137,32 +138,44 @@ extension Invocation {
     showLine(action.text)
   }
 
-  /// Checks that a word names a node, and returns the name.
-  fileprivate func node(_ word: Word, _ name: String? = nil) throws(ShellError) -> String {
+  /// Checks that a word names a node, and returns the name. `leader` stands for the node that leads.
+  fileprivate func node(_ word: Word, _ name: String? = nil) async throws -> String {
     let name = name ?? word.text
     let names = try lab.members.map(\.name).filter { !$0.isEmpty }
     if names.contains(name) { return name }
+    if name == "leader" { return try await leader(at: word) }
     throw ShellError(
       "no node \"\(Quoting.shown(Array(name.utf8)))\"",
       remedy: NearMiss.best(for: name, among: names).map { "did you mean \($0)?" }
         ?? "there are \(names.joined(separator: ", "))", at: word)
   }
 
-  fileprivate func route() throws(ShellError) -> (from: String, to: String) {
-    let (from, to) = (try node(words[0]), try node(words[1]))
+  /// Waits for an election that is under way, as a write would.
+  private func leader(at word: Word) async throws -> String {
+    let end = ContinuousClock.now + (CommandTimeout.current ?? .seconds(5))
+    while true {
+      let quorum = try lab.quorum
+      if let leader = quorum.leader { return leader }
+      guard quorum.isReached, ContinuousClock.now < end else { throw ShellError("there is no leader", cause: "\(quorum)", at: word) }
+      try await Task.sleep(for: .milliseconds(10))
+    }
+  }
+
+  fileprivate func route() async throws -> (from: String, to: String) {
+    let (from, to) = (try await node(words[0]), try await node(words[1]))
     if from == to { throw ShellError("\(from) sends no messages to itself", remedy: "name another node", at: words[1]) }
     return (from, to)
   }
 
   /// Reads groups such as `a,b|c`, with optional blanks.
-  fileprivate func groups() throws(ShellError) -> [[String]] {
+  fileprivate func groups() async throws -> [[String]] {
     var groups: [[String]] = [[]]
     var seen: Set<String> = []
     for word in words {
       for (index, part) in word.text.split(separator: "|", omittingEmptySubsequences: false).enumerated() {
         if index > 0 { groups.append([]) }
         for name in part.split(whereSeparator: { $0 == "," || $0 == " " }) {
-          let name = try node(word, String(name))
+          let name = try await node(word, String(name))
           guard seen.insert(name).inserted else { throw ShellError("\(name) is named twice", at: word) }
           groups[groups.count - 1].append(name)
         }

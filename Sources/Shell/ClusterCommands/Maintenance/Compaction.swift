@@ -29,6 +29,6 @@ extension Command {
       // A ``ShellError`` isn't explained further. An `EtcdError` would get a remedy that only makes sense for reads.
       throw ShellError(error)
     }
-    invocation.showLine("compacted revision \(revision)")
+    invocation.showLine("compacted revision \(revision)", as: ["compacted": .count(revision)])
   }
 }

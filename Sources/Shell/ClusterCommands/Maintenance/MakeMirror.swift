@@ -114,7 +114,7 @@ extension Invocation {
       group.addTask {
         while true {
           try await Task.sleep(for: .seconds(30))
-          console.writeLine("\(mirror.count)")
+          showLine("\(mirror.count)", as: ["keys": .count(mirror.count)])
           console.flush()
         }
       }

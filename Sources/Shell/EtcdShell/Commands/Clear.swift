@@ -6,6 +6,6 @@ extension Command {
     "clear", group: .session, summary: "Clears the screen, as Ctrl-L does", examples: ["clear"], place: .session
   ) { invocation in
     guard invocation.isForPerson, LineEditor.isPossible() else { return }
-    invocation.console.writeRaw("\u{1b}[H\u{1b}[2J")
+    if invocation.format != .ndjson { invocation.console.writeRaw("\u{1b}[H\u{1b}[2J") }
   }
 }

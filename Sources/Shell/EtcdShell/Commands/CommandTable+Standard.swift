@@ -6,7 +6,7 @@ import ShellCore
 extension CommandTable {
   /// All commands, in the order in which help lists them.
   package static let standard = CommandTable([
-    .get, .put, .del, .txn,
+    .get, .put, .del, .txn, .assertion,
     .edit, .cp, .mv, .export, .import,
     .browse, .changeDirectory, .printDirectory, .ls, .tree, .find, .grep, .diskUsage,
     .at, .log, .diff, .revert, .undo,

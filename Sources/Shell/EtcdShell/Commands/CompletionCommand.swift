@@ -17,6 +17,8 @@ extension Command {
     let session = invocation.session
     let script = CompletionScript(rawValue: invocation.words[0].text)!
     let serveFlags = session.program == .etch ? session.localNodes.serveFlags() : []
-    invocation.console.write(script.text(session.table, serveFlags: serveFlags))
+    let text = script.text(session.table, serveFlags: serveFlags)
+    // A profile sources this, whatever format its variables choose.
+    if invocation.isGiven(GlobalFlags.format) { invocation.showText(text) } else { invocation.console.write(text) }
   }
 }

@@ -27,7 +27,7 @@ extension Command {
     }
     for (index, entry) in entries.enumerated().suffix(count) {
       let lines = entry.split(separator: "\n", omittingEmptySubsequences: false)
-      invocation.console.writeLine("\(index + 1)  \(lines.joined(separator: "\n   "))")
+      invocation.showLine("\(index + 1)  \(lines.joined(separator: "\n   "))")
     }
   }
 }

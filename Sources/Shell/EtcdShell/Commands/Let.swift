@@ -1,5 +1,7 @@
+import Essentials
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   static let `let` = Command(
@@ -16,6 +18,9 @@ extension Command {
         let id = lease grant 60
         put /app/leader me --lease $id
 
+        let day = !date +%F
+        put /app/deployed $day
+
         let old = get /app/port
         put /app/port 8081 --if-rev $old_revision
 
@@ -26,9 +31,10 @@ extension Command {
   ) { invocation in
     let session = invocation.session
     let words = invocation.words
+    func record(_ name: String, _ value: [UInt8]) -> Record { ["variable": .text(name), "value": .key(Data(value))] }
     guard let name = words.first else {
       for (name, value) in session.variables.values.sorted(by: { $0.key < $1.key }) {
-        invocation.showLine("\(name) = \(Quoting.shown(value))")
+        invocation.showLine("\(name) = \(Quoting.shown(value))", as: record(name, value))
       }
       return
     }
@@ -37,6 +43,7 @@ extension Command {
         throw ShellError(
           "there is no variable \(name.shown)", remedy: "let \(name.shown) = COMMAND makes one", at: name)
       }
+      if invocation.format == .ndjson { return invocation.show(record(name.text, value)) }
       return invocation.console.write(value + [UInt8(ascii: "\n")])
     }
     try await session.keepResult(of: Statement(words: words))

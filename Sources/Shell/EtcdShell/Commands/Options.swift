@@ -7,6 +7,6 @@ extension Command {
     examples: ["options"], place: .offline
   ) { invocation in
     let flags = invocation.session.mode == .oneShot ? invocation.session.table.globalFlags : GlobalFlags.everywhere
-    invocation.console.write("The following options can be passed to any command:\n\n\(HelpPage.table(of: flags))")
+    invocation.showText("The following options can be passed to any command:\n\n\(HelpPage.table(of: flags))")
   }
 }

@@ -5,10 +5,7 @@ import ShellLanguage
 struct Launch: Sendable {
   enum Way: Sendable {
     case prompt
-    case standardInput
-    case file(String)
-    /// The lines given by `-c`, in order.
-    case lines([[UInt8]])
+    case script([ScriptSource])
     case oneShot([Word])
     case usage
     /// `etch manual`
@@ -34,6 +31,12 @@ struct Launch: Sendable {
   let program: ProgramName
   let table: CommandTable
   var warnings: [String] = []
+  /// The variables given by `-v`.
+  var variables = Variables()
+  /// Set if the flags suggest a remote cluster, but name none.
+  var unmeantNode: Habit?
+  /// True if standard input is a terminal.
+  let isInteractive: Bool
   /// `~/.etchrc`
   let startFile: String?
   /// The user and password from the ETCDCTL_ variables.
@@ -51,6 +54,7 @@ struct Launch: Sendable {
       case .etcdctl: isVersion2 ? .etcdctlV2 : .etcdctl
       case .etcdutl: .etcdutl
       }
+    self.isInteractive = isInteractive
     startFile = environment["HOME"].map { "\($0)/.etchrc" }
     // The calling shell has already interpreted unquoted semicolons, so any `;` left is literal.
     let words = arguments.dropFirst().map { Word($0, endsBare: false) }
@@ -59,23 +63,17 @@ struct Launch: Sendable {
 
     // Flags before the command. Those after it are parsed with the command below.
     var flags = FlagValues()
-    let known = program == .etch ? GlobalFlags.program + GlobalFlags.all : GlobalFlags.all
-    var position = words.startIndex
-    var early: [Word] = []
+    var rest: [Word]
     if isVersion2 {
+      var position = words.startIndex
       flags = try V2GlobalFlags.read(words[...], &position)
+      rest = Array(words[position...])
+    } else if program == .etch, let script = try Self.scriptFlags(in: words, table) {
+      (flags, rest) = (script, [])
     } else {
-      while position < words.endIndex, words[position].looksLikeFlag {
-        try table.readEarlyFlag(words[...], &position, known, into: &flags, others: &early)
-      }
+      let known = program == .etch ? GlobalFlags.launch + GlobalFlags.all : GlobalFlags.all
+      rest = try Self.readLeadingFlags(words, known, table, into: &flags)
     }
-    var rest = Array(words[position...])
-    if rest.isEmpty, !early.isEmpty {
-      // Reports the flag as unknown, because no command follows that could have it.
-      var start = early.startIndex
-      try FlagReader(flags: known, commandName: nil).read(early[...], &start, into: &flags)
-    }
-    rest.insert(contentsOf: early, at: min(1, rest.count))
     if !rest.isEmpty, !isVersion2 { try Self.liftConnectionFlags(&rest, self.table, &flags) }
 
     try Self.addWatchedKey(&rest, environment, self.table)
@@ -94,10 +92,32 @@ struct Launch: Sendable {
     settings.isReadOnly = settings.staysReadOnly || connection.readOnlyContext != nil
     try apply(variables)
     try apply(flags)
-    try chooseWay(flags, rest, isInteractive)
+    try chooseWay(flags, rest)
     try chooseNode(flags)
+    try applyScriptFlags(flags, variables, environment)
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
     if case .prompt = way {} else { connection.reportsProblems = true }
+  }
+
+  /// Reads the flags before the first other word.
+  ///
+  /// - Returns: the words from there on, with the command's own flags behind its name.
+  static func readLeadingFlags(
+    _ words: [Word], _ known: [Flag], _ table: CommandTable, into flags: inout FlagValues
+  ) throws(ShellError) -> [Word] {
+    var position = words.startIndex
+    var early: [Word] = []
+    while position < words.endIndex, words[position].looksLikeFlag {
+      try table.readEarlyFlag(words[...], &position, known, into: &flags, others: &early)
+    }
+    var rest = Array(words[position...])
+    if rest.isEmpty, !early.isEmpty {
+      // Reports the flag as unknown, because no command follows that could have it.
+      var start = early.startIndex
+      try FlagReader(flags: known, commandName: nil).read(early[...], &start, into: &flags)
+    }
+    rest.insert(contentsOf: early, at: min(1, rest.count))
+    return rest
   }
 
   /// Starts with the context named by `--context`, which other flags may change.
@@ -117,9 +137,8 @@ struct Launch: Sendable {
     }
   }
 
-  private mutating func chooseWay(_ flags: FlagValues, _ rest: [Word], _ isInteractive: Bool) throws(ShellError) {
-    let lines = flags.all(GlobalFlags.line)
-    let file = flags.given(GlobalFlags.file)
+  private mutating func chooseWay(_ flags: FlagValues, _ rest: [Word]) throws(ShellError) {
+    let sources = ScriptSource.all(in: flags)
     if program != .etch {
       if flags[GlobalFlags.version] {
         way = .oneShot([Word("version")])
@@ -136,9 +155,9 @@ struct Launch: Sendable {
       way = .manual
       return
     }
-    if (lines.isEmpty ? 0 : 1) + (file == nil ? 0 : 1) + (rest.isEmpty ? 0 : 1) > 1 {
+    if !sources.isEmpty, !rest.isEmpty {
       throw .badArguments(
-        "give only one of: a command, -c, -f",
+        "give either a command, or -c and -f",
         remedy: "a command's own flags follow it: etch get -c …")
     }
     if flags[GlobalFlags.help], rest.isEmpty {
@@ -147,12 +166,8 @@ struct Launch: Sendable {
       way = .oneShot([Word("version")])
     } else if !rest.isEmpty {
       way = .oneShot(flags[GlobalFlags.help] ? [Word("help")] + rest : rest)
-    } else if !lines.isEmpty {
-      way = .lines(lines)
-    } else if let file, file != "-" {
-      way = .file(file)
-    } else if file == "-" || !isInteractive {
-      way = .standardInput
+    } else if !sources.isEmpty || !isInteractive {
+      way = .script(sources.isEmpty ? [.standardInput] : sources)
     }
   }
 
@@ -261,7 +276,7 @@ struct Launch: Sendable {
   /// Whether standard input holds the script, or something that the command reads.
   var readsStandardInput: Bool {
     switch way {
-    case .standardInput: true
+    case .script(let sources): sources.contains(.standardInput)
     case .oneShot(let words): (try? table.parse(words))?.effects.contains(.readsInput) ?? false
     default: false
     }

@@ -51,6 +51,8 @@ public struct Shell: Sendable {
     _ launch: Launch, _ console: Console, _ environment: [String: String]
   ) async throws -> Int32 {
     var launch = launch
+    // All files are opened first: one that is missing must not leave half of the work done.
+    let readers = if case .script(let sources) = launch.way { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
     if launch.node == .remote, launch.needsNoNode {
       launch.connection = Connection()
       launch.connection.endpoints = Connection.defaultEndpoints
@@ -65,31 +67,21 @@ public struct Shell: Sendable {
       case .oneShot(let words):
         await runOneShot(words, session(node, launch, console, .oneShot, Self.standardInput(console)))
       case .prompt: await runPrompt(node, launch, console, environment)
-      case .standardInput:
-        await runScript(node, launch, console, Self.script(standardInput: console))
-      case .lines(let lines):
-        await runScript(node, launch, console, ScriptReader(name: "-c", text: Array(lines.joined(separator: [10]))))
-      case .file(let path): await runFile(path, node, launch, console)
+      case .script: await runScript(readers, node, launch, console)
       }
     }
   }
 
-  private func runFile(_ path: String, _ node: Session.Node, _ launch: Launch, _ console: Console) async -> Int32 {
-    do {
-      return await runScript(node, launch, console, try ScriptReader.file(path))
-    } catch {
-      await node.close()
-      return Self.report(error, console, launch.program)
-    }
-  }
-
   private func runScript(
-    _ node: Session.Node, _ launch: Launch, _ console: Console, _ reader: ScriptReader
+    _ readers: [ScriptReader], _ node: Session.Node, _ launch: Launch, _ console: Console
   ) async -> Int32 {
-    let session = session(node, launch, console, .script, reader)
-    let status = await runToEnd(ScriptRunner(session: session, reader: reader))
-    await session.end()
-    return status
+    let session = session(node, launch, console, .script, readers[0])
+    let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
+    return await session.haltingAtSignals {
+      let status = await session.run(script: readers, piped: piped)
+      await session.end()
+      return status
+    }
   }
 
   /// Runs the commands in ~/.etchrc. Ctrl-C ends the current one, and each error is reported.
@@ -131,11 +123,14 @@ public struct Shell: Sendable {
     _ node: Session.Node, _ launch: Launch, _ console: Console, _ mode: Session.Mode, _ input: any LineInput,
     historyFile: String? = nil
   ) -> Session {
-    Session(
+    let session = Session(
       node: node, console: console, input: input, mode: mode, table: launch.table, settings: launch.settings,
       program: launch.program, localNodes: localNodes, historyFile: historyFile, startFile: launch.startFile,
       credentials: launch.credentials, connection: launch.connection
     ) { connection in try connection.open(console) }
+    session.changeVariables { $0 = launch.variables }
+    if let habit = launch.unmeantNode { session.doubtNode(habit) }
+    return session
   }
 
   private func open(_ launch: Launch, _ console: Console) async throws -> Session.Node {
@@ -174,18 +169,10 @@ public struct Shell: Sendable {
     return node
   }
 
-  /// Standard input for a one-shot. Flushes the output before it waits, so that a program that writes the input sees what
+  /// Standard input as data. Flushes the output before it waits, so that a program that writes the input sees what
   /// it is asked for.
   static func standardInput(_ console: Console) -> OneShotInput {
     OneShotInput(file: InputFile(descriptor: STDIN_FILENO, name: "standard input")) { console.flush() }
-  }
-
-  /// Reads a script from standard input, and flushes the output before it waits for more.
-  static func script(standardInput console: Console) -> ScriptReader {
-    let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
-    return ScriptReader(name: "stdin", size: ScriptReader.size(of: STDIN_FILENO)) { _ in
-      try await file.next { console.flush() }
-    }
   }
 
   static func report(_ error: any Error, _ console: Console, _ program: ProgramName) -> Int32 {

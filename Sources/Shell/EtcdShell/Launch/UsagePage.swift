@@ -13,7 +13,7 @@ struct UsagePage {
     ("etch --listen URL", "the same, open to other clients; further nodes use the next ports"),
     ("etch --endpoints A,B,C", "a prompt on remote nodes"),
     ("etch serve [flags]", "a node as its own process, with etcd's flags (etch serve --help)"),
-    ("etch -f FILE, etch < FILE", "a script"),
+    ("etch -f FILE, etch ./FILE", "a script; also on standard input"),
     ("etch -c 'LINE' [-c 'LINE']", "a script of these lines"),
     ("etch COMMAND [flags] [words]", "one command, as with etcdctl"),
     ("etch completion SHELL", "a completion script; SHELL is one of \(shells)"),

@@ -85,6 +85,7 @@ struct PromptLoop {
       await canceller.start {
         Task(executorPreference: session.node.executor) {
           guard let statement = try await reader.nextStatement() else { return false }
+          try session.review(statement)
           try await session.run(statement)
           return true
         }

@@ -22,22 +22,25 @@ package enum Comparison {
     let malformed = ShellError(
       "malformed comparison: \(line)", remedy: "write it as mod(/app/port) = 3", at: words.first)
 
-    guard let first = words.first, let open = first.bytes.firstIndex(of: UInt8(ascii: "(")) else { throw malformed }
+    // Each byte, and whether it was typed. The value of a variable is never a parenthesis or an operator.
+    var pieces = words.map { word in
+      word.bytes.enumerated().map { index, byte in (byte: byte, isTyped: !word.valueParts.contains { $0.contains(index) }) }
+    }[...]
+    func isOperator(_ piece: (byte: UInt8, isTyped: Bool)) -> Bool { piece.isTyped && isSign(piece.byte) }
+    guard let first = words.first, let head = pieces.popFirst(),
+      let open = head.firstIndex(where: { $0 == (UInt8(ascii: "("), true) })
+    else { throw malformed }
     // The key may contain parentheses, too.
-    let close = first.bytes.indices.last { index in
-      first.bytes[index] == UInt8(ascii: ")") && (index + 1 == first.bytes.count || isSign(first.bytes[index + 1]))
-    }
-    guard let close, close > open else { throw malformed }
-    var rest = ([Array(first.bytes[(close + 1)...])] + words.dropFirst().map(\.bytes))[...]
-    if rest.first?.isEmpty == true { rest.removeFirst() }
-    guard var value = rest.popFirst() else { throw malformed }
-    let sign = Array(value.prefix(while: isSign))
-    value.removeFirst(sign.count)
+    let close = head.indices.last { head[$0] == (UInt8(ascii: ")"), true) && ($0 + 1 == head.count || isOperator(head[$0 + 1])) }
+    guard let close, close > open, let second = close + 1 < head.count ? Array(head[(close + 1)...]) : pieces.popFirst()
+    else { throw malformed }
+    let sign = second.prefix(while: isOperator).map(\.byte)
+    var value = second.dropFirst(sign.count).map(\.byte)
     // An empty value needs quotes: `value(/a) = ''`.
     if value.isEmpty {
-      if let next = rest.popFirst() { value = next } else if words.last?.origin == .bare { throw malformed }
+      if let next = pieces.popFirst() { value = next.map(\.byte) } else if words.last?.origin == .bare { throw malformed }
     }
-    guard rest.isEmpty else { throw malformed }
+    guard pieces.isEmpty else { throw malformed }
     do throws(ShellError) {
       return try compare(
         String(decoding: first.bytes[..<open], as: UTF8.self), Array(first.bytes[(open + 1)..<close]),
@@ -47,7 +50,10 @@ package enum Comparison {
     }
   }
 
-  static func parse(_ line: [UInt8]) throws(ShellError) -> Compare {
+  /// - Parameter fill: replaces the variables in the key and the value.
+  static func parse(
+    _ line: [UInt8], filling fill: (Word) throws(ShellError) -> Word = { $0 }
+  ) throws(ShellError) -> Compare {
     let bytes = Array(line.trimmed)
     let line = String(decoding: bytes, as: UTF8.self)
     func malformed(_ remedy: String = #"write it as mod("KEY") = "3""#) -> ShellError {
@@ -59,12 +65,18 @@ package enum Comparison {
     func skipBlanks(_ position: Int) -> Int {
       bytes[position...].firstIndex { !RequestLine.isBlank($0) } ?? bytes.count
     }
+    func string(at start: Int) throws(ShellError) -> ([UInt8], end: Int) {
+      let (text, end) = try GoString.parse(bytes, from: start)
+      var word = Word(text, column: start + 1, origin: .quoted)
+      if bytes[start..<end].contains(UInt8(ascii: "$")) { word.template = .text }
+      return (try fill(word).bytes, end)
+    }
     var position = skipBlanks(parenthesis + 1)
     guard position < bytes.count, bytes[position] == UInt8(ascii: "\"") else {
       throw malformed("put the key in double quotes")
     }
     let key: [UInt8]
-    (key, position) = try GoString.parse(bytes, from: position)
+    (key, position) = try string(at: position)
     guard position < bytes.count, bytes[position] == UInt8(ascii: ")") else { throw malformed() }
 
     position = skipBlanks(position + 1)
@@ -76,7 +88,7 @@ package enum Comparison {
       throw malformed("put the value in double quotes")
     }
     let value: [UInt8]
-    (value, position) = try GoString.parse(bytes, from: position)
+    (value, position) = try string(at: position)
     guard skipBlanks(position) == bytes.count else { throw malformed("nothing may follow the value") }
     return try compare(target, key, sign, value, in: line)
   }

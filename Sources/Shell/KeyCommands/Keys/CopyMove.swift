@@ -74,7 +74,7 @@ extension Invocation {
     }
     let done = isMove ? "moved" : "copied"
     guard let summary = try await plan.carryOut(changes, as: done), !plan.isDryRun else { return }
-    showLine("\(keyCount(summary.stepCount)) \(done)")
+    showLine("\(keyCount(summary.stepCount)) \(done)", as: ["keys": .count(summary.stepCount)])
   }
 
   private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {

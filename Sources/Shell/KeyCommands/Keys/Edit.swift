@@ -15,7 +15,7 @@ extension Command {
       An object that Kubernetes keeps as protobuf is edited as `get` shows it. Its values can be changed; anything else is
       refused, as are objects in CBOR and encrypted ones. kubectl is the better way while the API server works.
       """,
-    examples: ["set /app/port 8080", "edit /app/port"], effects: .writesKeys
+    examples: ["set /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
   ) { invocation in
     let key = Data(invocation.words[0].bytes)
     let found = try await invocation.etcd.range(.with { $0.key = key })

@@ -27,7 +27,8 @@ extension Command {
   ) { invocation in
     var request = try await invocation.rangeRequest()
     // For a person, the number is the whole answer. etcdctl prints it in this format only.
-    let showsCount = request.countOnly && invocation.format == .simple && invocation.session.isForPerson
+    let isCounted = invocation.format == .simple && invocation.session.isForPerson || invocation.format == .ndjson
+    let showsCount = request.countOnly && isCounted
     if request.countOnly, invocation.format != .fields, !showsCount {
       throw ShellError.badArguments(
         "--count-only is only for `--write-out=fields`", at: invocation.word(of: GetFlags.countOnly))
@@ -51,7 +52,7 @@ extension Command {
       (request.key, request.rangeEnd, request.revision) = (range.key, range.end, revision)
       response = try await invocation.read(request)
     }
-    if showsCount { return invocation.showLine("\(response.count)") }
+    if showsCount { return invocation.showLine("\(response.count)", as: ["count": .count(response.count)]) }
     let isMissing = request.rangeEnd.isEmpty && response.count == 0
     let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
     if isMissing, invocation.format == .simple, !isSilent {
@@ -83,7 +84,7 @@ enum GetFlags {
   static let order = Flag.choice("order", of: Order.self, "order of results") { "bad sort order \($0)" }
   static let target = Flag.choice("sort-by", of: Target.self, "sort target") { "bad sort target \($0)" }
   static let keysOnly = Flag.bool("keys-only", "get only the keys")
-  static let countOnly = Flag.bool("count-only", "get only the count (in a script with -w fields)")
+  static let countOnly = Flag.bool("count-only", "get only the count (in a script with -w fields or ndjson)")
   static let minModRevision = Flag.integer("min-mod-rev", "leave out keys modified before this revision")
   static let maxModRevision = Flag.integer("max-mod-rev", "leave out keys modified after this revision")
   static let minCreateRevision = Flag.integer("min-create-rev", "leave out keys created before this revision")

@@ -21,7 +21,7 @@ extension Command {
     effects: [.writesKeys, .readsInput], except: { .readsInput.when($0.words[0].text != "-") }
   ) { invocation in
     let path = invocation.words[0].text
-    let input: any LineInput = path == "-" ? invocation.session.input : try ScriptReader.file(path)
+    let input: any LineInput = path == "-" ? try await invocation.session.input.data() : try ScriptReader.file(path)
     let plan = Plan(invocation: invocation)
     let isGuarded = plan.isPreviewed
     let changes = ChangeSet(isRepeatable: false) { take in

@@ -11,6 +11,8 @@ package struct OneLineTransaction {
   private(set) var comparisons: [ArraySlice<Word>] = []
   private(set) var success: [ArraySlice<Word>] = []
   private(set) var failure: [ArraySlice<Word>] = []
+  /// The word `fail` at the end, which makes a comparison that doesn't hold an error.
+  private(set) var fail: Word?
 
   package static let requests = ["put", "get", "del"]
   package static let keywords = ["if", "and", "then", "else", ";"]
@@ -26,12 +28,17 @@ package struct OneLineTransaction {
       guard let then = rest.firstIndex(where: { $0.isKeyword("then") }) else {
         throw .badArguments("txn if … needs then", remedy: "for example txn if mod(/a) = 3 then put /a 1", at: first)
       }
-      comparisons = try Self.split(rest[1..<then], at: "and", after: first)
+      comparisons = try Self.comparisons(in: rest[1..<then], after: first)
       rest = rest[(then + 1)...]
     }
     let end = rest.firstIndex { $0.isKeyword("else") } ?? rest.endIndex
     success = try Self.split(rest[..<end], at: ";", after: first)
     if end < rest.endIndex { failure = try Self.split(rest[(end + 1)...], at: ";", after: rest[end]) }
+    if failure.last?.count == 1, failure.last?.first?.isKeyword("fail") == true { fail = failure.removeLast().first }
+  }
+
+  static func comparisons(in words: ArraySlice<Word>, after before: Word) throws(ShellError) -> [ArraySlice<Word>] {
+    try split(words, at: "and", after: before)
   }
 
   private static func split(

@@ -2,6 +2,7 @@ import ShellCore
 import Essentials
 import EtcdAPI
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   package static let put = Command(
@@ -9,7 +10,7 @@ extension Command {
     parameters: [Parameter("key", .key), Parameter("value", .value, optional: true)],
     flags: PutFlags.all,
     details: """
-      A value that begins with a dash is taken for a flag: put -- before it. Without a value, one-shot `put` reads it
+      A value that begins with a dash is taken for a flag: put -- before it. Without a value, `put` reads it
       from standard input, which must not be empty. An empty value is ''. `put KEY < FILE` stores a file byte for byte,
       with its last newline.
 
@@ -37,8 +38,13 @@ extension Command {
         "--if-absent and --if-rev cannot be combined", at: invocation.word(of: PutFlags.ifRevision))
     }
     let revision = invocation[PutFlags.ifAbsent] ? 0 : expected
+    let lost = timeToLive == nil ? await invocation.leaseLost(by: request) : nil
     switch try await invocation.put(request, when: revision.map { .modified($0) }, leasedFor: timeToLive) {
-    case .done(let response): try await invocation.show(.put(response))
+    case .done(let response):
+      try await invocation.show(.put(response))
+      if let lost {
+        invocation.console.writeErrorLine("the key no longer ends with lease \(leaseText(lost)); --ignore-lease keeps a lease")
+      }
     case .refused(let current, let revision):
       let failure =
         expected.map { V2Error.compareFailed(expected: "\($0)", actual: "\(current?.modRevision ?? 0)") }
@@ -63,6 +69,15 @@ enum PutFlags {
 }
 
 extension Invocation {
+  /// The lease from which a put takes its key, for a note at the prompt. Such a key would stay for ever.
+  fileprivate func leaseLost(by request: PutRequest) async -> Int64? {
+    guard session.isAttended, request.lease == 0, !request.ignoreLease else { return nil }
+    // The member's own copy is enough for a note, and is there without a quorum.
+    let read = RangeRequest.with { ($0.key, $0.keysOnly, $0.serializable) = (request.key, true, true) }
+    let found = await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await etcd.range(read) }
+    return found?.kvs.first.flatMap { $0.lease == 0 ? nil : $0.lease }
+  }
+
   /// The request of a `put`, on its own or in a transaction.
   func putRequest() async throws -> PutRequest {
     var request = PutRequest()

@@ -17,10 +17,12 @@ extension Command {
         txn if mod(/app/port) = 3 and value(/app/host) != a then put /app/port 8081 ; get /app/host else get /app/port
 
       The requests after else run when a comparison fails. Without if, the requests always run. A key or value that is
-      and, then, else or ; needs quotes.
+      and, then, else or ; needs quotes. As in etcdctl, FAILURE has exit status 0; with fail as the last request after
+      else, it has status 4, and so stops a script.
 
       Without arguments, txn reads three parts as in etcdctl, each ended by an empty line: comparisons, the requests
-      to run when all hold, and those to run when one fails. A here-document (txn <<EOF) can hold them, too.
+      to run when all hold, and those to run when one fails. A here-document (txn <<EOF) can hold them, too. Lines
+      that begin with # are comments.
 
         mod("/app/port") = "3"            version, create, mod, value or lease; =, !=, < or >
         value("/app/host") != "a"
@@ -57,36 +59,36 @@ extension Command {
     var request = TxnRequest()
     let document =
       invocation.words.count == 1 && invocation.words[0].origin == .hereDocument ? invocation.words[0] : nil
-    var reader = TransactionReader(
-      invocation: invocation,
-      input: document.map { ScriptReader(name: "here-document", text: $0.bytes, line: $0.line + 1) }
-        ?? invocation.session.input)
+    var reader = TransactionReader(invocation: invocation, document: document)
     if !invocation.words.isEmpty, document == nil {
       let line = try OneLineTransaction(invocation.words)
-      for words in line.comparisons { request.compare.append(reader.fromHere(try Comparison.parse(words))) }
+      for words in line.comparisons { request.compare.append(invocation.fromHere(try Comparison.parse(words))) }
       for words in line.success { request.success.append(try await reader.request(Array(words))) }
       for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
-      return try await invocation.send(request)
+      return try await invocation.send(request, fails: line.fail != nil)
     }
     defer { invocation.session.transactionPart = nil }
     invocation.session.transactionPart = .comparisons
     request.compare = try await reader.part("compares:") { line, reader in
-      reader.fromHere(try Comparison.parse(line))
+      invocation.fromHere(try Comparison.parse(line, filling: reader.filled))
     }
     invocation.session.transactionPart = .requests
     request.success = try await reader.part("success requests (get, put, del):") { line, reader in
       try await reader.request(line)
     }
-    request.failure = try await reader.part("failure requests (get, put, del):", isLast: true) { line, reader in
-      try await reader.request(line)
+    let last = try await reader.part("failure requests (get, put, del):", isLast: true) { line, reader in
+      line.trimmed.elementsEqual("fail".utf8) ? nil : try await reader.request(line)
     }
+    request.failure = last.compactMap(\.self)
     if let failure = reader.failure { throw failure }
-    try await invocation.send(request)
+    if document != nil { try await reader.refuseRest() }
+    try await invocation.send(request, fails: last.contains(nil))
   }
 }
 
 extension Invocation {
-  fileprivate func send(_ request: TxnRequest) async throws {
+  /// - Parameter fails: makes a comparison that doesn't hold an error.
+  fileprivate func send(_ request: TxnRequest, fails: Bool) async throws {
     // Comparisons always see the newest revision, which would mislead a session that reads an older one.
     let needsPresent = request.mayWrite || viewpoint.revision != 0 && !request.compare.isEmpty
     let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
@@ -94,7 +96,15 @@ extension Invocation {
     if needsPresent, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
       throw ban.refusal(of: command, session.mode)
     }
-    if try await plan.clears(.running(request, on: etcd)) { try await show(.txn(try await etcd.txn(request))) }
+    guard try await plan.clears(.running(request, on: etcd)) else { return }
+    let response = try await etcd.txn(request)
+    try await show(.txn(response))
+    guard fails, !response.succeeded else { return }
+    // The requests after else may have changed the keys.
+    let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
+    let unmet = try? await firstUnmet(of: request.compare, at: response.header.revision - (hasWritten ? 1 : 0))
+    throw ShellError(
+      "a comparison has failed" + (unmet.map { ": \($0.text)" } ?? ""), cause: unmet?.found, status: ExitStatus.badFeature)
   }
 }
 
@@ -106,9 +116,33 @@ struct TransactionReader {
   /// run as commands.
   private(set) var failure: ShellError?
 
-  init(invocation: Invocation, input: any LineInput) {
+  /// True if `$NAME` in the lines may be a variable. It isn't in a file, or after `<<'EOF'`.
+  private let takesVariables: Bool
+
+  /// - Parameter document: the here-document with the lines; nil if they follow the command.
+  init(invocation: Invocation, document: Word?) {
+    let session = invocation.session
     self.invocation = invocation
-    self.input = input
+    input = document.map { ScriptReader(name: "here-document", text: $0.bytes, line: $0.line + 1) } ?? session.input
+    takesVariables =
+      document.map { $0.template != nil && session.settings.isStrict } ?? (input.scriptName != nil || input.person != nil && input.isTyped)
+  }
+
+  func filled(_ word: Word) throws(ShellError) -> Word {
+    var word = word
+    word.line = input.lineNumber
+    return takesVariables ? try invocation.session.filled(word) : word
+  }
+
+  /// Lines after the third part would never run.
+  func refuseRest() async throws {
+    while let line = try await input.nextLine(prompt: "") {
+      if line.trimmed.isEmpty || line.trimmed.first == UInt8(ascii: "#") { continue }
+      throw ShellError(
+        "a transaction has only three parts, and this line begins a fourth",
+        remedy: "an empty line ends a part: compares, success requests, failure requests",
+        status: ExitStatus.invalidInput, at: Word([], line: input.lineNumber))
+    }
   }
 
   /// Reads the lines up to the next empty one with `parse`.
@@ -118,7 +152,7 @@ struct TransactionReader {
     _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
   ) async throws -> [Element] {
     let mode = invocation.session.mode
-    if invocation[Command.interactive], mode != .prompt { invocation.console.write(heading + "\n") }
+    if invocation[Command.interactive], mode != .prompt { invocation.showLine(heading) }
     var elements: [Element] = []
     // The user has to replace a line that couldn't be read. Otherwise the requests might run without a comparison that
     // guards them.
@@ -137,7 +171,7 @@ struct TransactionReader {
         invocation.console.writeErrorLine("try again, or press Ctrl-C:")
         continue
       }
-      if failure != nil { continue }
+      if failure != nil || line.trimmed.first == UInt8(ascii: "#") { continue }
       do {
         elements.append(try await parse(line, self))
         needsReplacement = false
@@ -164,15 +198,8 @@ struct TransactionReader {
     }
   }
 
-  /// The comparison with its key resolved in the session's directory.
-  func fromHere(_ compare: Compare) -> Compare {
-    var compare = compare
-    compare.key = Data(invocation.viewpoint.key(Array(compare.key)))
-    return compare
-  }
-
   func request(_ line: [UInt8]) async throws -> RequestOp {
-    try await request(try RequestLine(line).words(), in: String(decoding: line.trimmed, as: UTF8.self))
+    try await request(try RequestLine(line).words().map(filled), in: String(decoding: line.trimmed, as: UTF8.self))
   }
 
   /// Reads a `put`, `get` or `del` with its flags, by the table that also parses them as commands.

@@ -1,3 +1,4 @@
+import Keyspace
 import ShellTerminal
 import ShellCore
 import Essentials
@@ -18,7 +19,7 @@ extension Command {
       -- before a program with flags.
 
       With a trailing & the next command can follow as soon as the lock is held. `unwatch` releases it, and so does the
-      end of the session.
+      end of the session. A script stops if it loses the lock, and waits for the program before it ends.
       """,
     examples: ["lock /locks/backup echo nobody else does this now"],
     effects: [.administers, .runsPrograms, .keepsRunning],
@@ -32,8 +33,8 @@ extension Command {
       try await invocation.inTurn(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
         try await recipe.lock(.with { ($0.name, $0.lease) = (name, lease) })
       } then: { lock, lease in
-        if program.isEmpty { return try await invocation.hold(lock.key, lease, onLoss: "session expired") }
-        try await invocation.run(program, holding: lock)
+        if program.isEmpty { return try await invocation.holding(lock.key, lease, onLoss: "session expired") }
+        return (.program, { try await invocation.run(program, holding: lock, lease) })
       }
     }
   }
@@ -75,62 +76,84 @@ extension Command {
       try await invocation.inTurn(as: "elected in", timeToLive: 60) { recipe, name, lease in
         try await recipe.campaign(.with { ($0.name, $0.lease, $0.value) = (name, lease, proposal) })
       } then: { election, lease in
-        try await invocation.hold(election.leader.key, lease, onLoss: "elect: session expired")
+        try await invocation.holding(election.leader.key, lease, onLoss: "elect: session expired")
       }
     }
   }
 }
 
 extension Invocation {
-  /// Waits for a turn at the lock or election that the first word names, runs `body`, and gives the turn back. With a
-  /// trailing `&`, `body` runs in the background.
+  /// The work to do with a lock or an election that has been won.
+  fileprivate typealias Use = (role: Job.Role, run: @Sendable () async throws -> Void)
+
+  /// Waits for a turn at the lock or election that the first word names, uses it, and gives it back. With a trailing `&`,
+  /// it is used in the background.
   ///
   /// - Parameter title: describes the background job, before the name.
   fileprivate func inTurn<Turn: Sendable>(
     as title: String, timeToLive: Int64, _ wait: (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
-    then body: @escaping @Sendable (Turn, KeptLease) async throws -> Void
+    then begin: (Turn, KeptLease) async throws -> Use
   ) async throws {
     let lease = try await KeptLease(etcd, timeToLive: timeToLive)
-    let turn: Turn
+    let use: Use
     do {
-      turn = try await wait(LockRecipe(etcd), Data(words[0].bytes), lease.id)
+      use = try await begin(try await wait(LockRecipe(etcd), Data(words[0].bytes), lease.id), lease)
     } catch {
       await lease.revoke()
       guard Task.isCancelled, session.mode == .oneShot else { throw error }
       throw ShellError("context canceled", cause: "interrupted while \(command.name) was waiting for its turn")
     }
-    @Sendable func use() async throws {
+    @Sendable func run() async throws {
       do {
-        try await body(turn, lease)
+        try await use.run()
       } catch {
         await lease.revoke()
         throw error
       }
       await lease.revoke()
     }
-    guard isBackground else { return try await use() }
-    session.jobs.start("\(title) \(words[0].shown)") { _ in try await use() }
+    guard isBackground else { return try await run() }
+    session.jobs.start("\(title) \(words[0].shown)", as: use.role) { _ in try await run() }
   }
 
-  /// Prints the key, and waits until the lease is lost.
-  ///
-  /// - Throws: `CancellationError` when the user interrupts it, which is the usual end.
-  fileprivate func hold(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws {
+  /// Prints the key. Its use is to wait until the lease is lost, or until the user interrupts it, which is the usual end.
+  fileprivate func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> Use {
     let own = try await etcd.range(.with { $0.key = key })
     // `campaign` doesn't check whether the lease has ended meanwhile.
-    if own.kvs.isEmpty { throw EtcdError.sessionExpired }
+    guard let kv = own.kvs.first else { throw EtcdError.sessionExpired }
     // A lock's key has no value, and a person needs no empty line for it.
-    try await show(.range(own, keysOnly: isForPerson && own.kvs[0].value.isEmpty))
+    try await show(.range(own, keysOnly: isForPerson && kv.value.isEmpty))
     console.flush()
-    try await lease.lost()
-    throw ShellError(message, cause: "its lease could not be renewed in time")
+    return (
+      .holder(Fence(kv)),
+      {
+        try await lease.lost()
+        throw ShellError(message, cause: "its lease could not be renewed in time")
+      }
+    )
   }
 
-  fileprivate func run(_ program: [String], holding lock: LockResponse) async throws {
+  /// In a script, the program is ended if the lock is lost. etcdctl lets it go on.
+  fileprivate func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
+    guard session.conventions.stopsWithJobs else { return try await run(program, holding: lock) }
+    let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) ran")
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask { try await run(program, holding: lock) }
+      group.addTask {
+        try await lease.lost()
+        throw loss
+      }
+      try await group.next()
+      group.cancelAll()
+    }
+    if try await etcd.range(.with { $0.key = lock.key }).kvs.isEmpty { throw loss }
+  }
+
+  private func run(_ program: [String], holding lock: LockResponse) async throws {
     console.flush()
     let status = try await ChildProcess.run(
       program,
-      adding: [
+      adding: session.endpointVariables + [
         ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
       ], printingOn: isBackground && session.conventions.collectsJobOutput ? console : nil, input: session.programInput)
     if status != 0 { throw ShellError("exit status \(status)", status: status) }

@@ -92,6 +92,10 @@ extension Invocation {
   ///
   /// - Parameter entry: nil for the whole store.
   fileprivate func show(_ usage: Usage, of entry: Data?) {
+    if format == .ndjson {
+      let bytes = usage.bytes.map(Records.Field.size) ?? .nothing
+      return show(["key": .key(entry ?? Data()), "keys": .count(usage.keys), "bytes": bytes] as Record)
+    }
     let numbers = [usage.bytes.map { console.isTerminal ? sizeText($0) : "\($0)" }, "\(usage.keys)"].compactMap(\.self)
     let columns = numbers.map { text in
       console.isTerminal ? String(repeating: " ", count: max(0, 8 - text.count)) + text + "  " : text + "\t"

@@ -20,8 +20,10 @@ extension Command {
     var outline = KeyOutline(below: prefix)
     var isEmpty = true
     func show(_ key: Data) {
+      defer { isEmpty = false }
+      // A program needs whole keys, and no layout.
+      if invocation.format == .ndjson { return invocation.showKey(key) }
       if isEmpty, !prefix.isEmpty { invocation.showKey(prefix) }
-      isEmpty = false
       for line in outline.add(key) {
         let indentation = line.depth + (prefix.isEmpty ? 0 : 1)
         invocation.showKey(line.name, after: String(repeating: "  ", count: indentation))

@@ -19,7 +19,8 @@ extension Command {
     let etcd = invocation.etcd
     guard let word = invocation.words.first else {
       let revision = invocation.viewpoint.revision
-      return invocation.showLine("\(revision == 0 ? try await etcd.currentRevision() : revision)")
+      let shown = revision == 0 ? try await etcd.currentRevision() : revision
+      return invocation.showLine("\(shown)", as: ["revision": .count(shown)])
     }
     guard let typed = TypedRevision(word.bytes, withTimes: invocation.takesTimes) else {
       throw ShellError.noRevision(word, withTimes: invocation.takesTimes)

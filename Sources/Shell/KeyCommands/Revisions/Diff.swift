@@ -1,6 +1,7 @@
 import Keyspace
 import ShellCore
 import Essentials
+import EtcdAPI
 import ShellLanguage
 import ShellOutput
 
@@ -42,7 +43,7 @@ extension Command {
       while let some = try await changes.next() {
         for change in some {
           if invocation[keysOnly] {
-            invocation.showKey(change.key, after: change.kind.sign)
+            invocation.showKey(of: change)
           } else {
             invocation.show(change, between: changes.revisions)
           }
@@ -96,8 +97,14 @@ extension Invocation {
     console.writeErrorLine("no key begins with \(Quoting.quoted(prefix)) at either revision")
   }
 
+  /// Prints the key of a change, after its sign.
+  func showKey(of change: KeyChange) {
+    showKey(change.key, after: change.kind.sign, as: ["change": .text(change.kind.rawValue), "key": .key(change.key)])
+  }
+
   /// Prints a change like `diff -u`.
   func show(_ change: KeyChange, between revisions: (old: Int64, new: Int64)) {
+    if format == .ndjson { return console.write(change.record.jsonLine) }
     func show(_ sign: String, _ text: Data, _ color: String? = nil) {
       guard console.isTerminal else { return showLine(text, after: sign) }
       let line = sign + Quoting.pastable(text)
@@ -118,5 +125,16 @@ extension Invocation {
       case .skipped(let old, let new): show("@@ ", Data("-\(old) +\(new) @@".utf8), TerminalStyle.dim)
       }
     }
+  }
+}
+
+extension KeyChange {
+  fileprivate var record: Record {
+    func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key($0.value) } ?? .nothing }
+    func lease(_ kv: KeyValue?) -> Records.Field { kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing }
+    return [
+      "change": .text(kind.rawValue), "key": .key(key), "value": value(new), "lease": lease(new),
+      "prev value": value(old), "prev lease": lease(old),
+    ]
   }
 }

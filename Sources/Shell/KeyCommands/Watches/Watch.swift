@@ -50,8 +50,8 @@ extension Command {
     if invocation.isBackground {
       let number = Mutex(0)
       let limit = invocation.eventLimit(running: program) { number.withLock { $0 } }
-      invocation.session.jobs.startWatch(title, stream, replaysHistory: request.startRevision != 0) {
-        response, job in
+      let range = KeyRange(key: request.key, end: request.rangeEnd)
+      invocation.session.jobs.startWatch(title, stream, of: range, from: start) { response, job in
         number.withLock { $0 = job }
         try await invocation.showWatch(response, running: program, job: job, within: limit)
       }
@@ -159,7 +159,8 @@ extension Invocation {
     } else if response.events.isEmpty {
       // Prints progress only if it was requested. A job also requests it for itself.
       guard showsProgress || flags[Command.progress] else { return }
-      console.write("progress notify: \(response.header.revision)\n")
+      let revision = response.header.revision
+      showLine("progress notify: \(revision)", as: ["progress": .count(revision)])
     }
     let shown = limit?.shortened(response) ?? response
     try await show(.watch(shown, lead: isForPerson ? (job.map { "[\($0)] " } ?? "") + "\(ClockTime.now) " : ""))
@@ -176,7 +177,7 @@ extension Invocation {
       console.flush()
       let status = try await ChildProcess.run(
         program,
-        adding: [
+        adding: session.endpointVariables + [
           ("ETCD_WATCH_REVISION", "\(response.header.revision)"),
           ("ETCD_WATCH_EVENT_TYPE", GoValue.quoted(event.type.name.utf8)),
           ("ETCD_WATCH_KEY", GoValue.quoted(event.kv.key)), ("ETCD_WATCH_VALUE", GoValue.quoted(event.kv.value)),

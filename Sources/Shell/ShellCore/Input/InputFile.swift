@@ -35,6 +35,10 @@ package final class InputFile: Sendable {
     for _ in 0..<Self.depth { room.signal() }
   }
 
+  deinit {
+    if isOwned, !state.withLock({ $0.hasStarted }) { close(descriptor) }
+  }
+
   /// Returns the next bytes, in pieces of any size; nil at the end.
   ///
   /// - Parameter beforeWaiting: called if nothing has been read ahead.

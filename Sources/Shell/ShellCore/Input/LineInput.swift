@@ -14,6 +14,10 @@ package protocol LineInput: Sendable {
   /// Returns the rest of the input, for a value from standard input. Nil if standard input is the script itself, or a
   /// person typing commands.
   func remainingBytes() async throws -> [UInt8]?
+  /// The input for lines that a command reads from standard input, such as those of `import -`.
+  func data() async throws -> any LineInput
+  /// The name of the script that the lines are part of; nil if they are data, or typed.
+  var scriptName: String? { get }
   /// Suggests a command for the next prompt, if a person types there.
   func suggest(_ line: String)
 }
@@ -25,6 +29,10 @@ extension LineInput {
 
   /// None: a script cannot type a password.
   package func nextSecret(prompt: String) async throws -> String? { nil }
+
+  package func data() async throws -> any LineInput { self }
+
+  package var scriptName: String? { nil }
 
   package func suggest(_ line: String) {}
 }

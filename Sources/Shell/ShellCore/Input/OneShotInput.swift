@@ -1,14 +1,30 @@
+import ShellLanguage
 import ShellTerminal
+import Synchronization
 
-/// Standard input of a one-shot, which belongs to its command.
+/// Standard input that holds no commands, or a file in its place.
 package final class OneShotInput: LineInput {
+  private final class Pieces: Sendable {
+    let file: InputFile
+    /// A piece that was read to see if there is any.
+    let early = Mutex<[UInt8]?>(nil)
+
+    init(_ file: InputFile) { self.file = file }
+
+    func next(beforeWaiting: () -> Void) async throws(ShellError) -> [UInt8]? {
+      if let piece = early.withLock({ $0.take() }) { return piece }
+      return try await file.next(beforeWaiting: beforeWaiting)
+    }
+  }
+
   private let reader: ScriptReader
-  private let file: InputFile
+  private let pieces: Pieces
 
   /// - Parameter beforeWaiting: called if a line is needed that has not arrived yet.
   package init(file: InputFile, beforeWaiting: @escaping @Sendable () -> Void) {
-    self.file = file
-    reader = ScriptReader(name: "stdin") { _ in try await file.next(beforeWaiting: beforeWaiting) }
+    let pieces = Pieces(file)
+    self.pieces = pieces
+    reader = ScriptReader(name: "stdin") { _ in try await pieces.next(beforeWaiting: beforeWaiting) }
   }
 
   package func nextLine(prompt: String) async throws -> [UInt8]? { try await reader.nextLine(prompt: prompt) }
@@ -18,8 +34,23 @@ package final class OneShotInput: LineInput {
   package func nextSecret(prompt: String) async throws -> String? { Secret.read(prompt) }
 
   package func remainingBytes() async throws -> [UInt8]? {
-    var bytes: [UInt8] = []
-    while let piece = try await file.next(beforeWaiting: {}) { bytes += piece }
+    var bytes = reader.takeUnread()
+    while let piece = try await pieces.next(beforeWaiting: {}) {
+      guard bytes.count + piece.count <= Tokenizer.statementLimit else {
+        throw ShellError(
+          "the input is longer than \(Tokenizer.statementLimit >> 20) MiB",
+          cause: "etcd takes requests of 1.5 MiB, unless its --max-request-bytes says otherwise")
+      }
+      bytes += piece
+    }
     return bytes
+  }
+
+  /// Waits until there is something to read, or the input has ended.
+  func hasMore() async throws -> Bool {
+    if reader.hasMore { return true }
+    let piece = try await pieces.next {}
+    pieces.early.withLock { $0 = piece }
+    return piece != nil
   }
 }

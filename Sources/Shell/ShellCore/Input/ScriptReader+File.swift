@@ -4,13 +4,7 @@ import ShellLanguage
 extension ScriptReader {
   /// Opens a script file.
   package static func file(_ path: String) throws(ShellError) -> ScriptReader {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw cannotRead(path) }
-    var facts = stat()
-    guard fstat(descriptor, &facts) == 0, facts.st_mode & S_IFMT != S_IFDIR else {
-      close(descriptor)
-      throw cannotRead(path, EISDIR)
-    }
+    let descriptor = try openForReading(path)
     let file = InputFile(descriptor: descriptor, name: path, isOwned: true)
     return ScriptReader(name: path, size: size(of: descriptor)) { _ in try await file.next {} }
   }
@@ -20,8 +14,19 @@ extension ScriptReader {
     var facts = stat()
     return fstat(descriptor, &facts) == 0 && facts.st_mode & S_IFMT == S_IFREG ? Int(facts.st_size) : nil
   }
+}
 
-  private static func cannotRead(_ path: String, _ error: Int32 = errno) -> ShellError {
+/// - Returns: the file's descriptor.
+func openForReading(_ path: String) throws(ShellError) -> Int32 {
+  func cannotRead(_ error: Int32) -> ShellError {
     ShellError("cannot read \(path): \(String(cString: strerror(error)))", status: ExitStatus.io)
   }
+  let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+  guard descriptor >= 0 else { throw cannotRead(errno) }
+  var facts = stat()
+  guard fstat(descriptor, &facts) == 0, facts.st_mode & S_IFMT != S_IFDIR else {
+    close(descriptor)
+    throw cannotRead(EISDIR)
+  }
+  return descriptor
 }

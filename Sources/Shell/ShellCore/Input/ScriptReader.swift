@@ -54,7 +54,13 @@ package final class ScriptReader: LineInput {
     }
   }
 
+  /// Returns the next statement if it needs no more input.
+  func statementAtHand() throws(ShellError) -> Statement? {
+    try state.withLock { state throws(ShellError) in try Self.step(&state).0 }
+  }
+
   private static func step(_ state: inout State) throws(ShellError) -> (Statement?, isDone: Bool) {
+    if state.tokenizer.isLost { return (nil, true) }
     var position = state.position
     defer { state.position = position }
     let result = state.input.withUnsafeBufferPointer { buffer -> Result<Statement?, ShellError> in
@@ -94,6 +100,8 @@ package final class ScriptReader: LineInput {
 
   package var lineNumber: Int { state.withLock { $0.lineNumber } }
 
+  var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
+
   /// The first line of a file that is not in UTF-8; nil if none has been read.
   var foreignLine: Int? { state.withLock { $0.file.foreignLine } }
 
@@ -111,6 +119,45 @@ package final class ScriptReader: LineInput {
         return !text.isEmpty && text.first != UInt8(ascii: "#")
       }
     }
+  }
+
+  /// The bytes that were read ahead.
+  func takeUnread() -> [UInt8] {
+    state.withLock { state in
+      defer { state.position = state.input.count }
+      return Array(state.input[state.position...])
+    }
+  }
+
+  /// Looks ahead for the first line that meets a condition, and returns its first words; nil if there is none.
+  func peekWords(where isWanted: ([String]) -> Bool) async throws -> [String]? {
+    // Enough for the name of a command, and the beginning of the next word.
+    let length = 256
+    var offset = 0
+    while true {
+      let (head, end, isAtEnd) = state.withLock { state in
+        let rest = state.input[(state.position + offset)...]
+        let end = rest.firstIndex(of: UInt8(ascii: "\n"))
+        return (Array(rest[..<(end ?? rest.endIndex)].prefix(length)), end.map { $0 - state.position }, state.isAtEnd)
+      }
+      if end == nil, head.isEmpty, isAtEnd { return nil }
+      if end != nil || isAtEnd || head.count == length {
+        let words = head.split(whereSeparator: RequestLine.isBlank).map { String(decoding: $0, as: UTF8.self) }
+        if isWanted(words) { return words }
+      }
+      if let end { offset = end + 1 } else if isAtEnd { return nil } else { try await fill() }
+    }
+  }
+
+  /// A file to import may be JSON on a single line of any length.
+  private func checkLineLength() throws(ShellError) {
+    let (isTooLong, line) = state.withLock { state in
+      let rest = state.input[state.position...]
+      return (rest.count > Tokenizer.statementLimit && !"{[".utf8.contains(rest.first!), state.lineNumber)
+    }
+    guard isTooLong else { return }
+    throw ShellError(
+      "line \(line) of \(name) is longer than \(Tokenizer.statementLimit >> 20) MiB", status: ExitStatus.invalidInput)
   }
 
   package func nextLine(prompt: String) async throws -> [UInt8]? {
@@ -132,6 +179,7 @@ package final class ScriptReader: LineInput {
         return (rest.isEmpty ? nil : Array(rest), true)
       }
       if line != nil || isDone { return line }
+      try checkLineLength()
       try await fill(prompt: prompt)
     }
   }

@@ -8,7 +8,7 @@ extension Invocation {
   package func failure(_ error: any Error, leaving remains: String?) -> any Error {
     guard let remains else { return error }
     // The prompt doesn't show the error of an interrupted command.
-    if Task.isCancelled { console.writeErrorLine("\n\(remains)") }
+    if Task.isCancelled, session.mode != .script { console.writeErrorLine("\n\(remains)") }
     var failure = ShellError(any: error)
     failure.cause = failure.cause.map { "\($0); \(remains)" } ?? remains
     return failure
@@ -18,7 +18,8 @@ extension Invocation {
   package func accountingForSignals<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws
     -> Value
   {
-    if session.conventions.survivesInterrupts { return try await body() }
+    // The prompt and a script cancel it themselves.
+    guard session.mode == .oneShot else { return try await body() }
     let canceller = TaskCanceller<Value, any Error>()
     let received = Mutex<Int32?>(nil)
     let stop: @Sendable (Int32) -> Void = { number in
@@ -62,14 +63,10 @@ extension Invocation {
     if session.conventions.survivesInterrupts { return try await body() }
     let canceller = TaskCanceller<Void, any Error>()
     do {
-      try await run(body, by: canceller) { _ in canceller.cancel() }
+      try await run(body, by: canceller) { [session] number in
+        if session.mode == .script { session.script.halt(because: .interrupted(by: number)) }
+        canceller.cancel()
+      }
     } catch  where canceller.isCancelled && session.mode == .oneShot && !(error is ShellError) {}
   }
-}
-
-/// The signals that end a process. Once one has been handled it stays watched, and ends the process when no command
-/// handles it.
-private enum Termination {
-  static let interrupt = InterruptSource(SIGINT) { SignalWatch.endProcess(by: SIGINT) }
-  static let request = InterruptSource(SIGTERM) { SignalWatch.endProcess(by: SIGTERM) }
 }

@@ -47,11 +47,27 @@ extension Invocation {
     }
   }
 
-  /// Prints a line that is the same in every format, like etcdctl's results that are not responses.
-  package func showLine(_ text: String) { console.write(text + "\n") }
+  /// Prints a line that is the same in all of etcdctl's formats, like its results that are not responses.
+  ///
+  /// - Parameter record: the same for `ndjson`, which otherwise gets the line as `text`.
+  package func showLine(_ text: String, as record: @autoclosure () -> Record? = nil) {
+    guard format == .ndjson else { return console.write(text + "\n") }
+    if let record = record() ?? (text.isEmpty ? nil : ["text": .text(text)]) { show(record) }
+  }
+
+  /// Prints whole lines, such as a page of help.
+  package func showText(_ text: String) {
+    if format == .ndjson { showLine(text) } else { console.write(text) }
+  }
+
+  package func show(_ record: Record) { console.write(record.jsonLine) }
 
   /// Prints a key or directory on its own line, quoted for a person to paste back.
-  package func showKey(_ key: Data, after lead: String = "") { showLine(shownKey(key), after: lead) }
+  ///
+  /// - Parameter record: the same for `ndjson`, if there is more to say than the key.
+  package func showKey(_ key: Data, after lead: String = "", as record: @autoclosure () -> Record? = nil) {
+    if format == .ndjson { show(record() ?? ["key": .key(key)]) } else { showLine(shownKey(key), after: lead) }
+  }
 
   /// A key with its revision: `/app/port@812`.
   package func shownKey(_ key: Data, at revision: Int64? = nil) -> Data {
@@ -69,6 +85,7 @@ extension Invocation {
   }
 
   package func showLine(_ bytes: Data, after lead: String = "") {
+    if format == .ndjson { return show(["text": .key(Data(lead.utf8) + bytes)] as Record) }
     console.write { output in
       output.append(contentsOf: lead.utf8)
       output.append(contentsOf: bytes)

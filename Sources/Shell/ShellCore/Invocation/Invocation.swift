@@ -11,6 +11,8 @@ package struct Invocation: Sendable {
   package let words: [Word]
   /// The number of words before `--`, if there was one.
   package let wordsBeforeDashes: Int?
+  /// The pipe or file of the command that this one runs.
+  package let tail: Statement.Tail?
   package let isBackground: Bool
   package let session: Session
   /// Receives the output: the session's console, or a page at the prompt.
@@ -32,6 +34,7 @@ package struct Invocation: Sendable {
     command = parsed.command
     words = parsed.words(from: viewpoint, withTimes: session.takesTimes)
     wordsBeforeDashes = parsed.wordsBeforeDashes
+    tail = parsed.tail
     flags = parsed.flags.resolved(from: viewpoint)
     self.isBackground = isBackground
     self.session = session
@@ -59,10 +62,10 @@ package struct Invocation: Sendable {
   package var serverRelease: MinorVersion { get async { await release.found(by: etcd) } }
 
   /// `-w` if given with this command, else the session's.
-  package var format: OutputFormat { given(GlobalFlags.format) ?? session.settings.format }
+  package var format: OutputFormat { given(GlobalFlags.format) ?? (console.isPlain ? .simple : session.settings.format) }
 
   /// `--hex` if given with this command, else the session's.
-  package var isHex: Bool { given(GlobalFlags.hex) ?? session.settings.isHex }
+  package var isHex: Bool { given(GlobalFlags.hex) ?? (!console.isPlain && session.settings.isHex) }
 
   // MARK: Flags
 

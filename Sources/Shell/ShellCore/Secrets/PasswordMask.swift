@@ -4,9 +4,10 @@ import ShellLanguage
 ///
 ///     unknown command "user joe:***"     login does not take "***"     'http://joe:***@host' is not a valid endpoint
 package struct PasswordMask {
-  private static let mask = "***"
+  static let mask = "***"
 
   private var replacements: [(secret: String, shown: String)] = []
+  private var passwords: Set<String> = []
 
   private let detector: SecretDetector
 
@@ -61,6 +62,7 @@ package struct PasswordMask {
 
   private mutating func hide(password: String) {
     if password.isEmpty { return }
+    passwords.insert(password)
     // An ordinary word may also be one of the error's own, and hiding it there would give it away.
     let isOrdinary = password.count < 4 || password.allSatisfy(Self.isAlphanumeric)
     for (before, after) in isOrdinary ? [("\"", "\""), ("=", ""), ("echo ", ""), ("-password ", "")] : [("", "")] {
@@ -80,6 +82,14 @@ package struct PasswordMask {
 
   package func applied(to text: String) -> String {
     replacements.reduce(text) { $0.replacing($1.secret, with: $1.shown) }
+  }
+
+  func isPassword(_ word: Word) -> Bool { passwords.contains(String(decoding: word.bytes.prefix(4096), as: UTF8.self)) }
+
+  /// The word as it may be shown; nil if it has no password.
+  func applied(toWord word: Word) -> String? {
+    let masked = applied(to: word.text)
+    return masked == word.text ? nil : masked
   }
 
   /// Returns the error itself if it has no password.

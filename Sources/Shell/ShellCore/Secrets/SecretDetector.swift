@@ -47,7 +47,7 @@ package struct SecretDetector: Sendable {
   /// Splits a text for another shell roughly into words.
   private static func pieces(_ text: String) -> [String] { text.split { " \t\"'".contains($0) }.map(String.init) }
 
-  private func holdsSecret(_ words: [String]) -> Bool {
+  func holdsSecret(_ words: [String]) -> Bool {
     let names = Self.names(in: words)
     // After `--` come a key and a value, which may look like anything, or a program with its own flags.
     let runsProgram = names.first.map(runsPrograms) ?? false
@@ -105,7 +105,7 @@ package struct SecretDetector: Sendable {
   }
 
   /// True for the name of a variable that probably holds a password: `dbPassword`, `api_token`.
-  static func isSecretName(_ word: String) -> Bool {
+  package static func isSecretName(_ word: String) -> Bool {
     let name = word.prefix { $0 != "=" }.lowercased()
     return ["pass", "secret", "token"].contains(where: name.contains)
   }

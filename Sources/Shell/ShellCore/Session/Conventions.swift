@@ -42,6 +42,8 @@ package struct Conventions: Sendable {
   package var collectsJobOutput: Bool { mode == .prompt }
   /// A script depends only on the contexts that it uses.
   var guardsUnusedContexts: Bool { mode == .prompt }
+  /// Nobody is there to see that a job has failed, or that a lock is lost.
+  package var stopsWithJobs: Bool { mode == .script }
   var keepsJournal: Bool { mode != .oneShot }
   package var choosesEndpoint: Bool { mode != .oneShot }
 }

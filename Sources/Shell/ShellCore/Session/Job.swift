@@ -1,90 +1,86 @@
 import EtcdAPI
+import Keyspace
+import ShellLanguage
 import Synchronization
 
 /// A command that runs in the background: a watch, or a lock or lease that is held.
 package final class Job: Sendable {
+  /// The part that a job plays for a script.
+  package enum Role: Sendable {
+    /// Prints the events from this revision on.
+    case watch(WatchStream, KeyRange, start: Int64)
+    /// Holds a lock or leads an election for the lines that follow.
+    case holder(Fence)
+    /// Runs a program, and ends with it.
+    case program
+    case other
+  }
+
   package let number: Int
   package let title: String
-  /// The watch whose events it prints; nil for any other job.
-  private let stream: WatchStream?
-  private let replaysHistory: Bool
+  let role: Role
 
   private struct State {
     var task: Task<Void, Never>?
-    var revision: Int64 = 0
-    var lastDelivery = ContinuousClock.now
-    var waiters: [(revision: Int64, continuation: CheckedContinuation<Void, Never>)] = []
+    /// The revisions of the last event that was printed, and of the last progress report.
+    var lastEvent: Int64 = 0
+    var progress: Int64 = 0
     var hasEnded = false
-    /// True if callers no longer wait for it.
-    var isGivenUp = false
-
-    func isReady(for revision: Int64) -> Bool { hasEnded || isGivenUp || revision <= self.revision }
   }
 
   private let state = Mutex(State())
 
-  init(number: Int, title: String, stream: WatchStream?, replaysHistory: Bool) {
+  init(number: Int, title: String, role: Role) {
     self.number = number
     self.title = title
-    self.stream = stream
-    self.replaysHistory = replaysHistory
+    self.role = role
   }
 
-  package func run(_ body: @escaping @Sendable () async -> Void) {
+  var fence: Fence? { if case .holder(let fence) = role { fence } else { nil } }
+
+  /// The error of a script whose lock is gone.
+  var loss: ShellError { ShellError("job \(number) is no longer \(title)") }
+
+  func run(_ body: @escaping @Sendable () async -> Void) {
     let task = Task {
       await body()
-      finish { $0.hasEnded = true }
+      state.withLock { $0.hasEnded = true }
     }
     state.withLock { $0.task = task }
   }
 
-  func delivered(upTo revision: Int64) {
-    finish { state in
-      state.revision = max(state.revision, revision)
-      state.lastDelivery = .now
+  func didShow(_ response: WatchResponse) {
+    state.withLock { state in
+      if let last = response.events.last { state.lastEvent = last.kv.modRevision } else { state.progress = response.header.revision }
     }
   }
 
-  private func finish(_ change: (inout State) -> Void) {
-    let ready = state.withLock { state in
-      change(&state)
-      let changed = state
-      state.waiters.removeAll { changed.isReady(for: $0.revision) }
-      return changed.waiters.filter { changed.isReady(for: $0.revision) }
+  /// Waits until all events up to a revision have been printed, or the job has ended.
+  func catchUp(with revision: Int64, on etcd: any Etcd) async throws {
+    guard case .watch(let stream, let range, let start) = role else { return }
+    let shown = state.withLock { $0.lastEvent }
+    if shown >= revision { return }
+    // A search that finds an event ends sooner on old releases, so it begins with the one that is known.
+    let last = try await etcd.lastChange(in: range, from: max(start, shown), through: revision)
+    while try await !wait(for: .seconds(5), until: { $0.lastEvent >= last.revision }) {
+      // A watch would wait for ever for a cluster that has gone.
+      _ = try await etcd.currentRevision()
     }
-    for waiter in ready { waiter.continuation.resume() }
-  }
-
-  /// Waits until all events up to `revision` have been printed, or the job has ended.
-  func caughtUp(with revision: Int64) async {
-    guard let stream else { return }
-    if replaysHistory { await historyDelivered() }
+    guard last.isPartial else { return }
+    // Only the job's own watch can still have the compacted events. A proxy never answers this request.
     try? await stream.requestProgress()
-    await withCheckedContinuation { continuation in
-      let isReady = state.withLock { state in
-        if state.isReady(for: revision) { return true }
-        state.waiters.append((revision, continuation))
-        return false
-      }
-      if isReady { continuation.resume() }
-    }
+    _ = try await wait(for: .seconds(2)) { max($0.progress, $0.lastEvent) >= revision }
   }
 
-  /// Waits until past events have been delivered. etcd before 3.5.8 reports progress too early, before it has sent
-  /// them. It sends a thousand revisions at a time, every tenth of a second, so three tenths without any mean that they
-  /// are complete.
-  private func historyDelivered() async {
-    let pause = Duration.milliseconds(300)
-    while true {
-      let (last, hasEnded) = state.withLock { ($0.lastDelivery, $0.hasEnded) }
-      let rest = pause - (.now - last)
-      if hasEnded || rest <= .zero { return }
-      do { try await Task.sleep(for: rest) } catch { return }
+  /// - Returns: false if the time is up.
+  private func wait(for limit: Duration, until isReady: (State) -> Bool) async throws -> Bool {
+    let end = ContinuousClock.now + limit
+    while !state.withLock({ $0.hasEnded || isReady($0) }) {
+      if ContinuousClock.now >= end { return false }
+      try await Task.sleep(for: .milliseconds(2))
     }
+    return true
   }
-
-  /// Ends every ``caughtUp(with:)``, including later calls.
-  func giveUpWaiting() { finish { $0.isGivenUp = true } }
 
   /// Returns when the job has ended.
   func ended() async {
@@ -93,7 +89,7 @@ package final class Job: Sendable {
   }
 
   package func cancel() {
-    stream?.cancel()
+    if case .watch(let stream, _, _) = role { stream.cancel() }
     let task = state.withLock { $0.task }
     task?.cancel()
   }

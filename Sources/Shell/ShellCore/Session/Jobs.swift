@@ -1,5 +1,6 @@
 import ShellTerminal
 import EtcdAPI
+import Keyspace
 import ShellLanguage
 import Synchronization
 
@@ -12,29 +13,35 @@ package final class Jobs: Sendable {
   private struct State {
     var jobs: [Job] = []
     var lastNumber = 0
+    var failures: [ShellError] = []
   }
 
   private let state = Mutex(State())
   private let console: Console
+  private let script: ScriptState?
 
-  init(console: Console) { self.console = console }
+  /// - Parameter script: the script that depends on the jobs; nil at a prompt.
+  init(console: Console, of script: ScriptState?) {
+    self.console = console
+    self.script = script
+  }
 
   /// Starts a watch, and prints its number.
   ///
   /// - Parameters:
   ///   - title: describes the job after its number: `watching /app/ from revision 12`.
   ///   - stream: an open watch, which is cancelled when the job is stopped.
-  ///   - replaysHistory: true if the watch starts in the past.
+  ///   - first: the first revision that it covers.
   ///   - show: prints one response of the job with this number. Called in order.
   package func startWatch(
-    _ title: String, _ stream: WatchStream, replaysHistory: Bool = false,
+    _ title: String, _ stream: WatchStream, of range: KeyRange, from first: Int64,
     show: @escaping @Sendable (WatchResponse, _ number: Int) async throws -> Void
   ) {
-    start(title, stream, replaysHistory: replaysHistory) { [console] job in
+    start(title, as: .watch(stream, range, start: first)) { [console] job in
       while let response = try await stream.responses.next() {
         try await show(response, job.number)
         console.flush()
-        job.delivered(upTo: response.header.revision)
+        job.didShow(response)
       }
     }
   }
@@ -42,29 +49,41 @@ package final class Jobs: Sendable {
   /// Starts a job, and prints its number.
   ///
   /// - Parameter body: runs until its task is cancelled, or the job is done.
-  package func start(
-    _ title: String, _ stream: WatchStream? = nil, replaysHistory: Bool = false,
-    _ body: @escaping @Sendable (Job) async throws -> Void
-  ) {
+  package func start(_ title: String, as role: Job.Role = .other, _ body: @escaping @Sendable (Job) async throws -> Void) {
     let job = state.withLock { state in
       state.lastNumber += 1
-      let job = Job(number: state.lastNumber, title: title, stream: stream, replaysHistory: replaysHistory)
+      let job = Job(number: state.lastNumber, title: title, role: role)
       state.jobs.append(job)
       return job
     }
     console.writeErrorLine("[\(job.number)] \(title)")
     job.run { [self] in
-      var failure: ShellError?
       do {
         try await body(job)
+        end(job, nil)
       } catch {
-        failure = ShellError(any: error)
+        end(job, ShellError(any: error))
       }
-      guard state.withLock({ remove(job, &$0) }) else { return }
-      let reason = failure.map { ": \($0.message)\($0.explanation)" } ?? ""
-      console.writeErrorLine("[\(job.number)] ended: \(title)\(reason)")
     }
   }
+
+  private func end(_ job: Job, _ failure: ShellError?) {
+    guard all.contains(where: { $0 === job }) else { return }
+    let reason = failure.map { ": \($0.message)\($0.explanation)" } ?? ""
+    console.writeErrorLine("[\(job.number)] ended: \(job.title)\(reason)")
+    // Before the job is removed, so that no line runs without its fence.
+    if job.fence != nil { script?.halt(because: job.loss) }
+    state.withLock { state in
+      guard remove(job, &state), script != nil, let failure else { return }
+      state.failures.append(ShellError("job \(job.number) has failed: \(failure.message)", status: failure.status))
+    }
+  }
+
+  /// The first failure that the script hasn't been told of.
+  func takeFailure() -> ShellError? { state.withLock { $0.failures.isEmpty ? nil : $0.failures.removeFirst() } }
+
+  /// The jobs that hold a lock on which a script depends.
+  var holders: [Job] { script == nil ? [] : all.filter { $0.fence != nil } }
 
   package var all: [Job] { state.withLock { $0.jobs } }
 
@@ -97,19 +116,21 @@ package final class Jobs: Sendable {
     await job.stop()
   }
 
-  /// Waits until every watch has printed all earlier writes, for two seconds at most.
-  func catchUp(with etcd: any Etcd) async {
-    let jobs = all
-    guard !jobs.isEmpty, let now = try? await etcd.currentRevision() else { return }
-    await withTaskGroup(of: Void.self) { group in
-      group.addTask {
-        for job in jobs { await job.caughtUp(with: now) }
-      }
-      group.addTask { try? await Task.sleep(for: .seconds(2)) }
-      await group.next()
-      for job in jobs { job.giveUpWaiting() }
-      group.cancelAll()
+  /// Waits until every watch has printed all earlier writes.
+  func catchUp(with etcd: any Etcd) async throws(ShellError) {
+    let watches = all.filter { if case .watch = $0.role { true } else { false } }
+    if watches.isEmpty { return }
+    do {
+      let now = try await etcd.currentRevision()
+      for job in watches { try await job.catchUp(with: now, on: etcd) }
+    } catch {
+      throw ShellError(any: error).rewording { "a watch may have missed its last events: \($0)" }
     }
+  }
+
+  /// Waits for the programs that run in the background.
+  func waitForPrograms() async {
+    for job in all { if case .program = job.role { await waitForEnd(of: job) } }
   }
 
   func stopAll() async {

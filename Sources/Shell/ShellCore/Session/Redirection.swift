@@ -2,6 +2,7 @@ import ShellTerminal
 import Essentials
 import Platform
 import ShellLanguage
+import Synchronization
 
 /// Pipes and files for a command's output and input. The system's shell does the work behind the operator:
 ///
@@ -56,16 +57,17 @@ struct Redirection {
 
   private func read(_ parsed: CommandTable.Parsed) async throws {
     var words = statement.words
-    try session.variables.replace(in: &words, tail.index + 1..<tail.index + 2)
+    try session.replaceVariables(in: &words, tail.index + 1..<tail.index + 2)
     let file = words[tail.index + 1]
     if statement.words.count > tail.index + 2 {
       throw ShellError.badArguments("only one file can follow <", at: statement.words[tail.index + 2])
     }
     let path = String(decoding: HomePath.expanded(file.bytes, in: file), as: UTF8.self)
-    guard let bytes = SystemCalls.contents(of: path) else {
-      throw ShellError("cannot read \(file.shown): \(SystemCalls.errorText())", status: ExitStatus.io, at: file)
+    do throws(ShellError) {
+      session.push(try FileInput(path: path, outer: session.input))
+    } catch {
+      throw ShellError(error.message, status: error.status, at: file)
     }
-    session.push(FileInput(name: path, bytes: bytes, outer: session.input))
     defer { session.pop() }
     try await session.run(parsed, on: output)
   }
@@ -74,20 +76,26 @@ struct Redirection {
 
   /// - Parameter line: the line for the system's shell that reads the output.
   private func write(_ parsed: CommandTable.Parsed, to line: String) async throws {
-    let variables = try session.variables.forPrograms(in: line)
+    let variables = try session.variables.forPrograms(in: line) + session.endpointVariables
     session.console.flush()
     session.console.lendTerminal()
     defer { session.console.takeTerminalBack() }
     let program = Pager(["sh", "-c", line], adding: variables, output: output)
-    let console = Console(sink: ProgramOutput(program: program, errors: session.console), isRedirected: true)
-    let session = session
-    let command = Task(executorPreference: session.node.executor) { try await session.run(parsed, on: console) }
-    // A program such as `head` may end first. That ends a watch, but must not end a write halfway.
     let effects = (try? session.effects(of: parsed)) ?? []
-    let isWriting = effects.writes || effects.contains(.runsLines) && !effects.contains(.keepsRunning)
+    // A program such as `head` may end first. As with SIGPIPE, that ends the command when it prints more, but never in the
+    // middle of a write. A watch ends at once, since its next event may never come.
+    let canceller = TaskCanceller<Void, any Error>()
+    let mayEnd = !effects.writes && (!effects.contains(.runsLines) || effects.contains(.keepsRunning))
+    let sink = ProgramOutput(program: program, errors: session.console) { if mayEnd { canceller.cancel() } }
+    let console = Console(sink: sink, isRedirected: true, isPlain: output?.isPlain == true && session.settings.isStrict)
+    let session = session
+    let command = canceller.start {
+      Task(executorPreference: session.node.executor) { try await session.run(parsed, on: console) }
+    }
     Task {
       _ = await program.status
-      if !isWriting { command.cancel() }
+      sink.hasLeft.store(true, ordering: .relaxed)
+      if mayEnd, effects.contains(.keepsRunning) { canceller.cancel() }
     }
     let result = await withTaskCancellationHandler {
       await command.result
@@ -154,31 +162,47 @@ extension Word {
 }
 
 /// A file in the place of standard input. Questions still go to the person at the prompt.
-private struct FileInput: LineInput {
-  private let lines: ScriptReader
-  private let bytes: [UInt8]
+private final class FileInput: LineInput {
+  private let file: OneShotInput
   private let outer: any LineInput
+  /// `repeat` reads the value again and again.
+  private let value = Mutex<[UInt8]?>(nil)
 
-  init(name: String, bytes: [UInt8], outer: any LineInput) {
-    lines = ScriptReader(name: name, text: bytes)
-    self.bytes = bytes
+  init(path: String, outer: any LineInput) throws(ShellError) {
+    file = OneShotInput(file: InputFile(descriptor: try openForReading(path), name: path, isOwned: true)) {}
     self.outer = outer
   }
 
   var person: (any LineInput)? { outer.person }
-  var lineNumber: Int { lines.lineNumber }
+  var lineNumber: Int { file.lineNumber }
 
-  func nextLine(prompt: String) async throws -> [UInt8]? { try await lines.nextLine(prompt: prompt) }
+  func nextLine(prompt: String) async throws -> [UInt8]? { try await file.nextLine(prompt: prompt) }
   func nextSecret(prompt: String) async throws -> String? { try await outer.nextSecret(prompt: prompt) }
-  func remainingBytes() async throws -> [UInt8]? { bytes }
+
+  func remainingBytes() async throws -> [UInt8]? {
+    if let bytes = value.withLock({ $0 }) { return bytes }
+    let bytes = try await file.remainingBytes()
+    value.withLock { $0 = bytes }
+    return bytes
+  }
 }
 
 /// Gives the output of a command to a program, and its errors to the session's console.
-private struct ProgramOutput: Console.Sink {
-  let program: Pager
-  let errors: Console
+private final class ProgramOutput: Console.Sink {
+  let hasLeft = Atomic(false)
+  private let program: Pager
+  private let errors: Console
+  private let whenUnread: @Sendable () -> Void
+
+  /// - Parameter whenUnread: called for output that comes after the program has left.
+  init(program: Pager, errors: Console, whenUnread: @escaping @Sendable () -> Void) {
+    self.program = program
+    self.errors = errors
+    self.whenUnread = whenUnread
+  }
 
   func write(_ bytes: [UInt8], toErrors: Bool) {
-    if toErrors { errors.writeError(String(decoding: bytes, as: UTF8.self)) } else { program.write(bytes) }
+    if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+    if hasLeft.load(ordering: .relaxed) { whenUnread() } else { program.write(bytes) }
   }
 }

@@ -12,12 +12,13 @@ extension Session {
         "let needs a name, a = with blanks around it, and a command",
         remedy: "for example let id = lease grant 60, or let port = echo 8080", at: name)
     }
+    changeVariables { $0.areInUse = true }
     try checkCommand(assignment)
     let result = KeptResult(errors: console)
     let output = Console(sink: result, isRedirected: true)
     try await run(assignment.dropping(2), on: output)
     output.flush()
-    variables.keep(result.value, revision: result.revision, as: name.text)
+    changeVariables { $0.keep(result.value, revision: result.revision, as: name.text) }
   }
 
   /// Many shells take a text after the sign.

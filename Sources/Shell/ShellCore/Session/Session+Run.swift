@@ -19,20 +19,21 @@ extension Session {
   private func run(resolved statement: Statement, on other: Console?) async throws {
     var statement = statement
     if let redirection = Redirection(statement, in: self, on: other) { return try await redirection.run() }
-    if let tail = statement.tail {
+    var parsed = try table.parse(statement.words)
+    if statement.tail != nil, parsed.wraps, parsed.command.readsFlags {
+      parsed.tail = statement.dropping(statement.words.count - parsed.words.count).tail
+    } else if let tail = statement.tail {
       try replaceVariables(in: &statement.words, tail.index..<statement.words.count)
+      parsed = try table.parse(statement.words)
     }
-    let parsed = try table.parse(statement.words)
     // In a transaction a semicolon ends a request.
     if let last = statement.words.last, last.endsInSemicolon, parsed.command.readsFlags,
       parsed.command.syntax != .requests
     {
       let word = PasswordMask(statement, table: table).applied(to: last.shown)
-      console.writeErrorLine("warning: \(word) includes its semicolon; a command needs none at its end")
-    }
-    if isAttended, !parsed.command.wraps, let name = parsed.words.lazy.compactMap(variables.firstNamed).first {
-      console.writeErrorLine(
-        "warning: $\(name) is not replaced inside JSON, unless the whole value is in double quotes")
+      let message = "\(word) includes its semicolon; a command needs none at its end"
+      if settings.isStrict { throw ShellError.badArguments(message, at: last) }
+      console.writeErrorLine("warning: \(message)")
     }
     try await run(parsed, isBackground: statement.isBackground, on: other)
   }
@@ -45,18 +46,9 @@ extension Session {
     return statement
   }
 
-  /// An alias keeps its variables, which are replaced whenever it is used.
-  private func replaceVariables(in words: inout [Word], _ range: Range<Int>) throws(ShellError) {
-    let variables = variables
-    guard !variables.values.isEmpty || isAttended, let first = words.first,
-      table[table.fullFirst(first.text)]?.syntax != .definition
-    else { return }
-    try variables.replace(in: &words, range)
-  }
-
   /// A command and those that it wraps, from the outside in: `time put /a 1`, `put /a 1`.
   package func layers(of parsed: CommandTable.Parsed) throws(ShellError) -> [CommandTable.Parsed] {
-    guard parsed.command.wraps, let words = parsed.innerWords else { return [parsed] }
+    guard parsed.wraps, let words = parsed.innerWords else { return [parsed] }
     return [parsed] + (try layers(of: try parse(words)))
   }
 
@@ -83,27 +75,27 @@ extension Session {
     let console = other ?? console
     let effects = parsed.effects
     let ban = WriteBan(settings, viewpoint)
-    if effects.writes {
-      if let ban { throw ban.refusal(of: command, mode) }
-      try parsed.refuseEmptyVariable()
-    }
+    try checkWrites(of: parsed, ban)
     if isBackground, !command.runsInBackground {
       throw ShellError.badArguments(
         "\(command.name) cannot run in the background",
         remedy: "\(table.backgroundCommands) take a trailing &; quote it if it is meant literally")
     }
     try command.check(node, mode)
+    try checkNodeIsMeant(by: command)
+    if effects.contains(.runsPrograms) { try await checkLocks() }
     let isPaged = conventions.pagesOutput && settings.isPaging && console.isTerminal && !isBackground && other == nil
     let page = isPaged ? Page(on: console) : nil
     let mayWrite = effects.writes || effects.contains(.runsLines) && ban == nil && !parsed.flags[DryRun.flag]
     let isRecorded = mayWrite && conventions.keepsJournal && !effects.contains(.undoes)
+    let writable = mayWrite ? fenced(node.etcd) : nil
     let recorder =
-      isRecorded ? WriteRecorder(node.etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
+      isRecorded ? WriteRecorder(writable ?? node.etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
     defer { if let write = recorder?.write { journal.add(write) } }
     let invocation = Invocation(
       parsed, isBackground: isBackground, session: self, viewpoint: viewpoint,
       console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
-      divertedOutput: other, etcd: mayWrite ? recorder ?? node.etcd : ReadOnlyEtcd(node.etcd))
+      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(node.etcd))
     func runWithin(_ timeout: Duration?) async throws {
       if let timeout { return try await CommandTimeout.$current.withValue(timeout) { try await runWithin(nil) } }
       if let page {
@@ -132,6 +124,26 @@ extension Session {
     if let failure { throw failure }
   }
 
+  private func checkWrites(of parsed: CommandTable.Parsed, _ ban: WriteBan?) throws(ShellError) {
+    guard parsed.effects.writes else { return }
+    if let ban { throw ban.refusal(of: parsed.command, mode) }
+    try parsed.refuseEmptyVariable()
+  }
+
+  /// Throws if the session would refuse to run a command, or one inside it.
+  package func checkAllowed(_ parsed: CommandTable.Parsed) throws(ShellError) {
+    for layer in try layers(of: parsed) {
+      try checkWrites(of: layer, WriteBan(settings, viewpoint))
+      try layer.command.check(node, mode)
+    }
+  }
+
+  private func checkNodeIsMeant(by command: Command) throws(ShellError) {
+    guard command.group != .session, command.place != .offline, let habit = script[\.unmeantNode] else { return }
+    // A person who repeats the line means it.
+    if !settings.isStrict || isAttended { script[\.unmeantNode] = nil }
+    if node.isEmbedded { try object(to: habit) }
+  }
 }
 
 extension Command {

@@ -72,6 +72,7 @@ package final class Session: Sendable {
   package let console: Console
   package let jobs: Jobs
   package let journal = Journal()
+  package let script = ScriptState()
   /// Starts embedded nodes and restores folders.
   package let localNodes: LocalNodes
   /// The file that keeps the lines typed at the prompt.
@@ -97,7 +98,7 @@ package final class Session: Sendable {
     self.startFile = startFile
     self.credentials = credentials
     self.connector = connector
-    jobs = Jobs(console: console)
+    jobs = Jobs(console: console, of: conventions.stopsWithJobs ? script : nil)
     state = Mutex(State(node: node, settings: settings, inputs: [input], connection: connection))
   }
 
@@ -127,10 +128,9 @@ package final class Session: Sendable {
     state.withLock { ($0.previousDirectory, $0.viewpoint.directory) = ($0.viewpoint.directory, directory) }
   }
 
-  package var variables: Variables {
-    get { state.withLock { $0.variables } }
-    set { state.withLock { $0.variables = newValue } }
-  }
+  package var variables: Variables { state.withLock { $0.variables } }
+
+  package func changeVariables(_ body: (inout Variables) -> Void) { state.withLock { body(&$0.variables) } }
 
   /// Set while `txn` asks for its lines, so that Tab completes those instead of commands.
   package var transactionPart: TransactionPart? {
@@ -225,9 +225,8 @@ package final class Session: Sendable {
     }
   }
 
-  /// Ends the session. In a script, watches print all earlier writes first.
+  /// Ends the session, and releases its locks.
   package func end() async {
-    if mode == .script { await jobs.catchUp(with: etcd) }
     await jobs.stopAll()
     console.flush()
     await node.close()

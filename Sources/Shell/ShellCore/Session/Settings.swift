@@ -13,6 +13,12 @@ package struct Settings: Sendable {
   package var staysReadOnly = false
   /// Continues a script after an error.
   package var keepsGoing = false
+  /// Refuses the habits of a shell that mean something else here, and replaces variables everywhere.
+  package var isStrict = false
+  /// Prints each line of a script before it runs.
+  package var echoes = false
+  /// Prints a line with the status after each command of a script.
+  package var showsFrames = false
   /// Colours results on a terminal.
   package var isColored = true
   /// Lays out JSON, protobuf and Kubernetes objects on a terminal.

@@ -1,6 +1,7 @@
+import Platform
 import ShellLanguage
 
-/// The results that `let` has kept. Until a script has one, a `$` in its lines is an ordinary character: keys and values
+/// The parameters of a script, and the results that `let` has kept. Until a script has one, a `$` in its lines is an ordinary character: keys and values
 /// have always been able to contain it.
 package struct Variables: Sendable {
   /// Linux refuses to start a program with a longer variable.
@@ -8,37 +9,40 @@ package struct Variables: Sendable {
 
   package private(set) var values: [String: [UInt8]] = [:]
 
+  /// The names that the command line has given, and no `let` since.
+  private(set) var parameters: Set<String> = []
+  /// True from the first `let` on, even if that fails.
+  var areInUse = false
+
   package init() {}
 
+  package mutating func give(_ value: [UInt8], as name: String) {
+    (values[name], areInUse) = (value, true)
+    parameters.insert(name)
+  }
+
   /// - Parameter revision: kept as `NAME_revision`; nil if the command had none.
-  mutating func keep(_ value: [UInt8], revision: Int64?, as name: String) {
-    values[name] = value
+  package mutating func keep(_ value: [UInt8], revision: Int64?, as name: String) {
+    (values[name], areInUse) = (value, true)
+    parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
   }
 
-  /// Replaces the variables in some of the words by their values.
-  func replace(in words: inout [Word], _ range: Range<Int>) throws(ShellError) {
-    for index in range {
-      try words[index].replaceVariables { name, word throws(ShellError) in
-        if let value = values[name] { return value }
-        throw unknown(name, in: word)
-      }
+  /// Replaces the variables in a word by their values.
+  func replace(in word: inout Word, keepingJSON keepsJSON: Bool) throws(ShellError) {
+    try word.replaceVariables(keepingJSON: keepsJSON) { name, word throws(ShellError) in
+      if let value = values[name] { return value }
+      throw unknown(name, in: word)
     }
-  }
-
-  /// The first variable that a word of JSON names. JSON is taken as it is typed, so the name stays.
-  func firstNamed(inJSON word: Word) -> String? {
-    guard word.origin == .bare, word.variableParts.isEmpty, "{[".utf8.contains(word.bytes.first ?? 0) else {
-      return nil
-    }
-    return values.keys.sorted().first { Self.isNamed($0, in: word.text) }
   }
 
   private func unknown(_ name: String, in word: Word) -> ShellError {
     let near = NearMiss.best(for: name, among: values.keys.sorted())
-    let known = near.map { "did you mean $\($0)?" } ?? "`let` lists the variables."
-    return .badArguments(
-      "there is no variable \(name)", remedy: "\(known) To keep the $: \(Quoting.quoted(word.bytes))", at: word)
+    let known =
+      near.map { "did you mean $\($0)?" }
+      ?? (getenv(name) == nil ? "`let` lists the variables." : "etch -v \(name) takes it from the environment.")
+    let keep = word.origin == .hereDocument ? "\\$, or <<'EOF'" : Quoting.quoted(word.bytes)
+    return .badArguments("there is no variable \(name)", remedy: "\(known) To keep the $: \(keep)", at: word)
   }
 
   /// The variables for the programs that a line of the system's shell starts. One that a program can't be given is left

@@ -7,6 +7,7 @@ extension CommandTable {
     package var words: [Word] = []
     package var wordsBeforeDashes: Int?
     package var flags = FlagValues()
+    var tail: Statement.Tail?
   }
 
   /// Parses a line into a command, its flags and its positional words, as pflag does: flags may stand anywhere, also
@@ -133,8 +134,14 @@ extension CommandTable.Parsed {
   /// The number of words before `--`.
   package var leadingWordCount: Int { wordsBeforeDashes ?? words.count }
 
+  /// True if this line runs the command in its last words.
+  package var wraps: Bool { command.wraps || isBeforeCommand }
+
+  private var isBeforeCommand: Bool { command.flags.contains { $0.role == .command && flags.isGiven($0) } }
+
   /// The words of the command that follows the others, as in `repeat 2 1s put /a 1`. Nil if there is none.
-  var innerWords: [Word]? {
+  package var innerWords: [Word]? {
+    if isBeforeCommand { return words }
     var index = 0
     for position in words.indices {
       index = command.parameterIndex(of: words[position], from: index)
@@ -161,6 +168,7 @@ extension CommandTable.Parsed {
         return
       }
       try FlagReader(flags: command.flags + globals, commandName: command.name).read(rest, &position, into: &flags)
+      if words.isEmpty, isBeforeCommand { return words += rest[position...] }
     }
   }
 

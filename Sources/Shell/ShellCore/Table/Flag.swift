@@ -26,6 +26,8 @@ package struct Flag: Sendable {
     case scope
     /// At a prompt, also takes a time.
     case revision
+    /// The words after it are a command that this one runs.
+    case command
   }
 
   package enum Kind: Sendable, Equatable {
@@ -117,6 +119,10 @@ extension Flag {
 
   package static func scope(_ name: String, short shorthand: Character? = nil, _ summary: String) -> TypedFlag<Bool> {
     bool(name, short: shorthand, summary).with(.scope)
+  }
+
+  package static func beforeCommand(_ name: String, _ summary: String) -> TypedFlag<Bool> {
+    bool(name, summary).with(.command)
   }
 
   package static func secret(_ role: Role, _ name: String, short shorthand: Character? = nil, _ summary: String)

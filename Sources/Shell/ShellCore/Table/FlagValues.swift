@@ -52,6 +52,11 @@ package struct FlagValues: Sendable {
     entries.filter { $0.name == flag.flag.name }.map { flag.read($0.value) }
   }
 
+  /// The values of some flags, in the order in which they were typed.
+  package func inOrder(_ flags: [Flag]) -> [(name: String, value: Value)] {
+    entries.filter { entry in flags.contains { $0.name == entry.name } }.map { ($0.name, $0.value) }
+  }
+
   /// The same values under other flags; those without one are left out.
   func renamed(_ newFlag: (_ name: String) -> (any CommandFlag)?) -> FlagValues {
     var values = FlagValues()

@@ -57,11 +57,14 @@ package enum GlobalFlags {
     keepAliveTime, keepAliveTimeout, requestLimit, responseLimit, skipsVerification, allowsPlaintext, insecureDiscovery,
     discoveryDomain, discoveryName, debug)
 
+  /// The flags that say who the client or the server is, and so mean nothing without a cluster.
+  package static let identity = Flag.list(authorityFile, certificateFile, keyFile, serverName, user, password, token)
+
   package static let all = everywhere + connection
 
   // MARK: Only on the program's command line, before the command
 
-  package static let file = Flag.file("file", short: "f", "run the commands in a file")
+  package static let file = Flag.file("file", short: "f", "run the commands in a file; may be repeated")
   package static let line = Flag.bytes("command", short: "c", "run this line; may be repeated")
   package static let keepGoing = Flag.bool("keep-going", "continue after an error")
   package static let readOnly = Flag.bool("readonly", "refuse every command that may write")
@@ -71,6 +74,19 @@ package enum GlobalFlags {
   package static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
   package static let listen = Flag.text("listen", "let other clients connect to the embedded node at this URL")
 
-  package static let program = Flag.list(
+  /// The flags that may stand before a command.
+  package static let launch = Flag.list(
     file, line, keepGoing, readOnly, dataFolder, snapshot, version, nodeCount, listen)
+
+  // MARK: Only without a command, which may have flags of the same names
+
+  package static let variable = Flag.bytes(
+    "variable", short: "v", "set a variable: NAME=VALUE, or NAME from the environment; may be repeated")
+  package static let strict = Flag.bool("strict", "refuse what scripts are warned of, and replace variables everywhere")
+  package static let echo = Flag.bool("echo", "print each line of a script on standard error before it runs")
+
+  package static let onlyForScripts = Flag.list(echo)
+  package static let script = Flag.list(variable, strict) + onlyForScripts
+
+  package static let program = launch + script
 }

@@ -38,6 +38,7 @@ package enum HelpTopics {
     ("refresh loop interval again", ["every", "repeat"]),
     ("leases", ["lease list"]),
     ("transaction atomic cas compare condition", ["txn", "put"]),
+    ("expect verify ensure", ["assert"]),
     ("mutex", ["lock", "locks"]),
     ("switch profile environment", ["use", "context", "connect"]),
     ("password credentials account", ["login", "user add", "user passwd"]),

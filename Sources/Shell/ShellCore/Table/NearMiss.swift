@@ -51,6 +51,10 @@ extension CommandTable {
       return ShellError(
         "unknown command \"\(word.shown)\"", remedy: "for a variable: let \(name) = echo \(value)", at: word)
     }
+    if ProgramName(rawValue: word.text) != nil {
+      return ShellError(
+        "unknown command \"\(word.shown)\"", remedy: "leave out the word \(word.text): its commands work here", at: word)
+    }
     // People know many names from other programs: keys, cat, ping.
     let meant = HelpTopics.commands(for: word.text)
     let names = meant.isEmpty ? near.map { [$0] } ?? [] : meant

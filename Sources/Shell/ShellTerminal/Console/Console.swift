@@ -21,6 +21,8 @@ package final class Console: Sendable {
   package let isRedirected: Bool
   /// Takes the result that a command has beside its output, for `let`; nil if nothing keeps it.
   package let result: KeptResult?
+  /// True if the session's output format doesn't apply, because a variable keeps the result.
+  package let isPlain: Bool
   private let sink: any Sink
   private let passesControls: Bool
   private let buffer = Mutex<[UInt8]>([])
@@ -31,7 +33,7 @@ package final class Console: Sendable {
   /// - Parameter passesControls: writes control characters as they are, like etcdctl.
   package init(
     sink: any Sink, isTerminal: Bool = false, isColored: Bool = false, isRedirected: Bool = false,
-    passesControls: Bool = false
+    isPlain: Bool = false, passesControls: Bool = false
   ) {
     self.sink = sink
     self.isTerminal = isTerminal
@@ -39,6 +41,7 @@ package final class Console: Sendable {
     self.isRedirected = isRedirected
     self.passesControls = passesControls
     result = sink as? KeptResult
+    self.isPlain = isPlain || result != nil
   }
 
   private var escapesOutput: Bool { isTerminal && !passesControls }

@@ -1,0 +1,18 @@
+import EtcdAPI
+
+extension Etcd {
+  /// Finds the last event that a watch on a range has to deliver before it has reached a revision.
+  ///
+  /// - Returns: the event's revision, or 0 if there is none; and whether the search had to skip compacted revisions.
+  package func lastChange(
+    in range: KeyRange, from first: Int64, through last: Int64
+  ) async throws -> (revision: Int64, isPartial: Bool) {
+    var (start, found) = (first, Int64(0))
+    while start <= last {
+      let end = try await Replay(range: range, etcd: self, known: 0, last: last).run(from: start) { found = $0.revision }
+      guard case .compacted(let revision) = end else { break }
+      start = max(revision, start + 1)
+    }
+    return (found, start != first)
+  }
+}

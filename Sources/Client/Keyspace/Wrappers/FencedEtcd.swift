@@ -1,0 +1,87 @@
+import Essentials
+import EtcdAPI
+import SwiftProtobuf
+
+/// The key by which a client holds a lock or leads an election.
+package struct Fence: Sendable {
+  package let key: Data
+  package let createRevision: Int64
+
+  package init(_ kv: KeyValue) { (key, createRevision) = (kv.key, kv.createRevision) }
+
+  var condition: Compare { .with { ($0.key, $0.target, $0.createRevision) = (key, .create, createRevision) } }
+}
+
+/// Writes keys only while locks are held. A client learns too late that its lease has ended if it was suspended or cut off,
+/// so the server checks it, in one transaction with the write. Other changes are made right after a check.
+package struct FencedEtcd: EtcdWrapper {
+  package static let refusal = EtcdError(.failedPrecondition, "a lock has been lost")
+
+  package let base: any Etcd
+  private let fences: [Fence]
+  private let didLose: @Sendable (Fence) -> Void
+
+  package init(_ base: any Etcd, fences: [Fence], didLose: @escaping @Sendable (Fence) -> Void) {
+    self.base = base
+    self.fences = fences
+    self.didLose = didLose
+  }
+
+  /// Throws if a lock has been lost.
+  package func check() async throws(EtcdError) {
+    for fence in fences {
+      let found = try await base.range(.with { ($0.key, $0.keysOnly) = (fence.key, true) })
+      if found.kvs.first?.createRevision == fence.createRevision { continue }
+      didLose(fence)
+      throw Self.refusal
+    }
+  }
+
+  package func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response {
+    guard rpc.mayWrite(request) else { return try await base.call(rpc, request, at: endpoint) }
+    switch request {
+    case let put as PutRequest:
+      let response = try await send(.with { $0.success = [.with { $0.requestPut = put }] })
+      return response.ownResponses[0].responsePut as! Response
+    case let deletion as DeleteRangeRequest:
+      let response = try await send(.with { $0.success = [.with { $0.requestDeleteRange = deletion }] })
+      return response.ownResponses[0].responseDeleteRange as! Response
+    // Other locks must still be released.
+    case is LeaseRevokeRequest: return try await base.call(rpc, request, at: endpoint)
+    // A lost lock would choose the second branch.
+    case let txn as TxnRequest where !TxnRequest.with({ $0.failure = txn.failure }).mayWrite:
+      return try await send(txn) as! Response
+    default:
+      try await check()
+      return try await base.call(rpc, request, at: endpoint)
+    }
+  }
+
+  private func send(_ request: TxnRequest) async throws(EtcdError) -> TxnResponse {
+    var request = request
+    request.compare += fences.map(\.condition)
+    let response = try await base.txn(request)
+    if !response.succeeded { try await check() }
+    return response
+  }
+}
+
+extension TxnResponse {
+  /// The responses to puts and deletions, also nested ones, each with the header that it would have had on its own.
+  var ownResponses: [ResponseOp] {
+    responses.flatMap { operation in
+      var operation = operation
+      switch operation.response {
+      case .responsePut: operation.responsePut.header = header
+      case .responseDeleteRange: operation.responseDeleteRange.header = header
+      case .responseTxn(var nested):
+        nested.header = header
+        return nested.ownResponses
+      default: break
+      }
+      return [operation]
+    }
+  }
+}

@@ -1,0 +1,204 @@
+import Keyspace
+import ShellOutput
+import ShellTerminal
+import LineEditing
+import ShellLanguage
+
+/// Runs a script's statements in order, and reports where one failed.
+package struct ScriptRunner {
+  package let session: Session
+  package let reader: ScriptReader
+  /// Lets Ctrl-C end only the current statement. If nil, it ends the process.
+  var interrupts: InterruptSource?
+  /// True for `~/.etchrc`, which continues after an error, so that the aliases and settings that follow still apply.
+  /// Only lines that may write are skipped then, because they may depend on the one that failed.
+  var isStartFile = false
+  /// Receives the output in place of the session's console.
+  var output: Console?
+  var isSourced = false
+
+  package init(
+    session: Session, reader: ScriptReader, interrupts: InterruptSource? = nil, isStartFile: Bool = false,
+    output: Console? = nil, isSourced: Bool = false
+  ) {
+    self.session = session
+    self.reader = reader
+    self.interrupts = interrupts
+    self.isStartFile = isStartFile
+    self.output = output
+    self.isSourced = isSourced
+  }
+
+  private struct Outcome {
+    /// The status of the first failure.
+    var status = ExitStatus.success
+    var isOver = false
+  }
+
+  /// - Returns: the status of the first failure, or success.
+  /// - Throws: ``ExitRequest`` at an `exit` command.
+  package func run() async throws(ExitRequest) -> Int32 {
+    var outcome = Outcome()
+    var isWarned = false
+    session.push(session.input(of: reader))
+    defer { session.pop() }
+    while !outcome.isOver {
+      // Ctrl-C ends the whole script, even with `keep-going`.
+      if Task.isCancelled, session.script.haltReason == nil {
+        return outcome.status == ExitStatus.success ? ExitStatus.interrupted : outcome.status
+      }
+      let statement: Statement?
+      do {
+        statement = try await reader.nextStatement()
+      } catch {
+        let waited = session.script.haltReason.map { $0.adding(cause: Self.notRun) }
+        end(Statement(words: [], line: reader.nextLineNumber), with: waited ?? error, &outcome)
+        continue
+      }
+      if !isWarned, let line = reader.foreignLine {
+        isWarned = true
+        session.console.writeErrorLine(
+          "warning: \(reader.name):\(line): not in UTF-8, and taken as it is; if the file has another encoding, save it as UTF-8"
+        )
+      }
+      guard let statement else { break }
+      if begin(statement, &outcome) { try await run(statement, &outcome) }
+    }
+    return outcome.status
+  }
+
+  private static let notRun = "this line and the rest were not run"
+
+  /// Reports what has happened to the jobs since the last line.
+  ///
+  /// - Returns: true if the statement is to run.
+  private func begin(_ statement: Statement, _ outcome: inout Outcome) -> Bool {
+    session.script[\.place] = (reader.name, statement.line)
+    do {
+      try session.checkJobs()
+    } catch {
+      guard goesOn else {
+        end(statement, with: error.adding(cause: Self.notRun), &outcome)
+        return false
+      }
+      report(error, in: statement, &outcome)
+    }
+    return true
+  }
+
+  private func run(_ statement: Statement, _ outcome: inout Outcome) async throws(ExitRequest) {
+    if session.settings.echoes { session.echo(statement) }
+    do {
+      try session.review(statement)
+      if isStartFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
+        try await WriteBan.imposing(ShellError("not run, because an earlier line failed")) { try await run(statement) }
+      } else {
+        try await run(statement)
+      }
+      end(statement, with: nil, &outcome)
+    } catch let request as ExitRequest {
+      showFrame(of: statement, nil)
+      throw ExitRequest(status: request.status ?? outcome.status, isGiven: request.isGiven)
+    } catch {
+      end(statement, with: explained(error), &outcome)
+    }
+  }
+
+  /// A line that was cut off fails for that reason, whatever its own error says.
+  private func explained(_ error: any Error) -> any Error {
+    guard let reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
+    let own = ShellError(any: error)
+    if own.message == FencedEtcd.refusal.message { return reason.adding(cause: own.cause ?? "this line was refused") }
+    return reason.adding(cause: own.cause ?? "this line had begun, and may have taken effect")
+  }
+
+  private func end(_ statement: Statement, with error: (any Error)?, _ outcome: inout Outcome) {
+    guard let error else { return showFrame(of: statement, nil) }
+    if let failure = error as? ExitAfterReport {
+      if outcome.status == ExitStatus.success { outcome.status = failure.status }
+      let message = failure.message ?? "exit status \(failure.status)"
+      showFrame(of: statement, ShellError(message, status: failure.status))
+    } else {
+      report(ShellError(any: error), in: statement, &outcome)
+      showFrame(of: statement, ShellError(any: error))
+    }
+    outcome.isOver = !goesOn
+  }
+
+  private func report(_ error: ShellError, in statement: Statement, _ outcome: inout Outcome) {
+    let text = error.text(forPerson: session.isForPerson).drop { $0 == " " }
+    session.console.writeErrorLine(place(error, statement) + text)
+    session.script[\.lastFailure] = error
+    if outcome.status == ExitStatus.success { outcome.status = error.status }
+  }
+
+  /// Marks the end of a command's output for a program that drives the script. A file that is sourced is one command.
+  private func showFrame(of statement: Statement, _ error: ShellError?) {
+    guard session.settings.showsFrames, session.mode == .script, !isSourced else { return }
+    func text(_ text: String?) -> Records.Field { text.map { .text(String($0.drop { $0 == " " })) } ?? .nothing }
+    let frame: Record = [
+      "line": .count(statement.line), "status": .count(error?.status ?? ExitStatus.success),
+      "error": text(error?.message), "cause": text(error?.cause), "remedy": text(error?.remedy),
+    ]
+    session.console.write(frame.jsonLine)
+  }
+
+  private var goesOn: Bool { isStartFile || session.continuesAfterError }
+
+  private func run(_ statement: Statement) async throws {
+    guard let interrupts else { return try await session.run(statement, on: output) }
+    let session = session
+    let canceller = TaskCanceller<Void, any Error>()
+    do {
+      try await interrupts.handling(canceller.cancel) {
+        try await canceller.start {
+          Task(executorPreference: session.node.executor) { try await session.run(statement) }
+        }.value
+      }
+    } catch {
+      guard canceller.isCancelled else { throw error }
+      session.console.writeErrorLine("")  // The terminal has left the cursor after its ^C.
+    }
+  }
+
+  /// `file:line:column: `
+  private func place(_ error: ShellError, _ statement: Statement) -> String {
+    if reader.isTyped { return "Error: " }
+    let line = error.line ?? statement.line
+    let column = error.column ?? statement.words.first?.column ?? 1
+    return "\(reader.name):\(line):\(column): "
+  }
+}
+
+/// Thrown by `exit` to end the session.
+package struct ExitRequest: Error {
+  /// Nil to use the session's current status.
+  package var status: Int32?
+  /// True if the line has named the status.
+  package var isGiven: Bool
+
+  package init(status: Int32? = nil, isGiven: Bool? = nil) {
+    self.status = status
+    self.isGiven = isGiven ?? (status != nil)
+  }
+}
+
+/// Thrown by a command that has already reported its failure.
+package struct ExitAfterReport: Error {
+  package var status: Int32
+  /// The report in short, for a program.
+  package var message: String?
+
+  package init(status: Int32, message: String? = nil) {
+    self.status = status
+    self.message = message
+  }
+}
+
+extension ShellError {
+  fileprivate func adding(cause: String) -> ShellError {
+    var error = self
+    error.cause = cause
+    return error
+  }
+}

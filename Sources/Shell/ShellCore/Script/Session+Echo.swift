@@ -1,0 +1,25 @@
+import ShellLanguage
+
+extension Session {
+  /// Prints a statement before it runs. Variables keep their names, and passwords are hidden.
+  func echo(_ statement: Statement) {
+    let words = statement.words
+    let mask = PasswordMask(settings.expanded(statement), table: table)
+    var shown = words.indices.map { index in
+      let word = words[index]
+      if word.origin == .variable || word.references.first?.place == word.bytes.indices { return word.text }
+      // `put /db/password x`
+      let isValue = index > 1 && !word.looksLikeFlag && !word.isOperator && word.text != "="
+      let followsName = isValue && !words[index - 1].looksLikeFlag && SecretDetector.isSecretName(words[index - 1].text)
+      if followsName || mask.isPassword(word) { return PasswordMask.mask }
+      if word.origin == .hereDocument { return "<<… (\(word.bytes.count) bytes)" }
+      return mask.applied(toWord: word) ?? Quoting.quoted(word)
+    }
+    if words.count > 1, words[words.count - 2].isKeyword("!") {
+      let line = "!" + words[words.count - 1].text
+      let isSecret = SecretDetector(table: table).holdsSecret(line) || SecretDetector.isSecretName(line)
+      shown.replaceSubrange((words.count - 2)..., with: [isSecret ? "!" + PasswordMask.mask : line])
+    }
+    console.writeErrorLine("+ " + shown.joined(separator: " ") + (statement.isBackground ? " &" : ""))
+  }
+}

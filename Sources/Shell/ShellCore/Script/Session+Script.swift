@@ -1,0 +1,78 @@
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+extension Session {
+  /// Runs files in order as one script, and waits for what it has started.
+  ///
+  /// - Parameter piped: standard input, if commands may read data from it.
+  /// - Returns: the exit status.
+  package func run(script readers: [ScriptReader], piped: OneShotInput? = nil) async -> Int32 {
+    script[\.piped] = piped
+    let task = script.canceller.start {
+      Task(executorPreference: node.executor) { [self] in await finish(after: await run(inOrder: readers)) }
+    }
+    return await withTaskCancellationHandler {
+      await task.value
+    } onCancel: {
+      task.cancel()
+    }
+  }
+
+  private func run(inOrder readers: [ScriptReader]) async -> Int32 {
+    var status = ExitStatus.success
+    for reader in readers where status == ExitStatus.success || continuesAfterError {
+      do throws(ExitRequest) {
+        let own = try await ScriptRunner(session: self, reader: reader).run()
+        if status == ExitStatus.success { status = own }
+      } catch {
+        return error.isGiven || status == ExitStatus.success ? error.status ?? status : status
+      }
+    }
+    return status
+  }
+
+  /// The input for the commands in a file.
+  package func input(of reader: ScriptReader) -> any LineInput {
+    ScriptInput(reader: reader, piped: script[\.piped]) { [self] word in
+      let name = table.fullFirst(word)
+      return table[name] != nil || !table.family(name).isEmpty || settings.aliases[word] != nil
+    }
+  }
+
+  var continuesAfterError: Bool { settings.keepsGoing && script.haltReason == nil }
+
+  /// - Parameter status: that of the script's lines.
+  private func finish(after status: Int32) async -> Int32 {
+    let isDone = status == ExitStatus.success
+    do {
+      if script.haltReason == nil { try await jobs.catchUp(with: etcd) }
+      guard isDone else { return status }
+      await jobs.waitForPrograms()
+      try await checkLocks()
+      try checkJobs()
+      return status
+    } catch {
+      let error = script.haltReason ?? ShellError(any: error)
+      if isDone { console.writeErrorLine("Error: \(error.text(forPerson: isForPerson))") }
+      return isDone ? error.status : status
+    }
+  }
+
+  /// Throws if the script was halted, or if a job has failed since the last call.
+  func checkJobs() throws(ShellError) {
+    if let failure = script.haltReason ?? jobs.takeFailure() { throw failure }
+  }
+
+  /// Asks the server whether the script still holds its locks.
+  func checkLocks() async throws { try await (fenced(etcd) as? FencedEtcd)?.check() }
+
+  /// A node that takes writes only while the script holds its locks.
+  func fenced(_ etcd: any Etcd) -> any Etcd {
+    let holders = jobs.holders
+    if holders.isEmpty { return etcd }
+    return FencedEtcd(etcd, fences: holders.compactMap(\.fence)) { [script] lost in
+      for job in holders where job.fence?.key == lost.key { script.halt(because: job.loss) }
+    }
+  }
+}

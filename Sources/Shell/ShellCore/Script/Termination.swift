@@ -1,0 +1,65 @@
+import Dispatch
+import LineEditing
+import Platform
+import ShellLanguage
+import Synchronization
+
+/// The signals that end a process. Once one has been handled it stays watched, and ends the process when nothing handles it.
+enum Termination {
+  static let interrupt = InterruptSource(SIGINT) { SignalWatch.endProcess(by: SIGINT) }
+  static let request = InterruptSource(SIGTERM) { SignalWatch.endProcess(by: SIGTERM) }
+  static let hangup = InterruptSource(SIGHUP) { SignalWatch.endProcess(by: SIGHUP) }
+
+  fileprivate static func source(of number: Int32) -> InterruptSource {
+    number == SIGINT ? interrupt : number == SIGTERM ? request : hangup
+  }
+
+  /// True under `nohup`, and for SIGINT in the background job of a shell script.
+  fileprivate static func isIgnored(_ number: Int32) -> Bool {
+    var action = sigaction()
+    sigaction(number, nil, &action)
+    return withUnsafeBytes(of: action) { $0.load(as: Int.self) } == unsafeBitCast(SIG_IGN, to: Int.self)
+  }
+}
+
+extension ShellError {
+  static func interrupted(by number: Int32) -> ShellError {
+    let name = number == SIGINT ? "SIGINT" : number == SIGTERM ? "SIGTERM" : "SIGHUP"
+    return ShellError("interrupted by \(name)", status: ExitStatus.interrupted)
+  }
+}
+
+extension Session {
+  /// Enough to release a lock within the default time limit.
+  private static let secondsToEnd = 10
+
+  /// Runs a script so that a signal halts it, and ends the process only after `body` has cleaned up.
+  package func haltingAtSignals(_ body: () async -> Int32) async -> Int32 {
+    let received = Mutex<Int32?>(nil)
+    let halt: @Sendable (Int32) -> Void = { [self] number in
+      // A second signal doesn't wait.
+      if received.withLock({ exchange(&$0, with: number) }) != nil { SignalWatch.endProcess(by: number) }
+      script.halt(because: .interrupted(by: number))
+      giveUpLater(by: number)
+    }
+    func run(handling numbers: ArraySlice<Int32>) async -> Int32 {
+      guard let number = numbers.first else { return await body() }
+      return await Termination.source(of: number).handling({ halt(number) }) { await run(handling: numbers.dropFirst()) }
+    }
+    let status = await run(handling: [SIGINT, SIGTERM, SIGHUP].filter { !Termination.isIgnored($0) }[...])
+    if let number = received.withLock({ $0 }) { SignalWatch.endProcess(by: number) }
+    return status
+  }
+
+  /// A program may ignore its signal, and the output may be a full pipe.
+  private func giveUpLater(by number: Int32) {
+    DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd)) { [self] in
+      console.takeTerminalBack()
+      let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""
+      console.writeErrorLine("\(place)\(ShellError.interrupted(by: number).message); gave up waiting for the end")
+    }
+    DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd + 1)) {
+      SignalWatch.endProcess(by: number)
+    }
+  }
+}

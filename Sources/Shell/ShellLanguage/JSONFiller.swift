@@ -1,0 +1,51 @@
+/// Puts the values of variables into JSON, so that none can change what stands around it.
+///
+///     {"name": "$name"}      any text, escaped
+///     {"port": $port}        one JSON value
+struct JSONFiller {
+  private var isInString = false
+  private var isEscaped = false
+
+  /// Reads the text up to the next variable.
+  mutating func pass(_ text: ArraySlice<UInt8>) {
+    for byte in text {
+      if byte == UInt8(ascii: "\""), !isEscaped { isInString.toggle() }
+      isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
+    }
+  }
+
+  func filling(_ value: [UInt8], of name: String, in word: Word) throws(ShellError) -> [UInt8] {
+    guard let text = String(validating: value, as: UTF8.self) else {
+      throw .badArguments("$\(name) cannot be part of JSON, because it isn't UTF-8", at: word)
+    }
+    if isInString { return value.flatMap(Self.escaped) }
+    // The decoder doesn't look into a number that nobody asks for.
+    let isNumber = "-0123456789".utf8.contains(value.trimmed.first ?? 0)
+    guard JSONExtent.isJSON(value), !isNumber || text.wholeMatch(of: /\s*-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?\s*/) != nil
+    else {
+      throw .badArguments("$\(name) is not a JSON value", remedy: "for a string, write \"$\(name)\"", at: word)
+    }
+    return value
+  }
+
+  private static func escaped(_ byte: UInt8) -> [UInt8] {
+    switch byte {
+    case UInt8(ascii: "\""), UInt8(ascii: "\\"): [UInt8(ascii: "\\"), byte]
+    case UInt8(ascii: "\n"): Array("\\n".utf8)
+    case UInt8(ascii: "\t"): Array("\\t".utf8)
+    case ..<0x20: Array("\\u00\(byte < 0x10 ? "0" : "")\(String(byte, radix: 16))".utf8)
+    default: [byte]
+    }
+  }
+}
+
+extension Word.Template {
+  /// The kind of JSON that has a `$`; nil for JSON without one, and for any other text.
+  init?(json text: [UInt8]) {
+    guard text.contains(UInt8(ascii: "$")) else { return nil }
+    var word = Word(text)
+    word.variableParts = [text.indices]
+    guard word.isJSONWithVariables else { return nil }
+    self = JSONExtent.isJSON(text) ? .json : .jsonWithGaps
+  }
+}
