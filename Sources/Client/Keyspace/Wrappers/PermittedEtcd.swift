@@ -63,12 +63,17 @@ package final class PermittedEtcd: EtcdWrapper {
 extension Etcd {
   /// The keys that a user may read, in order and without overlaps. etcd lets all users see their own roles.
   package func readableRanges(of user: String) async throws(EtcdError) -> [KeyRange] {
+    try await permittedRanges(of: user, without: .write)
+  }
+
+  /// - Parameter other: the kind of permission that doesn't count.
+  func permittedRanges(of user: String, without other: AuthPermission.TypeEnum) async throws(EtcdError) -> [KeyRange] {
     let names = try await userGet(.with { $0.name = user }).roles
     if names.contains("root") { return [.all] }
     let roles = try await askAll(orFail: names) { name async throws(EtcdError) in
       try await roleGet(.with { $0.role = name })
     }
-    let granted = roles.flatMap(\.perm).filter { $0.permType != .write }.map { permission in
+    let granted = roles.flatMap(\.perm).filter { $0.permType != other }.map { permission in
       KeyRange(key: permission.key.isEmpty ? KeyRange.all.key : permission.key, end: permission.rangeEnd)
     }
     var ranges: [KeyRange] = []

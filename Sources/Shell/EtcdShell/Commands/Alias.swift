@@ -14,7 +14,7 @@ extension Command {
       Words that follow the name are added to the command. A name lasts as long as the session; define it in ~/.etchrc
       to have it at every prompt.
       """,
-    examples: ["alias ll lease list -l", "alias"], place: .session, syntax: .definition
+    examples: ["alias ll lease list -l", "alias"], effects: .configures, place: .session, syntax: .definition
   ) { invocation in
     let session = invocation.session
     let words = invocation.words

@@ -10,7 +10,7 @@ extension Command {
     ],
     details: Setting.all.map { "\($0.name)  \($0.values.joined(separator: "|"))\n    \($0.summary)" }
       .joined(separator: "\n"),
-    examples: [":set", ":set output json", ":set timing on"], place: .session
+    examples: [":set", ":set output json", ":set timing on"], effects: .configures, place: .session
   ) { invocation in
     let session = invocation.session
     let words = invocation.words

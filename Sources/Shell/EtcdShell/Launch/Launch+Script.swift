@@ -26,6 +26,15 @@ extension Launch {
     for text in flags.all(GlobalFlags.variable) { try define(text, environment) }
     settings.isStrict = flags[GlobalFlags.strict]
     settings.echoes = flags[GlobalFlags.echo]
+    (settings.isDryRun, settings.isAtomic) = (flags[GlobalFlags.dryRun], flags[GlobalFlags.atomic])
+    settings.batches = flags[GlobalFlags.batch]
+    onlyChecks = flags[GlobalFlags.check]
+    if settings.isAtomic, settings.keepsGoing {
+      throw .badArguments("--atomic and --keep-going cannot be combined", cause: "after an error nothing is written")
+    }
+    if settings.isDryRun, case .copy(_, let folder?) = node {
+      throw .badArguments("a dry run does not restore a snapshot to \(folder)", remedy: "leave out --data-dir")
+    }
     let isScript = if case .script = way { true } else { false }
     if case .prompt = way, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {
       throw .badArguments("--\(flag.name) needs a script", remedy: "for example etch --\(flag.name) -f FILE")

@@ -35,6 +35,8 @@ struct Launch: Sendable {
   var variables = Variables()
   /// Set if the flags suggest a remote cluster, but name none.
   var unmeantNode: Habit?
+  /// True with `--check`.
+  var onlyChecks = false
   /// True if standard input is a terminal.
   let isInteractive: Bool
   /// `~/.etchrc`

@@ -1,6 +1,7 @@
 import ShellTerminal
 import ShellCore
 import ClusterCommands
+import KeyCommands
 import EtcdAPI
 import LineEditing
 import Platform
@@ -53,6 +54,7 @@ public struct Shell: Sendable {
     var launch = launch
     // All files are opened first: one that is missing must not leave half of the work done.
     let readers = if case .script(let sources) = launch.way { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
+    if launch.onlyChecks, !readers.isEmpty { return await ScriptCheck(launch, console).run(readers) }
     if launch.node == .remote, launch.needsNoNode {
       launch.connection = Connection()
       launch.connection.endpoints = Connection.defaultEndpoints
@@ -78,7 +80,7 @@ public struct Shell: Sendable {
     let session = session(node, launch, console, .script, readers[0])
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
     return await session.haltingAtSignals {
-      let status = await session.run(script: readers, piped: piped)
+      let status = await session.run(script: readers, piped: piped, showing: session.show)
       await session.end()
       return status
     }

@@ -26,7 +26,8 @@ extension Command {
       "assert mod(/app/port) > 1 --within 5s", "assert --fails put /app/port 1 --if-absent",
     ]
   ) { invocation in
-    let limit = invocation[within]
+    // An overlay shows no changes, so there is nothing to wait for.
+    let limit = invocation.session.settings.holdsWritesBack ? .zero : invocation[within]
     if invocation[fails] { return try await retrying(for: limit) { try await invocation.expectFailure() } }
     let comparisons = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0]).map {
       (compare: invocation.fromHere(try Comparison.parse($0)), word: $0.first)
@@ -62,6 +63,7 @@ extension Invocation {
     // The session's own refusals say nothing about the cluster.
     let parsed = try session.table.parse(statement, session.settings)
     try session.checkAllowed(parsed)
+    let skipped = session.skippedCount
     do {
       try await session.run(statement, on: divertedOutput)
     } catch {
@@ -69,6 +71,7 @@ extension Invocation {
       if isMistake || error is ExitRequest || Task.isCancelled { throw error }
       return nil
     }
+    if session.skippedCount > skipped { return nil }
     return ShellError("assertion failed: \(parsed.command.name) has succeeded", status: ExitStatus.badFeature, at: words[0])
   }
 

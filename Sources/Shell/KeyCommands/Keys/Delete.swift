@@ -17,7 +17,7 @@ extension Command {
       back. Scripts are never asked.
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
-    wordsMessage: "del command needs one argument as key and an optional argument as range_end"
+    wordsMessage: "del command needs one argument as key and an optional argument as range_end", plainWrite: plainDelete
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let request = try invocation.deleteRequest()
@@ -44,6 +44,11 @@ extension Command {
     } else if range.isSingleKey {
       await invocation.warnOfDirectory(range.key)
     }
+  }
+
+  private static func plainDelete(_ invocation: Invocation) throws -> RequestOp? {
+    let request = try invocation.deleteRequest()
+    return request.rangeEnd.isEmpty && !invocation.isForPerson ? .with { $0.requestDeleteRange = request } : nil
   }
 }
 

@@ -23,7 +23,7 @@ extension Command {
       "put /app/motd <<EOF\ntwo\nlines\nEOF",
     ], effects: [.writesKeys, .readsInput],
     except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
-    wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments"
+    wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments", plainWrite: plainPut
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let request = try await invocation.putRequest()
@@ -51,6 +51,12 @@ extension Command {
         ?? .keyAlreadyExists(request.key)
       throw failure.error(at: revision, word: invocation.words[0])
     }
+  }
+
+  private static func plainPut(_ invocation: Invocation) async throws -> RequestOp? {
+    if PutFlags.notInTransactions.contains(where: invocation.isGiven) { return nil }
+    let request = try await invocation.putRequest()
+    return .with { $0.requestPut = request }
   }
 }
 

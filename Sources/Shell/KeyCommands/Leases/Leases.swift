@@ -7,7 +7,7 @@ extension Command {
   package static let leaseGrant = Command(
     "lease grant", group: .leases, summary: "Creates leases", parameters: [Parameter("ttl", .text)],
     details: "The time to live is in seconds, or as in 1m30s. Prints the lease's ID in hexadecimal.",
-    examples: ["lease grant 60"], effects: .administers, wordsMessage: "lease grant command needs TTL argument"
+    examples: ["lease grant 60"], effects: [.administers, .changesLeases], wordsMessage: "lease grant command needs TTL argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let word = invocation.words[0]
@@ -31,7 +31,7 @@ extension Command {
     flags: Plan.flags,
     details: "Deletes the keys that are attached to the lease, too. `undo` cannot take it back.",
     examples: ["lease revoke 37e5a20db1ebf907"],
-    effects: .administers,
+    effects: [.administers, .changesLeases],
     wordsMessage: "lease revoke command needs 1 argument"
   ) { invocation in
     try invocation.checkFormat(for: .leaseRevoke)

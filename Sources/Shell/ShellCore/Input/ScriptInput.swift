@@ -29,10 +29,10 @@ struct ScriptInput: LineInput {
       if try await piped.hasMore() { return piped }
     }
     // A single word may be a password, even if a command has that name.
-    guard let next, next.count > 1, beginsCommand(next[0]) || next[0] == "#" else { return self }
+    if let next, next.count <= 1 || !beginsCommand(next[0]) && next[0] != "#" { return self }
     if let piped { return piped }
     throw ShellError(
-      "there is no input for this line", cause: "a command follows it, and no data is piped to etch",
+      "there is no input for this line", cause: "none follows it, and none is piped to etch",
       remedy: "add < FILE to the line", status: ExitStatus.invalidInput)
   }
 

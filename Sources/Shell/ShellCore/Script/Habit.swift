@@ -36,7 +36,7 @@ extension Session {
     console.writeErrorLine("warning: \(place)\(habit.message)\n  remedy: \(habit.remedy)")
   }
 
-  func habits(in statement: Statement) -> [Habit] {
+  package func habits(in statement: Statement) -> [Habit] {
     let signs = statement.words.contains { !$0.variableParts.isEmpty || $0.template != nil || $0.gluedSign != nil }
     guard signs || statement.isShellExport else { return [] }
     let statement = settings.expanded(statement)

@@ -39,6 +39,7 @@ package struct ScriptRunner {
   /// - Throws: ``ExitRequest`` at an `exit` command.
   package func run() async throws(ExitRequest) -> Int32 {
     var outcome = Outcome()
+    var batch = ScriptBatch(in: session)
     var isWarned = false
     session.push(session.input(of: reader))
     defer { session.pop() }
@@ -47,24 +48,51 @@ package struct ScriptRunner {
       if Task.isCancelled, session.script.haltReason == nil {
         return outcome.status == ExitStatus.success ? ExitStatus.interrupted : outcome.status
       }
-      let statement: Statement?
-      do {
-        statement = try await reader.nextStatement()
-      } catch {
-        let waited = session.script.haltReason.map { $0.adding(cause: Self.notRun) }
-        end(Statement(words: [], line: reader.nextLineNumber), with: waited ?? error, &outcome)
-        continue
-      }
+      guard let statement = await nextStatement(&batch, &outcome) else { continue }
       if !isWarned, let line = reader.foreignLine {
         isWarned = true
         session.console.writeErrorLine(
           "warning: \(reader.name):\(line): not in UTF-8, and taken as it is; if the file has another encoding, save it as UTF-8"
         )
       }
-      guard let statement else { break }
-      if begin(statement, &outcome) { try await run(statement, &outcome) }
+      if let line = await batch.line(for: statement, on: output) {
+        if !batch.hasRoom(for: line) { await send(&batch, &outcome) }
+        batch.add(line)
+      } else {
+        await send(&batch, &outcome)
+        if !outcome.isOver, begin(statement, &outcome) { try await run(statement, &outcome) }
+      }
     }
     return outcome.status
+  }
+
+  /// Nil at the end, and for a line that can't be read. A batch doesn't wait for input that may be long in coming.
+  private func nextStatement(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async -> Statement? {
+    do {
+      if let statement = try reader.statementAtHand() { return statement }
+      await send(&batch, &outcome)
+      if !outcome.isOver, let statement = try await reader.nextStatement() { return statement }
+      outcome.isOver = true
+    } catch {
+      await send(&batch, &outcome)
+      let error = session.script.haltReason.map { $0.adding(cause: Self.notRun) } ?? ShellError(any: error)
+      if !outcome.isOver { end(Statement(words: [], line: error.line ?? reader.nextLineNumber), with: error, &outcome) }
+    }
+    return nil
+  }
+
+  private func send(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async {
+    while !outcome.isOver, let next = batch.next, begin(next, &outcome) {
+      await batch.sendNext { statement, conclude in
+        if session.settings.echoes { session.echo(statement) }
+        do {
+          try await conclude()
+          end(statement, with: nil, &outcome)
+        } catch {
+          end(statement, with: explained(error), &outcome)
+        }
+      }
+    }
   }
 
   private static let notRun = "this line and the rest were not run"

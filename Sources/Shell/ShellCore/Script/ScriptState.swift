@@ -10,6 +10,8 @@ package final class ScriptState: Sendable {
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
     var warningCount = 0
+    /// The commands and programs that a dry run has left out.
+    var skippedCount = 0
     /// The objection to a first command on a node that wasn't meant.
     var unmeantNode: Habit?
     fileprivate var haltReason: ShellError?

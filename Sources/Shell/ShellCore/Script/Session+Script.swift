@@ -5,12 +5,17 @@ import ShellLanguage
 extension Session {
   /// Runs files in order as one script, and waits for what it has started.
   ///
-  /// - Parameter piped: standard input, if commands may read data from it.
+  /// - Parameters:
+  ///   - piped: standard input, if commands may read data from it.
+  ///   - show: prints the differences at the end of a dry run.
   /// - Returns: the exit status.
-  package func run(script readers: [ScriptReader], piped: OneShotInput? = nil) async -> Int32 {
+  package func run(script readers: [ScriptReader], piped: OneShotInput? = nil, showing show: @escaping ShowDifferences) async -> Int32 {
+    holdWritesBack()
     script[\.piped] = piped
     let task = script.canceller.start {
-      Task(executorPreference: node.executor) { [self] in await finish(after: await run(inOrder: readers)) }
+      Task(executorPreference: node.executor) { [self] in
+        await settleWrites(after: await finish(after: await run(inOrder: readers)), show)
+      }
     }
     return await withTaskCancellationHandler {
       await task.value
@@ -40,7 +45,7 @@ extension Session {
     }
   }
 
-  var continuesAfterError: Bool { settings.keepsGoing && script.haltReason == nil }
+  var continuesAfterError: Bool { settings.keepsGoing && !settings.isAtomic && script.haltReason == nil }
 
   /// - Parameter status: that of the script's lines.
   private func finish(after status: Int32) async -> Int32 {

@@ -30,15 +30,8 @@ struct Redirection {
   }
 
   func run() async throws {
-    let sign = statement.words[tail.index]
     let parsed = try session.table.parse(statement, upTo: tail, Settings())
-    if statement.isBackground {
-      throw ShellError.badArguments("a command with a pipe or a file cannot run in the background", at: sign)
-    }
-    guard statement.words.count > tail.index + 1 else {
-      throw ShellError.badArguments(
-        "\(sign.shown) needs a \(tail.kind == .pipe ? "program" : "file") after it", at: sign)
-    }
+    try tail.check(in: statement)
     if parsed.command.syntax == .assignment {
       // The result of the whole rest of the line is kept.
       var assignment = statement
@@ -47,6 +40,11 @@ struct Redirection {
       try await session.keepResult(of: assignment)
     } else if tail.kind == .read {
       try await read(parsed)
+    } else if session.settings.isDryRun {
+      session.noteSkipped(tail.kind == .pipe ? "the program" : "the file")
+      let effects = try session.effects(of: parsed)
+      guard effects.writes || effects.contains(.runsLines) else { return }
+      try await session.run(parsed, on: Console(sink: KeptResult(errors: session.console), isRedirected: true))
     } else {
       let line = String(decoding: tail.text, as: UTF8.self)
       try await write(parsed, to: tail.kind == .pipe ? line : "cat \(tail.kind.rawValue) \(line)")
@@ -59,9 +57,6 @@ struct Redirection {
     var words = statement.words
     try session.replaceVariables(in: &words, tail.index + 1..<tail.index + 2)
     let file = words[tail.index + 1]
-    if statement.words.count > tail.index + 2 {
-      throw ShellError.badArguments("only one file can follow <", at: statement.words[tail.index + 2])
-    }
     let path = String(decoding: HomePath.expanded(file.bytes, in: file), as: UTF8.self)
     do throws(ShellError) {
       session.push(try FileInput(path: path, outer: session.input))
@@ -118,6 +113,21 @@ struct Redirection {
     // The program has said why, or only means "not found", as grep does.
     if session.mode == .prompt { throw ExitAfterReport(status: status) }
     throw ShellError("exit status \(status)", status: status, at: statement.words[tail.index])
+  }
+}
+
+extension Statement.Tail {
+  package func check(in statement: Statement) throws(ShellError) {
+    let sign = statement.words[index]
+    if statement.isBackground {
+      throw .badArguments("a command with a pipe or a file cannot run in the background", at: sign)
+    }
+    guard statement.words.count > index + 1 else {
+      throw .badArguments("\(sign.shown) needs a \(kind == .pipe ? "program" : "file") after it", at: sign)
+    }
+    if kind == .read, statement.words.count > index + 2 {
+      throw .badArguments("only one file can follow <", at: statement.words[index + 2])
+    }
   }
 }
 

@@ -40,7 +40,7 @@ extension Session {
 
   /// Replaces an alias by its command, and then the variables by their values. A program that the line names finds those
   /// in its environment.
-  func resolved(_ statement: Statement) throws(ShellError) -> Statement {
+  package func resolved(_ statement: Statement) throws(ShellError) -> Statement {
     var statement = settings.expanded(statement)
     try replaceVariables(in: &statement.words, 0..<(statement.tail?.index ?? statement.words.count))
     return statement
@@ -76,13 +76,10 @@ extension Session {
     let effects = parsed.effects
     let ban = WriteBan(settings, viewpoint)
     try checkWrites(of: parsed, ban)
-    if isBackground, !command.runsInBackground {
-      throw ShellError.badArguments(
-        "\(command.name) cannot run in the background",
-        remedy: "\(table.backgroundCommands) take a trailing &; quote it if it is meant literally")
-    }
+    try checkForm(of: parsed, isBackground: isBackground, isKept: console.result != nil)
     try command.check(node, mode)
     try checkNodeIsMeant(by: command)
+    if skips(parsed) { return }
     if effects.contains(.runsPrograms) { try await checkLocks() }
     let isPaged = conventions.pagesOutput && settings.isPaging && console.isTerminal && !isBackground && other == nil
     let page = isPaged ? Page(on: console) : nil
@@ -124,7 +121,19 @@ extension Session {
     if let failure { throw failure }
   }
 
-  private func checkWrites(of parsed: CommandTable.Parsed, _ ban: WriteBan?) throws(ShellError) {
+  /// The checks of a command that need no node.
+  ///
+  /// - Parameter isKept: true if `let` keeps its output.
+  package func checkForm(of parsed: CommandTable.Parsed, isBackground: Bool, isKept: Bool) throws(ShellError) {
+    if isBackground, !parsed.command.runsInBackground {
+      throw ShellError.badArguments(
+        "\(parsed.command.name) cannot run in the background",
+        remedy: "\(table.backgroundCommands) take a trailing &; quote it if it is meant literally")
+    }
+    try checkAtomic(parsed, isKept: isKept)
+  }
+
+  func checkWrites(of parsed: CommandTable.Parsed, _ ban: WriteBan?) throws(ShellError) {
     guard parsed.effects.writes else { return }
     if let ban { throw ban.refusal(of: parsed.command, mode) }
     try parsed.refuseEmptyVariable()
@@ -135,6 +144,7 @@ extension Session {
     for layer in try layers(of: parsed) {
       try checkWrites(of: layer, WriteBan(settings, viewpoint))
       try layer.command.check(node, mode)
+      try checkAtomic(layer, isKept: false)
     }
   }
 

@@ -175,11 +175,24 @@ package final class Session: Sendable {
   package var programInput: ChildProcess.Input { mode == .script ? .nothing : .own }
 
   /// Connects to other nodes, without switching to them.
-  package func open(_ connection: Connection) throws -> Node { try connector(connection) }
+  package func open(_ connection: Connection) throws -> Node {
+    var node = try connector(connection)
+    if settings.holdsWritesBack { node.etcd = ReadOnlyEtcd(node.etcd) }
+    return node
+  }
+
+  /// Lays an overlay on the node in use, if writes are to be held back.
+  func holdWritesBack() {
+    state.withLock { state in
+      guard state.settings.holdsWritesBack else { return }
+      state.node.etcd = OverlayEtcd(state.node.etcd, user: state.connection.user, takesLeases: !state.settings.isAtomic)
+    }
+  }
 
   /// Switches to other nodes or another user, once one of the nodes has answered. Stops the watches on the old node.
   package func connect(by connection: Connection, changesOnlyUser: Bool = false) async throws {
-    let next = try open(connection)
+    try await checkOverlayIsUnused()
+    let next = try connector(connection)
     var identity = ClusterIdentity(addresses: connection.endpoints)
     do throws(EtcdError) {
       // Every member answers this request, even without a leader and for any user.
@@ -200,6 +213,7 @@ package final class Session: Sendable {
       if !isSameCluster { state.revisionTimes = RevisionTimes() }
       return state.node
     }
+    holdWritesBack()
     if !isSameCluster { journal.removeAll() }
     if !changesOnlyUser || !isSameCluster { guardCluster(identity) }
     await left.close()

@@ -19,6 +19,12 @@ package struct Settings: Sendable {
   package var echoes = false
   /// Prints a line with the status after each command of a script.
   package var showsFrames = false
+  /// Holds a script's writes back, to show them in the end.
+  package var isDryRun = false
+  /// Holds a script's writes back, to commit them in the end.
+  package var isAtomic = false
+  /// Sends consecutive writes of a script together.
+  package var batches = false
   /// Colours results on a terminal.
   package var isColored = true
   /// Lays out JSON, protobuf and Kubernetes objects on a terminal.
@@ -31,6 +37,8 @@ package struct Settings: Sendable {
   package var contexts: [String: Connection] = [:]
 
   package init() {}
+
+  package var holdsWritesBack: Bool { isDryRun || isAtomic }
 
   /// Replaces an alias at the beginning of the words by its command.
   ///

@@ -10,9 +10,9 @@ package struct Variables: Sendable {
   package private(set) var values: [String: [UInt8]] = [:]
 
   /// The names that the command line has given, and no `let` since.
-  private(set) var parameters: Set<String> = []
+  package private(set) var parameters: Set<String> = []
   /// True from the first `let` on, even if that fails.
-  var areInUse = false
+  package var areInUse = false
 
   package init() {}
 

@@ -25,6 +25,8 @@ package final class Command: Sendable {
   package let runsInBackground: Bool
   /// etcdctl's message for a wrong number of words, if it has one.
   package let wordsMessage: String?
+  /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
+  let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
   package let run: @Sendable (Invocation) async throws -> Void
 
   package enum Group: String, Sendable, CaseIterable {
@@ -87,6 +89,7 @@ package final class Command: Sendable {
     flags: [any CommandFlag] = [], details: String = "", examples: [String] = [], effects: Effects = [],
     except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, place: Place = .anywhere,
     syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
+    plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
     run: @escaping @Sendable (Invocation) async throws -> Void
   ) {
     self.name = name
@@ -104,6 +107,7 @@ package final class Command: Sendable {
     self.syntax = syntax
     self.runsInBackground = runsInBackground
     self.wordsMessage = wordsMessage
+    self.plainWrite = plainWrite
     self.run = run
     minimumWords = parameters.count { !$0.isOptional }
     maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count

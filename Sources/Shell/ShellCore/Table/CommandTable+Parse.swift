@@ -8,6 +8,12 @@ extension CommandTable {
     package var wordsBeforeDashes: Int?
     package var flags = FlagValues()
     var tail: Statement.Tail?
+
+    package init(command: Command, words: [Word] = [], flags: FlagValues = FlagValues()) {
+      self.command = command
+      self.words = words
+      self.flags = flags
+    }
   }
 
   /// Parses a line into a command, its flags and its positional words, as pflag does: flags may stand anywhere, also

@@ -18,6 +18,12 @@ package struct Effects: OptionSet, Sendable {
   package static let readsInput = Effects(rawValue: 1 << 6)
   /// Goes on until the user ends it.
   package static let keepsRunning = Effects(rawValue: 1 << 7)
+  /// Waits for another client.
+  package static let waits = Effects(rawValue: 1 << 8)
+  /// Beside `administers`: only grants or revokes a lease, which a dry run can imitate.
+  package static let changesLeases = Effects(rawValue: 1 << 9)
+  /// Only changes how the session reads its later lines, so that `--check` runs it.
+  package static let configures = Effects(rawValue: 1 << 10)
 
   /// True if the cluster may change.
   package var writes: Bool { !isDisjoint(with: [.writesKeys, .administers, .undoes]) }

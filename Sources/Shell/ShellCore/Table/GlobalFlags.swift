@@ -84,8 +84,12 @@ package enum GlobalFlags {
     "variable", short: "v", "set a variable: NAME=VALUE, or NAME from the environment; may be repeated")
   package static let strict = Flag.bool("strict", "refuse what scripts are warned of, and replace variables everywhere")
   package static let echo = Flag.bool("echo", "print each line of a script on standard error before it runs")
+  package static let check = Flag.bool("check", "report the mistakes in a script, without running it or connecting")
+  package static let dryRun = DryRun.described("run a script without changing anything, and print the differences")
+  package static let atomic = Flag.bool("atomic", "make all writes of a script in one transaction, or none")
+  package static let batch = Flag.bool("batch", "send consecutive put and del lines of a script together")
 
-  package static let onlyForScripts = Flag.list(echo)
+  package static let onlyForScripts = Flag.list(echo, check, dryRun, atomic, batch)
   package static let script = Flag.list(variable, strict) + onlyForScripts
 
   package static let program = launch + script

@@ -1,0 +1,105 @@
+import Essentials
+import EtcdAPI
+
+/// Writes that are made in one transaction, and only if nothing that was read for them has changed.
+///
+///     read              conditions
+///     a key             mod(key) = the revision that was seen, or 0
+///     a range           mod(range) <= start, against new and changed keys; one for each key, against deletions
+package struct GuardedWrites: Sendable {
+  package enum Failure: Error {
+    /// The key is nil if it wasn't found.
+    case conflict(Data?)
+    case tooLarge(EtcdError)
+    case refused(EtcdError)
+    /// No answer says whether the transaction was committed.
+    case unknown(EtcdError)
+  }
+
+  /// More than any server takes: etcd warns of a `--max-request-bytes` above this.
+  private static let bytesMax = 10 << 20
+
+  private let operations: [RequestOp]
+  private var conditions: [Compare] = []
+  private let start: Int64
+  private let mayNest: Bool
+
+  /// The numbers of keys that are written, and of the conditions.
+  package var count: Int { operations.count }
+  package var conditionCount: Int { conditions.count }
+
+  init(of overlay: inout Overlay, mayNest: Bool) async throws(EtcdError) {
+    (start, self.mayNest) = (overlay.start, mayNest)
+    // A deleted key has been read, so its old side is known.
+    operations = overlay.changes.filter { $0.old != nil || $0.new != nil }.map(\.operation)
+    let ranges = Self.merged(overlay.reads)
+    try await overlay.load(ranges.filter(\.isSingleKey).map(\.key))
+    var size = 0
+    for range in ranges where size <= Self.bytesMax {
+      guard !range.isSingleKey else {
+        conditions.append(KeyChange(key: range.key, old: overlay.storedPair(of: range.key)).condition)
+        continue
+      }
+      conditions.append(
+        .with { [start] in ($0.key, $0.rangeEnd, $0.target, $0.result, $0.modRevision) = (range.key, range.end, .mod, .less, start + 1) })
+      var scan = KeyScan(range, on: overlay.base, at: start, keysOnly: true)
+      while size <= Self.bytesMax, let page = try await scan.next() {
+        conditions += page.map { KeyChange(key: $0.key, old: $0).condition }
+        size += page.reduce(0) { $0 + $1.key.count + 8 }
+      }
+    }
+    if size > Self.bytesMax {
+      throw .requestTooLarge.explained(cause: "the script has read more than \(conditions.count) keys, and each needs a condition")
+    }
+  }
+
+  /// The same keys in order, without overlaps.
+  private static func merged(_ reads: [KeyRange]) -> [KeyRange] {
+    var ranges: [KeyRange] = []
+    for range in reads.filter({ $0.contains($0.key) }).sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+      guard let last = ranges.last, last.contains(range.key) else {
+        ranges.append(range)
+        continue
+      }
+      let isLonger = range.end == KeyRange.all.end || last.end.lexicographicallyPrecedes(range.end)
+      if last.end != KeyRange.all.end, isLonger { ranges[ranges.count - 1].end = range.end }
+    }
+    return ranges
+  }
+
+  /// - Returns: the revision of the transaction.
+  package func commit(on etcd: any Etcd) async throws(Failure) -> Int64 {
+    var limit = ChangeWriter.defaultOperationsMax
+    // The server's limit may also be higher than the default.
+    var request = TxnRequest(conditions: conditions, operations: operations, limit: mayNest ? limit : .max)
+    while let sent = request {
+      if Task.isCancelled { throw .refused(.cancelled) }
+      // In a task that a signal doesn't cancel: only the answer tells what was written.
+      switch await Task(operation: { await outcome { () async throws(EtcdError) in try await etcd.txn(sent) } }).value {
+      case .success(let response) where response.succeeded: return response.header.revision
+      case .success: throw .conflict(await changedKey(on: etcd))
+      case .failure(let error) where error.message == EtcdError.futureRevision.message:
+        throw .conflict(await changedKey(on: etcd))
+      case .failure(let error) where error.message == EtcdError.tooManyOps.message:
+        limit = min(limit, max(conditions.count, operations.count)) * 3 / 4
+        request = mayNest ? TxnRequest(conditions: conditions, operations: operations, limit: limit) : nil
+      case .failure(let error): throw error.isTooLarge ? .tooLarge(error) : error.isRefusal ? .refused(error) : .unknown(error)
+      }
+    }
+    throw .tooLarge(.tooManyOps)
+  }
+
+  private func changedKey(on etcd: any Etcd) async -> Data? {
+    for some in conditions.filter(\.rangeEnd.isEmpty).chunks(of: 1000) {
+      guard let now = try? await etcd.pairs(of: some.map(\.key)) else { return nil }
+      if let unmet = some.first(where: { !$0.holds(for: now[$0.key]) }) { return unmet.key }
+    }
+    for range in conditions where !range.rangeEnd.isEmpty {
+      let read = RangeRequest.with {
+        ($0.key, $0.rangeEnd, $0.minModRevision, $0.keysOnly, $0.limit) = (range.key, range.rangeEnd, start + 1, true, 1)
+      }
+      if let key = try? await etcd.range(read).kvs.first?.key { return key }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,212 @@
+import Essentials
+import EtcdAPI
+
+/// Writes that lie over one revision of a store, and have not been sent. They get the revisions that they would get if
+/// nobody else wrote.
+///
+///     overlay                       put /a 2     del /b
+///     store    … /a=1 /b=1 ----+--------+-----------+---->
+///                            start   start+1     start+2
+struct Overlay: Sendable {
+  private struct Write {
+    var revision: Int64
+    /// Nil for a deletion.
+    var kv: KeyValue?
+  }
+
+  let base: any Etcd
+  let start: Int64
+  private(set) var header: ResponseHeader
+  private var writes: [Data: [Write]] = [:]
+  /// The keys that were written, in order.
+  private(set) var keys: [Data] = []
+  /// The keys at the start, as far as they were needed.
+  private var stored: [Data: KeyValue?] = [:]
+  /// Everything that an answer has depended on.
+  private(set) var reads: [KeyRange] = []
+  var leases = OverlayLeases()
+
+  init(on base: any Etcd) async throws(EtcdError) {
+    self.base = base
+    start = try await base.currentRevision()
+    header = .with { [start] in $0.revision = start }
+  }
+
+  // MARK: Reading
+
+  mutating func noteRead(_ range: KeyRange) { if reads.last != range { reads.append(range) } }
+
+  /// Fetches keys as they were at the start.
+  mutating func load(_ wanted: some Sequence<Data>) async throws(EtcdError) {
+    let missing = Set(wanted.filter { stored[$0] == nil }).sorted { $0.lexicographicallyPrecedes($1) }
+    for some in missing.chunks(of: 1000) {
+      let found = try await base.pairs(of: some, at: start)
+      for key in some { stored[key] = .some(found[key]) }
+    }
+  }
+
+  /// A key that has been loaded.
+  private func pair(of key: Data, at revision: Int64 = .max) -> KeyValue? {
+    (writes[key] ?? []).prefix { $0.revision <= revision }.reduce(stored[key] ?? nil) { old, write in
+      guard var kv = write.kv else { return nil }
+      (kv.createRevision, kv.modRevision) = (old?.createRevision ?? write.revision, write.revision)
+      kv.version = (old?.version ?? 0) + 1
+      return kv
+    }
+  }
+
+  /// The position of a key among those written, or of the next one.
+  private func position(of key: Data) -> Int {
+    var (low, high) = (0, keys.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if keys[middle].lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
+    }
+    return low
+  }
+
+  private func writtenKeys(in range: KeyRange) -> ArraySlice<Data> { keys[position(of: range.key)...].prefix(while: range.contains) }
+
+  /// The present keys of a range, in order.
+  mutating func pairs(in range: KeyRange) async throws(EtcdError) -> [KeyValue] {
+    var all = [range.key]
+    if range.isSingleKey {
+      try await load(all)
+    } else {
+      let own = writtenKeys(in: range)
+      all = Array(own)
+      var found: [Data: KeyValue] = [:]
+      var scan = KeyScan(range, on: base, at: start)
+      while let page = try await scan.next() {
+        for kv in page {
+          if writes[kv.key] == nil { all.append(kv.key); stored[kv.key] = kv } else { found[kv.key] = kv }
+        }
+      }
+      for key in own { stored[key] = .some(found[key]) }
+    }
+    noteRead(range)
+    return all.sorted { $0.lexicographicallyPrecedes($1) }.compactMap { pair(of: $0) }
+  }
+
+  /// Takes what a read needs from the overlay. The rest can then be fetched while other calls go on.
+  mutating func prepare(_ request: RangeRequest) async throws(EtcdError) -> OverlaidRead {
+    if request.key.isEmpty { throw .emptyKey }
+    if request.revision > header.revision { throw .futureRevision }
+    let revision = request.revision > 0 ? request.revision : .max
+    let own = revision <= start ? [] : writtenKeys(in: KeyRange(key: request.key, end: request.rangeEnd))
+    try await load(own)
+    return OverlaidRead(
+      request: request, base: base, baseRevision: min(revision, start), revision: header.revision,
+      own: own.compactMap { pair(of: $0, at: revision) }, hidden: Set(own.filter { storedPair(of: $0) != nil }))
+  }
+
+  /// The last state of each key that was written, in order. The old side is known only for keys that were loaded.
+  var changes: [KeyChange] { keys.map { KeyChange(key: $0, old: stored[$0] ?? nil, new: pair(of: $0)) } }
+
+  /// A key at the start, if it has been loaded.
+  func storedPair(of key: Data) -> KeyValue? { stored[key] ?? nil }
+
+  // MARK: Writing
+
+  /// Runs a transaction as etcd does: all comparisons first, then the checks, then the requests in order.
+  mutating func run(_ request: TxnRequest) async throws(EtcdError) -> TxnResponse {
+    try Self.validate(request.success)
+    try Self.validate(request.failure)
+    try await load(request.compare.filter(\.rangeEnd.isEmpty).map(\.key))
+    var response = TxnResponse.with { $0.succeeded = true }
+    for compare in request.compare {
+      let found = try await pairs(in: KeyRange(key: compare.key, end: compare.rangeEnd))
+      if !(found.isEmpty ? compare.holds(for: nil) : found.allSatisfy(compare.holds)) { response.succeeded = false }
+    }
+    let operations = response.succeeded ? request.success : request.failure
+    try await load(operations.map(\.requestDeleteRange).filter { !$0.key.isEmpty && $0.rangeEnd.isEmpty }.map(\.key))
+    var written: [Data] = []
+    do throws(EtcdError) {
+      for operation in operations { response.responses.append(try await run(operation, &written)) }
+    } catch {
+      for key in written { takeBack(key) }
+      throw error
+    }
+    if !written.isEmpty { header.revision += 1 }
+    response.header = header
+    response.responses = response.ownResponses
+    return response
+  }
+
+  private mutating func run(_ operation: RequestOp, _ written: inout [Data]) async throws(EtcdError) -> ResponseOp {
+    var result = ResponseOp()
+    switch operation.request {
+    case .requestRange(let request):
+      let read = try await prepare(request)
+      result.responseRange = try await read.run()
+      if read.baseRevision == start { noteRead(KeyRange(key: request.key, end: request.rangeEnd)) }
+    case .requestPut(let request):
+      let needsOld = request.ignoreValue || request.ignoreLease
+      let old = needsOld || request.prevKv ? try await pairs(in: KeyRange(key: request.key)).first : nil
+      if needsOld, old == nil { throw .keyNotFound }
+      if request.lease != 0, try await leases.life(of: request.lease, on: base) == nil { throw .leaseNotFound }
+      let value = request.ignoreValue ? old?.value : request.value
+      write(KeyValue(request.key, value ?? Data(), lease: request.ignoreLease ? old?.lease ?? 0 : request.lease), to: request.key)
+      written.append(request.key)
+      result.responsePut = .with { if request.prevKv, let old { $0.prevKv = old } }
+    case .requestDeleteRange(let request):
+      let old = try await pairs(in: KeyRange(key: request.key, end: request.rangeEnd))
+      for kv in old { write(nil, to: kv.key) }
+      written += old.map(\.key)
+      result.responseDeleteRange = .with { ($0.deleted, $0.prevKvs) = (Int64(old.count), request.prevKv ? old : []) }
+    case .requestTxn, nil: throw EtcdError(.unimplemented, "nested transactions cannot be held back")
+    }
+    return result
+  }
+
+  private mutating func write(_ kv: KeyValue?, to key: Data) {
+    if writes[key] == nil { keys.insert(key, at: position(of: key)) }
+    writes[key, default: []].append(Write(revision: header.revision + 1, kv: kv))
+  }
+
+  private mutating func takeBack(_ key: Data) {
+    writes[key]?.removeLast()
+    guard writes[key]?.isEmpty == true else { return }
+    writes[key] = nil
+    keys.remove(at: position(of: key))
+  }
+
+  /// etcd's checks of a branch, whether or not it runs.
+  private static func validate(_ operations: [RequestOp]) throws(EtcdError) {
+    var (puts, deletions) = (Set<Data>(), [KeyRange]())
+    for operation in operations {
+      if operation.writtenRange?.key.isEmpty == true { throw .emptyKey }
+      switch operation.request {
+      case .requestPut(let put):
+        if put.ignoreLease, put.lease != 0 { throw .leaseProvided }
+        if !puts.insert(put.key).inserted { throw .duplicateKey }
+      // etcd takes the end "\0" literally here, so such a range overlaps nothing.
+      case .requestDeleteRange(let deletion) where deletion.rangeEnd != KeyRange.all.end:
+        deletions.append(KeyRange(key: deletion.key, end: deletion.rangeEnd))
+      default: break
+      }
+    }
+    for range in deletions where range.isSingleKey ? puts.contains(range.key) : puts.contains(where: range.contains) {
+      throw .duplicateKey
+    }
+  }
+
+  // MARK: Leases
+
+  /// The present keys of a lease.
+  mutating func keys(of lease: Int64) async throws(EtcdError) -> [Data] {
+    let attached = try await base.leaseTimeToLive(.with { ($0.id, $0.keys) = (lease, true) }).keys
+    return attached.filter { writes[$0] == nil } + keys.filter { writes[$0]?.last?.kv?.lease == lease }
+  }
+}
+
+extension RequestOp {
+  /// The keys that a put or a deletion names; nil for other requests.
+  var writtenRange: KeyRange? {
+    switch request {
+    case .requestPut(let put): KeyRange(key: put.key)
+    case .requestDeleteRange(let deletion): KeyRange(key: deletion.key, end: deletion.rangeEnd)
+    default: nil
+    }
+  }
+}

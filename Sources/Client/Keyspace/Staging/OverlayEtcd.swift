@@ -1,0 +1,128 @@
+import Essentials
+import EtcdAPI
+import SwiftProtobuf
+
+/// Holds all writes back. Reads see the revision of the first call, with those writes laid over it. In the end they are
+/// shown as differences, or committed as one transaction.
+package final class OverlayEtcd: EtcdWrapper {
+  private struct State {
+    var overlay: Overlay?
+    var rights: WriteRights?
+  }
+
+  /// Refuses the writes that can't be held back.
+  package var base: any Etcd { ReadOnlyEtcd(writable) }
+  /// The node that takes the transaction in the end.
+  package let writable: any Etcd
+  private let user: String?
+  private let takesLeases: Bool
+  private let state = Turnstile(State())
+
+  /// - Parameters:
+  ///   - user: the name under which `base` is logged in, so that a forbidden write fails as it would there.
+  ///   - takesLeases: grants and revokes leases in the overlay. No transaction could do that.
+  package init(_ base: any Etcd, user: String?, takesLeases: Bool) {
+    writable = base
+    self.user = user
+    self.takesLeases = takesLeases
+  }
+
+  package var hasWritten: Bool { get async { await state.withTurn { $0.overlay?.keys.isEmpty == false } } }
+  package var hasRead: Bool { get async { await state.withTurn { $0.overlay?.reads.isEmpty == false } } }
+
+  package func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response {
+    // A call to one member asks about that member.
+    if endpoint != nil { return try await base.call(rpc, request, at: endpoint) }
+    let response: any Message
+    switch request {
+    case let request as RangeRequest: response = try await read(request)
+    case let request as PutRequest:
+      response = try await run(.with { $0.success = [.with { $0.requestPut = request }] }).responses[0].responsePut
+    case let request as DeleteRangeRequest:
+      response = try await run(.with { $0.success = [.with { $0.requestDeleteRange = request }] }).responses[0].responseDeleteRange
+    case let request as TxnRequest: response = try await run(request)
+    case is LeaseGrantRequest where !takesLeases, is LeaseRevokeRequest where !takesLeases:
+      throw EtcdError(
+        .failedPrecondition, "a transaction cannot grant or revoke a lease",
+        remedy: "grant it beforehand, and attach keys with --lease")
+    case let request as LeaseGrantRequest:
+      response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.grant(request) }
+    case let request as LeaseRevokeRequest:
+      response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.revoke(request.id) }
+    case let request as LeaseTimeToLiveRequest:
+      response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.timeToLive(request) }
+    case is LeaseLeasesRequest:
+      response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.allLeases() }
+    default: return try await base.call(rpc, request, at: nil)
+    }
+    return response as! Response
+  }
+
+  package func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse { try await read(request) }
+
+  package func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
+    guard await !hasWritten else {
+      throw EtcdError(
+        .failedPrecondition, "there is no history of writes that are held back",
+        remedy: "move this line before the script's first write")
+    }
+    return try await base.watch(request)
+  }
+
+  private func withOverlay<Result>(
+    _ body: (inout Overlay) async throws(EtcdError) -> Result
+  ) async throws(EtcdError) -> Result {
+    if Task.isCancelled { throw .cancelled }
+    return try await state.withTurn { state async throws(EtcdError) in
+      if state.overlay == nil { state.overlay = try await Overlay(on: base) }
+      return try await body(&state.overlay!)
+    }
+  }
+
+  private func read(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    let read = try await withOverlay { overlay async throws(EtcdError) in try await overlay.prepare(request) }
+    let response = try await read.run()
+    // The past doesn't change.
+    try await withOverlay { if read.baseRevision == $0.start { $0.noteRead(KeyRange(key: request.key, end: request.rangeEnd)) } }
+    return response
+  }
+
+  private func rights() async throws(EtcdError) -> WriteRights {
+    try await state.withTurn { state async throws(EtcdError) in
+      if state.rights == nil { state.rights = try await WriteRights(of: user, on: base) }
+      return state.rights!
+    }
+  }
+
+  private func run(_ request: TxnRequest) async throws(EtcdError) -> TxnResponse {
+    for range in (request.success + request.failure).compactMap(\.writtenRange) where !range.key.isEmpty {
+      let rights = try await rights()
+      guard !rights.isUnknown, !rights.permit(range) else { continue }
+      throw .permissionDenied.explained(cause: "the roles of \(user ?? "") do not permit this write")
+    }
+    return try await withOverlay { overlay async throws(EtcdError) in try await overlay.run(request) }
+  }
+
+  // MARK: The end
+
+  /// The keys that the writes would change, and the revisions before and after them.
+  package func differences() async throws(EtcdError) -> (changes: [KeyChange], revisions: (old: Int64, new: Int64)) {
+    guard await hasWritten else { return ([], (0, 0)) }
+    return try await withOverlay { overlay async throws(EtcdError) in
+      try await overlay.load(overlay.keys)
+      return (overlay.changes.filter { !$0.isNone }, (overlay.start, overlay.header.revision))
+    }
+  }
+
+  /// The transaction that makes all writes, unless something that was read has changed. Nil if there is none to make.
+  package func transaction() async throws(EtcdError) -> GuardedWrites? {
+    guard await hasWritten else { return nil }
+    let mayNest = try await !rights().isUnknown
+    let writes = try await withOverlay { overlay async throws(EtcdError) in
+      try await GuardedWrites(of: &overlay, mayNest: mayNest)
+    }
+    return writes.count == 0 ? nil : writes
+  }
+}

@@ -1,0 +1,101 @@
+import Essentials
+import EtcdAPI
+
+/// Sends puts and deletions of single keys together, and in order. One transaction is under way at a time, so that no write
+/// is made after one that has failed. A transaction that is refused is halved until the write that causes it goes alone.
+package struct WriteQueue: Sendable {
+  /// A larger transaction would keep the server's other clients waiting.
+  private static let countMax = 2048
+  private static let bytesMax = 1 << 20
+
+  private var operations: ArraySlice<RequestOp> = []
+  private var keys: Set<Data> = []
+  private var size = 0
+  /// The server's `--max-txn-ops`, as far as it is known.
+  private var limit = ChangeWriter.defaultOperationsMax
+  /// The number of writes to try next.
+  private var window = countMax
+  private var mayNest: Bool?
+  private var pace = Pace()
+
+  package init() {}
+
+  /// A transaction may name a key only once.
+  package func hasRoom(for operation: RequestOp) -> Bool {
+    operations.isEmpty
+      || operations.count < Self.countMax && size + operation.size <= min(pace.bytes, Self.bytesMax) && !keys.contains(operation.key)
+  }
+
+  package mutating func add(_ operation: RequestOp) {
+    if operations.isEmpty { (operations, keys, size) = ([], [], 0) }
+    operations.append(operation)
+    keys.insert(operation.key)
+    size += operation.size
+  }
+
+  /// Sends the first writes, and removes them.
+  ///
+  /// - Returns: their number, and their responses or the error. A refusal is that of a single write.
+  package mutating func sendNext(on etcd: any Etcd) async -> (count: Int, result: Result<[ResponseOp], EtcdError>) {
+    if mayNest == nil, operations.count > limit { mayNest = (try? await WriteRights(of: nil, on: etcd))?.isUnknown == false }
+    while true {
+      let some = Array(operations.prefix(min(window, mayNest == true ? max(limit, (limit / 2) * (limit / 2)) : limit)))
+      let (start, limit) = (ContinuousClock.now, limit)
+      // In a task that a signal doesn't cancel: only the answer tells what was written.
+      let result = await Task { await outcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) } }.value
+      switch result {
+      case .failure(let error) where some.count > 1 && error.message == EtcdError.tooManyOps.message:
+        self.limit = min(limit, some.count) / 2
+        continue
+      case .failure(let error) where some.count > 1 && error.isRefusal:
+        window = some.count / 2
+        continue
+      case .failure: break
+      case .success:
+        window = min(2 * window, Self.countMax)
+        pace.learn(that: some.reduce(0) { $0 + $1.size }, took: .now - start)
+      }
+      operations.removeFirst(some.count)
+      return (some.count, result)
+    }
+  }
+
+  private static func send(_ operations: [RequestOp], _ limit: Int, _ etcd: any Etcd) async throws(EtcdError) -> [ResponseOp] {
+    guard operations.count == 1 else {
+      guard let request = TxnRequest(operations: operations, limit: limit) else { throw .tooManyOps }
+      return try await etcd.txn(request).ownResponses
+    }
+    var response = ResponseOp()
+    if case .requestPut(let put) = operations[0].request {
+      response.responsePut = try await etcd.put(put)
+    } else {
+      response.responseDeleteRange = try await etcd.deleteRange(operations[0].requestDeleteRange)
+    }
+    return [response]
+  }
+}
+
+extension RequestOp {
+  fileprivate var key: Data { writtenRange?.key ?? Data() }
+
+  fileprivate var size: Int { if case .requestPut(let put) = request { put.key.count + put.value.count + 16 } else { key.count + 16 } }
+}
+
+extension RecordedWrite {
+  /// One write of a queue, for `undo`. Nil if it has changed nothing.
+  ///
+  /// - Parameter response: nil if no answer came.
+  package init?(title: String, of operation: RequestOp, _ response: ResponseOp?) {
+    self.init(title: title)
+    switch response?.response {
+    case .responsePut(let put):
+      commits = [Commit(revision: put.header.revision)]
+      commits[0].puts.append(operation.key)
+    case .responseDeleteRange(let deletion):
+      if deletion.deleted == 0 { return nil }
+      commits = [Commit(revision: deletion.header.revision)]
+      commits[0].deletions.append(operation.key)
+    default: obstacle = .unknownOutcome
+    }
+  }
+}
