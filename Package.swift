@@ -282,7 +282,10 @@ let package = Package(
           "LineEditing",
           "GoText", "TestSupport", protobuf,
         ],
-        exclude: ["BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Released.txt", "Stories.txt"])
+        exclude: [
+          "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Released.txt",
+          "Scripts/ScriptStories.txt", "Stories.txt",
+        ])
     ),
   ].flatMap { $0 },
   swiftLanguageModes: [.v6]

@@ -6,7 +6,7 @@ function __etch_words
     for word in (commandline -opc)[2..]
         if test $skip = 1
             set skip 0
-        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --nodes --listen --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --rev --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --lease --ttl --if-rev --depth -L --count --timeout --peer-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
+        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --rev --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --lease --ttl --if-rev --within --depth -L --count --timeout --peer-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
             set skip 1
         else if not string match -q -- '-*' $word
             echo $word
@@ -30,7 +30,7 @@ function __etch_contexts
 end
 
 complete -c etch -f
-complete -c etch -s f -l file -r -F -d 'run the commands in a file'
+complete -c etch -s f -l file -r -F -d 'run the commands in a file; may be repeated'
 complete -c etch -s c -l command -x -d 'run this line; may be repeated'
 complete -c etch -l keep-going -d 'continue after an error'
 complete -c etch -l readonly -d 'refuse every command that may write'
@@ -39,6 +39,13 @@ complete -c etch -l from-snapshot -r -F -d 'start an embedded node from a copy o
 complete -c etch -l version -d 'print the version'
 complete -c etch -l nodes -x -d 'start an embedded cluster of 1, 3, 5 or 7 nodes'
 complete -c etch -l listen -x -d 'let other clients connect to the embedded node at this URL'
+complete -c etch -s v -l variable -x -d 'set a variable: NAME=VALUE, or NAME from the environment; may be repeated'
+complete -c etch -l strict -d 'refuse what scripts are warned of, and replace variables everywhere'
+complete -c etch -l echo -d 'print each line of a script on standard error before it runs'
+complete -c etch -l check -d 'report the mistakes in a script, without running it or connecting'
+complete -c etch -l dry-run -d 'run a script without changing anything, and print the differences'
+complete -c etch -l atomic -d 'make all writes of a script in one transaction, or none'
+complete -c etch -l batch -d 'send consecutive put and del lines of a script together'
 complete -c etch -s w -l write-out -x -a 'simple fields json protobuf table ndjson' -d 'set the output format'
 complete -c etch -l hex -d 'print byte strings as hex encoded strings'
 complete -c etch -l command-timeout -x -d 'timeout for a command, not counting the time to connect'
@@ -67,6 +74,7 @@ complete -c etch -n '__etch_after' -a 'get' -d 'Gets the key or a range of keys'
 complete -c etch -n '__etch_after' -a 'put' -d 'Puts the given key into the store'
 complete -c etch -n '__etch_after' -a 'del' -d 'Removes the specified key or range of keys'
 complete -c etch -n '__etch_after' -a 'txn' -d 'Processes all the requests in one transaction'
+complete -c etch -n '__etch_after' -a 'assert' -d 'Fails unless a comparison holds'
 complete -c etch -n '__etch_after' -a 'edit' -d 'Edits a value in your editor'
 complete -c etch -n '__etch_after' -a 'cp' -d 'Copies a key, or all keys with a prefix'
 complete -c etch -n '__etch_after' -a 'mv' -d 'Renames a key, or all keys with a prefix'
@@ -262,7 +270,7 @@ complete -c etch -n '__etch_at get' -l limit -x -d 'maximum number of results'
 complete -c etch -n '__etch_at get' -l order -x -a 'ASCEND DESCEND' -d 'order of results'
 complete -c etch -n '__etch_at get' -l sort-by -x -a 'CREATE KEY MODIFY VALUE VERSION' -d 'sort target'
 complete -c etch -n '__etch_at get' -l keys-only -d 'get only the keys'
-complete -c etch -n '__etch_at get' -l count-only -d 'get only the count (in a script with -w fields)'
+complete -c etch -n '__etch_at get' -l count-only -d 'get only the count (in a script with -w fields or ndjson)'
 complete -c etch -n '__etch_at get' -l consistency -x -a 'l s' -d 'linearizable (l) or serializable (s)'
 complete -c etch -n '__etch_at get' -l min-mod-rev -x -d 'leave out keys modified before this revision'
 complete -c etch -n '__etch_at get' -l max-mod-rev -x -d 'leave out keys modified after this revision'
@@ -287,6 +295,8 @@ complete -c etch -n '__etch_at del' -s y -l yes -d 'do not ask'
 complete -c etch -n '__etch_at txn' -s i -l interactive -d 'print a heading before each part, as etcdctl does'
 complete -c etch -n '__etch_at txn' -l dry-run -d 'list the keys to create (+), overwrite (~) and delete (-), and change nothing'
 complete -c etch -n '__etch_at txn' -s y -l yes -d 'do not ask'
+complete -c etch -n '__etch_at assert' -l within -x -d 'try again until it holds, for this long'
+complete -c etch -n '__etch_at assert' -l fails -d 'expect the command that follows to fail'
 complete -c etch -n '__etch_at cp' -l prefix -d 'all keys with this prefix, replacing it by the new one'
 complete -c etch -n '__etch_at cp' -l if-rev -x -d 'only when the keys to replace were last modified at this revision or before; 0 when there must be none'
 complete -c etch -n '__etch_at cp' -l dry-run -d 'list the keys to create (+), overwrite (~) and delete (-), and change nothing'
@@ -345,8 +355,11 @@ complete -c etch -n '__etch_at can' -l from-key -d 'every key from this one on'
 complete -c etch -n '__etch_at user add' -l interactive -d 'ask for the password; false reads it from standard input'
 complete -c etch -n '__etch_at user add' -l new-user-password -x -d 'the password'
 complete -c etch -n '__etch_at user add' -l no-password -d 'a user without a password, identified by the common name of a certificate'
+complete -c etch -n '__etch_at user add' -l exists-ok -d 'if it exists already, leave it as it is, and succeed'
 complete -c etch -n '__etch_at user get' -l detail -d 'show permissions of roles granted to the user'
 complete -c etch -n '__etch_at user passwd' -l interactive -d 'ask for the password; false reads it from standard input'
+complete -c etch -n '__etch_at user passwd' -l new-user-password -x -d 'the password'
+complete -c etch -n '__etch_at role add' -l exists-ok -d 'if it exists already, leave it as it is, and succeed'
 complete -c etch -n '__etch_at role grant-permission' -l prefix -d 'the permission is for all keys with this prefix'
 complete -c etch -n '__etch_at role grant-permission' -l from-key -d 'the permission is for all keys that are greater than or equal to the given key using byte compare'
 complete -c etch -n '__etch_at role revoke-permission' -l prefix -d 'the permission is for all keys with this prefix'
@@ -426,7 +439,7 @@ complete -c etch -n '__etch_at bench txn' -l val-size -x -d 'bytes of each value
 complete -c etch -n '__etch_at bench txn' -l prefix -x -d 'prefix of the keys to write; no key may have it yet'
 complete -c etch -n '__etch_at bench txn' -s y -l yes -d 'do not ask'
 complete -c etch -n '__etch_after completion' -a 'bash zsh fish powershell'
-complete -c etch -n '__etch_after help' -a 'get put del txn edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts contexts time-travel fault-lab serving clusters etcd-tools'
+complete -c etch -n '__etch_after help' -a 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts contexts time-travel fault-lab serving clusters etcd-tools'
 complete -c etch -n '__etch_at set' -l ttl -x -d 'attach a new lease with this time to live'
 complete -c etch -n '__etch_at set' -l swap-with-value -x -d 'only when the key has this value'
 complete -c etch -n '__etch_at set' -l swap-with-index -x -d 'only when the key was last modified at this revision'

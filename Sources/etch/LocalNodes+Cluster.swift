@@ -12,7 +12,8 @@ extension LocalNodes.Node {
     var configuration = EmbeddedCluster.Configuration(nodeCount: count ?? 1, folder: folder)
     let free = FreePorts()
     configuration.listenURLs = { number throws(EtcdError) in
-      urls.isEmpty ? [] : try ClientPorts.check(free.choose(for: try ClientPorts.urls(urls, ofNode: number), ofNode: number))
+      urls.isEmpty
+        ? [] : try ClientPorts.check(free.choose(for: try ClientPorts.urls(urls, ofNode: number), ofNode: number))
     }
     configuration.openPorts = { node, urls throws(EtcdError) in
       let ports = try await ClientPorts.open(at: urls, for: node)

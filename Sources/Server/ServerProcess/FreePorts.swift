@@ -20,7 +20,9 @@ public final class FreePorts: Sendable {
       for text in urls {
         let url = try? EtcdURL(text)
         let taken = Array(chosen.values.joined())
-        let candidates = (0..<3).compactMap { _ in url.flatMap { $0.port == 0 ? $0.withPort(Self.port(on: $0.host)) : nil } }
+        let candidates = (0..<3).compactMap { _ in
+          url.flatMap { $0.port == 0 ? $0.withPort(Self.port(on: $0.host)) : nil }
+        }
         chosen[number]?.append(candidates.first { !taken.contains($0) } ?? text)
       }
       return chosen[number] ?? []
@@ -28,7 +30,9 @@ public final class FreePorts: Sendable {
   }
 
   private static func port(on host: String) -> Int? {
-    guard let address = try? SocketAddress(ipAddress: host == "localhost" ? "127.0.0.1" : host, port: 0) else { return nil }
+    guard let address = try? SocketAddress(ipAddress: host == "localhost" ? "127.0.0.1" : host, port: 0) else {
+      return nil
+    }
     #if canImport(Glibc)
       let stream = Int32(SOCK_STREAM.rawValue)
     #else

@@ -12,6 +12,12 @@ static const struct ManualPageFile files[] = {
   {"scripts", page {
 #embed "../../etch/etch.docc/scripts.md"
     , 0}},
+  {"unattended", page {
+#embed "../../etch/etch.docc/unattended.md"
+    , 0}},
+  {"recipes", page {
+#embed "../../etch/etch.docc/recipes.md"
+    , 0}},
   {"contexts", page {
 #embed "../../etch/etch.docc/contexts.md"
     , 0}},

@@ -21,7 +21,8 @@ struct JSONFiller {
     if isInString { return value.flatMap(Self.escaped) }
     // The decoder doesn't look into a number that nobody asks for.
     let isNumber = "-0123456789".utf8.contains(value.trimmed.first ?? 0)
-    guard JSONExtent.isJSON(value), !isNumber || text.wholeMatch(of: /\s*-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?\s*/) != nil
+    guard JSONExtent.isJSON(value),
+      !isNumber || text.wholeMatch(of: /\s*-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?\s*/) != nil
     else {
       throw .badArguments("$\(name) is not a JSON value", remedy: "for a string, write \"$\(name)\"", at: word)
     }

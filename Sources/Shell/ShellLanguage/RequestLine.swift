@@ -14,7 +14,9 @@ public struct RequestLine {
       let column = position + 1
       defer {
         let typed = bytes[(column - 1)..<position]
-        if typed.first != UInt8(ascii: "'"), typed.contains(UInt8(ascii: "$")) { words[words.count - 1].template = .text }
+        if typed.first != UInt8(ascii: "'"), typed.contains(UInt8(ascii: "$")) {
+          words[words.count - 1].template = .text
+        }
       }
       switch bytes[position] {
       case UInt8(ascii: "\""):

@@ -61,7 +61,9 @@ extension Word {
       result += filled
       position = place.upperBound
     }
-    if let first = references.first, origin != .hereDocument { origin = first.place.lowerBound == 0 ? .variable : .quoted }
+    if let first = references.first, origin != .hereDocument {
+      origin = first.place.lowerBound == 0 ? .variable : .quoted
+    }
     if !references.isEmpty, position == bytes.count { endsBare = false }
     bytes = result + bytes[position...]
     variableParts = []

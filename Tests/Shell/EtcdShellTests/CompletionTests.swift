@@ -113,8 +113,8 @@ struct CompletionTests {
   @Test("The names of variables are completed, where they would be replaced")
   func variables() async {
     let session = CapturedSession(Self.etcd, mode: .prompt).session
-    session.variables.keep(Array("7".utf8), revision: 3, as: "id")
-    session.variables.keep(Array("x".utf8), revision: nil, as: "name")
+    session.changeVariables { $0.keep(Array("7".utf8), revision: 3, as: "id") }
+    session.changeVariables { $0.keep(Array("x".utf8), revision: nil, as: "name") }
     let completer = Completer(waitingFor: session)
     for (line, expected) in [
       ("put /a $", ["id", "id_revision", "name"]), ("put /a $na", ["name"]), ("put /a \"x ${n", ["name}"]),

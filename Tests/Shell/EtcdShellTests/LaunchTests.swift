@@ -18,12 +18,18 @@ struct LaunchTests {
     )
   }
 
-  static func describe(_ way: Launch.Way) -> String {
-    switch way {
-    case .prompt: "prompt"
+  static func describe(_ source: ScriptSource) -> String {
+    switch source {
     case .standardInput: "stdin"
     case .file(let path): "file \(path)"
     case .lines(let lines): "lines " + lines.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " | ")
+    }
+  }
+
+  static func describe(_ way: Launch.Way) -> String {
+    switch way {
+    case .prompt: "prompt"
+    case .script(let sources): sources.map(describe).joined(separator: ", ")
     case .oneShot(let words): "one-shot " + words.map(\.text).joined(separator: " ")
     case .usage: "usage"
     case .manual: "manual"
@@ -41,7 +47,9 @@ struct LaunchTests {
       ("put a -- --endpoints", "one-shot put a -- --endpoints", .remote),
       ("echo --endpoints", "one-shot echo --endpoints", .remote), ("--help", "usage", .memory),
       ("completions zsh", "one-shot completions zsh", .remote), ("manual", "manual", .memory),
-      ("watch", "one-shot watch", .remote),
+      ("watch", "one-shot watch", .remote), ("./x -v a=1 --endpoints a:1", "file ./x", .remote),
+      ("-f x -c a -c b -f y -c c", "file x, lines a | b, file y, lines c", .memory),
+      ("--dry-run del a", "one-shot del --dry-run a", .remote),
       ("--from-snapshot f", "prompt", .copy(snapshot: "f", folder: nil)),
       ("--from-snapshot f --data-dir d get a", "one-shot get a", .copy(snapshot: "f", folder: "d")),
       ("--nodes 3", "prompt", .cluster(nodeCount: 3, folder: nil)),

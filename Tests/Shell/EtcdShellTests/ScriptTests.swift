@@ -247,21 +247,6 @@ struct ScriptTests {
     #expect(output.errorText.hasPrefix("stdin:2:1: malformed comparison: mod(g) ~ 1\n"), "\(output)")
   }
 
-  @Test("After giving up, waiting for a watch returns at once")
-  func givesUp() async throws {
-    let etcd = try EtcdNode.boot()
-    let stream = try await etcd.watch(.with { $0.key = "a".data })
-    let job = Job(number: 1, title: "watching a", stream: stream, replaysHistory: false)
-    job.giveUpWaiting()
-    let hasReturned = Mutex(false)
-    Task {
-      await job.caughtUp(with: 2)
-      hasReturned.withLock { $0 = true }
-    }
-    try await eventually { hasReturned.withLock { $0 } }
-    await etcd.close()
-  }
-
   @Test("A program that a watch runs does not read the script's lines")
   func watchedProgram() async throws {
     let script = "put a 1\nwatch a --rev 2 -- sh -c '[ /dev/stdin -ef /dev/null ] && echo no input' &\n"

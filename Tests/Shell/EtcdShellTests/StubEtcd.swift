@@ -4,6 +4,7 @@ import Foundation
 import SwiftProtobuf
 import Synchronization
 
+@testable import KeyCommands
 @testable import Keyspace
 @testable import ShellTerminal
 @testable import ShellCore
@@ -157,12 +158,7 @@ final class CapturedSession: Sendable {
   ///
   /// - Returns: the exit status.
   func run(_ reader: ScriptReader) async -> Int32 {
-    let status: Int32
-    do throws(ExitRequest) {
-      status = try await ScriptRunner(session: session, reader: reader).run()
-    } catch {
-      status = error.status ?? 0
-    }
+    let status = await session.run(script: [reader], showing: session.show)
     await session.end()
     return status
   }

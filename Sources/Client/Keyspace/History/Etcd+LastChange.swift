@@ -9,7 +9,9 @@ extension Etcd {
   ) async throws -> (revision: Int64, isPartial: Bool) {
     var (start, found) = (first, Int64(0))
     while start <= last {
-      let end = try await Replay(range: range, etcd: self, known: 0, last: last).run(from: start) { found = $0.revision }
+      let end = try await Replay(range: range, etcd: self, known: 0, last: last).run(from: start) {
+        found = $0.revision
+      }
       guard case .compacted(let revision) = end else { break }
       start = max(revision, start + 1)
     }

@@ -41,7 +41,9 @@ package struct GuardedWrites: Sendable {
         continue
       }
       conditions.append(
-        .with { [start] in ($0.key, $0.rangeEnd, $0.target, $0.result, $0.modRevision) = (range.key, range.end, .mod, .less, start + 1) })
+        .with { [start] in
+          ($0.key, $0.rangeEnd, $0.target, $0.result, $0.modRevision) = (range.key, range.end, .mod, .less, start + 1)
+        })
       var scan = KeyScan(range, on: overlay.base, at: start, keysOnly: true)
       while size <= Self.bytesMax, let page = try await scan.next() {
         conditions += page.map { KeyChange(key: $0.key, old: $0).condition }
@@ -49,7 +51,8 @@ package struct GuardedWrites: Sendable {
       }
     }
     if size > Self.bytesMax {
-      throw .requestTooLarge.explained(cause: "the script has read more than \(conditions.count) keys, and each needs a condition")
+      throw .requestTooLarge.explained(
+        cause: "the script has read more than \(conditions.count) keys, and each needs a condition")
     }
   }
 
@@ -83,7 +86,8 @@ package struct GuardedWrites: Sendable {
       case .failure(let error) where error.message == EtcdError.tooManyOps.message:
         limit = min(limit, max(conditions.count, operations.count)) * 3 / 4
         request = mayNest ? TxnRequest(conditions: conditions, operations: operations, limit: limit) : nil
-      case .failure(let error): throw error.isTooLarge ? .tooLarge(error) : error.isRefusal ? .refused(error) : .unknown(error)
+      case .failure(let error):
+        throw error.isTooLarge ? .tooLarge(error) : error.isRefusal ? .refused(error) : .unknown(error)
       }
     }
     throw .tooLarge(.tooManyOps)
@@ -96,7 +100,9 @@ package struct GuardedWrites: Sendable {
     }
     for range in conditions where !range.rangeEnd.isEmpty {
       let read = RangeRequest.with {
-        ($0.key, $0.rangeEnd, $0.minModRevision, $0.keysOnly, $0.limit) = (range.key, range.rangeEnd, start + 1, true, 1)
+        ($0.key, $0.rangeEnd, $0.minModRevision, $0.keysOnly, $0.limit) = (
+          range.key, range.rangeEnd, start + 1, true, 1
+        )
       }
       if let key = try? await etcd.range(read).kvs.first?.key { return key }
     }

@@ -34,7 +34,9 @@ struct OverlaidRead: Sendable {
   }
 
   private func isWithinBounds(_ kv: KeyValue) -> Bool {
-    func isBetween(_ revision: Int64, _ low: Int64, _ high: Int64) -> Bool { revision >= low && (high == 0 || revision <= high) }
+    func isBetween(_ revision: Int64, _ low: Int64, _ high: Int64) -> Bool {
+      revision >= low && (high == 0 || revision <= high)
+    }
     return isBetween(kv.modRevision, request.minModRevision, request.maxModRevision)
       && isBetween(kv.createRevision, request.minCreateRevision, request.maxCreateRevision)
   }

@@ -65,7 +65,9 @@ struct Overlay: Sendable {
     return low
   }
 
-  private func writtenKeys(in range: KeyRange) -> ArraySlice<Data> { keys[position(of: range.key)...].prefix(while: range.contains) }
+  private func writtenKeys(in range: KeyRange) -> ArraySlice<Data> {
+    keys[position(of: range.key)...].prefix(while: range.contains)
+  }
 
   /// The present keys of a range, in order.
   mutating func pairs(in range: KeyRange) async throws(EtcdError) -> [KeyValue] {
@@ -146,7 +148,9 @@ struct Overlay: Sendable {
       if needsOld, old == nil { throw .keyNotFound }
       if request.lease != 0, try await leases.life(of: request.lease, on: base) == nil { throw .leaseNotFound }
       let value = request.ignoreValue ? old?.value : request.value
-      write(KeyValue(request.key, value ?? Data(), lease: request.ignoreLease ? old?.lease ?? 0 : request.lease), to: request.key)
+      write(
+        KeyValue(request.key, value ?? Data(), lease: request.ignoreLease ? old?.lease ?? 0 : request.lease),
+        to: request.key)
       written.append(request.key)
       result.responsePut = .with { if request.prevKv, let old { $0.prevKv = old } }
     case .requestDeleteRange(let request):

@@ -41,7 +41,8 @@ package final class OverlayEtcd: EtcdWrapper {
     case let request as PutRequest:
       response = try await run(.with { $0.success = [.with { $0.requestPut = request }] }).responses[0].responsePut
     case let request as DeleteRangeRequest:
-      response = try await run(.with { $0.success = [.with { $0.requestDeleteRange = request }] }).responses[0].responseDeleteRange
+      response = try await run(.with { $0.success = [.with { $0.requestDeleteRange = request }] }).responses[0]
+        .responseDeleteRange
     case let request as TxnRequest: response = try await run(request)
     case is LeaseGrantRequest where !takesLeases, is LeaseRevokeRequest where !takesLeases:
       throw EtcdError(
@@ -60,7 +61,9 @@ package final class OverlayEtcd: EtcdWrapper {
     return response as! Response
   }
 
-  package func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse { try await read(request) }
+  package func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    try await read(request)
+  }
 
   package func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
     guard await !hasWritten else {
@@ -85,7 +88,9 @@ package final class OverlayEtcd: EtcdWrapper {
     let read = try await withOverlay { overlay async throws(EtcdError) in try await overlay.prepare(request) }
     let response = try await read.run()
     // The past doesn't change.
-    try await withOverlay { if read.baseRevision == $0.start { $0.noteRead(KeyRange(key: request.key, end: request.rangeEnd)) } }
+    try await withOverlay {
+      if read.baseRevision == $0.start { $0.noteRead(KeyRange(key: request.key, end: request.rangeEnd)) }
+    }
     return response
   }
 

@@ -7,7 +7,8 @@ final class Turnstile<Value: Sendable>: Sendable {
 
   init(_ value: Value) { state = Mutex((.some(value), [])) }
 
-  func withTurn<Result, Failure>(_ body: (inout Value) async throws(Failure) -> Result) async throws(Failure) -> Result {
+  func withTurn<Result, Failure>(_ body: (inout Value) async throws(Failure) -> Result) async throws(Failure) -> Result
+  {
     var value = await take()
     defer {
       let next = state.withLock { [value] state in

@@ -23,7 +23,8 @@ package struct WriteQueue: Sendable {
   /// A transaction may name a key only once.
   package func hasRoom(for operation: RequestOp) -> Bool {
     operations.isEmpty
-      || operations.count < Self.countMax && size + operation.size <= min(pace.bytes, Self.bytesMax) && !keys.contains(operation.key)
+      || operations.count < Self.countMax && size + operation.size <= min(pace.bytes, Self.bytesMax)
+        && !keys.contains(operation.key)
   }
 
   package mutating func add(_ operation: RequestOp) {
@@ -37,12 +38,15 @@ package struct WriteQueue: Sendable {
   ///
   /// - Returns: their number, and their responses or the error. A refusal is that of a single write.
   package mutating func sendNext(on etcd: any Etcd) async -> (count: Int, result: Result<[ResponseOp], EtcdError>) {
-    if mayNest == nil, operations.count > limit { mayNest = (try? await WriteRights(of: nil, on: etcd))?.isUnknown == false }
+    if mayNest == nil, operations.count > limit {
+      mayNest = (try? await WriteRights(of: nil, on: etcd))?.isUnknown == false
+    }
     while true {
       let some = Array(operations.prefix(min(window, mayNest == true ? max(limit, (limit / 2) * (limit / 2)) : limit)))
       let (start, limit) = (ContinuousClock.now, limit)
       // In a task that a signal doesn't cancel: only the answer tells what was written.
-      let result = await Task { await outcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) } }.value
+      let result = await Task { await outcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) } }
+        .value
       switch result {
       case .failure(let error) where some.count > 1 && error.message == EtcdError.tooManyOps.message:
         self.limit = min(limit, some.count) / 2
@@ -60,7 +64,9 @@ package struct WriteQueue: Sendable {
     }
   }
 
-  private static func send(_ operations: [RequestOp], _ limit: Int, _ etcd: any Etcd) async throws(EtcdError) -> [ResponseOp] {
+  private static func send(_ operations: [RequestOp], _ limit: Int, _ etcd: any Etcd) async throws(EtcdError)
+    -> [ResponseOp]
+  {
     guard operations.count == 1 else {
       guard let request = TxnRequest(operations: operations, limit: limit) else { throw .tooManyOps }
       return try await etcd.txn(request).ownResponses
@@ -78,7 +84,9 @@ package struct WriteQueue: Sendable {
 extension RequestOp {
   fileprivate var key: Data { writtenRange?.key ?? Data() }
 
-  fileprivate var size: Int { if case .requestPut(let put) = request { put.key.count + put.value.count + 16 } else { key.count + 16 } }
+  fileprivate var size: Int {
+    if case .requestPut(let put) = request { put.key.count + put.value.count + 16 } else { key.count + 16 }
+  }
 }
 
 extension RecordedWrite {

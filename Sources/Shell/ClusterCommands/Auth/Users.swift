@@ -160,7 +160,12 @@ extension Invocation {
       let text = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first ?? ""
       var word = Word(String(text), line: input.lineNumber)
       if input.scriptName != nil { word.template = .text }
-      return try session.filled(word).text
+      guard let password = try? session.filled(word) else {
+        // The error would quote it.
+        throw ShellError.badArguments(
+          "the password names an unknown variable", remedy: "write \\$ for a $ that is part of it", at: word)
+      }
+      return password.text
     }
     guard let password = try await session.input.nextSecret(prompt: "Password of \(user): "), !password.isEmpty else {
       throw ShellError.badArguments(

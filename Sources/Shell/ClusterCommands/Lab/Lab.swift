@@ -156,7 +156,9 @@ extension Invocation {
     while true {
       let quorum = try lab.quorum
       if let leader = quorum.leader { return leader }
-      guard quorum.isReached, ContinuousClock.now < end else { throw ShellError("there is no leader", cause: "\(quorum)", at: word) }
+      guard quorum.isReached, ContinuousClock.now < end else {
+        throw ShellError("there is no leader", cause: "\(quorum)", at: word)
+      }
       try await Task.sleep(for: .milliseconds(10))
     }
   }

@@ -21,7 +21,9 @@ extension Command {
     } catch {
       throw ShellError(error.message, status: error.status, at: word)
     }
-    let status = try await ScriptRunner(session: session, reader: reader, output: invocation.divertedOutput, isSourced: true).run()
+    let status = try await ScriptRunner(
+      session: session, reader: reader, output: invocation.divertedOutput, isSourced: true
+    ).run()
     if session.conventions.givesAdvice, reader.unreadLineCount > 0 {
       invocation.console.writeErrorLine("the rest of \(word.shown) was not run")
     }

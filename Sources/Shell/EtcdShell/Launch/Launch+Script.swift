@@ -13,9 +13,13 @@ extension Launch {
     let rest = try readLeadingFlags(words, known, table, into: &flags)
     guard let first = rest.first else { return flags }
     let path = first.text
-    guard path.hasPrefix("./") || path.hasPrefix("../") || path.contains("/") && access(path, F_OK) == 0 else { return nil }
+    guard path.hasPrefix("./") || path.hasPrefix("../") || path.contains("/") && access(path, F_OK) == 0 else {
+      return nil
+    }
     try flags.set(GlobalFlags.file.flag, to: first.bytes, word: first)
-    guard let extra = try readLeadingFlags(Array(rest.dropFirst()), known, table, into: &flags).first else { return flags }
+    guard let extra = try readLeadingFlags(Array(rest.dropFirst()), known, table, into: &flags).first else {
+      return flags
+    }
     throw .badArguments("a script does not take \"\(extra.shown)\"", remedy: "give it parameters with -v NAME=VALUE")
   }
 
@@ -64,7 +68,8 @@ extension Launch {
     }
     if bytes.count < text.count { return variables.give(Array(text[(bytes.count + 1)...]), as: name) }
     guard let value = environment[name] else {
-      throw .badArguments("-v \(name): the environment has no such variable", remedy: "export it, or give -v \(name)=VALUE")
+      throw .badArguments(
+        "-v \(name): the environment has no such variable", remedy: "export it, or give -v \(name)=VALUE")
     }
     variables.give(Array(value.utf8), as: name)
   }

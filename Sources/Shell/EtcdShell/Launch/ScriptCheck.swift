@@ -23,7 +23,8 @@ struct ScriptCheck {
     var settings = launch.settings
     (settings.isDryRun, settings.isReadOnly) = (false, settings.staysReadOnly && !settings.isDryRun)
     session = Session(
-      node: node, console: Console(sink: NoOutput(errors: console)), input: CheckInput(), mode: .script, table: launch.table,
+      node: node, console: Console(sink: NoOutput(errors: console)), input: CheckInput(), mode: .script,
+      table: launch.table,
       settings: settings
     ) { [etcd] _ in throw etcd.refusal() }
     session.changeVariables { $0 = launch.variables }
@@ -53,9 +54,12 @@ struct ScriptCheck {
         try habits.get()
         try checked.get()
       } catch {
-        if status == ExitStatus.success { status = (error as? ExitAfterReport)?.status ?? ShellError(any: error).status }
+        if status == ExitStatus.success {
+          status = (error as? ExitAfterReport)?.status ?? ShellError(any: error).status
+        }
         if error is ExitAfterReport { continue }
-        let error = ShellError(any: statement.map { PasswordMask($0, table: session.table).applied(to: error) } ?? error)
+        let error = ShellError(
+          any: statement.map { PasswordMask($0, table: session.table).applied(to: error) } ?? error)
         let (line, column) = (error.line ?? statement?.line ?? 1, error.column ?? statement?.words.first?.column ?? 1)
         console.writeErrorLine("\(reader.name):\(line):\(column): \(error.text(forPerson: session.isForPerson))")
         // A file that can't be read has no next line.
@@ -87,7 +91,9 @@ struct ScriptCheck {
     do {
       try await check(resolved: resolved, isGuessed: !guessed.isEmpty)
     } catch let error as ShellError {
-      if !guessed.contains(where: { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }) { throw error }
+      if !guessed.contains(where: { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }) {
+        throw error
+      }
     }
   }
 
@@ -105,7 +111,9 @@ struct ScriptCheck {
     var parsed = try session.table.parse(statement, Settings())
     var isKept = false
     while parsed.wraps {
-      if parsed.command.syntax == .assignment, parsed.words.count > 1 || parsed.words.first?.bytes.contains(UInt8(ascii: "=")) == true {
+      if parsed.command.syntax == .assignment,
+        parsed.words.count > 1 || parsed.words.first?.bytes.contains(UInt8(ascii: "=")) == true
+      {
         _ = try session.variableName(in: Statement(words: parsed.words))
         try session.checkCommand(Statement(words: parsed.words))
         isKept = true
@@ -124,9 +132,13 @@ struct ScriptCheck {
     if effects.contains([.runsLines, .usesFiles]) { return isGuessed ? () : try await follow(parsed.words[0]) }
     let isRedirected = tail?.kind == .read
     let needsCluster = parsed.command.group != .session && parsed.command.place == .anywhere
-    if needsCluster || effects.contains(.configures), effects.isDisjoint(with: [.usesFiles, .runsPrograms]), !isRedirected {
+    if needsCluster || effects.contains(.configures), effects.isDisjoint(with: [.usesFiles, .runsPrograms]),
+      !isRedirected
+    {
       try await rehearse(parsed, isKept: isKept)
-    } else if effects.contains(.readsInput), !isRedirected, let data = try? await session.input.data(), data.scriptName != nil {
+    } else if effects.contains(.readsInput), !isRedirected, let data = try? await session.input.data(),
+      data.scriptName != nil
+    {
       // The rest of the script is the command's data.
       while try await data.nextLine(prompt: "") != nil {}
     }
@@ -199,9 +211,13 @@ private final class AbsentEtcd: Etcd {
 
   func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream { throw refusal() }
 
-  func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse { throw refusal() }
+  func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
+    throw refusal()
+  }
 
-  func snapshot(_ request: SnapshotRequest, at endpoint: String) async throws(EtcdError) -> ResponseStream<SnapshotResponse> {
+  func snapshot(_ request: SnapshotRequest, at endpoint: String) async throws(EtcdError) -> ResponseStream<
+    SnapshotResponse
+  > {
     throw refusal()
   }
 

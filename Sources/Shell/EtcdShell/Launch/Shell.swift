@@ -53,7 +53,8 @@ public struct Shell: Sendable {
   ) async throws -> Int32 {
     var launch = launch
     // All files are opened first: one that is missing must not leave half of the work done.
-    let readers = if case .script(let sources) = launch.way { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
+    let readers =
+      if case .script(let sources) = launch.way { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
     if launch.onlyChecks, !readers.isEmpty { return await ScriptCheck(launch, console).run(readers) }
     if launch.node == .remote, launch.needsNoNode {
       launch.connection = Connection()

@@ -34,7 +34,9 @@ extension Command {
     }
     try await retrying(for: limit) {
       do {
-        guard let (index, text, found) = try await invocation.firstUnmet(of: comparisons.map(\.compare)) else { return nil }
+        guard let (index, text, found) = try await invocation.firstUnmet(of: comparisons.map(\.compare)) else {
+          return nil
+        }
         return ShellError(
           "assertion failed: \(text)", cause: found, status: ExitStatus.badFeature, at: comparisons[index].word)
       } catch let error as EtcdError where error.isSilence && limit > .zero {
@@ -72,7 +74,8 @@ extension Invocation {
       return nil
     }
     if session.skippedCount > skipped { return nil }
-    return ShellError("assertion failed: \(parsed.command.name) has succeeded", status: ExitStatus.badFeature, at: words[0])
+    return ShellError(
+      "assertion failed: \(parsed.command.name) has succeeded", status: ExitStatus.badFeature, at: words[0])
   }
 
   /// The comparison with its key resolved in the session's directory.

@@ -24,21 +24,29 @@ package enum Comparison {
 
     // Each byte, and whether it was typed. The value of a variable is never a parenthesis or an operator.
     var pieces = words.map { word in
-      word.bytes.enumerated().map { index, byte in (byte: byte, isTyped: !word.valueParts.contains { $0.contains(index) }) }
+      word.bytes.enumerated().map { index, byte in
+        (byte: byte, isTyped: !word.valueParts.contains { $0.contains(index) })
+      }
     }[...]
     func isOperator(_ piece: (byte: UInt8, isTyped: Bool)) -> Bool { piece.isTyped && isSign(piece.byte) }
     guard let first = words.first, let head = pieces.popFirst(),
       let open = head.firstIndex(where: { $0 == (UInt8(ascii: "("), true) })
     else { throw malformed }
     // The key may contain parentheses, too.
-    let close = head.indices.last { head[$0] == (UInt8(ascii: ")"), true) && ($0 + 1 == head.count || isOperator(head[$0 + 1])) }
+    let close = head.indices.last {
+      head[$0] == (UInt8(ascii: ")"), true) && ($0 + 1 == head.count || isOperator(head[$0 + 1]))
+    }
     guard let close, close > open, let second = close + 1 < head.count ? Array(head[(close + 1)...]) : pieces.popFirst()
     else { throw malformed }
     let sign = second.prefix(while: isOperator).map(\.byte)
     var value = second.dropFirst(sign.count).map(\.byte)
     // An empty value needs quotes: `value(/a) = ''`.
     if value.isEmpty {
-      if let next = pieces.popFirst() { value = next.map(\.byte) } else if words.last?.origin == .bare { throw malformed }
+      if let next = pieces.popFirst() {
+        value = next.map(\.byte)
+      } else if words.last?.origin == .bare {
+        throw malformed
+      }
     }
     guard pieces.isEmpty else { throw malformed }
     do throws(ShellError) {

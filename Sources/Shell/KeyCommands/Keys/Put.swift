@@ -43,7 +43,8 @@ extension Command {
     case .done(let response):
       try await invocation.show(.put(response))
       if let lost {
-        invocation.console.writeErrorLine("the key no longer ends with lease \(leaseText(lost)); --ignore-lease keeps a lease")
+        invocation.console.writeErrorLine(
+          "the key no longer ends with lease \(leaseText(lost)); --ignore-lease keeps a lease")
       }
     case .refused(let current, let revision):
       let failure =

@@ -104,7 +104,8 @@ extension Invocation {
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
     let unmet = try? await firstUnmet(of: request.compare, at: response.header.revision - (hasWritten ? 1 : 0))
     throw ShellError(
-      "a comparison has failed" + (unmet.map { ": \($0.text)" } ?? ""), cause: unmet?.found, status: ExitStatus.badFeature)
+      "a comparison has failed" + (unmet.map { ": \($0.text)" } ?? ""), cause: unmet?.found,
+      status: ExitStatus.badFeature)
   }
 }
 
@@ -125,7 +126,8 @@ struct TransactionReader {
     self.invocation = invocation
     input = document.map { ScriptReader(name: "here-document", text: $0.bytes, line: $0.line + 1) } ?? session.input
     takesVariables =
-      document.map { $0.template != nil && session.settings.isStrict } ?? (input.scriptName != nil || input.person != nil && input.isTyped)
+      document.map { $0.template != nil && session.settings.isStrict }
+      ?? (input.scriptName != nil || input.person != nil && input.isTyped)
   }
 
   func filled(_ word: Word) throws(ShellError) -> Word {

@@ -7,7 +7,8 @@ extension Command {
   package static let leaseGrant = Command(
     "lease grant", group: .leases, summary: "Creates leases", parameters: [Parameter("ttl", .text)],
     details: "The time to live is in seconds, or as in 1m30s. Prints the lease's ID in hexadecimal.",
-    examples: ["lease grant 60"], effects: [.administers, .changesLeases], wordsMessage: "lease grant command needs TTL argument"
+    examples: ["lease grant 60"], effects: [.administers, .changesLeases],
+    wordsMessage: "lease grant command needs TTL argument"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let word = invocation.words[0]

@@ -131,7 +131,9 @@ extension Invocation {
 extension KeyChange {
   fileprivate var record: Record {
     func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key($0.value) } ?? .nothing }
-    func lease(_ kv: KeyValue?) -> Records.Field { kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing }
+    func lease(_ kv: KeyValue?) -> Records.Field {
+      kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing
+    }
     return [
       "change": .text(kind.rawValue), "key": .key(key), "value": value(new), "lease": lease(new),
       "prev value": value(old), "prev lease": lease(old),

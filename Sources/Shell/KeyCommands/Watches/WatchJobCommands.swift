@@ -9,7 +9,8 @@ extension Command {
     examples: ["watch --prefix /app/ &", "watches"], place: .session
   ) { invocation in
     guard invocation.format != .ndjson else {
-      return try invocation.show(Records(["job", "title"], rows: invocation.session.jobs.all.map { [.count($0.number), .text($0.title)] }))
+      return try invocation.show(
+        Records(["job", "title"], rows: invocation.session.jobs.all.map { [.count($0.number), .text($0.title)] }))
     }
     // Written at once, because the jobs print at the same time.
     invocation.console.write(invocation.session.jobs.all.map { "[\($0.number)] \($0.title)\n" }.joined())

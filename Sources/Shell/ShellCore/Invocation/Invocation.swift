@@ -62,7 +62,9 @@ package struct Invocation: Sendable {
   package var serverRelease: MinorVersion { get async { await release.found(by: etcd) } }
 
   /// `-w` if given with this command, else the session's.
-  package var format: OutputFormat { given(GlobalFlags.format) ?? (console.isPlain ? .simple : session.settings.format) }
+  package var format: OutputFormat {
+    given(GlobalFlags.format) ?? (console.isPlain ? .simple : session.settings.format)
+  }
 
   /// `--hex` if given with this command, else the session's.
   package var isHex: Bool { given(GlobalFlags.hex) ?? (!console.isPlain && session.settings.isHex) }

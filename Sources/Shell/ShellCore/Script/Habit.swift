@@ -44,9 +44,11 @@ extension Session {
     let layers = (try? layers(of: try table.parse(statement, Settings()))) ?? []
     let inner = layers.last?.command
     // The rest of the line is for the system's shell.
-    let end = layers.first?.wraps == true && statement.tail?.kind == .pipe ? statement.tail : table.redirection(in: statement, Settings())
+    let end =
+      layers.first?.wraps == true && statement.tail?.kind == .pipe
+      ? statement.tail : table.redirection(in: statement, Settings())
     let words = statement.words[..<(end?.index ?? statement.words.count)].dropLast(inner?.passesLineOn == true ? 1 : 0)
-    let isSecret = SecretDetector(table: table).holdsSecret(words.map(\.text))
+    var isSecret: Bool { SecretDetector(table: table).holdsSecret(words.map(\.text)) }
     var habits: [Habit] = []
     var areFlagsOver = inner?.readsFlags == false
     for (index, word) in words.enumerated() {
@@ -68,11 +70,11 @@ extension Session {
   }
 
   /// `<file`, `|jq`, `2>/dev/null`
-  private func gluedSign(in word: Word, isSecret: Bool) -> Habit? {
+  private func gluedSign(in word: Word, isSecret: @autoclosure () -> Bool) -> Habit? {
     guard let sign = word.gluedSign else { return nil }
     let isKnown = Statement.Tail.Operator(rawValue: sign) != nil
     return Habit(
-      "\(isSecret ? "this" : word.shown) is an ordinary word, and no \(sign == "|" ? "pipe" : "redirection")",
+      "\(isSecret() ? "this" : word.shown) is an ordinary word, and no \(sign == "|" ? "pipe" : "redirection")",
       remedy: (isKnown ? "put a blank after the \(sign)" : "redirect the errors of etch as a whole")
         + "; quote the word to keep it as typed", at: word)
   }
@@ -87,11 +89,12 @@ extension Session {
       String(decoding: word.bytes[part], as: UTF8.self).contains(/\$\{#?\w+[-:=?+#%\/]/)
     }
     guard hasOperator else { return nil }
-    return Habit("${…} takes only a name here", remedy: "write let NAME = !echo \"${…}\", and then $NAME; \(keep)", at: word)
+    return Habit(
+      "${…} takes only a name here", remedy: "write let NAME = !echo \"${…}\", and then $NAME; \(keep)", at: word)
   }
 
   /// A `$NAME` that stays as it is.
-  func keptVariable(in word: Word, isSecret: Bool) -> Habit? {
+  func keptVariable(in word: Word, isSecret: @autoclosure () -> Bool) -> Habit? {
     if settings.isStrict || word.template == .jsonWithGaps { return nil }
     var opened = word
     opened.openTemplate()
@@ -107,7 +110,7 @@ extension Session {
     }
     guard !replacesVariables, let first = opened.references.first?.name else { return nil }
     // The name may be a part of a password.
-    let name = meant ?? (isSecret ? "NAME" : first)
+    let name = meant ?? (isSecret() ? "NAME" : first)
     return Habit(
       "$\(name) stays as it is, because the script has no variables",
       remedy: "start etch with -v \(name)\(meant == nil ? "=VALUE" : ""); single quotes keep it as typed", at: word)
@@ -120,7 +123,8 @@ extension Session {
     guard isFirst || isFlag else { return nil }
     return Habit(
       "a variable chooses the \(isFirst ? "command" : "flag") here",
-      remedy: isFirst ? "write the command's name" : "write the flag's name; before a value with a dash, put --", at: word)
+      remedy: isFirst ? "write the command's name" : "write the flag's name; before a value with a dash, put --",
+      at: word)
   }
 }
 

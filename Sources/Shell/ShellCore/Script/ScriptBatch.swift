@@ -25,8 +25,10 @@ struct ScriptBatch {
     let (node, settings, viewpoint) = session.position
     guard settings.batches, !settings.holdsWritesBack, !settings.showsTiming, session.script[\.unmeantNode] == nil,
       statement.tail == nil, !statement.isBackground, statement.words.last?.endsInSemicolon == false,
-      session.habits(in: statement).isEmpty, let parsed = try? session.table.parse(try session.resolved(statement).words),
-      let plainWrite = parsed.command.plainWrite, parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
+      session.habits(in: statement).isEmpty,
+      let parsed = try? session.table.parse(try session.resolved(statement).words),
+      let plainWrite = parsed.command.plainWrite, parsed.effects == .writesKeys,
+      !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
     let invocation = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console, etcd: ReadOnlyEtcd(node.etcd))
@@ -52,7 +54,9 @@ struct ScriptBatch {
   /// - Parameter end: called for each of them in order, with a function that prints its result or throws its error.
   mutating func sendNext(_ end: (Statement, _ conclude: () async throws -> Void) async -> Void) async {
     let etcd = session.fenced(session.etcd)
-    let (count, result) = await CommandTimeout.$current.withValue(session.node.commandTimeout) { await queue.sendNext(on: etcd) }
+    let (count, result) = await CommandTimeout.$current.withValue(session.node.commandTimeout) {
+      await queue.sendNext(on: etcd)
+    }
     let sent = lines.prefix(count)
     lines.removeFirst(count)
     switch result {
@@ -61,7 +65,8 @@ struct ScriptBatch {
         record(line, response)
         await end(line.statement) {
           let isPut = if case .responsePut = response.response { true } else { false }
-          try await line.invocation.show(isPut ? .put(response.responsePut) : .deleteRange(response.responseDeleteRange))
+          try await line.invocation.show(
+            isPut ? .put(response.responsePut) : .deleteRange(response.responseDeleteRange))
         }
       }
     case .failure(let failure):
@@ -69,7 +74,8 @@ struct ScriptBatch {
       if !failure.isRefusal { record(first, nil) }
       var error = ShellError(await first.invocation.explained(failure))
       if count > 1 {
-        let doubt = "lines \(first.statement.line) to \(last.statement.line) were sent together, and all or none were written"
+        let doubt =
+          "lines \(first.statement.line) to \(last.statement.line) were sent together, and all or none were written"
         error.cause = error.cause.map { "\($0); \(doubt)" } ?? doubt
       }
       await end(first.statement) { throw error }
@@ -77,6 +83,8 @@ struct ScriptBatch {
   }
 
   private func record(_ line: Line, _ response: ResponseOp?) {
-    if let write = RecordedWrite(title: line.invocation.command.name, of: line.operation, response) { session.journal.add(write) }
+    if let write = RecordedWrite(title: line.invocation.command.name, of: line.operation, response) {
+      session.journal.add(write)
+    }
   }
 }

@@ -9,11 +9,13 @@ extension Session {
       let word = words[index]
       if word.origin == .variable || word.references.first?.place == word.bytes.indices { return word.text }
       // `put /db/password x`
-      let isValue = index > 1 && !word.looksLikeFlag && !word.isOperator && word.text != "="
+      let isValue =
+        index > 1 && !word.looksLikeFlag && !word.isOperator && word.text != "="
+        && table.family(words[index - 2].text).isEmpty
       let followsName = isValue && !words[index - 1].looksLikeFlag && SecretDetector.isSecretName(words[index - 1].text)
       if followsName || mask.isPassword(word) { return PasswordMask.mask }
       if word.origin == .hereDocument { return "<<… (\(word.bytes.count) bytes)" }
-      return mask.applied(toWord: word) ?? Quoting.quoted(word)
+      return mask.applied(toWord: word) ?? (word.template == nil ? Quoting.quoted(word) : word.text)
     }
     if words.count > 1, words[words.count - 2].isKeyword("!") {
       let line = "!" + words[words.count - 1].text

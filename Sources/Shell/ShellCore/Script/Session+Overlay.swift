@@ -38,9 +38,12 @@ extension Session {
     guard settings.isDryRun else { return false }
     let effects = parsed.effects
     // A command that writes keys or runs lines only reads its file.
-    let mayWriteFile = effects.contains(.usesFiles) && parsed.command.effects.isDisjoint(with: [.writesKeys, .runsLines])
+    let mayWriteFile =
+      effects.contains(.usesFiles) && parsed.command.effects.isDisjoint(with: [.writesKeys, .runsLines])
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
-    guard mayWriteFile || administers || !effects.isDisjoint(with: [.runsPrograms, .keepsRunning, .waits]) else { return false }
+    guard mayWriteFile || administers || !effects.isDisjoint(with: [.runsPrograms, .keepsRunning, .waits]) else {
+      return false
+    }
     noteSkipped(parsed.command.passesLineOn ? "the program" : parsed.command.name)
     return true
   }
@@ -73,7 +76,11 @@ extension Session {
     }
     do {
       try await CommandTimeout.$current.withValue(node.commandTimeout) {
-        if settings.isDryRun { try await showDifferences(in: overlay, isFailed: isFailed, show) } else { try await commit(overlay) }
+        if settings.isDryRun {
+          try await showDifferences(in: overlay, isFailed: isFailed, show)
+        } else {
+          try await commit(overlay)
+        }
       }
       return status
     } catch {
@@ -89,7 +96,8 @@ extension Session {
     let (changes, revisions) = try await overlay.differences()
     show(changes, revisions)
     let counts = KeyChange.Kind.allCases.map { kind in changes.count { $0.kind == kind } }
-    let summary = changes.isEmpty ? "change no key" : "create \(keyCount(counts[0])), overwrite \(counts[1]), delete \(counts[2])"
+    let summary =
+      changes.isEmpty ? "change no key" : "create \(keyCount(counts[0])), overwrite \(counts[1]), delete \(counts[2])"
     let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(skippedCount == 1 ? "step was" : "steps were") left out"
     console.writeErrorLine("dry run: this would \(summary)\(isFailed ? ", and fail" : "")\(rest)")
   }
@@ -119,7 +127,8 @@ extension Session {
     case .tooLarge(let error):
       ShellError(
         "\(Self.nothingWritten): \(error.message)",
-        cause: "\(writes.count) writes, and \(writes.conditionCount) conditions for what was read, do not fit into one transaction",
+        cause:
+          "\(writes.count) writes, and \(writes.conditionCount) conditions for what was read, do not fit into one transaction",
         remedy: "split the script, or run it without --atomic")
     case .refused(let error): ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     case .unknown(let error):

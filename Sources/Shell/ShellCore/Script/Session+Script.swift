@@ -9,7 +9,9 @@ extension Session {
   ///   - piped: standard input, if commands may read data from it.
   ///   - show: prints the differences at the end of a dry run.
   /// - Returns: the exit status.
-  package func run(script readers: [ScriptReader], piped: OneShotInput? = nil, showing show: @escaping ShowDifferences) async -> Int32 {
+  package func run(script readers: [ScriptReader], piped: OneShotInput? = nil, showing show: @escaping ShowDifferences)
+    async -> Int32
+  {
     holdWritesBack()
     script[\.piped] = piped
     let task = script.canceller.start {
@@ -51,9 +53,9 @@ extension Session {
   private func finish(after status: Int32) async -> Int32 {
     let isDone = status == ExitStatus.success
     do {
+      if isDone { await jobs.waitForPrograms() }
       if script.haltReason == nil { try await jobs.catchUp(with: etcd) }
       guard isDone else { return status }
-      await jobs.waitForPrograms()
       try await checkLocks()
       try checkJobs()
       return status

@@ -44,7 +44,9 @@ extension Session {
     }
     func run(handling numbers: ArraySlice<Int32>) async -> Int32 {
       guard let number = numbers.first else { return await body() }
-      return await Termination.source(of: number).handling({ halt(number) }) { await run(handling: numbers.dropFirst()) }
+      return await Termination.source(of: number).handling({ halt(number) }) {
+        await run(handling: numbers.dropFirst())
+      }
     }
     let status = await run(handling: [SIGINT, SIGTERM, SIGHUP].filter { !Termination.isIgnored($0) }[...])
     if let number = received.withLock({ $0 }) { SignalWatch.endProcess(by: number) }

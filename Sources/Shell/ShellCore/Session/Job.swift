@@ -51,7 +51,11 @@ package final class Job: Sendable {
 
   func didShow(_ response: WatchResponse) {
     state.withLock { state in
-      if let last = response.events.last { state.lastEvent = last.kv.modRevision } else { state.progress = response.header.revision }
+      if let last = response.events.last {
+        state.lastEvent = last.kv.modRevision
+      } else {
+        state.progress = response.header.revision
+      }
     }
   }
 

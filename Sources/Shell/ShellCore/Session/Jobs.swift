@@ -49,7 +49,9 @@ package final class Jobs: Sendable {
   /// Starts a job, and prints its number.
   ///
   /// - Parameter body: runs until its task is cancelled, or the job is done.
-  package func start(_ title: String, as role: Job.Role = .other, _ body: @escaping @Sendable (Job) async throws -> Void) {
+  package func start(
+    _ title: String, as role: Job.Role = .other, _ body: @escaping @Sendable (Job) async throws -> Void
+  ) {
     let job = state.withLock { state in
       state.lastNumber += 1
       let job = Job(number: state.lastNumber, title: title, role: role)

@@ -8,8 +8,9 @@ extension Session {
   ///
   /// - Parameter other: receives the output in place of the session's console.
   package func run(_ statement: Statement, on other: Console? = nil) async throws {
-    let statement = try resolved(statement)
+    var statement = statement
     do {
+      statement = try resolved(statement)
       try await run(resolved: statement, on: other)
     } catch {
       throw PasswordMask(statement, table: table).applied(to: error)
@@ -87,7 +88,8 @@ extension Session {
     let isRecorded = mayWrite && conventions.keepsJournal && !effects.contains(.undoes)
     let writable = mayWrite ? fenced(node.etcd) : nil
     let recorder =
-      isRecorded ? WriteRecorder(writable ?? node.etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
+      isRecorded
+      ? WriteRecorder(writable ?? node.etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
     defer { if let write = recorder?.write { journal.add(write) } }
     let invocation = Invocation(
       parsed, isBackground: isBackground, session: self, viewpoint: viewpoint,

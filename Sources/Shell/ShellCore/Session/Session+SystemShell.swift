@@ -27,7 +27,8 @@ extension Session {
     console.lendTerminal()
     defer { console.takeTerminalBack() }
     return try await ChildProcess.run(
-      ["sh", "-c", line, "sh"] + arguments, adding: variables, printingOn: output, withErrors: false, input: programInput,
+      ["sh", "-c", line, "sh"] + arguments, adding: variables, printingOn: output, withErrors: false,
+      input: programInput,
       endsWhenCancelled: !conventions.survivesInterrupts)
   }
 }

@@ -53,7 +53,8 @@ extension CommandTable {
     }
     if ProgramName(rawValue: word.text) != nil {
       return ShellError(
-        "unknown command \"\(word.shown)\"", remedy: "leave out the word \(word.text): its commands work here", at: word)
+        "unknown command \"\(word.shown)\"", remedy: "leave out the word \(word.text): its commands work here", at: word
+      )
     }
     // People know many names from other programs: keys, cat, ping.
     let meant = HelpTopics.commands(for: word.text)

@@ -164,12 +164,14 @@ final class FaultyEtcd: EtcdWrapper {
     case let put as PutRequest: try checkPermission(put.key, Data())
     case let deletion as DeleteRangeRequest: try checkPermission(deletion.key, deletion.rangeEnd)
     case let txn as TxnRequest: try screen(txn, operationsMax: setting.operationsMax)
-    case is StatusRequest where setting.permitted != nil: throw .permissionDenied
+    case is StatusRequest where setting.permitted != nil, is AuthUserListRequest where setting.permitted != nil:
+      throw .permissionDenied
     case is AuthUserGetRequest: return AuthUserGetResponse.with { $0.roles = [Self.user] }
     case is AuthRoleGetRequest:
       let ranges = (setting.permitted ?? [""]).map { KeyRange(prefix: $0.data) }
       return AuthRoleGetResponse.with {
-        $0.perm = ranges.map { range in .with { ($0.permType, $0.key, $0.rangeEnd) = (.readwrite, range.key, range.end) }
+        $0.perm = ranges.map { range in
+          .with { ($0.permType, $0.key, $0.rangeEnd) = (.readwrite, range.key, range.end) }
         }
       }
     default: break
@@ -201,7 +203,7 @@ final class FaultyEtcd: EtcdWrapper {
     if isPermitted == false { throw .permissionDenied }
   }
 
-  private func noteState(isByShell: Bool) async throws(EtcdError) {
+  func noteState(isByShell: Bool) async throws(EtcdError) {
     let all = try await base.range(RangeRequest("\0", "\0"))
     let leases = Set(try await base.leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
     state.withLock { $0.ledger.note(all, leases: leases, isByShell: isByShell) }

@@ -1,0 +1,61 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+
+/// Saves each `etch` block of the page under the name in its comment, and runs each `sh` block.
+@Suite("The manual's recipes", .timeLimit(.minutes(10)))
+struct RecipeTests {
+  /// Parts of the output of each block, in order.
+  private static let outputs = [
+    "OK\nOK\n", "+++ /staging/web/config@", "keys written at revision", "Snapshot saved at etcd-20", "is healthy",
+    "OK\nOK\n",
+    " killed\n", String(repeating: "OK\n", count: 1000), "OK\n", "\"value\":\"on\"", "User app exists already",
+  ]
+
+  @Test("They run on an embedded node") func embedded() async throws { try await run(reaching: nil) }
+
+  @Test("They run on etcd", .needsEtcd35) func real() async throws {
+    let etcd = try await RealEtcd.start()
+    defer { etcd.stop() }
+    try await run(reaching: etcd.clientAddress)
+  }
+
+  private func run(reaching endpoint: String?) async throws {
+    let folder = TemporaryFolder()
+    let target = endpoint.map { "--endpoints \($0)" } ?? "--data-dir data"
+    // Those that choose their own node keep it.
+    let program = """
+      #!/bin/sh
+      case "$1" in --nodes | --listen | --endpoints) exec '\(Program.etch)' "$@" ;; esac
+      exec '\(Program.etch)' \(target) "$@"
+      """
+    chmod(try folder.write(program, to: "etch"), 0o755)
+    func run(_ lines: String) async throws -> Program.Output {
+      try await Program.run(
+        "bash", ["-ec", "cd '\(folder.path)'; PATH=$PWD:$PATH; exec 2>&1\n\(lines)"], timeout: .seconds(180))
+    }
+    var outputs = Self.outputs[...]
+    for case .code(let language, let lines) in ManualDocument.named("recipes.md").blocks {
+      let text = lines.joined(separator: "\n") + "\n"
+      if language == "etch" {
+        let comment = lines.first { $0.hasPrefix("# ") }
+        _ = try folder.write(text, to: String(comment!.dropFirst(2)))
+        continue
+      }
+      let (output, expected) = (try await run(text), outputs.removeFirst())
+      #expect(
+        output.status == 0 && output.text.contains(expected) && !output.text.contains("warning"), "\(text)\(output)")
+    }
+    #expect(outputs.isEmpty)
+    let left = try await run("etch --user root:one get --prefix /staging/ ; etch --user root:one du /bulk --count-only")
+    let keys = """
+      /staging/web/config
+      {"env": "staging", "port": 8080}
+      /staging/web/motd
+      Welcome to staging.
+      """
+    #expect(left.text.hasPrefix(keys) && left.text.hasSuffix("1000\t/bulk/\n"), "\(left.text.prefix(300))")
+  }
+}
