@@ -114,7 +114,10 @@ let package = Package(
         dependencies: [
           "CResolver", "Essentials", "Platform", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore, nioPosix, nioSSL,
           protobuf,
-        ])
+        ]),
+      .target(
+        name: "Diagnosis",
+        dependencies: ["Essentials", "Platform", "GoText", "EtcdAPI", "GRPCWire", "Keyspace", "EtcdClient"])
     ),
     wing(
       "Shell",
@@ -134,7 +137,7 @@ let package = Package(
         name: "ShellCore",
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing",
-          "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal",
         ]),
       .target(
         name: "KeyCommands",
@@ -146,12 +149,13 @@ let package = Package(
         name: "ClusterCommands",
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "AccessControl", "Keyspace",
-          "EtcdClient", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", crypto,
+          "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore",
+          crypto,
         ]),
       .target(
         name: "Browse",
         dependencies: [
-          "Essentials", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "Essentials", "GoText", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal",
           "ShellCore",
         ]),
       .target(
@@ -159,7 +163,7 @@ let package = Package(
         dependencies: [
           "Platform", "Essentials", "GoText", "ManPages", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ManualPages",
           "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse",
-          protobuf,
+          "Diagnosis", protobuf,
         ])
     ),
     [
@@ -198,7 +202,8 @@ let package = Package(
           "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",
           "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Released", "Tours",
           "Guides/README.md",
-          "Guides/hazards", "Guides/stories", "Guides/tell",
+          "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/sound.py",
+          "Incidents/stage.py",
         ]),
     ],
     tests(
@@ -262,7 +267,8 @@ let package = Package(
       "Client",
       .testTarget(
         name: "EtcdClientTests",
-        dependencies: ["EtcdClient", "GRPCWire", "EtcdAPI", "TestSupport", nioCore, nioPosix])
+        dependencies: ["EtcdClient", "GRPCWire", "EtcdAPI", "TestSupport", nioCore, nioPosix]),
+      .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis", "EtcdAPI"])
     ),
     tests(
       "Shell",
@@ -278,7 +284,7 @@ let package = Package(
         name: "EtcdShellTests",
         dependencies: [
           "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
-          "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI",
+          "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "Diagnosis",
           "LineEditing",
           "GoText", "TestSupport", protobuf,
         ],

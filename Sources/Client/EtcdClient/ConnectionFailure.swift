@@ -10,6 +10,8 @@ struct ConnectionFailure: Error, Equatable, Sendable {
   /// For an endpoint that didn't respond before the caller's deadline.
   static let silent = ConnectionFailure(cause: "no response in time", remedy: Remedy.reach)
 
+  fileprivate static let muteServer = "it accepted the connection but sent nothing"
+
   static func wrongScheme(_ endpoint: Endpoint, serverUsesTLS: Bool) -> ConnectionFailure {
     let address = endpoint.authority
     return serverUsesTLS
@@ -37,6 +39,11 @@ struct ConnectionFailure: Error, Equatable, Sendable {
   }
 }
 
+extension EtcdError {
+  /// True if there is a way to the server, but it doesn't answer.
+  package var isFrozenServer: Bool { code == .deadlineExceeded || cause == ConnectionFailure.muteServer }
+}
+
 private enum Remedy {
   static let start = "start etcd there, or give the endpoints of a running one with --endpoints"
   static let reach = "check that the host is up and no firewall blocks it, or use another endpoint"
@@ -59,7 +66,7 @@ extension ConnectionFailure {
       self.init(cause: "no response to the connection in time", remedy: Remedy.reach)
     case .timedOut(isConnected: true):
       self.init(
-        cause: "it accepted the connection but sent nothing",
+        cause: Self.muteServer,
         remedy: "it may have no quorum, or be frozen: check its log; "
           + "if it is another service, give etcd's client URL")
     case .tlsFailed(let error, let certificate):

@@ -3,7 +3,7 @@ import GRPCWire
 import NIOCore
 import NIOSSL
 
-extension RemoteEtcd {
+extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
   public func metrics(at text: String) async throws(EtcdError) -> String {
     let endpoint = try Endpoint(text)

@@ -41,6 +41,7 @@ final class TLSSetup: Sendable {
 
   var serverName: String? { options?.serverName }
   var ownCertificate: NIOSSLCertificate? { state.withLock { $0.contents?.ownCertificate } }
+  var authorities: [NIOSSLCertificate] { state.withLock { $0.contents?.authorities ?? [] } }
   /// Why the files can't be used since they were changed; nil if they can.
   var problemOfChangedFiles: EtcdError? { state.withLock { $0.problem } }
 

@@ -131,7 +131,7 @@ extension EmbeddedCluster {
   }
 
   /// Finds a node by its name or a client URL that its member has published.
-  private func name(of endpoint: String) throws(EtcdError) -> String {
+  func name(of endpoint: String) throws(EtcdError) -> String {
     if board.read({ $0[endpoint] }) != nil { return endpoint }
     // Members can publish new URLs at any time.
     board.look()

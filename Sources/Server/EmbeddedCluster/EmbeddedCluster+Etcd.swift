@@ -41,3 +41,9 @@ extension EmbeddedCluster: Etcd {
       requestProgress: { () async throws(EtcdError) in watch.requestProgress() })
   }
 }
+
+extension EmbeddedCluster: MetricsSource {
+  public func metrics(at endpoint: String) async throws(EtcdError) -> String {
+    try await running(name(of: endpoint)).node.metrics(at: endpoint)
+  }
+}

@@ -61,7 +61,7 @@ extension EmbeddedCluster: Lab {
       board.note(.done(action))
       process.resume()
       setPaused(name, false)
-    case .partition, .delay, .drop, .heal:
+    case .partition, .delay, .drop, .slowDisk, .heal:
       board.note(.done(action))
       let faults = board.change { state in
         state.faults.apply(action)
@@ -174,16 +174,18 @@ extension Faults {
     case .partition(let groups): partition = groups
     case .delay(let time, let from, let to): delays[.init(from: from, to: to)] = time == .zero ? nil : time
     case .drop(let share, let from, let to): dropRates[.init(from: from, to: to)] = share == 0 ? nil : share
+    case .slowDisk(let name, let time): syncDelays[name] = time == .zero ? nil : time
     case .heal: self = Faults()
     case .start, .stop, .kill, .pause, .resume: break
     }
   }
 
-  /// The commands that create these faults in an intact network.
+  /// The commands that create these faults in a sound cluster.
   var actions: [LabAction] {
     let isBefore = { (one: LabNetwork.Route, other: LabNetwork.Route) in (one.from, one.to) < (other.from, other.to) }
     return (partition.isEmpty ? [] : [.partition(partition)])
       + delays.sorted { isBefore($0.key, $1.key) }.map { .delay($1, from: $0.from, to: $0.to) }
       + dropRates.sorted { isBefore($0.key, $1.key) }.map { .drop($1, from: $0.from, to: $0.to) }
+      + syncDelays.sorted { $0.key < $1.key }.map { .slowDisk($0, by: $1) }
   }
 }

@@ -112,6 +112,8 @@ public final class EmbeddedCluster: Sendable {
 
   public func close() async {
     board.close()
+    // A slow disk would delay the end.
+    network.setFaults { $0.syncDelays = [:] }
     let processes = board.read { $0.slots.map(\.name) }.compactMap { board.takeNode($0) }
     await withTaskGroup { group in
       for process in processes {

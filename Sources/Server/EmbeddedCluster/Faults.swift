@@ -1,4 +1,4 @@
-/// The faults of the network, by the names of the nodes.
+/// The faults of the network and the disks, by the names of the nodes.
 public struct Faults: Sendable, Equatable {
   /// Groups that can't reach each other. All nodes that are in none of them form one more group. Empty for no
   /// partition.
@@ -7,6 +7,8 @@ public struct Faults: Sendable, Equatable {
   public var delays: [LabNetwork.Route: Duration] = [:]
   /// The share of messages that are lost, above 0 and up to 1.
   public var dropRates: [LabNetwork.Route: Double] = [:]
+  /// The added time of each fsync.
+  public var syncDelays: [String: Duration] = [:]
 
   public init() {}
 

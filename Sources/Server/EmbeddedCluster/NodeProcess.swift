@@ -27,7 +27,7 @@ final class NodeProcess: Sendable {
     self.network = network
     self.world = world
     runtime = ProcessRuntime(SystemRuntime())
-    self.disk = ProcessDisk(disk)
+    self.disk = ProcessDisk(disk) { network.faults.syncDelays[name] }
     calls = PendingCalls(runtime: world)
     watches = PendingCalls(runtime: world)
     var environment = NodeEnvironment(runtime: runtime, disk: self.disk) { node, identity in

@@ -1,4 +1,5 @@
 import DiskIO
+import Platform
 import Synchronization
 
 /// The disk as seen by one process. When the process ends, its files and locks are released, and code of it that still
@@ -8,7 +9,13 @@ final class ProcessDisk: Disk {
   /// The open files; nil once the process has ended.
   private let files = Mutex<[ProcessFile.Reference]?>([])
 
-  init(_ disk: any Disk) { self.disk = disk }
+  private let syncDelay: @Sendable () -> Duration?
+
+  /// - Parameter syncDelay: the time that an fsync takes longer at present.
+  init(_ disk: any Disk, syncDelay: @escaping @Sendable () -> Duration? = { nil }) {
+    self.disk = disk
+    self.syncDelay = syncDelay
+  }
 
   /// Closes each file after any call in progress on it.
   func end() {
@@ -18,7 +25,7 @@ final class ProcessDisk: Disk {
 
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
     try check(.open, path)
-    let file = ProcessFile(try disk.open(path, access))
+    let file = ProcessFile(try disk.open(path, access), syncDelay: syncDelay)
     let isEnded = files.withLock { files in
       if files == nil { return true }
       files!.removeAll { $0.file == nil }
@@ -72,7 +79,10 @@ final class ProcessFile: DiskFile {
   /// Nil once closed.
   private let file: Mutex<(any DiskFile)?>
 
-  init(_ file: any DiskFile) {
+  private let syncDelay: @Sendable () -> Duration?
+
+  init(_ file: any DiskFile, syncDelay: @escaping @Sendable () -> Duration?) {
+    self.syncDelay = syncDelay
     path = file.path
     self.file = Mutex(file)
   }
@@ -99,7 +109,13 @@ final class ProcessFile: DiskFile {
     try call(.read) { file throws(DiskError) in try file.nextWritten(from: offset) }
   }
 
-  func sync() throws(DiskError) { try call(.sync) { file throws(DiskError) in try file.sync() } }
+  func sync() throws(DiskError) {
+    // In steps and without the lock, so that the end of the fault or of the process takes effect at once.
+    let start = ContinuousClock.now
+    while let delay = syncDelay(), .now < start + delay, file.withLock({ $0 != nil }) { usleep(1000) }
+    try call(.sync) { file throws(DiskError) in try file.sync() }
+  }
+
   func lock() throws(DiskError) { try call(.lock) { file throws(DiskError) in try file.lock() } }
 
   func close() { file.withLock { $0.take() }?.close() }

@@ -1,3 +1,4 @@
+import GoText
 import ShellTerminal
 import Essentials
 import EtcdAPI

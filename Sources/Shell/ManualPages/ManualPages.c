@@ -33,6 +33,9 @@ static const struct ManualPageFile files[] = {
   {"clusters", page {
 #embed "../../etch/etch.docc/clusters.md"
     , 0}},
+  {"incidents", page {
+#embed "../../etch/etch.docc/incidents.md"
+    , 0}},
   {"etcd-tools", page {
 #embed "../../etch/etch.docc/etcd-tools.md"
     , 0}},

@@ -18,6 +18,8 @@ extension LabAction {
     case .delay(let delay, let from, let to): "\(from) -> \(to) takes \(GoValue.text(delay)) longer"
     case .drop(0, let from, let to): "\(from) -> \(to) loses nothing"
     case .drop(let share, let from, let to): "\(from) -> \(to) loses \(Percent.text(share))"
+    case .slowDisk(let node, .zero): "an fsync of \(node) takes no longer"
+    case .slowDisk(let node, let delay): "an fsync of \(node) takes \(GoValue.text(delay)) longer"
     case .heal: "the network is whole"
     }
   }

@@ -1,3 +1,4 @@
+import EtcdAPI
 import GoText
 
 /// Output as rows under headings: `-w table` draws it, `-w simple` joins it with commas, and a terminal aligns it.

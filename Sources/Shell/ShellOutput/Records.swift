@@ -1,4 +1,5 @@
 import Essentials
+import GoText
 import ShellLanguage
 
 /// Rows of named fields, for data that has no message in etcd's API. All formats are written from the names.
@@ -16,6 +17,9 @@ public struct Records: Sendable, Equatable {
     case flag(Bool)
     case key(Data)
     case keys([Data])
+    case texts([String])
+    /// Only JSON shows these.
+    case records(Records)
     /// Unknown or meaningless in this row; left out of JSON.
     case nothing
 
@@ -39,17 +43,25 @@ public struct Records: Sendable, Equatable {
       case .keys(let keys):
         keys.prefix(Self.keysShown).map(written).joined(separator: " ")
           + (keys.count > Self.keysShown ? " … \(keys.count) in all" : "")
-      case .nothing: ""
+      case .texts(let texts): texts.joined(separator: ", ")
+      case .records, .nothing: ""
       }
     }
   }
 
   public var names: [String]
   public var rows: [[Field]] = []
+  /// JSON writes the only row without an array around it.
+  private(set) var isSingle = false
 
   public init(_ names: [String], rows: [[Field]] = []) {
     self.names = names
     self.rows = rows
+  }
+
+  public init(single fields: KeyValuePairs<String, Field>) {
+    self.init(fields.map(\.key), rows: [fields.map(\.value)])
+    isSingle = true
   }
 }
 
@@ -64,6 +76,8 @@ extension JSONObject {
       case .flag(let isSet): bool(name, isSet)
       case .key(let key): text(name, key)
       case .keys(let keys): array(name, keys) { key, json in json.text("key", key) }
+      case .texts(let texts): strings(name, texts)
+      case .records(let inner): array(name, inner.rows) { row, json in json.fields(row, of: inner) }
       case .nothing: break
       }
     }

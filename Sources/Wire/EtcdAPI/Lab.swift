@@ -8,7 +8,7 @@ public protocol Lab: Sendable {
   var quorum: LabQuorum { get }
   /// All members, running or not, sorted by name.
   var members: [LabMember] { get }
-  /// The current network faults, as requested.
+  /// The current faults of the network and the disks, as requested.
   var faults: [LabAction] { get }
   /// The events so far, oldest first, as far back as they are kept.
   var timeline: [LabEvent] { get }
@@ -39,7 +39,9 @@ public enum LabAction: Sendable, Hashable {
   case delay(Duration, from: String, to: String)
   /// Drops a fraction of the messages from one node to another, from 0 to 1.
   case drop(Double, from: String, to: String)
-  /// Removes all network faults.
+  /// Makes each fsync of a node take this much longer; zero removes the delay.
+  case slowDisk(String, by: Duration)
+  /// Removes all faults of the network and the disks.
   case heal
 }
 

@@ -14,7 +14,7 @@ public enum Remedy {
   /// - Parameter revision: one that all members have, if it is known.
   public static func differingData(at revision: Int64? = nil) -> String {
     "compare the members at one revision: `endpoint hashkv --cluster --rev \(revision.map(String.init) ?? "REVISION")`; "
-      + "replace a member only if it differs from a majority: see `help clusters`"
+      + "replace a member only if it differs from a majority: see `help incidents`"
   }
 
   public static let noSpace = "`fix nospace` frees space: it compacts the history, defragments, and disarms the alarm"

@@ -21,7 +21,7 @@ import Testing
   /// their own tests; of the two checks, which take a minute, only the parts are tested.
   static let elsewhere: Set = [
     "exit", "undo", "connect", "login", "source", "history", "fg", "elect", "make-mirror", "top", "browse", "every",
-    "time", "status", "raft",
+    "time", "status", "health", "raft",
     "version", "snapshot restore", "backup", "check perf", "check datascale", "bench put", "bench get", "bench txn",
     "bench watch", "hashkv", "migrate", "check v2store", "completion", "options", "downgrade validate",
     "downgrade enable", "downgrade cancel",

@@ -46,6 +46,7 @@ import Testing
       ("lab delay node-1 node-2 0s", .delay(.zero, from: "node-1", to: "node-2"), "node-1 -> node-2 takes no longer\n"),
       ("lab drop node-1 node-2 30%", .drop(0.3, from: "node-1", to: "node-2"), "node-1 -> node-2 loses 30%\n"),
       ("lab drop node-1 node-2 2.5", .drop(0.025, from: "node-1", to: "node-2"), "node-1 -> node-2 loses 2.5%\n"),
+      ("lab disk node-2 1s", .slowDisk("node-2", by: .seconds(1)), "an fsync of node-2 takes 1s longer\n"),
       ("lab heal", .heal, "the network is whole\n"),
     ])
   func actions(line: String, action: LabAction, output: String) async throws {

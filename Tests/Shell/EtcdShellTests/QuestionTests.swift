@@ -1,3 +1,4 @@
+import Diagnosis
 import EmbeddedCluster
 import EtcdAPI
 import EtcdServer
@@ -111,9 +112,10 @@ struct QuestionTests {
     let leader = try #require(cluster.quorum.leader)
     let follower = try #require(cluster.members.map(\.name).first { $0 != leader })
     try await cluster.perform(.kill(follower))
-    let report = await ClusterReport.gather(from: cluster)
-    #expect(report.entries.map(\.name).sorted() == ["node-1", "node-2", "node-3"])
-    #expect(ClusterVerdict(report).findings.map(\.text) == ["\(follower) does not answer: \(follower) is stopped"])
+    let seen = await Examiner(cluster, lab: cluster).examine()
+    #expect(seen.probes.map(\.name).sorted() == ["node-1", "node-2", "node-3"])
+    #expect(Diagnosis(seen).findings.map(\.text) == ["\(follower) does not answer: \(follower) is stopped"])
+    #expect(Diagnosis(seen).findings.first?.commands == ["lab start \(follower)"])
     await cluster.close()
   }
 }

@@ -46,7 +46,7 @@ final class StubLab: Lab {
         }
       case .start(let name), .resume(let name): state.down.remove(name)
       case .heal: state.faults = []
-      case .partition, .delay, .drop: state.faults.append(action)
+      case .partition, .delay, .drop, .slowDisk: state.faults.append(action)
       }
       let event = LabEvent(time: .milliseconds(1500 * (state.timeline.count + 1)), kind: .done(action))
       state.timeline.append(event)

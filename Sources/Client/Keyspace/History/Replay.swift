@@ -6,8 +6,8 @@ import EtcdAPI
 /// - an event of the last revision, or of a later one
 /// - the answer to a progress request, from etcd 3.4.31 and 3.5.13 on; before, it could overtake the events
 /// - from older releases, a response with fewer revisions than etcd sends at once
-struct Replay: Sendable {
-  enum End: Equatable {
+package struct Replay: Sendable {
+  package enum End: Equatable {
     case complete
     /// The server went quiet, and has no way to say that it is done.
     case unconfirmed
@@ -27,7 +27,11 @@ struct Replay: Sendable {
   let known: Int64
   let last: Int64
 
-  func run(from first: Int64, _ show: (KeyHistory.Entry) async throws -> Void) async throws -> End {
+  package init(range: KeyRange, etcd: any Etcd, known: Int64, last: Int64) {
+    (self.range, self.etcd, self.known, self.last) = (range, etcd, known, last)
+  }
+
+  package func run(from first: Int64, _ show: (KeyHistory.Entry) async throws -> Void) async throws -> End {
     // A store begins empty at revision 1.
     if last <= 1 { return .complete }
     let server = known == last ? Server() : try await Server(of: etcd)

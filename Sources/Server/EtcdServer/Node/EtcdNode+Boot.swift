@@ -77,7 +77,7 @@ extension EtcdNode {
       .failedPrecondition, "etcdserver: the folder belongs to a cluster of several members",
       cause: "its members are \(members.map { StoredMember.key(of: $0.id) }.joined(separator: ", "))",
       remedy: "connect to the cluster with --endpoints, or start this member with `etch serve` and its usual flags. "
-        + "If the others are gone for good, see `help clusters`")
+        + "If the others are gone for good, see `help incidents`")
   }
 
   /// Creates a node in memory from a state that has no members yet.

@@ -131,3 +131,9 @@ extension EtcdNode {
     }
   }
 }
+
+extension EtcdNode: MetricsSource {
+  public func metrics(at endpoint: String) async throws(EtcdError) -> String {
+    String(decoding: metrics.registry.text(), as: UTF8.self)
+  }
+}

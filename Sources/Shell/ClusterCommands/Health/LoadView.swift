@@ -1,3 +1,5 @@
+import Diagnosis
+import GoText
 import ShellTerminal
 import ShellCore
 import EtcdAPI
@@ -7,16 +9,17 @@ import ShellOutput
 
 /// The state of `top` on a terminal: a table of the members, and curves of the last minutes.
 struct LoadView: ScreenView {
-  /// The next samples, after a pause.
-  struct Request: Sendable {}
-  typealias Answer = Result<[MemberActivity.Sample], ShellError>
+  /// The next look, after a pause.
+  struct Request: Sendable { var last: Observation }
+  typealias Answer = Result<Observation, ShellError>
 
   private static let historyMax = 1000
 
   let place: String
-  /// The time between two samples.
+  /// The time between two looks.
   let interval: String
-  private var last: [MemberActivity.Sample]
+  private var last: Observation
+  private var remarks: [String] = []
   private(set) var activities: [MemberActivity] = []
   private var history: [Curve: [Double]] = [:]
   private var problem: String?
@@ -33,7 +36,7 @@ struct LoadView: ScreenView {
     case size
   }
 
-  init(place: String, interval: String, _ first: [MemberActivity.Sample]) {
+  init(place: String, interval: String, _ first: Observation) {
     self.place = place
     self.interval = interval
     last = first
@@ -50,14 +53,15 @@ struct LoadView: ScreenView {
     }
     if isWaiting { return [] }
     isWaiting = true
-    return [Request()]
+    return [Request(last: last)]
   }
 
   private mutating func take(_ answer: Answer) {
     switch answer {
     case .success(let next):
       problem = nil
-      activities = zip(last, next).map { MemberActivity(from: $0, to: $1) }
+      activities = MemberActivity.all(from: last, to: next)
+      remarks = Diagnosis(next).remarks
       last = next
       for curve in Curve.allCases {
         let values = activities.compactMap { value(curve, of: $0) }
@@ -74,23 +78,15 @@ struct LoadView: ScreenView {
     case .writes: activity.writes
     case .reads: activity.reads
     case .syncTime: activity.syncTime
-    case .lag: lag(of: activity).map(Double.init)
-    case .size: activity.status.map { Double($0.dbSize) }
+    case .lag: activity.lag.map(Double.init)
+    case .size: activity.probe.size.map(Double.init)
     }
-  }
-
-  /// The number of log entries that the member has still to apply.
-  private func lag(of activity: MemberActivity) -> UInt64? {
-    guard let status = activity.status, let newest = activities.compactMap(\.status?.raftIndex).max() else {
-      return nil
-    }
-    return newest - min(newest, status.raftAppliedIndex)
   }
 
   // MARK: - The screen
 
   var lines: [ScreenLine] {
-    var lines = [header, ""] + table + [""] + curves
+    var lines = [header, ""] + table + remarks.map { ScreenLine($0, TerminalStyle.bad) } + [""] + curves
     lines = Array(lines.prefix(size.rows - 1))
     while lines.count < size.rows - 1 { lines.append("") }
     lines.append(problem.map { ScreenLine($0, TerminalStyle.bad) } ?? "q quits")
@@ -105,23 +101,28 @@ struct LoadView: ScreenView {
 
   private var table: [ScreenLine] {
     if activities.isEmpty { return ["reading"] }
-    let headings = ["ENDPOINT", "LEADER", "WRITES/S", "READS/S", "WATCHES", "FSYNC MS", "LAG", "SIZE"]
+    let headings = ["MEMBER", "LEADER", "WRITES/S", "READS/S", "WATCHES", "FSYNC MS", "LAG", "SIZE"]
     let rows = activities.map { activity in
-      guard let status = activity.status else { return [activity.endpoint, "no answer"] }
+      let probe = activity.probe
+      if let absence = activity.condition.absence { return [probe.name, absence] + Array(repeating: "", count: 6) }
       return [
-        activity.endpoint, activity.isLeader ? "yes" : "", Self.text(activity.writes), Self.text(activity.reads),
-        activity.watches.map(String.init) ?? "", Self.text(activity.syncTime), lag(of: activity).map(String.init) ?? "",
-        sizeText(status.dbSize),
+        probe.name, probe.isLeader == true ? "yes" : "", Self.text(activity.writes), Self.text(activity.reads),
+        activity.watches.map(String.init) ?? "", Self.text(activity.syncTime), activity.lag.map(String.init) ?? "",
+        probe.size.map(sizeText) ?? "",
       ]
     }
-    let first = ([headings] + rows).map { $0[0].columnCount }.max()! + 2
+    var widths = headings.indices.map { column in ([headings] + rows).map { $0[column].columnCount }.max()! }
+    // A long name gives way to the figures.
+    widths[0] = max(8, min(widths[0], size.columns - widths.dropFirst().reduce(0) { $0 + $1 + 2 }))
     func line(_ cells: [String], _ style: String) -> ScreenLine {
-      cells.enumerated().reduce(ScreenLine()) { line, cell in
-        line + ScreenLine(cell.element, style).fitted(to: cell.offset == 0 ? first : 10)
+      zip(cells, widths).enumerated().reduce(ScreenLine()) { line, cell in
+        line + ScreenLine(cell.offset == 0 ? "" : "  ") + ScreenLine(cell.element.0, style).fitted(to: cell.element.1)
       }
     }
     return [line(headings, TerminalStyle.heading)]
-      + zip(rows, activities).map { line($0, $1.status == nil ? TerminalStyle.bad : "") }
+      + zip(rows, activities).map {
+        line($0, [.serving, .unreachable].contains($1.condition) ? "" : TerminalStyle.bad)
+      }
   }
 
   private var curves: [ScreenLine] {

@@ -1,89 +1,65 @@
-import Keyspace
-import EtcdAPI
-import EtcdClient
+import Diagnosis
 import ShellOutput
 
-/// The activity of a member between two samples.
+/// The activity of a member between two looks.
 struct MemberActivity: Sendable {
-  struct Sample: Sendable {
-    var endpoint: String
-    var time = ContinuousClock.now
-    /// Nil if the member didn't answer.
-    var status: StatusResponse?
-    /// The member's metrics.
-    var figures: [String: Double] = [:]
+  let probe: Probe
+  let condition: Observation.Condition
+  /// The number of log entries that the member has still to apply.
+  let lag: UInt64?
+  private let earlier: Probe?
+  private let growth: MetricsPage?
+
+  /// One for each endpoint, and for each member that none names.
+  static func all(from earlier: Observation, to later: Observation) -> [MemberActivity] {
+    later.probes.map { probe in
+      let before = earlier.probes.first { $0.endpoint == probe.endpoint }
+      return MemberActivity(
+        probe: probe, condition: later.condition(of: probe), lag: later.lag(of: probe), earlier: before,
+        growth: before?.metrics.flatMap { probe.metrics?.growth(since: $0) })
+    }
   }
-
-  private let earlier: Sample
-  private let later: Sample
-
-  init(from earlier: Sample, to later: Sample) {
-    self.earlier = earlier
-    self.later = later
-  }
-
-  var endpoint: String { later.endpoint }
-  /// Nil if the member didn't answer.
-  var status: StatusResponse? { later.status }
-  var isLeader: Bool { status.map { $0.leader == $0.header.memberID } ?? false }
 
   /// Revisions a second.
   var writes: Double? {
-    guard let before = earlier.status, let now = later.status, now.header.revision >= before.header.revision else {
-      return nil
-    }
-    return Double(now.header.revision - before.header.revision) / seconds
+    guard let before = earlier?.revision, let now = probe.revision, now >= before else { return nil }
+    return Double(now - before) / seconds
   }
 
-  var reads: Double? { difference("etcd_mvcc_range_total").map { $0 / seconds } }
-  var watches: Int64? { later.figures["etcd_debugging_mvcc_watcher_total"].map { Int64(figure: $0) } }
+  var reads: Double? { growth?[.ranges].map { $0 / seconds } }
+  var watches: Int64? { probe.number(.watchers) }
   /// Bytes a second.
-  var sent: Double? { difference("etcd_network_client_grpc_sent_bytes_total").map { $0 / seconds } }
-
+  var sent: Double? { growth?[.bytesToClients].map { $0 / seconds } }
   /// The average time of an fsync in milliseconds; nil if there was none.
-  var syncTime: Double? {
-    guard let count = difference("etcd_disk_wal_fsync_duration_seconds_count"), count > 0 else { return nil }
-    return difference("etcd_disk_wal_fsync_duration_seconds_sum").map { $0 / count * 1000 }
-  }
+  var syncTime: Double? { growth?.times(.fsync).map { $0.mean * 1000 } }
 
-  private var seconds: Double { max((later.time - earlier.time) / .seconds(1), 0.001) }
+  private var seconds: Double { max((probe.time - (earlier ?? probe).time) / .seconds(1), 0.001) }
 
-  /// Nil if the metric is unknown, or the member has restarted its counters.
-  private func difference(_ name: String) -> Double? {
-    guard let before = earlier.figures[name], let now = later.figures[name], now >= before else { return nil }
-    return now - before
-  }
-
-  static func records(_ activities: [MemberActivity]) -> Records {
+  /// - Parameter isForProgram: keeps `leader` to true and false.
+  static func records(_ activities: [MemberActivity], isForProgram: Bool) -> Records {
     Records(
       ["endpoint", "leader", "writes", "reads", "watches", "fsync ms", "sent", "size"],
-      rows: activities.map(\.row))
+      rows: activities.map { $0.row(isForProgram: isForProgram) })
   }
 
-  private var row: [Records.Field] {
-    guard let status else { return [.text(endpoint), .text("no answer")] + Array(repeating: .nothing, count: 6) }
+  private func row(isForProgram: Bool) -> [Records.Field] {
+    if let absence = condition.absence {
+      return [.text(probe.endpoint), isForProgram ? .nothing : .text(absence)] + Array(repeating: .nothing, count: 6)
+    }
     func field(_ number: Double?) -> Records.Field { number.map { .decimal($0) } ?? .nothing }
     return [
-      .text(endpoint), .flag(isLeader), field(writes), field(reads), watches.map { .count($0) } ?? .nothing,
-      field(syncTime), sent.map { .size(Int64(figure: $0)) } ?? .nothing, .size(status.dbSize),
+      .text(probe.endpoint), probe.isLeader.map { .flag($0) } ?? .nothing, field(writes), field(reads),
+      watches.map { .count($0) } ?? .nothing, field(syncTime), sent.map { .size(Int64(figure: $0)) } ?? .nothing,
+      probe.size.map { .size($0) } ?? .nothing,
     ]
   }
 }
 
-extension Etcd {
-  /// Asks every member at once.
-  ///
-  /// - Throws: the reason if none answers.
-  func activitySamples() async throws(EtcdError) -> [MemberActivity.Sample] {
-    let samples = await askAll(endpoints) { await self.activity(at: $0) }
-    if samples.allSatisfy({ $0.status == nil }) { _ = try await status(StatusRequest(), at: endpoints[0]) }
-    return samples
-  }
-
-  private func activity(at endpoint: String) async -> MemberActivity.Sample {
-    var sample = MemberActivity.Sample(endpoint: endpoint)
-    sample.status = try? await status(StatusRequest(), at: endpoint)
-    if sample.status != nil, let remote { sample.figures = await remote.figures(at: endpoint) }
-    return sample
+extension Diagnosis {
+  /// The worst finding, and why figures are missing.
+  var remarks: [String] {
+    let blind = observation.probes.filter { $0.metricsFailure != nil }.map(\.name).joined(separator: ", ")
+    return findings.filter { $0.severity == severity && severity > .note }.prefix(1).map(\.text)
+      + (blind.isEmpty ? [] : ["no metrics from \(blind); if they have another port, give --metrics-urls"])
   }
 }

@@ -1,3 +1,4 @@
+import Diagnosis
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -5,48 +6,40 @@ import ShellOutput
 extension Command {
   package static let status = Command(
     "status", group: .health, summary: "Shows every member, what is wrong, and how to fix it",
+    flags: [MetricsURLs.flag],
     details: """
       Shows each member's address, whether it is the leader, its raft term and index, its lag, the size and quota of
       its database, its alarms and its version. A verdict follows, with the reasons and remedies if it is not good.
-      Exit status 5 when the cluster is not healthy.
+      Exit status 5 when the cluster is not healthy, or its health is unknown.
 
-      Takes the members from the member list, and asks those that no endpoint names at their own addresses.
+      Finds all members from one endpoint, reads through each, and compares their cluster IDs, leaders and revisions.
+      `health` also checks what takes time. With -w json, each row has the verdict, and the findings about its member
+      and about the whole cluster.
       """,
     examples: ["status"]
   ) { invocation in
     try invocation.checkFormat(for: .records)
-    var report = await ClusterReport.gather(from: invocation.etcd)
-    report.quorum = invocation.session.node.lab?.quorum
-    let verdict = ClusterVerdict(report)
-    try invocation.show(Records(report))
-    if invocation.format == .simple { invocation.showLine("\n\(invocation.console.fitted(verdict.text))") }
-    if verdict.health != .healthy { throw ExitAfterReport(status: ExitStatus.interrupted) }
+    let diagnosis = Diagnosis(await invocation.examiner.examine())
+    try Task.checkCancellation()
+    switch invocation.format {
+    case .simple: try invocation.showReport(diagnosis)
+    case .table: try invocation.show(diagnosis.members(isForProgram: false))
+    default: try invocation.show(diagnosis.membersWithFindings)
+    }
+    if diagnosis.verdict != .healthy { throw ExitAfterReport(status: ExitStatus.interrupted) }
   }
 }
 
-extension Records {
-  fileprivate init(_ report: ClusterReport) {
-    self.init([
-      "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version",
-    ])
-    let newest = report.entries.compactMap(\.status?.raftIndex).max() ?? 0
-    let suspects = report.suspects.map(\.endpoint)
-    rows = report.entries.map { entry in
-      guard let status = entry.status else {
-        return [.text(entry.endpoint), .text("no answer")] + Array(repeating: .nothing, count: names.count - 2)
-      }
-      let isSuspect = suspects.isEmpty || suspects.contains(entry.endpoint)
-      let alarms = (isSuspect ? ["NOSPACE", "CORRUPT"] : ["NOSPACE"]).filter { alarm in
-        status.errors.contains { $0.contains(alarm) }
-      }
-      let role: Field = status.isLearner ? .text("learner") : .flag(status.leader == status.header.memberID)
-      return [
-        .text(entry.endpoint), role, .count(status.raftTerm),
-        .count(status.raftIndex),
-        .count(newest - min(newest, status.raftAppliedIndex)), .size(status.dbSize),
-        entry.quota.map { .size($0) } ?? .nothing, alarms.isEmpty ? .nothing : .text(alarms.joined(separator: " ")),
-        .text(status.version),
+extension Diagnosis {
+  fileprivate var membersWithFindings: Records {
+    var records = members(isForProgram: true)
+    records.names += ["verdict", "findings", "not checked"]
+    for (index, probe) in observation.probes.enumerated() {
+      records.rows[index] += [
+        .text(verdict.rawValue), .records(Records(findings.filter { $0.member ?? probe.name == probe.name })),
+        .records(Records(omissions.filter { $0.member ?? probe.name == probe.name })),
       ]
     }
+    return records
   }
 }

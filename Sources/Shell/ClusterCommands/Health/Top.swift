@@ -1,3 +1,4 @@
+import Diagnosis
 import ShellTerminal
 import ShellCore
 import EtcdAPI
@@ -10,16 +11,16 @@ extension Command {
   private static let tableCount = Flag.integer("count", short: "n", "exit after this many tables")
 
   package static let top = Command(
-    "top", group: .health, summary: "Shows the load of every endpoint, refreshed every two seconds",
+    "top", group: .health, summary: "Shows the load of every member, refreshed every two seconds",
     parameters: [Parameter("interval", .duration, optional: true)],
-    flags: [tableCount],
+    flags: [tableCount, MetricsURLs.flag],
     details: """
-      Shows for each endpoint: writes (revisions) and reads a second, open watches, the average time of an fsync in
+      Shows for each member: writes (revisions) and reads a second, open watches, the average time of an fsync in
       milliseconds, and the size of the database. Each number covers the time since the last one: two seconds, or the
       interval given. A terminal is filled with them, and with curves of the last minutes; q ends it. With --count, and
       in a pipe, prints one table after the other, which also has the bytes a second sent to clients.
 
-      All but the writes, the lag and the size come from the member's metrics, which the embedded node does not have.
+      All but the writes, the lag and the size come from the member's metrics. The worst finding stands below.
       """,
     examples: ["top 0.2 --count 1"], effects: .keepsRunning,
     except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }
@@ -40,29 +41,43 @@ extension Command {
 
 extension Invocation {
   fileprivate func showTables(every interval: Duration, times count: Int64) async throws {
-    var last = try await etcd.activitySamples()
+    var last = try await examiner.load(after: nil)
+    var remarks: [String] = []
     for _ in 0..<count {
       try await Task.sleep(for: interval)
-      let next = try await etcd.activitySamples()
-      try show(MemberActivity.records(zip(last, next).map { MemberActivity(from: $0, to: $1) }))
+      let next = try await examiner.load(after: last)
+      let activities = MemberActivity.all(from: last, to: next)
+      try show(MemberActivity.records(activities, isForProgram: format == .json || format == .ndjson))
+      let current = Diagnosis(next).remarks
+      for remark in current where !remarks.contains(remark) { console.writeErrorLine(remark) }
       console.flush()
-      last = next
+      (last, remarks) = (next, current)
     }
   }
 
   fileprivate func showLoad(every interval: Duration) async throws {
     let loop = try ScreenLoop<LoadView>(for: self, remedy: "top --count 1 prints a table")
+    let examiner = examiner
     // Shows an error in place of an empty screen.
-    let first = try await etcd.activitySamples()
-    let etcd = etcd
+    let first = try await examiner.load(after: nil)
     _ = try await loop.run(LoadView(place: session.node.shortName, interval: GoValue.text(interval), first)) {
-      _, answer in
+      request, answer in
       do {
         try await Task.sleep(for: interval)
-        answer(.success(try await etcd.activitySamples()))
+        answer(.success(try await examiner.load(after: request.last)))
       } catch {
         answer(.failure(ShellError(any: error)))
       }
     }
+  }
+}
+
+extension Examiner {
+  /// - Throws: the reason if no member answers.
+  fileprivate func load(after earlier: Observation?) async throws(EtcdError) -> Observation {
+    let seen = await look(.load, after: earlier)
+    if Task.isCancelled { throw .cancelled }
+    if seen.reached.isEmpty, let failure = seen.probes.first?.failure { throw failure }
+    return seen
   }
 }

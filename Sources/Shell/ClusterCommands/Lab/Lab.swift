@@ -8,7 +8,7 @@ extension Command {
   package static let labStatus = Command(
     "lab status", group: .lab, summary: "Shows every node's role, term, log and hash of its keys",
     details: """
-      Nodes at the same revision have the same hash. The quorum and the network's faults follow below the table.
+      Nodes at the same revision have the same hash. The quorum and the faults follow below the table.
       """,
     examples: ["lab status"], place: .lab
   ) { invocation in
@@ -95,8 +95,18 @@ extension Command {
     try await invocation.perform(.drop(share, from: from, to: to), at: invocation.words[0])
   }
 
+  package static let labDisk = Command(
+    "lab disk", group: .lab, summary: "Slows down the disk of a node",
+    parameters: [Parameter("node", .node), Parameter("time", .duration)],
+    details: "Each fsync takes this much longer. A time of 0s ends the delay.", examples: ["lab disk node-1 200ms"],
+    place: .lab
+  ) { invocation in
+    let word = invocation.words[0]
+    try await invocation.perform(.slowDisk(try invocation.node(word), by: invocation.duration(at: 1)), at: word)
+  }
+
   package static let labHeal = Command(
-    "lab heal", group: .lab, summary: "Repairs the network",
+    "lab heal", group: .lab, summary: "Repairs the network and the disks",
     details: "Ends the partition, every delay and every loss. Nodes that are down stay down.", examples: ["lab heal"],
     place: .lab
   ) { invocation in

@@ -221,7 +221,7 @@ extension Invocation {
     let name = "process_resident_memory_bytes"
     let failure = "FAIL: Could not read \(name) \(when) the put operations."
     let metrics: String
-    guard let remote = etcd.remote else { throw ShellError(failure) }
+    guard let remote = etcd.unwrapped as? RemoteEtcd else { throw ShellError(failure) }
     do throws(EtcdError) {
       metrics = try await remote.metrics(at: remote.endpoints[0])
     } catch {

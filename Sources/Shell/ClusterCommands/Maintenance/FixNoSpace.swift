@@ -1,93 +1,176 @@
+import Diagnosis
+import Essentials
+import EtcdAPI
+import GoText
 import Keyspace
 import ShellCore
-import EtcdAPI
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   package static let fixNoSpace = Command(
     "fix nospace", group: .maintenance, summary: "Makes room in a full database, and allows writes again",
-    flags: [Confirmation.yes, DryRun.described("only show the steps")],
+    flags: [Confirmation.yes, DryRun.described("only show the steps"), MetricsURLs.flag],
     details: """
-      When a database reaches its quota, etcd raises the alarm NOSPACE and refuses every write. The way out takes
-      three commands: compact the history, defragment to return the free space to the disk, and disarm the alarm. They
-      are shown first and then run; the prompt asks before it runs them.
+      When a database reaches its quota, etcd raises the alarm NOSPACE and refuses every write. The way out is to
+      compact the history, defragment each member to return the free space to the disk, and disarm the alarm. The steps
+      are shown first and then run; the prompt asks before it runs them. Also works before the alarm, from 80% of the
+      quota on.
 
-      Older values can no longer be read afterwards. Keys and their current values stay. Stops if the alarm CORRUPT is
-      raised, too.
+      Older values can no longer be read afterwards. Keys and their current values stay. So it first checks that the
+      steps can work, and changes nothing otherwise. The leader comes last, and each member has to work again before
+      the next one's turn. Exit status 0 means that writes work.
       """,
     examples: ["fix nospace"], effects: .administers
   ) { invocation in
-    let etcd = invocation.etcd
-    guard try await !etcd.spaceAlarms().isEmpty else {
-      return invocation.showLine("there is no alarm NOSPACE: nothing to fix")
-    }
-    let steps = try await invocation.roomMakingSteps()
-    for (step, purpose) in steps { invocation.console.writeErrorLine("\(step)  # \(purpose)") }
-    invocation.console.writeErrorLine("alarm disarm  # allow writes again")
+    var seen = await invocation.examiner.examine()
+    try Task.checkCancellation()
+    guard seen.isShortOfSpace else { return try invocation.showNothingToFix(Diagnosis(seen)) }
+    try SpaceRepair.checkSafety(Diagnosis(seen))
+    try await invocation.checkMayDefragment()
+    seen.contents = try? await Contents(of: invocation.etcd)
+    let plan = try SpaceRepair(Diagnosis(seen))
+    invocation.showSteps(of: plan, disarms: seen.isRaised(.nospace))
     if invocation[DryRun.flag] { return }
     guard try await invocation.isConfirmed("run these?") else { return }
 
-    let before = await etcd.largestDatabase()
-    for (step, _) in steps {
-      do {
-        for statement in try Tokenizer.statements(in: step) { try await invocation.session.run(statement) }
-      } catch let error as ShellError where error.message == EtcdError.compacted.message {
-        // A previous run has compacted already; continue with the next step.
-      }
+    try await invocation.makeRoom(plan)
+    let after = await invocation.examiner.look()
+    let (old, new) = (sizeText(seen.largestDatabase), sizeText(after.largestDatabase))
+    if let fullest = after.fullest, let fullness = fullest.fullness, fullness >= Limits.quotaFault {
+      throw ShellError(
+        "the database of \(fullest.name) still takes \(Int64(figure: fullness * 100))% of its quota",
+        cause: "it had \(old) and has \(new) now"
+          + (after.isRaised(.nospace) ? "; the alarm stays, as it would return" : ""),
+        remedy: SpaceRepair.keysRemedy(seen.contents))
     }
-    // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
-    try await invocation.show(.alarm(try await etcd.disarm(etcd.spaceAlarms())))
-    let after = await etcd.largestDatabase()
-    invocation.showLine("the database had \(sizeText(before)) and has \(sizeText(after)) now")
-    var report = await ClusterReport.gather(from: etcd)
-    // Some members learn a moment later that the alarm is gone.
-    for _ in 0..<20 where report.isShortOfSpace {
-      try await Task.sleep(for: .milliseconds(50))
-      report = await ClusterReport.gather(from: etcd)
-    }
-    invocation.showLine(ClusterVerdict(report).text)
+    try await invocation.allowWrites()
+    invocation.showLine("the database had \(old) and has \(new) now")
+    var last = try await invocation.lookOnceDisarmed()
+    last.contents = seen.contents
+    invocation.showLine(Diagnosis(last).text)
   }
 }
 
 extension Invocation {
-  /// A defragmentation rewrites the whole database, and the member doesn't answer meanwhile.
-  private static let timeoutFlag = "--command-timeout 10m"
-
-  fileprivate func roomMakingSteps() async throws -> [(step: String, purpose: String)] {
-    let revision = try await etcd.range(.with { $0.key = .init([0]) }).header.revision
-    let members = (try? await etcd.memberList(MemberListRequest()).members.count) ?? 1
-    let scope = members > etcd.endpoints.count ? "--cluster " : ""
-    return [
-      ("compaction \(revision) --physical \(Self.timeoutFlag)", "drop old revisions"),
-      ("defrag \(scope)\(Self.timeoutFlag)", "return free space to the disk, one member after another"),
-    ]
-  }
-}
-
-extension ClusterReport {
-  fileprivate var isShortOfSpace: Bool {
-    entries.contains { $0.status?.errors.contains { $0.contains("NOSPACE") } == true }
-  }
-}
-
-extension Etcd {
-  /// The NOSPACE alarms. Throws if CORRUPT is raised beside them: a compaction would delete the history that shows which
-  /// member is right.
-  fileprivate func spaceAlarms() async throws -> [AlarmMember] {
-    let alarms = try await alarm(.with { $0.action = .get }).alarms
-    let full = alarms.filter { $0.alarm == .nospace }
-    if !full.isEmpty, alarms.contains(where: { $0.alarm == .corrupt }) {
-      throw ShellError(
-        "the alarm CORRUPT is raised, too, and must be resolved first", cause: "no alarm was disarmed",
-        remedy: Remedy.differingData())
+  /// "Nothing to fix" is a claim, too.
+  fileprivate func showNothingToFix(_ diagnosis: Diagnosis) throws {
+    guard diagnosis.observation.alarms != nil, !diagnosis.observation.serving.isEmpty else {
+      let finding = diagnosis.findings.first
+      throw ShellError("cannot tell whether a database is full", cause: finding?.text, remedy: finding?.remedy)
     }
-    return full
+    showLine("there is no alarm NOSPACE: nothing to fix")
+    for sentence in diagnosis.omissions.sentences { console.writeErrorLine(sentence) }
   }
 
-  /// The size of the largest database among the endpoints.
-  fileprivate func largestDatabase() async -> Int64 {
-    await askAll(endpoints) { endpoint in (try? await self.status(StatusRequest(), at: endpoint).dbSize) ?? 0 }.max()
-      ?? 0
+  /// etcd lets any user compact, but only root defragment. A hash needs the same right, and one of the future costs nothing.
+  fileprivate func checkMayDefragment() async throws {
+    do throws(EtcdError) {
+      _ = try await etcd.call(RPCs.hashKV, .with { $0.revision = .max })
+    } catch {
+      guard error.isDenial else { return }
+      throw ShellError("cannot make room", cause: "only root may defragment", remedy: "give --user root")
+    }
   }
+
+  fileprivate func showSteps(of plan: SpaceRepair, disarms: Bool) {
+    for warning in plan.warnings { console.writeErrorLine("warning: \(warning)") }
+    console.writeErrorLine("compaction \(plan.revision) --physical \(SpaceRepair.timeoutFlag)  # drop old revisions")
+    for member in plan.members {
+      let place = session.node.isEmbedded ? "" : "--endpoints \(member.endpoint) "
+      let role = member.isLeader == true && plan.members.count > 1 ? ", the leader" : ""
+      console.writeErrorLine("defrag \(place)\(SpaceRepair.timeoutFlag)  # \(member.name)\(role)")
+    }
+    if disarms { console.writeErrorLine("alarm disarm  # allow writes again") }
+  }
+
+  fileprivate func makeRoom(_ plan: SpaceRepair) async throws {
+    var waiting = plan.members
+    var seen = await examiner.look(.routine)
+    // The question may have been open for long.
+    try SpaceRepair.checkSafety(Diagnosis(seen))
+    try await compact(to: plan.revision, at: nil)
+    showLine("compacted revision \(plan.revision)")
+    while !waiting.isEmpty {
+      let member = waiting.remove(at: waiting.firstIndex { $0.member != seen.leader?.member } ?? 0)
+      do throws(EtcdError) {
+        // Each member deletes the old revisions at its own pace. A second compaction waits for that.
+        try await compact(to: plan.revision, at: member.endpoint)
+        try await patiently { () async throws(EtcdError) in
+          _ = try await etcd.defragment(DefragmentRequest(), at: member.endpoint)
+        }
+        showLine("Finished defragmenting etcd member[\(member.endpoint)]")
+        console.flush()
+        seen = try await lookOnceWorking(plan.members)
+      } catch {
+        throw ShellError(
+          "stopped at \(member.name): \(error.message)", cause: error.cause,
+          remedy: "the history is compacted; see `status` and that member's log, then run `fix nospace` again")
+      }
+    }
+  }
+
+  private func compact(to revision: Int64, at endpoint: String?) async throws(EtcdError) {
+    do throws(EtcdError) {
+      try await patiently { () async throws(EtcdError) in
+        _ = try await etcd.call(RPCs.compact, .with { ($0.revision, $0.physical) = (revision, true) }, at: endpoint)
+      }
+    } catch {
+      guard error.isCompacted else { throw error }
+    }
+  }
+
+  private func patiently(_ call: () async throws(EtcdError) -> Void) async throws(EtcdError) {
+    try await CommandTimeout.$current.withValue(SpaceRepair.timeout) {
+      await outcome(of: call)
+    }.get()
+  }
+
+  /// Waits until all these members serve reads again, so that the next pause costs no quorum.
+  private func lookOnceWorking(_ members: [Probe]) async throws(EtcdError) -> Observation {
+    let deadline = ContinuousClock.now + .seconds(60)
+    while true {
+      let seen = await examiner.look(.routine)
+      guard let idle = members.compactMap(\.member).first(where: { seen.condition(of: $0) != .serving }) else {
+        try SpaceRepair.checkSafety(Diagnosis(seen))
+        return seen
+      }
+      if .now > deadline { throw EtcdError(.unavailable, "\(idle.title) has not served a read for a minute") }
+      guard (try? await Task.sleep(for: .milliseconds(200))) != nil else { throw .cancelled }
+    }
+  }
+
+  fileprivate func allowWrites() async throws {
+    // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
+    let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms.filter { $0.alarm == .nospace }
+    if !alarms.isEmpty { try await show(.alarm(try await etcd.disarm(alarms))) }
+    // This put never happens, but the members check their quota for it all the same.
+    let key = Data("health".utf8)
+    let trial = TxnRequest.with {
+      $0.compare = [.with { ($0.key, $0.target, $0.result, $0.version) = (key, .version, .less, 0) }]
+      $0.success = [.with { $0.requestPut = .with { $0.key = key } }]
+    }
+    do throws(EtcdError) {
+      _ = try await etcd.txn(trial)
+    } catch {
+      throw ShellError(
+        "writes still fail: \(error.message)", cause: error.cause,
+        remedy: error.message == EtcdError.noSpace.message ? SpaceRepair.keysRemedy(nil) : error.remedy)
+    }
+  }
+
+  /// Some members learn a moment later that the alarm is gone.
+  fileprivate func lookOnceDisarmed() async throws -> Observation {
+    for _ in 0..<20 {
+      let seen = await examiner.look()
+      if !seen.isRaised(.nospace) { return seen }
+      try await Task.sleep(for: .milliseconds(50))
+    }
+    throw ShellError("the alarm NOSPACE has returned", remedy: "`status` shows which member is still full")
+  }
+}
+
+extension Observation {
+  fileprivate var largestDatabase: Int64 { reached.compactMap(\.size).max() ?? 0 }
 }

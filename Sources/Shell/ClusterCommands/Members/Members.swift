@@ -1,3 +1,4 @@
+import Diagnosis
 import ShellCore
 import EtcdAPI
 import GoText
@@ -49,7 +50,8 @@ extension Command {
   ) { invocation in
     try invocation.checkFormat(for: .memberChange)
     let id = try await invocation.member(at: 0)
-    if invocation.asks, let loss = await ClusterReport.gather(from: invocation.etcd).loss(ofMember: id) {
+    if invocation.asks, let loss = await invocation.session.examiner(through: invocation.etcd).look().loss(ofMember: id)
+    {
       guard try await invocation.isConfirmed("\(loss). remove it?") else { return }
     }
     try await invocation.show(.memberRemove(id: id, try await invocation.etcd.memberRemove(.with { $0.id = id })))

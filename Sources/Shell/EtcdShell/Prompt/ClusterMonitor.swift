@@ -1,3 +1,4 @@
+import Diagnosis
 import Keyspace
 import ShellCore
 import EtcdAPI
@@ -17,6 +18,8 @@ struct ClusterMonitor: Sendable {
   /// Opens a new connection after this many polls, to test whether that still works. Only done with TLS, where a
   /// certificate may have expired.
   var looksPerConnection = 60
+  /// A page of metrics costs a member far more than the rest of a poll.
+  private static let looksPerMetrics = 30
 
   /// Runs until its task is cancelled.
   func run() async {
@@ -29,41 +32,34 @@ struct ClusterMonitor: Sendable {
 
   /// Notes the revision of embedded nodes.
   func noteRevision() async {
+    let etcd = session.etcd
     // A node of an embedded cluster may be paused.
-    noteRevision(in: await CommandTimeout.$current.withValue(pause) { await answers(of: session.etcd) })
+    let revisions = await CommandTimeout.$current.withValue(pause) {
+      await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0).header.revision }
+    }
+    noteNewest(of: revisions)
   }
 
-  private func noteRevision(in answers: [ClusterNotices.Answer]) {
-    let revisions = answers.compactMap { try? $0.status.get().header.revision }
-    if let newest = revisions.max() { session.noteRevision(newest) }
+  private func noteNewest(of revisions: [Int64?]) {
+    if let newest = revisions.compactMap(\.self).max() { session.noteRevision(newest) }
   }
 
   /// Polls the nodes until the session connects to others.
   private func look(after connection: Connection) async {
     guard let etcd = open(connection) else { return }
-    var notices = ClusterNotices()
-    var names: [UInt64: String] = [:]
+    let examiner = session.examiner(through: etcd)
+    var notices = Notices()
+    var last: Observation?
     var looks = 0
     if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
-      var look = ClusterNotices.Look(time: .now, answers: await answers(of: etcd))
-      let leaders = Set(look.answers.compactMap { try? $0.status.get().leader })
-      if !leaders.isSubset(of: names.keys), let members = try? await etcd.memberList(MemberListRequest()).members {
-        for member in members { names[member.id] = member.name.isEmpty ? nil : member.name }
-      }
-      look.names = names
+      let seen = await examiner.look(.routine, after: looks % Self.looksPerMetrics == 0 ? nil : last)
       if session.connection != connection { break }
-      report(notices.sentences(after: look))
-      noteRevision(in: look.answers)
-      // Recent releases give their status to root only, but every user may send an empty transaction.
-      if look.isDenied, let header = try? await etcd.txn(TxnRequest()).header, session.connection == connection {
-        session.noteRevision(header.revision)
-      }
-      show(await outage(of: etcd, after: look, notices))
-      looks += 1
-      if looks % looksPerConnection == 0, connection.usesTLS,
-        look.answers.contains(where: { (try? $0.status.get()) != nil })
-      {
+      report(notices.sentences(after: Diagnosis(seen)))
+      noteNewest(of: seen.reached.map(\.revision))
+      show(notices.outage)
+      (last, looks) = (seen, looks + 1)
+      if looks % looksPerConnection == 0, connection.usesTLS, !seen.reached.isEmpty {
         report(notices.sentences(afterNewConnection: await failureOfNewConnection(connection)))
       }
       try? await Task.sleep(for: pause)
@@ -83,26 +79,6 @@ struct ClusterMonitor: Sendable {
     connection.isDebugging = false
     connection.commandTimeout = .seconds(2)
     return try? session.open(connection).etcd
-  }
-
-  private func answers(of etcd: any Etcd) async -> [ClusterNotices.Answer] {
-    await askAll(etcd.endpoints) { endpoint in
-      var answer = ClusterNotices.Answer(endpoint: endpoint, status: .failure(.stopped))
-      do throws(EtcdError) {
-        answer.status = .success(try await etcd.status(StatusRequest(), at: endpoint))
-      } catch {
-        answer.status = .failure(error)
-      }
-      return answer
-    }
-  }
-
-  private func outage(of etcd: any Etcd, after look: ClusterNotices.Look, _ notices: ClusterNotices) async -> String? {
-    if look.isSilent { return "no answer" }
-    guard notices.isLeaderless else { return nil }
-    // The endpoints in use may be only a part of the cluster.
-    guard let voters = await ClusterReport.gather(from: etcd).voters else { return "no leader" }
-    return "no \(voters.up < voters.quorum ? "quorum" : "leader") \(voters.up)/\(voters.count)"
   }
 
   private func show(_ outage: String?) {

@@ -1,3 +1,4 @@
+import GoText
 import Keyspace
 import ShellCore
 import Essentials

@@ -1,3 +1,4 @@
+import Diagnosis
 import Keyspace
 import Essentials
 import EtcdAPI
@@ -19,9 +20,12 @@ extension Invocation {
       return error.explained(cause: "authentication is enabled, and this session has no user", remedy: "login root")
     }
     guard error.isSilence, !session.node.isEmbedded else { return error }
-    let report = await CommandTimeout.$current.withValue(.seconds(1)) { await ClusterReport.gather(from: etcd) }
-    guard let voters = report.voters, voters.up < voters.quorum else { return error }
-    return error.explained(cause: "no quorum: \(voters.shortage)", remedy: "start the others; `status` shows them")
+    let examiner = session.examiner(through: etcd)
+    let seen = await CommandTimeout.$current.withValue(.seconds(1)) { await examiner.look(.load) }
+    guard let voters = seen.voters, voters.areTooFew else { return error }
+    return error.explained(
+      cause: "no quorum: \(voters.shortage)",
+      remedy: "start the others; `status` shows them, and what to do if they are gone for good")
   }
 
   private func explained(compaction error: EtcdError) async -> EtcdError {

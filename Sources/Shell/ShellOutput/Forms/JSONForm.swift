@@ -36,6 +36,7 @@ struct JSONForm {
           $0.nonzero("hash_revision", entry.hash.hashRevision)
         }
       }
+    case .records(let records) where records.isSingle: out.json { $0.fields(records.rows[0], of: records) }
     case .records(let records): out.json(records.rows) { row, json in json.fields(row, of: records) }
     default: out.json { fields(of: output, to: &$0) }
     }

@@ -1,0 +1,91 @@
+import EtcdAPI
+import Keyspace
+
+/// What one address has answered, or why it hasn't.
+package struct Probe: Sendable {
+  /// A linearizable read, which a member can answer only together with a leader and a quorum.
+  struct Read: Sendable {
+    var took: Duration
+    /// Nil if the user may not learn it.
+    var revision: Int64?
+  }
+
+  package var endpoint: String
+  /// False for an address from the member list.
+  package var isGiven = true
+  /// The member that answered, or that should have.
+  package var member: Member?
+  /// The IDs of whoever answered.
+  var header: ResponseHeader?
+  package var status: StatusResponse?
+  /// Why there is no status.
+  package var failure: EtcdError?
+  /// The member list as it is known here. Only given endpoints are asked.
+  var members: [Member] = []
+  /// Nil if none was tried.
+  var read: Result<Read, EtcdError>?
+  /// The newest revision that any member had returned before the read began.
+  var revisionSeenBefore: Int64 = 0
+  package var metrics: MetricsPage?
+  package var metricsFailure: EtcdError?
+  package var time = ContinuousClock.now
+
+  package var name: String { member?.title ?? endpoint }
+  /// `node-a at http://10.0.0.1:2379`
+  var place: String { name == endpoint ? name : "\(name) at \(endpoint)" }
+  var id: UInt64? { header?.memberID ?? metrics?.memberID }
+  var lastRead: Read? { try? read?.get() }
+
+  // Recent releases show their status only to root, but their metrics to everyone.
+
+  package var isLearner: Bool { status?.isLearner ?? member?.isLearner ?? false }
+  package var isLeader: Bool? {
+    status.map { $0.leader == $0.header.memberID } ?? metrics?[.isLeader].map { $0 == 1 }
+  }
+  package var term: UInt64? { status?.raftTerm ?? header?.raftTerm }
+  package var revision: Int64? { lastRead?.revision ?? status?.header.revision }
+  package var version: String? { status?.version ?? metrics?.version }
+  package var size: Int64? { status?.dbSize ?? number(.size) }
+  package var sizeInUse: Int64? { status?.dbSizeInUse ?? number(.sizeInUse) }
+  /// Before etcd 3.6, only the metrics have it.
+  package var quota: Int64? { [status?.dbSizeQuota, number(.quota)].compactMap(\.self).first { $0 > 0 } }
+  /// The share of the quota that the database takes.
+  package var fullness: Double? { size.flatMap { size in quota.map { Double(size) / Double($0) } } }
+
+  var lacksLeader: Bool {
+    if lastRead != nil { return false }
+    return status?.errors.contains(EtcdError.noLeader.message) ?? (metrics?[.hasLeader] == 0)
+  }
+
+  package func number(_ metric: Metric) -> Int64? { metrics?[metric].map(Int64.init(figure:)) }
+
+  /// True if the member itself advertises this address.
+  var isAdvertised: Bool { member?.hasAddress(endpoint) ?? false }
+}
+
+extension Member {
+  /// The name, or the ID of a member that hasn't told its name yet.
+  package var title: String { name.isEmpty ? memberText(id) : name }
+
+  /// An embedded cluster's endpoints are its members' names.
+  func hasAddress(_ endpoint: String) -> Bool {
+    let address = ClusterIdentity.address(endpoint)
+    return name == address || clientUrls.contains { ClusterIdentity.address($0) == address }
+  }
+}
+
+extension EtcdError {
+  /// `connection refused`, and not `cannot reach etcd`.
+  package var reason: String { cause ?? message }
+
+  /// etcd refuses some calls with other codes than gRPC's own for it.
+  package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
+
+  var shortReason: String { isDenial ? "not permitted to this user" : reason }
+
+  /// True if etcd has answered, but won't deal with this client.
+  var isRefusedAccess: Bool {
+    isDenial || code == .unauthenticated
+      || [Self.authFailed, .notSupportedForLearner].contains { $0.message == message }
+  }
+}

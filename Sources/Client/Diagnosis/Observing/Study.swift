@@ -1,0 +1,48 @@
+import Essentials
+import EtcdAPI
+
+/// What was seen over some seconds, and what is too costly for a quick look. Members are known by their IDs.
+struct Study: Sendable {
+  struct Leadership: Sendable, Equatable {
+    var member: UInt64
+    var term: UInt64
+  }
+
+  struct Leases: Sendable {
+    var count: Int
+    var sampled = 0
+    /// Of those that were sampled.
+    var withoutKeys = 0
+  }
+
+  /// The key with the most changes in the newest revisions.
+  struct Churn: Sendable {
+    var key: Data
+    var changes: Int
+    var allChanges: Int
+  }
+
+  struct Hashes: Sendable {
+    var revision: Int64
+    var byMember: [UInt64: UInt32]
+  }
+
+  var seconds: Double
+  /// The probes at its beginning.
+  var start: [Probe] = []
+  /// The shortest time that a read has waited for other members. A busy machine only makes some reads slower.
+  var readWaits: [UInt64: Duration] = [:]
+  /// The leaders, in order.
+  var leaders: [Leadership] = []
+  var hashes: Hashes?
+  var leases: Leases?
+  var churn: Churn?
+  var omissions: [Omission] = []
+
+  func start(of probe: Probe) -> Probe? { start.first { $0.id == probe.id } }
+
+  /// The growth of a member's metrics; nil without them, or after a restart.
+  func growth(of probe: Probe) -> MetricsPage? {
+    start(of: probe)?.metrics.flatMap { probe.metrics?.growth(since: $0) }
+  }
+}

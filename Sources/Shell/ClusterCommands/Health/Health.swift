@@ -1,0 +1,55 @@
+import Diagnosis
+import GoText
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let health = Command(
+    "health", group: .health, summary: "Watches the cluster for a few seconds, and names the cause of any trouble",
+    parameters: [Parameter("duration", .duration, optional: true)], flags: [MetricsURLs.flag],
+    details: """
+      Checks what `status` does, and over five seconds or the duration given: disks, links, elections, failing and slow
+      requests, growth, history, leases, watchers, hashes, certificates, learners and versions. Causes come first, each
+      with its remedy; then what could not be checked. `help incidents` lists the findings and their limits.
+
+      Changes no key. The exit status is that of a monitoring plugin: 0 healthy, 1 warnings or degraded, 2 unhealthy,
+      3 unknown. -w json prints one object with the verdict, the findings and the members.
+      """,
+    examples: ["health 0.1s"]
+  ) { invocation in
+    try invocation.checkFormat(for: .records)
+    let duration = invocation.words.isEmpty ? .seconds(5) : invocation.duration(at: 0)
+    if invocation.isForPerson, duration > .seconds(1) {
+      invocation.console.writeErrorLine("watching for \(GoValue.text(duration))")
+    }
+    let diagnosis = Diagnosis(try await invocation.examiner.study(for: duration))
+    switch invocation.format {
+    case .simple: try invocation.showReport(diagnosis)
+    case .table: try invocation.show(Records(diagnosis.findings))
+    default: try invocation.show(diagnosis.record)
+    }
+    if diagnosis.monitorStatus != 0 { throw ExitAfterReport(status: diagnosis.monitorStatus) }
+  }
+}
+
+extension Diagnosis {
+  /// As Nagios, and the monitors that follow it, read an exit status.
+  fileprivate var monitorStatus: Int32 {
+    switch severity {
+    case .note: 0
+    case .warning, .degraded: 1
+    case .unhealthy: 2
+    case .unknown: 3
+    }
+  }
+
+  fileprivate var record: Records {
+    Records(
+      single: [
+        "verdict": .text(verdict.rawValue), "spare members": spareMembers.map { .count($0) } ?? .nothing,
+        "findings": .records(Records(findings)), "not checked": .records(Records(omissions)),
+        "members": .records(members(isForProgram: true)),
+      ])
+  }
+}

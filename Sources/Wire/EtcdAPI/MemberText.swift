@@ -1,0 +1,2 @@
+/// `%x`: a member ID as etcdctl prints it in lists.
+public func memberText(_ id: UInt64) -> String { String(id, radix: 16) }

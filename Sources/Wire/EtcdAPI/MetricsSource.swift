@@ -1,0 +1,5 @@
+/// An ``Etcd`` whose members have metrics.
+public protocol MetricsSource: Sendable {
+  /// A member's `/metrics`, in Prometheus's text format.
+  func metrics(at endpoint: String) async throws(EtcdError) -> String
+}

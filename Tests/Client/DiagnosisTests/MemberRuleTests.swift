@@ -1,0 +1,192 @@
+import EtcdAPI
+import Foundation
+import Testing
+
+@testable import Diagnosis
+
+@Suite("The diagnosis of members")
+struct MemberRuleTests {
+  private let linked = "etcd_network_active_peers{Local=\"a\",Remote=\"c\"} 1"
+
+  @Test("A sound cluster has no findings, and can spare a member")
+  func sound() {
+    #expect(Scene().diagnosis.text == "cluster is healthy")
+    #expect(Scene().diagnosis.spareMembers == 1)
+    #expect(Scene().with { $0.grow() }.diagnosis.text == "cluster is healthy")
+  }
+
+  @Test("One member down is degraded; two are unhealthy, and so are all")
+  func down() {
+    var scene = Scene()
+    scene.silence("c")
+    #expect(
+      scene.diagnosis.text == """
+        cluster is degraded
+          c at c:2379 does not answer: connection refused
+            remedy: start it; if it is lost for good, replace it: see `help incidents`
+        """)
+    #expect(scene.diagnosis.spareMembers == 0)
+    scene.silence("a")
+    scene.cutOff("b")
+    #expect(scene.findings == ["no-quorum", "member-down a", "member-down c"])
+    #expect(scene.diagnosis.text.contains("start 1 more: 1 of 3 members answers, and 2 are needed"))
+    scene.silence("b")
+    #expect(scene.diagnosis.verdict == .unhealthy)
+  }
+
+  @Test("Its peers tell whether a member is down or only not reachable from here")
+  func unreachable() {
+    var scene = Scene()
+    scene.silence("c", isGiven: false)
+    #expect(scene.findings == ["member-down c"])
+    scene["a"].metrics = Scene.page("a", linked)
+    #expect(
+      scene.diagnosis.text
+        == "cluster is healthy\n  not checked: c: not reachable from here, but connected to the cluster")
+    #expect(scene.with { $0["c"].failure?.code = .deadlineExceeded }.findings == ["member-down c"])
+    #expect(scene.with { $0["c"].isGiven = true }.findings == ["member-down c"])
+  }
+
+  @Test("Without metrics, and with no advertised address that works, the health is unknown")
+  func unknown() {
+    var scene = Scene()
+    for name in ["b", "c"] { scene.silence(name, isGiven: false) }
+    scene["a"].metrics = nil
+    #expect(scene.diagnosis.verdict == .degraded)
+    scene["a"].endpoint = "localhost:9"
+    #expect(scene.diagnosis.verdict == .unknown && scene.diagnosis.spareMembers == nil)
+  }
+
+  @Test("Behind a forwarded port, a member without a leader is no witness that the others are down")
+  func cutOffWitness() {
+    var scene = Scene()
+    for name in ["b", "c"] { scene.silence(name, isGiven: false) }
+    scene.cutOff("a")
+    #expect(scene.findings.first == "no-quorum")
+    scene["a"].endpoint = "localhost:9"
+    #expect(scene.findings == ["no-leader", "member-unknown b", "member-unknown c"])
+  }
+
+  @Test("A member is not offered for removal if only its address leads to another cluster", arguments: [true, false])
+  func foreignAddress(isGiven: Bool) {
+    var scene = Scene()
+    scene["c"].isGiven = isGiven
+    scene["c"].header?.clusterID = 2
+    #expect(scene.commands.first == "member remove c")
+    scene["a"].metrics = Scene.page("a", linked)
+    #expect(scene.commands == [] && scene.findings == (isGiven ? ["foreign-cluster c"] : []))
+  }
+
+  @Test("An address that leads to another member doesn't answer for its own")
+  func misdirected() {
+    var scene = Scene()
+    scene["c"].isGiven = false
+    scene["c"].header = scene["a"].header
+    #expect(scene.diagnosis.findings.map(\.text) == ["c at c:2379 does not answer: its address leads to a"])
+  }
+
+  @Test("The address of a removed member doesn't make a cluster unhealthy")
+  func removed() {
+    var scene = Scene()
+    scene.silence("c")
+    scene["c"].member = nil
+    scene.members.removeLast()
+    #expect(scene.findings == ["stale-endpoint c:2379"] && scene.diagnosis.verdict == .healthy)
+  }
+
+  @Test("A refusal is not a failure")
+  func refusal() {
+    var scene = Scene()
+    scene.silence("c")
+    scene["c"].failure = .userEmpty
+    #expect(scene.findings == ["not-permitted c"] && scene.diagnosis.verdict == .unknown)
+  }
+
+  @Test("A member without a leader, or whose reads hang, doesn't count for the quorum")
+  func cutOff() {
+    let cutOff = Scene().with { $0.cutOff("c") }
+    let stalled = Scene().with { $0["c"].read = .failure(.timeout) }
+    #expect(cutOff.findings == ["member-cut-off c"] && stalled.findings == ["member-stalled c"])
+    for scene in [cutOff, stalled] {
+      #expect(
+        scene.observation.loss(ofMember: 0xb)
+          == "b is up and healthy; 2 of 2 members must then be up for writes, and only 1 would be")
+    }
+    #expect(
+      cutOff.observation.loss(ofMember: 0xc)
+        == "c is up, but knows no leader; 2 of 2 members must then be up for writes")
+    #expect(cutOff.observation.loss(ofMember: 1) == nil)
+  }
+
+  @Test("The cluster is the one that most endpoints belong to, also if the first is another")
+  func foreign() {
+    var probes = Scene().probes
+    for index in probes.indices { (probes[index].members, probes[index].member) = (Scene().members, nil) }
+    (probes[0].header!.clusterID, probes[0].members) = (2, [Scene.member("a")])
+    let findings = Diagnosis(Observation(given: probes)).findings
+    #expect(findings.map(\.code) == [.foreignCluster] && findings.first?.member == "a")
+  }
+
+  @Test("Two leaders that both serve reads are a split")
+  func twoLeaders() { #expect(Scene().with { $0["c"].status?.leader = 0xc }.findings == ["two-leaders"]) }
+
+  @Test("A revision below one seen before is differing data; only a majority says whose")
+  func revisions() {
+    func scene(_ revisions: [Int64], before: Int64) -> Scene {
+      Scene().with { scene in
+        for (index, revision) in revisions.enumerated() {
+          scene.probes[index].read = .success(.init(took: .zero, revision: revision))
+          scene.probes[index].revisionSeenBefore = before
+        }
+      }
+    }
+    #expect(scene([52, 55, 53], before: 52).findings == [])
+    #expect(scene([52, 53, 2], before: 52).commands == ["member remove c", "member add c --peer-urls http://c:2380"])
+    #expect(scene([4, 6, 4], before: 6).findings == ["data-differs b"])
+    for scene in [scene([4, 5, 6], before: 6), scene([4, 6, 4], before: 6).with { $0.silence("c") }] {
+      #expect(scene.findings.first == "data-differs" && scene.commands == [])
+    }
+  }
+
+  @Test("A hash that differs from the majority names its member")
+  func hashes() {
+    var scene = Scene().with { $0.grow() }
+    scene.study?.hashes = .init(revision: 50, byMember: [0xa: 1, 0xb: 2, 0xc: 1])
+    #expect(scene.findings == ["data-differs b"])
+  }
+
+  @Test("An embedded cluster without a quorum is unhealthy, even while its members name a leader")
+  func lab() {
+    var seen = Scene().observation
+    seen.labQuorum = LabQuorum(voterCount: 3, reachableCount: 1)
+    #expect(Diagnosis(seen).findings.map(\.code) == [.noQuorum])
+  }
+
+  @Test("A learner is offered for promotion only if that makes the voters odd")
+  func learners() {
+    var scene = Scene().with { $0.grow() }
+    scene.members[2].isLearner = true
+    #expect(scene.findings == ["idle-learner c"] && scene.commands == ["member promote c"])
+    scene.members.removeLast()
+    scene.probes.removeLast()
+    #expect(scene.findings == ["even-voters"])
+  }
+
+  @Test(
+    "Releases with known data faults are named",
+    arguments: [("3.4.21", true), ("3.4.22", false), ("3.5.5", true), ("3.5.10", false), ("3.6.0", false)])
+  func releases(version: String, isFaulty: Bool) {
+    var scene = Scene().with { $0.grow() }
+    scene["b"].status?.version = version
+    #expect(scene.findings.contains("faulty-release b") == isFaulty)
+    #expect(scene.diagnosis.findings.contains { $0.code == .mixedVersions })
+  }
+
+  @Test("An expired certificate stands before the member that it keeps away")
+  func certificates() {
+    var scene = Scene()
+    scene.silence("c")
+    scene.certificates = [-1, 5, 60].map { Certificate(use: .peer, member: "c", subject: "c", end: .now + $0 * 86400) }
+    #expect(scene.findings == ["certificate-expired c", "member-down c", "certificate-ending c"])
+  }
+}

@@ -1,0 +1,95 @@
+import EtcdAPI
+import Testing
+
+@testable import Diagnosis
+
+@Suite("Notices about a cluster")
+struct NoticesTests {
+  private let sound = Scene()
+  private let leaderless = Scene().with { for name in ["a", "b", "c"] { $0.cutOff(name) } }
+
+  /// The notices after each look, and the prompt's outage after the last. Looks are a second apart.
+  private func told(_ scenes: Scene...) -> (sentences: [[String]], outage: String?) {
+    var notices = Notices()
+    let start = ContinuousClock.now
+    let sentences = scenes.enumerated().map { second, scene in
+      var scene = scene
+      for index in scene.probes.indices { scene.probes[index].time = start + .seconds(second) }
+      return notices.sentences(after: scene.diagnosis)
+    }
+    return (sentences, notices.outage)
+  }
+
+  @Test("A member gives one notice when it goes and one when it returns, also if no endpoint names it")
+  func restart() {
+    let down = sound.with { $0.silence("c", isGiven: false) }
+    #expect(
+      told(sound, sound, down, down, sound).sentences
+        == [[], [], ["c:2379 does not answer: connection refused"], [], ["c:2379 answers again after 2 s"]])
+  }
+
+  @Test("Of members that disagree about the leader, the one with the newest term is right")
+  func newLeader() {
+    let changing = sound.with { $0["b"].status?.raftTerm = 3 }.with { $0["b"].status?.leader = 0xc }
+    #expect(
+      told(sound, changing, sound.with { $0.elect("c", term: 3) }, sound.with { $0.elect("c", term: 4) }).sentences
+        == [[], ["c is the new leader, replacing a (term 3)"], [], ["c was elected again (term 4)"]])
+  }
+
+  @Test("A lost quorum is reported, but not a short election")
+  func quorum() {
+    #expect(
+      told(sound, leaderless, sound, leaderless, leaderless, leaderless, sound).sentences == [
+        [], [], [], [], ["there is no leader: writes wait until more than half of the members are up"], [],
+        ["a is the leader: writes continue (term 2)"],
+      ])
+    #expect(told(leaderless, leaderless).outage == "no leader 3/3")
+    let alone = leaderless.with { $0.silence("a") }.with { $0.silence("b") }
+    #expect(told(alone, alone).outage == "no quorum 1/3")
+    #expect(told(alone.with { $0.silence("c") }).outage == "no answer")
+  }
+
+  @Test("A follower that is cut off is named, and the prompt still has a leader", arguments: ["b", "c"])
+  func cutOff(name: String) {
+    let scene = sound.with { $0.cutOff(name) }.with { $0.probes.reverse() }
+    #expect(told(scene, scene, scene).outage == nil)
+    let sentences = told(scene, scene, scene, sound).sentences
+    #expect(sentences.map(\.count) == [0, 1, 0, 1] && sentences.last == ["\(name) is no longer cut off"])
+  }
+
+  @Test("A database is reported when it is nearly full, when it is full, and when there is room again")
+  func space() {
+    let nearly = sound.with { $0["a"].status?.dbSize = 900 }
+    let full = nearly.with { $0.alarms = [.with { $0.alarm = .nospace }] }
+    #expect(
+      told(nearly, full, full, sound).sentences == [
+        ["the database of a has reached 90% of its quota: see `fix nospace`"],
+        ["a database is full (alarm NOSPACE), so nothing can be written: see `fix nospace`"], [],
+        ["the alarm NOSPACE is cleared: writes are accepted again"],
+      ])
+  }
+
+  @Test("A member that refuses the request counts as up")
+  func refused() {
+    let scene = sound.with { scene in
+      for name in ["a", "b", "c"] {
+        scene.silence(name)
+        scene[name].failure = .userEmpty
+      }
+    }
+    #expect(told(sound, scene, scene) == ([[], [], []], nil))
+  }
+
+  @Test("An expired certificate is reported while the connection still works")
+  func certificate() {
+    var notices = Notices()
+    let expired = EtcdError(.unavailable, "cannot reach etcd", cause: "it expired", remedy: "renew it")
+    #expect(notices.sentences(afterNewConnection: nil) == [])
+    #expect(
+      notices.sentences(afterNewConnection: expired) == [
+        "new connections fail, although this one still works: it expired\n  remedy: renew it"
+      ])
+    #expect(notices.sentences(afterNewConnection: expired) == [])
+    #expect(notices.sentences(afterNewConnection: nil) == ["new connections are possible again"])
+  }
+}

@@ -1,0 +1,89 @@
+import EtcdAPI
+import Foundation
+
+@testable import Diagnosis
+
+/// A sound cluster of the members a, b and c, led by a, which a test then spoils.
+struct Scene {
+  var probes = ["a", "b", "c"].map(Scene.probe)
+  var alarms: [AlarmMember] = []
+  var certificates: [Certificate] = []
+  var study: Study?
+  var members = ["a", "b", "c"].map(Scene.member)
+
+  static func id(_ name: String) -> UInt64 { UInt64(name, radix: 16)! }
+
+  static func member(_ name: String) -> Member {
+    .with { ($0.id, $0.name, $0.clientUrls, $0.peerUrls) = (id(name), name, ["\(name):2379"], ["http://\(name):2380"]) }
+  }
+
+  static func probe(_ name: String) -> Probe {
+    let status = StatusResponse.with {
+      ($0.header.clusterID, $0.header.memberID, $0.header.revision) = (1, id(name), 50)
+      ($0.leader, $0.raftTerm, $0.version, $0.dbSize, $0.dbSizeQuota) = (id("a"), 2, "3.5.30", 100, 1000)
+    }
+    return Probe(
+      endpoint: "\(name):2379", member: member(name), header: status.header, status: status,
+      read: .success(.init(took: .milliseconds(1), revision: 50)), metrics: page(name, ""))
+  }
+
+  static func page(_ name: String, _ lines: String) -> MetricsPage {
+    MetricsPage("etcd_server_id{server_id=\"\(name)\"} 1\n\(lines)")
+  }
+
+  subscript(name: String) -> Probe {
+    get { probes.first { $0.endpoint == "\(name):2379" }! }
+    set { probes[probes.firstIndex { $0.endpoint == "\(name):2379" }!] = newValue }
+  }
+
+  func with(_ change: (inout Scene) -> Void) -> Scene {
+    var scene = self
+    change(&scene)
+    return scene
+  }
+
+  mutating func silence(_ name: String, isGiven: Bool = true) {
+    self[name] = Probe(
+      endpoint: "\(name):2379", isGiven: isGiven, member: Self.member(name),
+      failure: EtcdError(.unavailable, "cannot reach etcd", cause: "connection refused"))
+  }
+
+  mutating func cutOff(_ name: String) {
+    self[name].status?.leader = 0
+    self[name].status?.errors = [EtcdError.noLeader.message]
+    self[name].read = nil
+  }
+
+  mutating func elect(_ leader: String, term: UInt64) {
+    for index in probes.indices {
+      probes[index].status?.leader = Self.id(leader)
+      probes[index].status?.raftTerm = term
+    }
+  }
+
+  /// Begins a study of five seconds, in which the member's metrics grow by these lines.
+  mutating func grow(_ name: String = "a", _ lines: String = "") {
+    if study == nil { study = Study(seconds: 5, start: probes) }
+    self[name].metrics = Self.page(name, lines)
+  }
+
+  var observation: Observation {
+    Observation(
+      probes: probes, members: members, clusterID: 1, alarms: alarms, certificates: certificates, study: study)
+  }
+
+  var diagnosis: Diagnosis { Diagnosis(observation) }
+
+  /// `member-down c`
+  var findings: [String] { diagnosis.findings.map { $0.code.rawValue + ($0.member.map { " \($0)" } ?? "") } }
+  var commands: [String] { diagnosis.findings.flatMap(\.commands) }
+}
+
+/// The lines of one of etcd's histograms.
+func histogram(_ metric: Metric, _ seconds: [Double]) -> String {
+  let buckets = (0..<14).map { 0.001 * Double(1 << $0) }.map { bound in
+    "\(metric.rawValue)_bucket{le=\"\(bound)\"} \(seconds.count { $0 <= bound })\n"
+  }
+  return buckets.joined()
+    + "\(metric.rawValue)_sum \(seconds.reduce(0, +))\n\(metric.rawValue)_count \(seconds.count)\n"
+}

@@ -1,0 +1,92 @@
+import EtcdAPI
+import Foundation
+import Testing
+
+@testable import Diagnosis
+
+@Suite("The diagnosis of space, and the plan that makes room")
+struct SpaceRuleTests {
+  private let full = Scene().with { scene in
+    for index in scene.probes.indices { scene.probes[index].status?.dbSize = 1000 }
+    scene.alarms = [AlarmMember(text: "memberID:10 alarm:NOSPACE ")!]
+  }
+
+  private func refusal(_ scene: Scene, contents: Contents? = nil) -> String? {
+    var seen = scene.observation
+    seen.contents = contents
+    return #expect(throws: EtcdError.self) { try SpaceRepair(Diagnosis(seen)) }?.description
+  }
+
+  @Test("The quota is a warning from 80%, and a fault from 95%")
+  func quota() {
+    func scene(_ size: Int64) -> Scene { Scene().with { $0["b"].status?.dbSize = size } }
+    #expect(scene(790).findings == [])
+    #expect(
+      scene(900).diagnosis.text == """
+        cluster is healthy
+          warning: the database of b has reached 90% of its quota
+            remedy: fix nospace
+        """)
+    #expect(scene(970).diagnosis.verdict == .degraded)
+    #expect(full.findings == ["nospace-alarm a"] && full.commands == ["fix nospace"])
+  }
+
+  @Test("A database that is half full and grows is told when it will be full")
+  func forecast() {
+    var scene = Scene()
+    scene["b"].status?.dbSize = 590
+    scene.grow()
+    scene["b"].status?.dbSize = 600
+    #expect(
+      scene.diagnosis.findings.first?.text.hasSuffix("60% of its quota, and at this rate is full in 3 minutes") == true)
+  }
+
+  @Test("History that is never compacted is named, and a tenth of it is kept")
+  func history() {
+    func scene(compacted: Int, keys: Int) -> Scene {
+      Scene().with { scene in
+        scene["a"].status?.dbSizeInUse = 121_000_000
+        scene.grow("a", "etcd_debugging_mvcc_compact_revision \(compacted)\netcd_debugging_mvcc_keys_total \(keys)")
+      }
+    }
+    #expect(scene(compacted: -1, keys: 2).commands.first == "compaction 45 --physical --command-timeout 10m")
+    #expect(scene(compacted: 3, keys: 2).findings == [] && scene(compacted: -1, keys: 40).findings == [])
+  }
+
+  @Test("Many leases leak only if they have no keys, and many watchers if one member has them")
+  func leaks() {
+    var scene = Scene().with { $0.grow() }
+    scene.study?.leases = .init(count: 10_000, sampled: 20, withoutKeys: 3)
+    #expect(scene.findings == [])
+    scene.study?.leases?.withoutKeys = 19
+    #expect(scene.findings == ["lease-leak"])
+
+    scene = Scene()
+    for name in ["a", "b"] { scene[name].metrics = Scene.page(name, "etcd_debugging_mvcc_watcher_total 8000") }
+    #expect(scene.with { $0.study = Study(seconds: 5, start: $0.probes) }.diagnosis.severity == .note)
+    scene["a"].metrics = Scene.page("a", "etcd_debugging_mvcc_watcher_total 10")
+    scene.study = Study(seconds: 5, start: scene.probes)
+    #expect(scene.findings == ["watcher-leak b"] && scene.diagnosis.severity == .warning)
+  }
+
+  @Test("The plan takes the leader last, and leaves out a member that is down")
+  func plan() throws {
+    #expect(try SpaceRepair(full.diagnosis).members.map(\.name) == ["b", "c", "a"])
+    let plan = try SpaceRepair(full.with { $0.silence("b") }.diagnosis)
+    #expect(plan.members.map(\.name) == ["c", "a"] && plan.warnings.first?.hasPrefix("b is left out") == true)
+  }
+
+  @Test("There is no plan that would lose the history in vain")
+  func refusals() {
+    let hidden = full.with { scene in
+      scene.silence("c", isGiven: false)
+      scene["a"].metrics = Scene.page("a", "etcd_network_active_peers{Remote=\"c\"} 1")
+    }
+    #expect(refusal(hidden)?.contains("c can't be reached from here") == true)
+    #expect(refusal(full.with { $0["c"].status?.isLearner = true })?.contains("member promote c") == true)
+    #expect(refusal(full.with { $0.alarms.append(.with { $0.alarm = .corrupt }) })?.contains("CORRUPT") == true)
+    #expect(refusal(full.with { $0["c"].status?.leader = 0xc })?.contains("split") == true)
+    let contents = Contents(bytes: 990, directories: [Data("/events/".utf8): 990])
+    #expect(refusal(full, contents: contents)?.contains("/events/ 990 B") == true)
+  }
+}

@@ -1,0 +1,38 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Stages incidents on real processes, with `incidents.py`. With ETCH_INCIDENTS=all in the environment, all of them run,
+/// also on etch's own members, and so do the 216 runs on sound clusters. That takes about half an hour.
+@Suite(.serialized, .timeLimit(.minutes(60)), .needsProgram("python3"), .needsOpenSSL) struct IncidentTests {
+  private static let runsAll = ProcessInfo.processInfo.environment["ETCH_INCIDENTS"] == "all"
+  /// These wait for conditions, and judge no times.
+  private static let quick = [
+    "nospace", "nospace-with-a-member-down", "nospace-with-a-learner", "nospace-of-live-keys", "one-endpoint-given",
+    "member-down-behind-a-forwarded-port", "member-cut-off", "two-clusters", "diverged-data", "quorum-lost-for-good",
+    "peer-certificate-expired", "certificates-end-soon",
+  ]
+
+  private func run(_ script: String, on release: RealEtcd.Release, _ arguments: [String]) async throws {
+    let etcd = RealEtcd.program("etcd", release)
+    try Peers.need(etcd != nil, orElse: "\(release) is not installed")
+    let path = URL(filePath: #filePath).deletingLastPathComponent().appending(path: script).path
+    let output = try await Program.run(
+      "python3", ["-B", path, "--etch", Program.etch, "--etcd", etcd!] + arguments, timeout: .seconds(3000))
+    #expect(output.status == 0, "\(output)")
+  }
+
+  @Test("The cause and the member are named, and the remedy works", .needsEtcd35, arguments: quick)
+  func incident(name: String) async throws {
+    try await run("incidents.py", on: RealEtcd.newest, ["--seed", "\(TestSeed.make())", name])
+  }
+
+  @Test("So it is for all incidents", .enabled(if: runsAll), arguments: [RealEtcd.Release.newest, .etch])
+  func allIncidents(release: RealEtcd.Release) async throws {
+    let old = try #require(RealEtcd.program("etcd", .v35))
+    try await run("incidents.py", on: release, ["--seed", "\(TestSeed.make())", "--old-etcd", old])
+  }
+
+  @Test("A sound cluster raises no alarm", .enabled(if: runsAll), arguments: [RealEtcd.Release.v34, .newest, .etch])
+  func sound(release: RealEtcd.Release) async throws { try await run("sound.py", on: release, []) }
+}

@@ -1,0 +1,583 @@
+#!/usr/bin/env python3
+"""Stages incidents on real processes. Each checks that the cause and the member are named, runs the remedy as it is
+printed, does by hand what no command can, and checks that the finding is gone and writes work.
+
+    incidents.py --etch PATH --etcd PATH [--seed N] [--show] [INCIDENT…]
+"""
+
+import argparse
+import random
+import re
+import signal
+import sys
+import time
+import traceback
+from subprocess import DEVNULL
+
+from stage import OF_THE_MACHINE, Cluster, Relay, background, free_port, spawn, until
+
+INCIDENTS = {}
+QUOTA = ["--quota-backend-bytes", 2_000_000]
+
+
+def incident(function):
+    INCIDENTS[function.__name__.replace("_", "-")] = function
+
+
+def start(**options):
+    global cluster
+    cluster = Cluster(given.etch, [given.etcd], **options)
+    return cluster.start()
+
+
+def follower():
+    leader = cluster.leader()
+    return chance.choice([member for member in cluster.members if member is not leader])
+
+
+def others(member):
+    return [other for other in cluster.members if other is not member]
+
+
+def expect(command, code, member=None, verdict=None, text="", after=()):
+    """Returns the finding. No fault stands before it but those named."""
+    def attempt():
+        report = cluster.report(command)
+        for finding in report["findings"]:
+            if finding["code"] == code and (member is None or finding.get("member") == getattr(member, "name", member)):
+                assert text in finding["text"] + finding.get("remedy", ""), report
+                assert verdict is None or report["verdict"] == verdict or is_disturbed(report, code), report
+                assert finding["severity"] in ("note", "warning") or report["status"] != 0, report
+                return finding
+            assert finding["severity"] in ("note", "warning") or finding["code"] in {code, *after, *OF_THE_MACHINE}, report
+        raise AssertionError(report)
+
+    finding = until(attempt)
+    if given.show:
+        print(cluster.etch(*command.split()).stdout)
+    return finding
+
+
+def is_disturbed(report, code):
+    return any(finding["code"] in OF_THE_MACHINE - {code} for finding in report["findings"])
+
+
+def follow(finding):
+    assert finding["commands"], finding
+    # etcd refuses some changes until all members have been connected for five seconds.
+    return [until(lambda: cluster.run("-c", line)) for line in finding["commands"]]
+
+
+def is_mended(code, command="status"):
+    def attempt():
+        report = cluster.report(command)
+        assert not any(found["code"] == code and found["severity"] != "note" for found in report["findings"]), report
+        assert report["verdict"] == "healthy" or is_disturbed(report, code), report
+        cluster.run("put", "mended", "yes")
+
+    until(attempt)
+
+
+def rejoin(member, printed):
+    member.discard()
+    settings = dict(line.replace('"', "").split("=", 1) for line in printed.splitlines() if line.startswith("ETCD_"))
+    member.start("--initial-cluster", settings["ETCD_INITIAL_CLUSTER"], "--initial-cluster-state", "existing")
+    member.await_service()
+
+
+def fill(key=lambda number: "/history", share=None):
+    """Writes until the alarm, or until a share of the quota is reached."""
+    member, number = cluster.members[0], 0
+    while True:
+        number += 1
+        try:
+            member.put(key(number), "x" * 20_000)
+        except AssertionError as refusal:
+            if "space exceeded" in str(refusal):
+                return
+        if share and number > 40:
+            # The size follows the writes by up to a tenth of a second.
+            time.sleep(0.12)
+            if int(member.status()["dbSize"]) > share * QUOTA[1]:
+                return
+
+
+def repeat(count, work, member):
+    def run():
+        connection = member.connect(60)
+        for _ in range(count // 10):
+            work(connection)
+
+    for thread in [background(run) for _ in range(10)]:
+        thread.join()
+
+
+def write_history():
+    member = cluster.members[0]
+    repeat(1200, lambda connection: member.put("/app/state", "x" * 100_000, connection), member)
+
+
+# MARK: Space
+
+@incident
+def nospace():
+    start(flags=QUOTA)
+    cluster.endpoints = [chance.choice(cluster.members).url]
+    fill()
+    leader = cluster.leader()
+    printed = follow(expect("status", "nospace-alarm", verdict="unhealthy"))[0]
+    finished = [line for line in printed.splitlines() if line.startswith("Finished")]
+    assert len(finished) == 3 and (leader.url in finished[-1] or cluster.leader() is not leader), printed
+    is_mended("nospace-alarm")
+
+
+@incident
+def nospace_with_a_member_down():
+    start(flags=QUOTA)
+    fill()
+    dead = chance.choice(cluster.members)
+    dead.kill()
+    follow(expect("status", "nospace-alarm", verdict="unhealthy", after=["member-down"]))
+    cluster.run("put", "works", "again")
+    expect("status", "member-down", dead, "degraded")
+
+
+@incident
+def nospace_with_a_learner():
+    start(size=1, flags=QUOTA)
+    learner = cluster.add("--learner")
+    learner.start()
+    until(learner.status)
+    fill()
+    finding = expect("status", "nospace-alarm", text="learner m2")
+    refused = cluster.etch("fix", "nospace")
+    assert refused.returncode == 1 and "member promote m2" in refused.stderr, refused
+    cluster.run("get", "/history", "--rev", 2)
+    follow(finding)
+    is_mended("nospace-alarm")
+
+
+@incident
+def nospace_of_live_keys():
+    start(size=1, flags=QUOTA)
+    fill(lambda number: f"/events/{number}")
+    expect("health 0.1s", "nospace-alarm", text="the keys themselves take the space (/events/")
+    refused = cluster.etch("fix", "nospace")
+    assert refused.returncode == 1 and "/events/" in refused.stderr, refused
+    cluster.run("del", "--prefix", "/events/")
+    cluster.run("fix", "nospace")
+    is_mended("nospace-alarm")
+
+
+@incident
+def nospace_through_a_forwarded_port():
+    start(flags=QUOTA).forward(chance.choice(cluster.members))
+    is_mended("member-down")
+    fill()
+    expect("status", "nospace-alarm")
+    refused = cluster.etch("fix", "nospace")
+    assert refused.returncode == 1 and "can't be reached from here" in refused.stderr, refused
+    cluster.run("get", "/history", "--rev", 3)
+    cluster.endpoints = [f"127.0.0.1:{Relay(free_port(), [member.port]).port}" for member in cluster.members]
+    cluster.run("fix", "nospace")
+    is_mended("nospace-alarm")
+
+
+@incident
+def quota_nearly_reached():
+    start(flags=QUOTA)
+    fill(share=0.88)
+    follow(expect("status", "quota", text="% of its quota"))
+    is_mended("quota")
+
+
+@incident
+def fragmentation():
+    start()
+    write_history()
+    cluster.run("compaction", cluster.members[0].status()["header"]["revision"], "--physical", "--command-timeout", "1m")
+    cluster.endpoints = [chance.choice(cluster.members).url]
+    for number in range(3):
+        time.sleep(0.2)
+        cluster.run("put", "frees", number)
+    follow(expect("status", "fragmentation"))
+    is_mended("fragmentation")
+
+
+@incident
+def never_compacted():
+    start()
+    write_history()
+    follow(expect("health 1s", "uncompacted-history", text="never compacted"))
+    is_mended("uncompacted-history", "health 1s")
+    assert all(row["size"] < 30e6 for row in cluster.report("status")["members"])
+
+
+@incident
+def churning_key():
+    member, writing = chance.choice(start().members), [True]
+
+    def write():
+        connection = member.connect()
+        while writing:
+            member.put("/locks/busy", over=connection)
+
+    writer = background(write)
+    assert "/locks/busy" in follow(expect("health 2s", "hot-key", text="/locks/busy"))[0]
+    writing.clear()
+    writer.join()
+    assert "hot-key" not in str(cluster.report("health 1s"))
+
+
+@incident
+def lease_leak():
+    member = chance.choice(start().members)
+    repeat(10_000, lambda connection: member.ask("lease/grant", {"TTL": 3600}, connection), member)
+    listed = follow(expect("health 1s", "lease-leak", text="10000 leases"))[0]
+    assert len(listed.splitlines()) >= 10_000
+    leases = member.ask("lease/leases")["leases"]
+    repeat(10_000, lambda connection: member.ask("lease/revoke", leases.pop(), connection), member)
+    is_mended("lease-leak", "health 1s")
+
+
+@incident
+def watcher_leak():
+    member = chance.choice(start().members)
+    (cluster.desk / "leak").write_text("watch /leak &\n" * 8000 + "sleep 10m\n")
+    with open(cluster.desk / "leak.log", "w") as log:
+        client = spawn([given.etch, "--endpoints", member.url, "-f", cluster.desk / "leak"], stdout=log, stderr=log)
+    expect("health 1s", "watcher-leak", member, text="8000 watchers")
+    client.kill()
+    is_mended("watcher-leak", "health 1s")
+
+
+# MARK: Members
+
+@incident
+def one_endpoint_given():
+    dead = chance.choice(start().members)
+    cluster.endpoints = [chance.choice(others(dead)).url]
+    assert "1 more member may fail" in until(lambda: cluster.run("status"))
+    dead.kill()
+    expect("status", "member-down", dead, "degraded")
+    assert "no more members may fail" in cluster.etch("status").stdout
+    assert any("leader" not in row and row["name"] == dead.name for row in cluster.report("status")["members"])
+    assert dead.url in cluster.run("top", "0.1", "--count", 1)
+    dead.start()
+    is_mended("member-down")
+
+
+@incident
+def member_down_behind_a_forwarded_port():
+    dead = chance.choice(start().members)
+    cluster.forward(chance.choice(others(dead)))
+    is_mended("member-down")
+    assert "not reachable from here" in cluster.etch("status").stdout
+    dead.kill()
+    expect("status", "member-down", dead, "degraded")
+
+
+@incident
+def member_down_behind_a_balancer():
+    dead = chance.choice(start().members)
+    cluster.forward(*cluster.members)
+    is_mended("member-down")
+    for _ in range(4):
+        report = cluster.report("status")
+        assert report["verdict"] == "healthy" and "quota" in report["members"][0], report
+    dead.kill()
+    expect("status", "member-down", dead, "degraded")
+
+
+@incident
+def frozen_member():
+    frozen = chance.choice(start().members)
+    cluster.endpoints = [chance.choice(others(frozen)).url]
+    frozen.process.send_signal(signal.SIGSTOP)
+    assert cluster.report("status --command-timeout 1s")["status"] == 5
+    expect("status --command-timeout 2s", "member-down", frozen, "degraded", "frozen")
+
+
+@incident
+def unstarted_member():
+    start().add()
+    follow(expect("status", "member-unstarted", verdict="degraded", text=cluster.members[3].peer_url))
+    is_mended("member-unstarted")
+
+
+@incident
+def learner_never_promoted():
+    learner = start(size=2).add("--learner")
+    learner.start()
+    finding = expect("health 0.1s", "idle-learner", learner)
+    voters, cluster.endpoints = cluster.endpoints, [learner.url]
+    assert expect("status", "only-learner", verdict="unknown")
+    cluster.endpoints = voters
+    follow(finding)
+    is_mended("idle-learner", "health 0.1s")
+
+
+@incident
+def version_skew():
+    global cluster
+    cluster = Cluster(given.etch, [given.etcd])
+    old = chance.choice(cluster.members)
+    old.program = [given.old_etcd]
+    cluster.start()
+    expect("health 0.1s", "mixed-versions", old, text="3.5.1")
+    expect("health 0.1s", "faulty-release", old)
+    old.kill()
+    old.program = [given.etcd]
+    old.start()
+    is_mended("mixed-versions", "health 0.1s")
+
+
+@incident
+def quorum_lost_for_good():
+    survivor = chance.choice(start().members)
+    cluster.run("put", "kept", "value")
+    survivor.await_service()
+    for member in others(survivor):
+        member.discard()
+    finding = expect("status", "no-quorum", verdict="unhealthy", text="1 of 3 members answers")
+    follow(finding)
+    assert "value" in cluster.etch("--endpoints", survivor.url, "get", "kept", "--consistency", "s").stdout
+    cluster.run("snapshot", "status", "survivor.db")
+    survivor.kill()
+    expect("status", "no-answer", verdict="unhealthy")
+    survivor.start("--force-new-cluster")
+    cluster.endpoints = [survivor.url]
+    is_mended("no-quorum")
+    assert "value" in cluster.run("get", "kept")
+
+
+@incident
+def two_clusters():
+    stranger = chance.choice(start().members)
+    stranger.discard()
+    stranger.start("--initial-cluster", f"{stranger.name}={stranger.peer_url}")
+    stranger.await_service()
+    expect("status", "foreign-cluster", stranger, "unhealthy")
+    cluster.endpoints = [chance.choice(others(stranger)).url]
+    finding = expect("status", "foreign-cluster", stranger, "unhealthy")
+    stranger.kill()
+    rejoin(stranger, follow(finding)[1])
+    is_mended("foreign-cluster")
+
+
+def restore_with(right, wrong):
+    """Starts a cluster in which one member has had other writes."""
+    global cluster
+    cluster = Cluster(given.etch, [given.etcd])
+    odd = chance.choice(cluster.members)
+    for member in cluster.members:
+        lines = [f"put key {value}" for value in (wrong if member is odd else right)] + [f"snapshot save {member.name}.db"]
+        spawn([given.etch, *[word for line in lines for word in ("-c", line)]], cwd=cluster.desk, stdout=DEVNULL, stderr=DEVNULL).wait()
+        cluster.run("snapshot", "restore", f"{member.name}.db", "--name", member.name, "--data-dir", member.folder,
+                    "--initial-cluster", cluster.initial(), "--initial-advertise-peer-urls", member.peer_url)
+    cluster.start()
+    return odd
+
+
+def replace_differing(odd, command):
+    finding = expect(command, "data-differs", odd, "unhealthy")
+    odd.kill()
+    rejoin(odd, follow(finding)[1])
+    is_mended("data-differs", "health 0.1s")
+
+
+@incident
+def diverged_data():
+    replace_differing(restore_with(["old", "new"], chance.choice([["old"], ["old", "new", "newer"]])), "status")
+
+
+@incident
+def diverged_value():
+    replace_differing(restore_with(["right"], ["wrong"]), "health 0.1s")
+
+
+# MARK: Links and disks
+
+@incident
+def member_cut_off():
+    member = chance.choice(start(relays=True).members)
+    cluster.break_links(lambda *ends: None if member.id in ends else 0)
+    expect("status", "member-cut-off", member, "degraded")
+    cluster.heal()
+    is_mended("member-cut-off")
+
+
+@incident
+def member_cut_off_from_a_user():
+    member = chance.choice(start(relays=True, flags=["--bcrypt-cost", 4]).members)
+    cluster.enable_authentication()
+    cluster.options = ["--user", "joe:secret", "--command-timeout", "2s"]
+    cluster.endpoints = [member.url, others(member)[0].url]
+    cluster.break_links(lambda *ends: None if member.id in ends else 0)
+    expect("status", "member-cut-off", member, "degraded")
+
+
+@incident
+def one_way_link():
+    start(relays=True)
+    member = follower()
+    cluster.break_links(lambda source, target: None if source == member.id else 0)
+    expect("status", "member-stalled", member, "degraded")
+    expect("health 3s", "one-way-link", member, "degraded")
+    cluster.heal()
+    is_mended("member-stalled")
+
+
+def slow_down(member):
+    cluster.break_links(lambda *ends: 0.2 if member.id in ends else 0)
+    return expect("health 3s", "slow-link", member, "degraded")
+
+
+@incident
+def slow_link():
+    start(relays=True)
+    assert 300 < slow_down(follower())["figure"] < 800
+    cluster.heal()
+    is_mended("slow-link", "health 2s")
+
+
+@incident
+def slow_link_of_the_leader():
+    leader = start(relays=True).leader()
+    follow(slow_down(leader))
+    assert cluster.leader() is not leader and not slow_down(leader)["commands"]
+
+
+@incident
+def slow_disk():
+    start(flags=["--election-timeout", 5000])
+    member = chance.choice(cluster.members)
+    until(lambda: cluster.run("move-leader", member.name))
+    tracer = spawn(["strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e",
+                    "inject=fdatasync,fsync:delay_exit=600000", "-p", member.process.pid])
+    finding = expect("health", "slow-disk", member, "degraded")
+    assert 550 < finding["figure"] < 900 and cluster.report("health")["findings"][0]["code"] == "slow-disk"
+    follow(finding)
+    leader = cluster.leader()
+    began = time.monotonic()
+    leader.put("quick")
+    assert leader is not member and time.monotonic() - began < 0.5
+    assert not expect("health", "slow-disk", member)["commands"]
+    tracer.terminate()
+    is_mended("slow-disk", "health 2s")
+
+
+@incident
+def flapping_leader():
+    member, flapping = chance.choice(start().members), [True]
+
+    def flap():
+        while flapping:
+            cluster.etch("move-leader", member.name)
+            time.sleep(1.5)
+            member.process.send_signal(signal.SIGSTOP)
+            time.sleep(2.5)
+            member.process.send_signal(signal.SIGCONT)
+
+    flapper = background(flap)
+    expect("health 12s", "elections", member, after=["member-down", "member-stalled", "member-cut-off"])
+    flapping.clear()
+    flapper.join()
+    assert expect("health 1s", "elections", text="since its start")["severity"] == "warning"
+
+
+# MARK: Certificates, users and metrics
+
+@incident
+def server_certificate_expired():
+    member = chance.choice(start(tls=True).members)
+    cluster.endpoints = [chance.choice(others(member)).url]
+    cluster.certify(f"{member.name}-server", -1)
+    expect("status", "certificate-expired", member, "degraded", "server certificate")
+    cluster.certify(f"{member.name}-server", 90)
+    is_mended("certificate-expired", "health 0.1s")
+
+
+@incident
+def peer_certificate_expired():
+    member = chance.choice(start(tls=True).members)
+    cluster.certify(f"{member.name}-peer", -1)
+    expect("health 0.1s", "certificate-expired", member, "degraded", "peer certificate")
+    for other in others(member):
+        other.kill()
+        other.start()
+    expect("status", "certificate-expired", member, "degraded", "peer certificate")
+    cluster.certify(f"{member.name}-peer", 90)
+    is_mended("certificate-expired", "health 0.1s")
+
+
+@incident
+def certificates_end_soon():
+    member = chance.choice(start(tls=True).members)
+    names = [f"{member.name}-server", f"{member.name}-peer", "client"]
+    for name in names:
+        cluster.certify(name, 5)
+    cluster.openssl("req -x509 -key ca.key -subj /CN=ca -days 5 -out ending.crt")
+    cluster.options = ["--cacert", "ending.crt", "--cert", "client.crt", "--key", "client.key"]
+    expect("health 0.1s", "certificate-ending", member, text="ends in 5 days")
+    report = cluster.report("health 0.1s")
+    texts = [finding["text"] for finding in report["findings"] if finding["code"] == "certificate-ending"]
+    assert [re.search(" '(.*?)' ", text)[1] for text in texts] == [*names, "ca"] and report["status"] == 1, report
+    for name in names:
+        cluster.certify(name, 90)
+    cluster.options[1] = "ca.crt"
+    is_mended("certificate-ending", "health 0.1s")
+
+
+@incident
+def restricted_user():
+    dead = chance.choice(start(flags=QUOTA + ["--bcrypt-cost", 4]).members)
+    fill(share=0.82)
+    cluster.enable_authentication()
+    cluster.options = ["--user", "joe:wrong"]
+    expect("status", "not-permitted", verdict="unknown")
+    cluster.options = ["--user", "joe:secret"]
+    expect("health 0.1s", "quota", verdict="healthy")
+    assert "hashes" in [omission["check"] for omission in cluster.report("health 0.1s")["not_checked"]]
+    refused = cluster.etch("fix", "nospace")
+    assert refused.returncode == 1 and "root" in refused.stderr, refused
+    cluster.run("--user", "root:secret", "get", "/history", "--rev", 2)
+    dead.kill()
+    expect("status", "member-down", dead, "degraded")
+    others(dead)[0].kill()
+    assert until(lambda: cluster.report("status --command-timeout 1s"))["verdict"] == "unhealthy"
+
+
+@incident
+def metrics_on_another_port():
+    global cluster
+    cluster = Cluster(given.etch, [given.etcd], size=1)
+    member, metrics, http = cluster.members[0], f"http://127.0.0.1:{free_port()}", free_port()
+    member.start("--listen-client-http-urls", f"http://127.0.0.1:{http}", "--listen-metrics-urls", metrics)
+    member.port = http
+    member.await_service()
+    assert "metrics" in [omission["check"] for omission in cluster.report("health 0.1s")["not_checked"]]
+    assert "no metrics" in cluster.etch("top", "0.1", "--count", 1).stderr
+    assert cluster.report(f"health 0.1s --metrics-urls {metrics}")["not_checked"] == []
+
+
+parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+parser.add_argument("--etch", required=True)
+parser.add_argument("--etcd", required=True, help="the members' program: etcd, or etch under that name")
+parser.add_argument("--old-etcd", help="etcd 3.5.1, for version-skew")
+parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
+parser.add_argument("--show", action="store_true", help="print each report")
+parser.add_argument("names", nargs="*")
+given = parser.parse_args()
+failed = []
+for name in given.names or INCIDENTS:
+    chance, cluster, began = random.Random(f"{given.seed} {name}"), None, time.monotonic()
+    try:
+        INCIDENTS[name]()
+        print(f"{name}: passed in {time.monotonic() - began:.0f} s", flush=True)
+    except Exception:
+        failed.append(name)
+        print(f"{name}: FAILED with --seed {given.seed}\n{traceback.format_exc()[-3000:]}", flush=True)
+    if cluster:
+        cluster.end()
+sys.exit(1 if failed else 0)
