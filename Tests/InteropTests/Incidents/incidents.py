@@ -6,6 +6,7 @@ printed, does by hand what no command can, and checks that the finding is gone a
 """
 
 import argparse
+import os
 import random
 import re
 import signal
@@ -193,6 +194,8 @@ def quota_nearly_reached():
 
 @incident
 def fragmentation():
+    if given.etcd_is_etch:
+        return "does not apply: etch's database is its last checkpoint"
     start()
     write_history()
     cluster.run("compaction", cluster.members[0].status()["header"]["revision"], "--physical", "--command-timeout", "1m")
@@ -343,7 +346,8 @@ def quorum_lost_for_good():
     follow(finding)
     assert "value" in cluster.etch("--endpoints", survivor.url, "get", "kept", "--consistency", "s").stdout
     cluster.run("snapshot", "status", "survivor.db")
-    survivor.kill()
+    survivor.process.terminate()
+    survivor.process.wait()
     expect("status", "no-answer", verdict="unhealthy")
     survivor.start("--force-new-cluster")
     cluster.endpoints = [survivor.url]
@@ -569,12 +573,12 @@ parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
 parser.add_argument("--show", action="store_true", help="print each report")
 parser.add_argument("names", nargs="*")
 given = parser.parse_args()
+given.etcd_is_etch = os.path.samefile(given.etch, given.etcd)
 failed = []
 for name in given.names or INCIDENTS:
     chance, cluster, began = random.Random(f"{given.seed} {name}"), None, time.monotonic()
     try:
-        INCIDENTS[name]()
-        print(f"{name}: passed in {time.monotonic() - began:.0f} s", flush=True)
+        print(f"{name}:", INCIDENTS[name]() or f"passed in {time.monotonic() - began:.0f} s", flush=True)
     except Exception:
         failed.append(name)
         print(f"{name}: FAILED with --seed {given.seed}\n{traceback.format_exc()[-3000:]}", flush=True)

@@ -88,6 +88,15 @@ struct ClusterMonitorTests {
     await watched.session.end()
   }
 
+  @Test("With one endpoint, the prompt reports the other members, too", .needsEtcd35)
+  func oneEndpoint() async throws {
+    let members = try await RealEtcd.startCluster(of: 3)
+    let watched = try Watched([members[0].clientURL])
+    members[2].kill()
+    try await watched.isTold("* \(members[2].clientURL) does not answer: connection refused")
+    await watched.session.end()
+  }
+
   @Test("The prompt reports a full database, and `fix nospace` makes room in it", .needsEtcd35)
   func full() async throws {
     let etcd = try await RealEtcd.start(.v35, .init(arguments: ["--quota-backend-bytes", "100000"]))

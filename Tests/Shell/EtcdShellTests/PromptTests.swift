@@ -371,7 +371,7 @@ struct PromptTests {
     try terminal.wait(for: "\r\n")
     terminal.type("top 0.2\r")
     try terminal.waitForScreen { screen in
-      screen.lines[0].hasPrefix("memory") && screen.lines.contains { $0.hasPrefix("ENDPOINT  LEADER") }
+      screen.lines[0].hasPrefix("memory") && screen.lines.contains { $0.hasPrefix("MEMBER    LEADER") }
         && screen.lines.contains { $0.hasPrefix("size ") && $0.contains("▅") || $0.contains("█") }
     }
     terminal.type("xyzq")
