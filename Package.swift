@@ -12,6 +12,7 @@ let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
 let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
 let cryptoExtras = Target.Dependency.product(name: "CryptoExtras", package: "swift-crypto")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
+let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 
 let package = Package(
@@ -28,6 +29,8 @@ let package = Package(
     // Also needed by swift-crypto.
     .package(url: "https://github.com/apple/swift-asn1.git", from: "1.2.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.13.0"),
+    // Only patches are taken, because `Documents` uses the C module of this package, which isn't a product.
+    .package(url: "https://github.com/jpsim/Yams", .upToNextMinor(from: "6.2.2")),
   ],
   targets: [
     wing(
@@ -38,6 +41,8 @@ let package = Package(
       .target(name: "Checksums"),
       .target(name: "Varints"),
       .target(name: "GoText"),
+      .target(name: "JSONSyntax", dependencies: ["GoText"]),
+      .target(name: "Documents", dependencies: ["Essentials", "GoText", "JSONSyntax", yams]),
       .target(name: "Metrics"),
       .target(name: "ManPages")
     ),
@@ -93,7 +98,7 @@ let package = Package(
         name: "EtcdServices",
         dependencies: [
           "Essentials", "Platform", "GoText", "EtcdServer", "EtcdState", "TransportSecurity", "GRPCWire", "EtcdAPI",
-          "Metrics", "Varints", nioCore, nioPosix, nioSSL, logging, protobuf,
+          "JSONSyntax", "Metrics", "Varints", nioCore, nioPosix, nioSSL, logging, protobuf,
         ]),
       .target(
         name: "EmbeddedCluster", dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", logging]),
@@ -102,7 +107,7 @@ let package = Package(
         dependencies: [
           "Essentials", "Platform", "GoText", "PeerTransport", "EtcdServices", "EtcdServer", "TransportSecurity",
           "EtcdAPI",
-          "GRPCWire", "DiskIO", "Metrics", "ManPages", nioCore, nioPosix, nioSSL, logging,
+          "Documents", "GRPCWire", "DiskIO", "Metrics", "ManPages", nioCore, nioPosix, nioSSL, logging,
         ])
     ),
     wing(
@@ -127,9 +132,13 @@ let package = Package(
       .target(name: "ManualPages"),
       .target(name: "ShellLanguage", dependencies: ["Essentials", "GoText", "EtcdAPI"]),
       .target(
+        name: "StoredValues", dependencies: ["Essentials", "GoText", "Varints", "Documents"],
+        exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
+      .target(
         name: "ShellOutput",
-        dependencies: ["Essentials", "GoText", "EtcdAPI", "Varints", "Keyspace", "ShellLanguage", protobuf],
-        exclude: ["Values/Generated/list-kubernetes-fields"]),
+        dependencies: [
+          "Essentials", "GoText", "Documents", "EtcdAPI", "Keyspace", "ShellLanguage", "StoredValues", protobuf,
+        ]),
       .target(
         name: "ShellTerminal",
         dependencies: ["Platform", "EtcdAPI", "CSpawn", "LineEditing", "ShellLanguage", "ShellOutput"]),
@@ -143,7 +152,7 @@ let package = Package(
         name: "KeyCommands",
         dependencies: [
           "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
-          "ShellCore",
+          "ShellCore", "Documents", "StoredValues",
         ]),
       .target(
         name: "ClusterCommands",
@@ -196,9 +205,11 @@ let package = Package(
       .testTarget(
         name: "InteropTests",
         dependencies: [
-          "etch", "EtcdShell", "ShellCore", "EtcdClient", "EtcdAPI", "TestSupport", nioCore, nioPosix, protobuf,
+          "etch", "EtcdShell", "ShellCore", "EtcdClient", "EtcdAPI", "Documents", "TestSupport", nioCore, nioPosix,
+          protobuf,
         ],
         exclude: [
+          "Kubernetes/objects.yaml",
           "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",
           "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Released", "Tours",
           "Guides/README.md",
@@ -212,6 +223,7 @@ let package = Package(
       .testTarget(name: "ChecksumsTests", dependencies: ["Checksums"]),
       .testTarget(name: "VarintsTests", dependencies: ["Varints"]),
       .testTarget(name: "GoTextTests", dependencies: ["GoText"]),
+      .testTarget(name: "DocumentsTests", dependencies: ["Documents"]),
       .testTarget(name: "MetricsTests", dependencies: ["Metrics"]),
       .testTarget(name: "ManPagesTests", dependencies: ["ManPages"])
     ),
@@ -252,7 +264,8 @@ let package = Package(
       .testTarget(
         name: "EtcdServicesTests",
         dependencies: [
-          "etch", "EtcdServices", "EtcdServer", "EtcdClient", "TransportSecurity", "EtcdAPI", "GRPCWire", "TestSupport",
+          "etch", "EtcdServices", "JSONSyntax", "EtcdServer", "EtcdClient", "TransportSecurity", "EtcdAPI", "GRPCWire",
+          "TestSupport",
           nioCore, nioPosix, nioSSL, crypto, logging, protobuf,
         ]),
       .testTarget(
@@ -260,7 +273,7 @@ let package = Package(
         dependencies: ["EmbeddedCluster", "EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", "TestSupport", protobuf]),
       .testTarget(
         name: "ServerProcessTests",
-        dependencies: ["etch", "ServerProcess", "EtcdServer", "EtcdAPI", "TestSupport", logging],
+        dependencies: ["etch", "ServerProcess", "Documents", "EtcdServer", "EtcdAPI", "TestSupport", logging],
         exclude: ["Released.txt"])
     ),
     tests(
@@ -279,7 +292,8 @@ let package = Package(
       .testTarget(
         name: "ShellLanguageTests", dependencies: ["ShellLanguage", "GoText", "TestSupport"]),
       .testTarget(
-        name: "ShellOutputTests", dependencies: ["ShellOutput", "ShellLanguage", "GoText", "EtcdAPI", "TestSupport"]),
+        name: "ShellOutputTests",
+        dependencies: ["ShellOutput", "StoredValues", "Documents", "ShellLanguage", "GoText", "EtcdAPI", "TestSupport"]),
       .testTarget(
         name: "EtcdShellTests",
         dependencies: [

@@ -1,3 +1,5 @@
+import Documents
+import JSONSyntax
 import Checksums
 import DiskIO
 import EtcdAPI
@@ -46,7 +48,7 @@ private enum Reader: String, CaseIterable {
         while position < input.count { _ = try? tokenizer.next(input, &position) }
       }
       _ = try tokenizer.finish()
-    case .yaml: _ = try YAMLReader.read(String(decoding: bytes, as: UTF8.self))
+    case .yaml: _ = try Document.all(inYAML: bytes).map(\.yaml)
     }
   }
 

@@ -21,7 +21,8 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD, OUT = ROOT / ".build/debug", ROOT / ".build/fuzz"
 READERS = ["frames", "peers", "log", "backend", "buckets", "gateway", "words", "yaml"]
-MODULES = ["GRPCWire", "PeerTransport", "WAL", "BoltFile", "MVCC", "EtcdServer", "EtcdServices", "ShellLanguage", "ServerProcess"]
+MODULES = ["GRPCWire", "PeerTransport", "WAL", "BoltFile", "MVCC", "EtcdServer", "EtcdServices", "ShellLanguage",
+           "JSONSyntax", "Documents"]
 SANITIZERS = ["-sanitize=fuzzer,address"]
 
 

@@ -74,7 +74,7 @@ struct RunningProcess: Sendable {
     while waitid(P_PID, id_t(pid), &info, WSTOPPED | WNOWAIT) == -1 && errno == EINTR {}
   }
 
-  private var isRunning: Bool {
+  var isRunning: Bool {
     var info = siginfo_t()
     return waitid(P_PID, id_t(pid), &info, WEXITED | WNOHANG | WNOWAIT) == 0 && info.si_signo == 0
   }

@@ -24,6 +24,12 @@ static const struct ManualPageFile files[] = {
   {"time-travel", page {
 #embed "../../etch/etch.docc/time-travel.md"
     , 0}},
+  {"files", page {
+#embed "../../etch/etch.docc/files.md"
+    , 0}},
+  {"kubernetes", page {
+#embed "../../etch/etch.docc/kubernetes.md"
+    , 0}},
   {"fault-lab", page {
 #embed "../../etch/etch.docc/fault-lab.md"
     , 0}},

@@ -1,3 +1,4 @@
+import StoredValues
 import Essentials
 
 /// The difference between two texts, line by line with some context, like `diff -u`.
@@ -37,11 +38,21 @@ package struct LineDifference {
   /// - Parameter decodes: false for the values as they are stored.
   package static func comparable(_ old: Data?, _ new: Data?, decodes: Bool) -> (Data?, Data?) {
     guard decodes else { return (old, new) }
-    if let one = old.flatMap(PrettyJSON.layOut), let other = new.flatMap(PrettyJSON.layOut) {
+    let values = [old, new].map { ($0, $0.flatMap(KubernetesObject.init)) }
+    if values.allSatisfy({ $0.1 == nil }), let one = old.flatMap(PrettyJSON.layOut),
+      let other = new.flatMap(PrettyJSON.layOut)
+    {
       return (Data(one.utf8), Data(other.utf8))
     }
-    func laidOut(_ value: Data?) -> Data? { value.map { kubernetesText(of: $0).map { Data($0.utf8) } ?? $0 } }
-    return (laidOut(old), laidOut(new))
+    // A change must never look like none, so each form that hides it gives way to a more exact one.
+    for showsManagers in [false, true] {
+      let texts = values.map { value, object in
+        object.map { Data($0.yaml(showsManagers: showsManagers).dropLast()) }
+          ?? value.map { EncryptedValue($0) == nil ? $0 : Data(readable($0).utf8) + (showsManagers ? [0x0a] + $0 : []) }
+      }
+      if texts[0] != texts[1] || old == new { return (texts[0], texts[1]) }
+    }
+    return (old, new)
   }
 
   private static func split(_ text: Data?) -> [Data] {

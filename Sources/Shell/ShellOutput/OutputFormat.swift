@@ -2,16 +2,16 @@ import EtcdAPI
 
 /// The output formats (`-w`). ``OutputWriter`` chooses the file that implements each of them.
 ///
-/// The first five write the same bytes as etcdctl of the server's release; ``ndjson`` is etch's own.
+/// The first five write the same bytes as etcdctl of the server's release; ``ndjson`` and ``yaml`` are etch's own.
 public enum OutputFormat: String, CaseIterable, Sendable {
-  case simple, fields, json, protobuf, table, ndjson
+  case simple, fields, json, protobuf, table, ndjson, yaml
 
   /// Refuses the combinations that etcdctl refuses, with exit status 4. Commands call it before they do anything.
   public func check(canWrite kind: CommandOutput.Kind) throws(UnsupportedFormat) {
     let isRefused =
       switch self {
       case .simple, .ndjson: false
-      case .json: kind == .lines
+      case .json, .yaml: kind == .lines
       case .fields: kind == .memberChange || kind == .users || kind == .records || kind == .lines
       case .protobuf: kind == .endpoints || kind == .leaseRevoke || kind == .records || kind == .lines
       case .table: kind != .endpoints && kind != .memberList && kind != .records
@@ -70,6 +70,7 @@ public struct OutputWriter: Sendable {
     case .protobuf: ProtobufForm().write(output, to: &out)
     case .table: TableForm().write(output, to: &out)
     case .ndjson: NDJSONForm().write(output, to: &out)
+    case .yaml: YAMLForm().write(output, to: &out)
     }
   }
 }

@@ -1,3 +1,4 @@
+import JSONSyntax
 import EtcdAPI
 import Foundation
 import SwiftProtobuf

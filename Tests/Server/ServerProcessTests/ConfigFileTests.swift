@@ -1,3 +1,4 @@
+import Documents
 import EtcdAPI
 import Logging
 import TestSupport
@@ -159,32 +160,40 @@ struct ConfigFileTests {
     arguments: [
       ("name: a\nmax-txn-ops: x", #"etcd.yml:2:14: invalid value "x" for max-txn-ops: parse error"#),
       ("name: *a", "etcd.yml:1:7: no value above has the anchor &a"),
-      ("name: |a", "etcd.yml:1:7: a value that begins with | must be in quotes"),
+      ("name: |a", "etcd.yml:1:8: did not find expected comment or line break while scanning a block scalar"),
       (
-        "data-dir: >\n  a",
+        "data-dir: >\n  a\n",
         "etcd.yml:1:11: the value of data-dir has a line break; if it is the last one, write >- instead of > or |"
       ),
-      ("name: !!str a", "etcd.yml:1:7: tags aren't supported"),
+      ("name: !a b", "etcd.yml:1:7: the tag !a is unknown; a value that begins with ! needs quotes"),
       ("name: a\n\twal-dir: b", "etcd.yml:2:1: the line is indented with a tab; use spaces"),
-      ("name: a\nname: b", "etcd.yml:2:1: name is given twice"),
       ("name: a\nName: b", "etcd.yml:2:1: Name is given twice"),
       ("name: 'a", "etcd.yml:1:7: the quote is never closed"),
-      ("name: \"a\\q\"", "etcd.yml:1:9: \\q is not a valid escape"),
+      (
+        "name: \"a\\q\"",
+        "etcd.yml:1:9: this is not a valid escape; within single quotes, a backslash stands for itself"
+      ),
       ("log-outputs: [a, b", "etcd.yml:1:14: the [ is never closed"),
       ("name: [a]", "etcd.yml:1:7: name takes one value, not a list"),
-      ("name: a\n  data-dir: b", "etcd.yml:2:3: this line is indented further than the one above"),
-      ("name: a # b\n  c", "etcd.yml:2:3: this line is indented further than the one above"),
+      (
+        "name: a\n  data-dir: b",
+        "etcd.yml:2:11: a key can't begin here: check the indentation, or put a value with a colon in quotes"
+      ),
+      (
+        "name: a # b\n  c",
+        "etcd.yml:2:3: expected a key: check the indentation, and that nothing follows a closing quote"
+      ),
       ("name:a\ndata-dir: b", "etcd.yml:1:1: a space is missing after the colon in name:a"),
       ("data-dir: b\nname:a", "etcd.yml:2:1: a space is missing after the colon in name:a"),
       ("name:a", "etcd.yml:1:1: a space is missing after the colon in name:a"),
       ("# a\nETCD_NAME=a\nETCD_DATA_DIR=b", "etcd.yml:2:1: the file has environment variables instead of YAML"),
       ("name: a\u{1}", "etcd.yml:1:8: control characters (1) aren't allowed"),
-      ("name: 'a' b", "etcd.yml:1:11: expected the end of the line"),
+      ("name: 'a' b", "etcd.yml:1:11: expected a key: check the indentation, and that nothing follows a closing quote"),
       ("just words", "etcd.yml:1:1: expected keys and values"),
       ("- a", "etcd.yml:1:1: expected keys and values"),
       ("name a", "etcd.yml:1:1: expected keys and values"),
-      ("name: a\nwords", "etcd.yml:2:6: expected a colon and a space after the key words"),
-      ("name: a\n---\nname: b", "etcd.yml:2:1: only one document is supported"),
+      ("name: a\nwords", "etcd.yml:2:1: expected a colon and a space after the key words"),
+      ("name: a\n---\nname: b", "etcd.yml:3:1: only one document is supported"),
       (
         "client-transport-security: a",
         "etcd.yml:1:28: expected the keys of client-transport-security, indented below it"
@@ -240,13 +249,24 @@ struct ConfigFileTests {
       ("name: >2\n   a\n", " a\n"), ("name: >-\n  a\n\n  b\ndata-dir: c", "a\nb"),
     ])
   func severalLines(_ text: String, _ expected: String) throws {
-    guard case .mapping(let members, _) = try YAMLReader.read(text), case .scalar(let value, _) = members[0].value
-    else {
-      Issue.record("\(text) is no mapping of a scalar")
-      return
-    }
-    #expect(value == expected)
+    #expect(try Document(configuration: text)["name"]?.string == expected)
   }
+
+  @Test("As in etcd, the last of two equal keys counts, and tags are read")
+  func repeated() throws {
+    let (values, warnings) = try read("name: a\nname: !!str 007")
+    #expect(values["name"] == "007")
+    #expect(warnings == ["ignored key in the configuration file, because it is given again below name etcd.yml:1:1"])
+  }
+
+  @Test(
+    "What earlier releases took beyond YAML still works",
+    arguments: [
+      "name: a\n\t# b\n\t\ndata-dir: b", "%FOO\nname: a", "--- name: a", "log-outputs:\n- \tb\nname: a",
+      "data-dir: &x.y a\nname: *x.y", "name: a\ndata-dir: \"\\ud83d\\ude00\"", "# \u{92}\nname: a # \u{92}",
+      "\u{feff}\u{feff}name: a\n\u{feff}data-dir: b",
+    ])
+  func liberties(_ text: String) throws { #expect(try read(text).0["name"] == "a") }
 
   @Test("--initial-cluster can span several lines", arguments: [">-", ">", "|", ""])
   func longCluster(_ style: String) throws {

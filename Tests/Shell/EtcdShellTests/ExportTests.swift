@@ -193,7 +193,7 @@ struct ExportTests {
       ("{\"value\":\"1\"}", "line 1 of FILE has no key"), ("{\"key\":\"a\"}", "line 1 of FILE has no value"),
       ("\n{\"key\":\"a\",\"value\":\"1\"", "line 2 of FILE begins JSON that has no end"),
       ("{\"key\":\"a\",\"value\":\"1\n{}", "line 1 of FILE ends within a string"),
-      ("{\"key\":\"a\",\"value\":8080}", "line 1 of FILE has a value of the wrong type"),
+      ("{\"key\":\"a\",\"value\":\"1\",\"lease\":\"x\"}", "line 1 of FILE has a lease that is not an ID"),
       ("[1]", "line 1 of FILE holds no keys"),
       ("{\"key_base64\":\"*\"}", "line 1 of FILE has a key_base64 that is not Base64"),
       ("{\"kvs\":[{\"key\":\"YQ==\"}]}", "line 1 of FILE has keys without values"),

@@ -21,25 +21,66 @@ struct FragileValueTests {
     return try await Program.run(Program.etch, commands, environment: variables)
   }
 
-  @Test("A Kubernetes object is edited as get shows it, and only its values can change")
+  @Test("A Kubernetes object is edited as get shows it, and only with fields that it can have")
   func kubernetes() async throws {
-    let renamed = try await edit(Self.pod("web"), "sed -i s/web/website/")
-    #expect(renamed.status == 0 && renamed.text.contains("\u{7}website"), "\(renamed)")
-    let extended = try await edit(Self.pod("web"), "sed -i s/name:/nom:/")
+    let labelled = try await edit(Self.pod("web"), "sed -i s/name:/labels:\\x20{a:\\x20website}\\n\\x20\\x20&/")
+    #expect(labelled.status == 0 && labelled.text.contains("\u{7}website"), "\(labelled)")
+    let extended = try await edit(Self.pod("web"), "sed -i s/name:/nom:\\x20a\\n\\x20\\x20&/")
     #expect(extended.status == 1)
-    #expect(
-      extended.errorText.contains("only values can be changed in a Kubernetes object, and not like this: nom: web"))
+    #expect(extended.errorText.contains("line 4: metadata.nom is not a known field of meta.v1.ObjectMeta"))
     let file = String(try #require(extended.errorText.firstMatch(of: /your text is in (.+)/)).output.1)
     try FileManager.default.removeItem(atPath: file)
   }
 
   @Test(
-    "A value of Kubernetes that is encrypted or in CBOR is not opened in an editor",
-    arguments: ["k8s:enc:aescbc:v1:key1:red", #"$'\xd9\xd9\xf7\xa1\x45color\x43red'"#])
-  func opaque(value: String) async throws {
+    "A value of Kubernetes that is encrypted or damaged is not opened in an editor",
+    arguments: [
+      ("k8s:enc:aescbc:v1:key1:red", "is encrypted by Kubernetes (aescbc v1, key1)"),
+      (#"$'\xd9\xd9\xf7\xa1\x45color\x44red'"#, "in a form that cannot be read here"),
+    ])
+  func opaque(value: String, message: String) async throws {
     let output = try await edit(value, "sed -i s/red/green/")
     #expect(output.status == 4)
-    #expect(output.errorText.hasSuffix(" in a form that cannot be read here\n  remedy: change it with kubectl\n"))
+    #expect(output.errorText.hasSuffix(" \(message)\n  remedy: change it with kubectl\n"))
+  }
+
+  @Test("-w yaml decodes objects for get, log, diff and grep, and writes other keys as a map")
+  func yaml() async throws {
+    let script = """
+      put /a \(Self.pod("web")) > /dev/null
+      put /a \(Self.pod("db")) > /dev/null
+      put /b 007 > /dev/null
+      put /c k8s:enc:kms:v2:vault:name > /dev/null
+      :set output yaml
+      get /a
+      get /a /c
+      log /b
+      diff /a
+      grep name: /
+      grep -l ^k8s. /
+      """
+    let output = try await Program.run(Program.etch, ["-c", script])
+    let pod = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: db\n"
+    #expect(
+      output.text == """
+        \(pod)--- # /a
+        \(pod)---
+        /b: "007"
+        --- # PUT /b@4
+        /b: "007"
+        --- /a@2
+        +++ /a@5
+         apiVersion: v1
+         kind: Pod
+         metadata:
+        -  name: web
+        +  name: db
+        /a:  name: db
+        /a
+        /c
+
+        """)
+    #expect(output.errorText.contains("not searchable, because Kubernetes has encrypted them: 1 key"))
   }
 
   @Test("A protobuf message is not replaced by one that cannot be read")

@@ -1,3 +1,4 @@
+import JSONSyntax
 import EtcdAPI
 import GoText
 import Varints
@@ -22,7 +23,9 @@ struct MessageFromJSON {
   /// oneof is used.
   private mutating func fields(of json: JSONValue, _ message: String) throws(JSONError) {
     if case .null = json { return }
-    guard case .object(let members) = json else { throw JSONError(json, into: "map[string]json.RawMessage") }
+    guard case .object(let written) = json else { throw JSONError(json, into: "map[string]json.RawMessage") }
+    // If a name occurs twice, the later member counts.
+    let members = Dictionary(written.map { (String(decoding: $0.name.unescaped(), as: UTF8.self), $0.value) }) { $1 }
     for field in MessageSchema.etcd.messages[message]! {
       guard let value = members[field.jsonName] ?? members[field.name] else { continue }
       if case .null = value { continue }

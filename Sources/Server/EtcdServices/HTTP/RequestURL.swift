@@ -1,3 +1,4 @@
+import JSONSyntax
 /// The path and query of a request, parsed like Go's net/http.
 ///
 ///     //health?exclude=NOSPACE&x   path "//health", decoded; query exclude = ["NOSPACE"], x = [""]

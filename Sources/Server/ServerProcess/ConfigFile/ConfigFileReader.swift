@@ -1,3 +1,4 @@
+import Documents
 import EtcdAPI
 import GoText
 import Logging
@@ -10,14 +11,13 @@ enum ConfigFileReader {
 
   /// - Parameters:
   ///   - bytes: text in UTF-8, or in UTF-16 with a byte-order mark.
-  ///   - log: receives a line for each unknown key.
+  ///   - log: receives a line for each unknown or repeated key.
   /// - Throws: the first error, with its position in the file: `etcd.yml:3:7: …`.
   static func read(
     _ bytes: [UInt8], name: String, _ log: (Logger.Level, _ message: String, Logger.Metadata) -> Void
   ) throws(EtcdError) -> FlagValues {
-    func refusal(_ place: YAMLReader.Place, _ text: String) -> EtcdError {
-      .refusal("\(name):\(place.line):\(place.column): \(text)")
-    }
+    func position(_ place: Document.Place?) -> String { name + (place.map { ":\($0.line):\($0.column)" } ?? "") }
+    func refusal(_ place: Document.Place?, _ text: String) -> EtcdError { .refusal("\(position(place)): \(text)") }
     if bytes.count > sizeLimit {
       throw .refusal(
         "\(name): the file has \(bytes.count) bytes; a configuration can have at most \(sizeLimit)",
@@ -26,18 +26,23 @@ enum ConfigFileReader {
     guard let text = decode(bytes) else {
       throw .refusal("\(name): the file isn't text in UTF-8 or UTF-16", remedy: "save it as UTF-8")
     }
-    let node: YAMLReader.Node
-    do throws(YAMLReader.Refusal) { node = try YAMLReader.read(text) } catch {
+    let node: Document
+    do throws(Document.Flaw) { node = try Document(configuration: text) } catch {
       throw variables(in: text, refusal) ?? refusal(error.place, error.text)
     }
-    if case .scalar = node, let problem = variables(in: text, refusal) { throw problem }
+    if node.bytes != nil, node.meaning != .null, let problem = variables(in: text, refusal) { throw problem }
+    func repeated(_ member: Document.Member) {
+      log(
+        .warning, "ignored key in the configuration file, because it is given again below",
+        ["key": "\(member.name)", "place": "\(position(member.place))"])
+    }
     var values = FlagValues()
-    for (key, member) in try members(of: node, refusal) {
+    for (key, member) in try members(of: node, refusal, repeated) {
       guard let flag = FlagTable.flag(flagName(key)) else {
         // etcd ignores unknown keys silently.
         log(
           .warning, "unrecognized key in the configuration file",
-          ["key": "\(key)", "place": "\(name):\(member.place.line):\(member.place.column)"])
+          ["key": "\(key)", "place": "\(position(member.place))"])
         continue
       }
       guard let given = try plainText(member, flag, refusal) else { continue }
@@ -64,13 +69,13 @@ enum ConfigFileReader {
 
   /// The error for a file with lines such as `ETCD_NAME=a` instead of YAML.
   private static func variables(
-    in text: String, _ refusal: (YAMLReader.Place, String) -> EtcdError
+    in text: String, _ refusal: (Document.Place?, String) -> EtcdError
   ) -> EtcdError? {
     for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
       let word = line.trimmingBlanks().prefix { $0 != "=" }
       guard word.hasPrefix("ETCD_") || word.hasPrefix("export ETCD_"), word.count < line.count else { continue }
       return refusal(
-        YAMLReader.Place(line: number + 1, column: 1), "the file has environment variables instead of YAML"
+        Document.Place(line: number + 1, column: 1), "the file has environment variables instead of YAML"
       )
       .explained(
         remedy: "write name: VALUE for ETCD_NAME=VALUE, or pass the file to systemd's EnvironmentFile= "
@@ -81,31 +86,31 @@ enum ConfigFileReader {
 
   /// The keys and their values. Those in the two sections are named `section.key`.
   private static func members(
-    of node: YAMLReader.Node, _ refusal: (YAMLReader.Place, String) -> EtcdError
-  ) throws(EtcdError) -> [(key: String, member: YAMLReader.Member)] {
-    switch node {
-    case .null: return []
-    case .scalar(let text, let place):
-      throw refusal(
-        place,
-        text.contains(":") ? "a space is missing after the colon in \(text)" : "expected keys and values")
-    case .list(_, let place): throw refusal(place, "expected keys and values")
-    case .mapping(let members, _):
-      var all: [(String, YAMLReader.Member)] = []
-      for member in members {
-        guard sections[member.key.lowercased()] != nil else {
-          all.append((member.key, member))
-          continue
-        }
-        switch member.value {
-        case .null: continue
-        case .mapping(let inner, _): all += inner.map { ("\(member.key).\($0.key)", $0) }
-        case .scalar(_, let place), .list(_, let place):
-          throw refusal(place, "expected the keys of \(member.key), indented below it")
-        }
-      }
-      return all
+    of node: Document, _ refusal: (Document.Place?, String) -> EtcdError, _ repeated: (Document.Member) -> Void
+  ) throws(EtcdError) -> [(key: String, member: Document.Member)] {
+    /// As in etcd, the last of two equal keys counts.
+    func distinct(_ members: [Document.Member]) -> [Document.Member] {
+      let last = Dictionary(members.enumerated().map { ($1.key, $0) }) { $1 }
+      for (index, member) in members.enumerated() where last[member.key] != index { repeated(member) }
+      return last.values.sorted().map { members[$0] }
     }
+    if node.meaning == .null { return [] }
+    guard let members = node.members else {
+      let slip = node.string?.split(whereSeparator: \.isWhitespace).first { $0.contains(":") }
+      throw refusal(
+        node.place, slip.map { "a space is missing after the colon in \($0)" } ?? "expected keys and values")
+    }
+    var all: [(String, Document.Member)] = []
+    for member in distinct(members) {
+      if sections[member.name.lowercased()] == nil {
+        all.append((member.name, member))
+      } else if let inner = member.value.members {
+        all += distinct(inner).map { ("\(member.name).\($0.name)", $0) }
+      } else if member.value.meaning != .null {
+        throw refusal(member.value.place, "expected the keys of \(member.name), indented below it")
+      }
+    }
+    return all
   }
 
   /// The sections, each with the prefix of its flags.
@@ -125,26 +130,30 @@ enum ConfigFileReader {
 
   /// A value in the form that the flag takes; nil for null, which leaves the default.
   private static func plainText(
-    _ member: YAMLReader.Member, _ flag: ServerFlag, _ refusal: (YAMLReader.Place, String) -> EtcdError
-  ) throws(EtcdError) -> (text: String, place: YAMLReader.Place)? {
-    switch member.value {
-    case .null: return nil
-    case .mapping(_, let place): throw refusal(place, "\(member.key) takes one value, not keys")
-    case .list(let items, let place):
+    _ member: Document.Member, _ flag: ServerFlag, _ refusal: (Document.Place?, String) -> EtcdError
+  ) throws(EtcdError) -> (text: String, place: Document.Place?)? {
+    if member.value.meaning == .null { return nil }
+    let place = member.value.place
+    switch member.value.content {
+    case .map: throw refusal(place, "\(member.name) takes one value, not keys")
+    case .list(let items):
       guard [.list, .urls, .origins].contains(flag.kind) else {
-        throw refusal(place, "\(member.key) takes one value, not a list")
+        throw refusal(place, "\(member.name) takes one value, not a list")
       }
       var words: [String] = []
       for item in items {
-        guard case .scalar(let word, _) = item else { throw refusal(place, "\(member.key) takes a list of words") }
+        guard item.meaning != .null, let word = item.string else {
+          throw refusal(place, "\(member.name) takes a list of words")
+        }
         words.append(word)
       }
       return (words.joined(separator: ","), place)
-    case .scalar(let text, let place):
+    case .plain, .text:
+      let text = member.value.string ?? ""
       switch flag.kind {
       case .text where text.contains(where: \.isNewline):
         throw refusal(
-          place, "the value of \(member.key) has a line break; if it is the last one, write >- instead of > or |")
+          place, "the value of \(member.name) has a line break; if it is the last one, write >- instead of > or |")
       case .bool: return (truthValues[text.lowercased()] ?? text, place)
       // etcd's config file accepts durations only in nanoseconds. The notation of the flags works here as well.
       case .duration where Int64(text) != nil: return (text == "0" ? text : "\(text)ns", place)

@@ -23,7 +23,7 @@ extension Command {
     let isSerializable = invocation[Consistency.flag] == .serializable
     let response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
     // etcdctl's formats don't show the leader, so don't request it for them.
-    let needsLeader = invocation.isForPerson || invocation.format == .ndjson
+    let needsLeader = invocation.isForPerson || [.ndjson, .yaml].contains(invocation.format)
     let leader = needsLeader ? await etcd.leader() : nil
     try await invocation.show(.memberList(response, leader: leader ?? 0))
   }

@@ -1,3 +1,5 @@
+import Documents
+import StoredValues
 import Keyspace
 import ShellCore
 import Essentials
@@ -12,41 +14,38 @@ extension Command {
       Opens $VISUAL, $EDITOR or vi. Shows the changes, and writes them unless the key was changed in the meantime.
       Creates a missing key, and keeps the key's lease. Refuses changes that make a protobuf message unreadable.
 
-      An object that Kubernetes keeps as protobuf is edited as `get` shows it. Its values can be changed; anything else is
-      refused, as are objects in CBOR and encrypted ones. kubectl is the better way while the API server works.
+      A Kubernetes object is edited as kubectl prints it, and fields can be added and removed. Only their types are
+      checked, so kubectl is the better way while the API server accepts the change. Encrypted values are refused.
       """,
     examples: ["set /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
   ) { invocation in
     let key = Data(invocation.words[0].bytes)
     let found = try await invocation.etcd.range(.with { $0.key = key })
     let old = found.kvs.first
-    let form = old.flatMap { FragileForm(of: $0.value) }
-    let object = old.flatMap { KubernetesEdit($0.value) }
-    if form == .kubernetes, object == nil {
-      throw ShellError(
-        "\(invocation.words[0].shown) holds a Kubernetes object in a form that cannot be read here",
-        remedy: "change it with kubectl", status: ExitStatus.badFeature, at: invocation.words[0])
-    }
-    let shown = object.map { Data($0.text.utf8) } ?? old?.value ?? Data()
+    let object = try old.flatMap { try invocation.editedObject(in: $0.value) }
+    let form = object == nil ? old.flatMap { FragileForm(of: $0.value) } : nil
+    let shown = object.map { Data($0.yaml()) } ?? old?.value ?? Data()
     let file = try EditedFile(shown, of: key)
     let status = try await invocation.runInSystemShell(EditedFile.editor, file.path)
     guard status == 0 else {
       file.remove()
       throw ShellError("the editor exited with status \(status), so nothing was written")
     }
-    var value = try file.read()
-    guard value != shown else {
-      file.remove()
-      return invocation.console.writeErrorLine("nothing was changed")
-    }
-    if let object {
-      do throws(KubernetesEdit.Refusal) {
-        value = try object.value(after: value)
+    let text = try file.read()
+    var changed = text == shown ? nil : text
+    if let object, changed != nil {
+      do throws(Document.Flaw) {
+        changed = try object.value(afterEdit: text)
       } catch {
         throw ShellError(
-          "only values can be changed in a Kubernetes object, and not like this: \(Quoting.shown(Array(error.line.utf8.trimmed)))",
-          cause: "nothing was written; your text is in \(file.path)", remedy: "change anything else with kubectl")
+          (error.place.map { "line \($0.line): " } ?? "") + error.text.escapingControls,
+          cause: "nothing was written; your text is in \(file.path)",
+          remedy: "edit it again, and copy your text from that file")
       }
+    }
+    guard let value = changed else {
+      file.remove()
+      return invocation.console.writeErrorLine("nothing was changed")
     }
     let isBroken = form != nil && FragileForm(of: value) != form
     if isBroken, form == .protobuf {
@@ -81,5 +80,18 @@ extension Command {
         cause: "nothing was written; your text is in \(file.path)",
         remedy: "edit it again, and copy your text from that file")
     }
+  }
+}
+
+extension Invocation {
+  /// The Kubernetes object to edit as YAML; nil if the value is edited as it is stored.
+  fileprivate func editedObject(in value: Data) throws(ShellError) -> KubernetesObject? {
+    if let object = KubernetesObject(value) { return object.isJSON && !decodesValues ? nil : object }
+    guard FragileForm(of: value) == .kubernetes else { return nil }
+    let what =
+      EncryptedValue(value).map { "is \($0.description)" }
+      ?? "holds a Kubernetes object in a form that cannot be read here"
+    throw ShellError(
+      "\(words[0].shown) \(what)", remedy: "change it with kubectl", status: ExitStatus.badFeature, at: words[0])
   }
 }

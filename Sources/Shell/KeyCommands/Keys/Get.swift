@@ -17,7 +17,7 @@ extension Command {
       including, it.
 
       In a pipe or a file that the line names, the value of a single key stands alone, without a newline after it:
-      get /app | jq .port, get /app > app.json.
+      get /app | jq .port, get /app > app.json. With -w yaml, a Kubernetes object is written as kubectl prints it.
 
       Fails with error 100 and exit status 4 if the key is missing, except with --missing-ok, with a range, or in a
       format for programs (-w fields, json, protobuf, ndjson).
@@ -55,7 +55,7 @@ extension Command {
     if showsCount { return invocation.showLine("\(response.count)", as: ["count": .count(response.count)]) }
     let isMissing = request.rangeEnd.isEmpty && response.count == 0
     let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
-    if isMissing, invocation.format == .simple, !isSilent {
+    if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
     if isTable {
@@ -68,8 +68,8 @@ extension Command {
       invocation.console.result?.take(kv)
       return invocation.console.write([UInt8](kv.value))
     }
-    try await invocation.show(
-      .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly))
+    let isValueOnly = invocation[GetFlags.valueOnly] || invocation.format == .yaml && request.rangeEnd.isEmpty
+    try await invocation.show(.range(response, valueOnly: isValueOnly, keysOnly: request.keysOnly))
     if invocation.session.isForPerson, invocation.words.count == 2 { try await invocation.warnOfLeftOutEnd(request) }
   }
 }
@@ -159,7 +159,7 @@ extension Invocation {
     guard !request.rangeEnd.isEmpty, request == plain, session.conventions.readsInPages else {
       return try await etcd.range(request)
     }
-    let hasLines = (format == .simple || format == .ndjson) && console.result == nil
+    let hasLines = [.simple, .ndjson, .yaml].contains(format) && console.result == nil
     let range = KeyRange(key: request.key, end: request.rangeEnd)
     var scan = KeyScan(range, on: etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
     var response = RangeResponse()

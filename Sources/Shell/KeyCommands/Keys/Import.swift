@@ -7,25 +7,32 @@ import ShellOutput
 
 extension Command {
   package static let `import` = Command(
-    "import", group: .keys, summary: "Puts the keys from a file that export wrote",
+    "import", group: .keys, summary: "Puts the keys from an export, or from a JSON, YAML, .env or CSV file",
     parameters: [Parameter("file", .file)],
-    flags: Plan.flags,
+    flags: Plan.flags + KeyFileFlags.all,
     details: """
       Skips keys that already have the same value, so an interrupted import can simply be run again. Keys that are not
       in the file are left alone. A lease that has ended is granted anew, with the time to live from the file. Reads
       standard input if the file is -.
 
-      Also takes what `etcdctl get --prefix / -w json` prints, whole or after `jq .kvs`.
+      The name and the first lines of the file show its format:
+
+        ndjson       what export, `etcdctl get -w json` and `consul kv export` write
+        json, yaml   a map; the names of nested maps are joined with /, and a list is stored as JSON
+        env          lines of NAME=VALUE
+        csv          a table whose header has the columns key and value
+
+      Values stay as they are typed: 1.10, no and 007 are not converted. A file with an error writes nothing. From a
+      pipe, records are written as they come, and an error says how many were.
       """,
     examples: ["set /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
     effects: [.writesKeys, .readsInput], except: { .readsInput.when($0.words[0].text != "-") }
   ) { invocation in
     let path = invocation.words[0].text
-    let input: any LineInput = path == "-" ? try await invocation.session.input.data() : try ScriptReader.file(path)
     let plan = Plan(invocation: invocation)
     let isGuarded = plan.isPreviewed
     let changes = ChangeSet(isRepeatable: false) { take in
-      var keys = ExportedKeys(in: input, named: path)
+      var keys = try await invocation.checkedKeyFile(path)
       var importing = Import(on: invocation.etcd, isGuarded: isGuarded)
       while let page = try await keys.next() {
         let stored = try await invocation.etcd.pairs(of: page.map(\.key))

@@ -1,3 +1,4 @@
+import StoredValues
 import Keyspace
 import ShellCore
 import Essentials
@@ -14,17 +15,19 @@ extension Command {
     flags: [ignoresCase, keysOnly],
     details: """
       Prints key:line for every line that matches the pattern, a regular expression. Reads every value below the
-      directory.
+      directory. On a terminal and with -w yaml, searches Kubernetes objects as kubectl prints them.
       """,
     examples: ["set /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"]
   ) { invocation in
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
     let range = KeyRange(prefix: DirectoryPath.prefix(of: invocation.directory(at: 1)))
-    var listing = try Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation)
+    var listing = try Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
     var pages = invocation.scan(range)
+    var encryptedCount = 0
     while let page = try await pages.next() {
       for kv in page {
-        for line in kv.value.split(separator: UInt8(ascii: "\n")) where pattern.matches(line) {
+        if EncryptedValue(kv.value) != nil { encryptedCount += 1 }
+        for line in pattern.lines(in: kv.value, decodes: invocation.decodesValues) {
           if invocation[keysOnly] {
             listing.add(kv.key)
             break
@@ -34,6 +37,10 @@ extension Command {
       }
     }
     try await listing.end()
+    if encryptedCount > 0 {
+      invocation.console.writeErrorLine(
+        "not searchable, because Kubernetes has encrypted them: \(keyCount(encryptedCount))")
+    }
   }
 }
 
@@ -69,7 +76,16 @@ private struct LinePattern {
 
   private static let special = Set("\\^$.|?*+()[]{}".utf8)
 
-  func matches(_ line: Data) -> Bool {
+  /// The lines of a value that match.
+  func lines(in value: Data, decodes: Bool) -> [Data] {
+    func lines(in text: Data) -> [Data] { text.split(separator: UInt8(ascii: "\n")).filter(matches) }
+    guard decodes, let object = KubernetesObject(value) else { return lines(in: value) }
+    let found = lines(in: Data(object.yaml()))
+    // kubectl leaves out the managed fields, and prints secrets in Base64.
+    return found.isEmpty && !lines(in: value).isEmpty ? [Data("(matches only as it is stored)".utf8)] : found
+  }
+
+  private func matches(_ line: Data) -> Bool {
     if let expression { return String(decoding: line, as: UTF8.self).contains(expression) }
     guard let first = literal.first else { return true }
     return line.withUnsafeBytes { line in

@@ -16,11 +16,14 @@ struct Listing {
   /// - Parameters:
   ///   - names: the fields of a record.
   ///   - isLong: adds what is known about each key. The records have one field then, the key.
-  init(_ names: [String], by invocation: Invocation, isLong: Bool = false) throws(ShellError) {
+  ///   - hasLinesInYAML: true if that format applies to the values that the command reads, and not to its results.
+  init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false)
+    throws(ShellError)
+  {
     try invocation.checkFormat(for: .records)
     self.invocation = invocation
     self.isLong = isLong
-    hasLines = invocation.format == .simple && !isLong
+    hasLines = (hasLinesInYAML && invocation.format == .yaml || invocation.format == .simple) && !isLong
     records = Records(names)
   }
 

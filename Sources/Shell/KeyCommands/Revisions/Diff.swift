@@ -27,13 +27,15 @@ extension Command {
 
       Lines that begin with - are from the first revision, those with + from the second. At the prompt, a time can stand
       for a revision: diff --prefix /app/ 5m shows the changes of the last five minutes.
+
+      On a terminal and with -w yaml, Kubernetes objects are compared as kubectl prints them.
       """,
     examples: [
       "set /app/port 8080", "set /app/port 8081", "diff /app/port", "diff /app/port@2 /app/port@3",
       "diff --prefix /app/ 2 3",
     ]
   ) { invocation in
-    try invocation.checkFormat(for: .lines)
+    if invocation.format != .yaml { try invocation.checkFormat(for: .lines) }
     let (old, new) = try await invocation.comparedKeys(isPrefix: invocation[prefix])
     if invocation[prefix] {
       guard old.key == new.key else {
@@ -115,8 +117,7 @@ extension Invocation {
       let lease = change.old?.lease == change.new?.lease || kv.lease == 0 ? "" : " lease \(leaseText(kv.lease))"
       show(sign, shownKey(kv.key, at: revision) + Array(lease.utf8), TerminalStyle.heading)
     }
-    let decodes = console.isTerminal && !isHex && session.settings.decodesValues
-    let (old, new) = LineDifference.comparable(change.old?.value, change.new?.value, decodes: decodes)
+    let (old, new) = LineDifference.comparable(change.old?.value, change.new?.value, decodes: decodesValues)
     for line in LineDifference.lines(from: old, to: new) {
       switch line {
       case .removed(let text): show("-", written(text), TerminalStyle.bad)

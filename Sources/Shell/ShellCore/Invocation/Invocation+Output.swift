@@ -93,6 +93,11 @@ extension Invocation {
     }
   }
 
+  /// True if `diff` and `grep` work on values as `get` shows them to a person, and not as they are stored.
+  package var decodesValues: Bool {
+    !isHex && (format == .yaml || console.isTerminal && session.settings.decodesValues)
+  }
+
   /// The settings for text on a terminal.
   package var terminalStyle: TerminalStyle {
     let settings = session.settings

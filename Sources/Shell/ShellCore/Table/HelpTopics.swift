@@ -30,7 +30,7 @@ package enum HelpTopics {
     ("search query where contains", ["grep", "find", "browse"]),
     ("list l dt dir show keys scan explore", ["ls", "browse", "tree", "get"]),
     ("read cat print select exists value", ["get", "browse"]),
-    ("write insert store create incr upload", ["put", "edit", "import"]),
+    ("write insert store create incr upload csv env consul", ["put", "edit", "import"]),
     ("modify vim editor", ["edit", "put"]),
     ("rename move", ["mv"]),
     ("duplicate clone copy", ["cp", "export", "make-mirror"]),

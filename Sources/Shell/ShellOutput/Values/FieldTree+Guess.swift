@@ -1,3 +1,4 @@
+import StoredValues
 import Essentials
 import ShellLanguage
 
@@ -19,7 +20,7 @@ extension FieldTree {
   static func numbered(_ fields: [(number: Int, value: ProtobufFields.Value)], depth: Int = 0) -> [Field] {
     fields.map { number, value in
       switch value {
-      case .number(let value), .fixed(let value): Field("\(number)", .text("\(value)"))
+      case .number(let value), .fixed(let value, _): Field("\(number)", .text("\(value)"))
       case .bytes(let bytes):
         if !bytes.isText, depth < deepest, let nested = ProtobufFields(bytes) {
           Field("\(number)", .fields(numbered(nested.fields, depth: depth + 1)))

@@ -32,32 +32,22 @@ indirect enum FieldTree: Sendable, Equatable {
     }
   }
 
-  /// The same value without empty fields.
-  var withoutEmptyFields: FieldTree {
-    switch self {
-    case .text: self
-    case .fields(let fields):
-      .fields(fields.map { Field($0.name, $0.value.withoutEmptyFields) }.filter { !$0.value.isEmpty })
-    case .list(let items): .list(items.map(\.withoutEmptyFields))
-    }
-  }
-
   /// The lines, without a newline after the last.
-  var text: String { lines.map(\.text).joined(separator: "\n") }
+  var text: String { lines.joined(separator: "\n") }
 
-  var lines: [FieldLine] {
+  fileprivate var lines: [String] {
     switch self {
-    case .text(let text): FieldLine.lines(of: text)
+    case .text(let text): text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     case .fields(let fields): fields.flatMap(\.lines)
     case .list(let items):
       items.flatMap { item in
-        let lines = item.isEmpty ? [FieldLine(item.placeholder)] : item.lines
-        return [lines[0].indented(by: "- ")] + lines.dropFirst().map { $0.indented(by: "  ") }
+        let lines = item.isEmpty ? [item.placeholder] : item.lines
+        return ["- " + lines[0]] + lines.dropFirst().map(indented)
       }
     }
   }
 
-  private var placeholder: String {
+  fileprivate var placeholder: String {
     switch self {
     case .text: "\"\""
     case .fields: "{}"
@@ -67,15 +57,16 @@ indirect enum FieldTree: Sendable, Equatable {
 }
 
 extension FieldTree.Field {
-  fileprivate var lines: [FieldLine] {
-    if value.isEmpty { return [FieldLine("\(name): \(value.placeholder)")] }
+  fileprivate var lines: [String] {
+    if value.isEmpty { return ["\(name): \(value.placeholder)"] }
     switch value {
     case .text(let text):
-      guard text.contains("\n") else { return [FieldLine("\(name): ", content: text)] }
-      let block = FieldLine.block(text.hasSuffix("\n") ? String(text.dropLast()) : text)
-      return [FieldLine("\(name): |")] + block.map { $0.indented(by: "  ") }
-    case .fields: return [FieldLine("\(name):")] + value.lines.map { $0.indented(by: "  ") }
-    case .list: return [FieldLine("\(name):")] + value.lines
+      guard text.contains("\n") else { return ["\(name): \(text)"] }
+      return ["\(name): |"] + value.lines.dropLast(text.hasSuffix("\n") ? 1 : 0).map(indented)
+    case .fields: return ["\(name):"] + value.lines.map(indented)
+    case .list: return ["\(name):"] + value.lines
     }
   }
 }
+
+private func indented(_ line: String) -> String { line.isEmpty ? line : "  " + line }

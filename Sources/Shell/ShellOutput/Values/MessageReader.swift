@@ -1,3 +1,4 @@
+import StoredValues
 import Essentials
 import EtcdAPI
 import ShellLanguage
@@ -5,13 +6,6 @@ import ShellLanguage
 /// Reads protobuf messages of known types into trees with named fields.
 public struct MessageReader: Sendable {
   let schema: MessageSchema
-  /// The text for messages that people write as a single word, such as a time; nil for all others.
-  var word: @Sendable (_ fields: ProtobufFields, _ type: String) -> String? = { _, _ in nil }
-
-  init(schema: MessageSchema, word: @escaping @Sendable (ProtobufFields, String) -> String?) {
-    self.schema = schema
-    self.word = word
-  }
 
   public init(schema: MessageSchema) { self.schema = schema }
 
@@ -21,7 +15,6 @@ public struct MessageReader: Sendable {
   /// Nil if the bytes aren't a message. Fields missing from the schema are named by their numbers and come last.
   func tree(_ wire: ArraySlice<UInt8>, as type: String, depth: Int = 0) -> FieldTree? {
     guard depth < FieldTree.deepest, let message = ProtobufFields(wire) else { return nil }
-    if let word = word(message, type) { return .text(word) }
     let known = schema.messages[type] ?? []
     let fields = known.compactMap { field -> FieldTree.Field? in
       let values = message.fields.filter { $0.number == field.number }.map(\.value)
@@ -33,17 +26,7 @@ public struct MessageReader: Sendable {
 
   private func tree(_ values: [ProtobufFields.Value], of field: MessageSchema.Field, _ depth: Int) -> FieldTree {
     if !field.isRepeated { return tree(values.last!, field.kind, depth) }
-    if case .message(let pair) = field.kind, pair.hasPrefix("map.") {
-      return .fields(values.compactMap { entry($0, pair, depth) })
-    }
     return .list(values.flatMap { $0.unpacked(field.kind) }.map { tree($0, field.kind, depth) })
-  }
-
-  private func entry(_ value: ProtobufFields.Value, _ type: String, _ depth: Int) -> FieldTree.Field? {
-    guard case .bytes(let wire) = value, case .fields(let parts)? = tree(wire, as: type, depth: depth + 1),
-      case .text(let key)? = parts.first?.value
-    else { return nil }
-    return FieldTree.Field(key, parts.count > 1 ? parts[1].value : .text(""))
   }
 
   private func tree(_ value: ProtobufFields.Value, _ kind: MessageSchema.Kind, _ depth: Int) -> FieldTree {
@@ -55,7 +38,7 @@ public struct MessageReader: Sendable {
     case (.enumeration(let name), .number(let number)):
       .text(schema.enumerations[name]?[Int(truncatingIfNeeded: number)] ?? "\(number)")
     case (.int64, .number(let number)): .text("\(Int64(bitPattern: number))")
-    case (_, .number(let number)), (_, .fixed(let number)): .text("\(number)")
+    case (_, .number(let number)), (_, .fixed(let number, _)): .text("\(number)")
     }
   }
 }

@@ -1,3 +1,5 @@
+import Documents
+import StoredValues
 import Essentials
 import ShellLanguage
 
@@ -8,12 +10,9 @@ public enum FragileForm: Sendable {
   case protobuf
   case json
 
-  /// The tag by which CBOR describes itself (RFC 8949, 3.4.6).
-  private static let cborMark: [UInt8] = [0xd9, 0xd9, 0xf7]
-
   /// Nil for plain text, and for bytes of unknown meaning.
   public init?(of value: Data) {
-    if value.starts(with: "k8s\0".utf8) || value.starts(with: "k8s:enc:".utf8) || value.starts(with: Self.cborMark) {
+    if value.starts(with: "k8s\0".utf8) || EncryptedValue(value) != nil || value.starts(with: Document.cborMark) {
       self = .kubernetes
     } else if PrettyJSON.isObjectOrArray(value) {
       self = .json
@@ -25,13 +24,11 @@ public enum FragileForm: Sendable {
   }
 }
 
-/// The lines of a Kubernetes object in protobuf, as ``readable(_:)`` shows it; nil for any other value.
-public func kubernetesText(of value: Data) -> String? { KubernetesObject.tree(of: value)?.text }
-
 /// A value for a person to read: lays out long JSON, Kubernetes objects and other protobuf, and writes all else as
 /// ``Quoting/pastable(_:keepsLines:)`` does.
 public func readable(_ value: Data) -> String {
-  if let object = KubernetesObject.tree(of: value) { return object.text }
+  if let object = KubernetesObject(value) { return String(decoding: object.yaml().dropLast(), as: UTF8.self) }
+  if let encrypted = EncryptedValue(value) { return "(\(value.count) bytes, \(encrypted.description))" }
   let text = Quoting.pastable(value, keepsLines: true)
   // A value that had to be escaped isn't text, so it cannot be JSON.
   guard text.hasPrefix("$'") else { return PrettyJSON.layOut(value) ?? text }

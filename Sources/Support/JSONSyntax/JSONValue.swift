@@ -1,5 +1,8 @@
 /// A parsed JSON value. Strings and numbers keep their text, because its meaning depends on the field.
-indirect enum JSONValue {
+package indirect enum JSONValue {
+  /// The name has its escapes, like a string.
+  package typealias Member = (name: ArraySlice<UInt8>, value: JSONValue)
+
   case null
   case bool(Bool)
   /// `-1.5e3`
@@ -7,11 +10,11 @@ indirect enum JSONValue {
   /// The text between the quotes, with its escapes.
   case string(ArraySlice<UInt8>)
   case array([JSONValue])
-  /// If a name occurs twice, the later member counts.
-  case object([String: JSONValue])
+  /// In the order of the text, in which a name may occur twice.
+  case object([Member])
 
   /// The type name in errors of Go's encoding/json.
-  var goName: String {
+  package var goName: String {
     switch self {
     case .null: "null"
     case .bool: "bool"
@@ -24,14 +27,14 @@ indirect enum JSONValue {
 }
 
 /// A JSON error in the words of Go's encoding/json, which etcd's gateway returns.
-struct JSONError: Error, Equatable {
-  var message: String
+package struct JSONError: Error, Equatable {
+  package var message: String
 
-  init(_ message: String) {
+  package init(_ message: String) {
     self.message = message
   }
 
-  init(_ value: JSONValue, into goType: String) {
+  package init(_ value: JSONValue, into goType: String) {
     self.init("json: cannot unmarshal \(value.goName) into Go value of type \(goType)")
   }
 }

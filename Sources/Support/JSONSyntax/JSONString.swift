@@ -1,8 +1,8 @@
 extension ArraySlice<UInt8> {
   /// Decodes a JSON string to UTF-8. `self` is the valid text between the quotes.
   ///
-  ///     a\u00e9\ud83d\ude00    ->   aé😀            half a pair alone  ->   U+FFFD
-  func unescaped() -> ArraySlice<UInt8> {
+  ///     a\u00e9\ud83d\ude00    ->   aé😀            half a pair alone  ->   `halfPair`
+  package func unescaped(halfPair: [UInt8] = [0xef, 0xbf, 0xbd]) -> ArraySlice<UInt8> {
     guard var next = firstIndex(of: UInt8(ascii: "\\")) else { return self }
     var text = Array(self[startIndex..<next])
     while next < endIndex {
@@ -30,7 +30,7 @@ extension ArraySlice<UInt8> {
             next += 6
           }
         }
-        text.append(contentsOf: String(Character(scalar ?? "\u{fffd}")).utf8)
+        text.append(contentsOf: scalar.map { Array($0.utf8) } ?? halfPair)
       default: text.append(code)
       }
     }
@@ -43,7 +43,7 @@ extension ArraySlice<UInt8> {
 
   /// Decodes Base64 with the rules and errors of Go's `base64.StdEncoding`: the standard alphabet, required padding,
   /// and line breaks anywhere.
-  func base64Decoded() throws(JSONError) -> [UInt8] {
+  package func base64Decoded() throws(JSONError) -> [UInt8] {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(count / 4 * 3)
     var quantum: UInt32 = 0

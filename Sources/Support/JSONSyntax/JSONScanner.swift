@@ -4,15 +4,16 @@ import GoText
 ///
 ///     {"key":"Zm9v"} {"key":tru}
 ///     ^ next()      ^ next(): invalid character '}' in literal true (expecting 'e')
-struct JSONScanner {
+package struct JSONScanner {
   private let bytes: ArraySlice<UInt8>
-  private var position: Int
+  /// The index of the next byte; after an error, of the one that caused it.
+  package private(set) var position: Int
   private let endOfInput: JSONError
   /// The deepest nesting. Go allows 10,000, but no valid message of etcd is nested deeper than its transactions may be.
   private static let deepest = 1000
 
   /// For a stream of values.
-  init(_ bytes: ArraySlice<UInt8>) {
+  package init(_ bytes: ArraySlice<UInt8>) {
     self.init(bytes, endOfInput: JSONError("unexpected EOF"))
   }
 
@@ -23,7 +24,7 @@ struct JSONScanner {
   }
 
   /// Parses bytes that contain exactly one value.
-  static func only(_ bytes: ArraySlice<UInt8>) throws(JSONError) -> JSONValue {
+  package static func only(_ bytes: ArraySlice<UInt8>) throws(JSONError) -> JSONValue {
     var scanner = JSONScanner(bytes, endOfInput: JSONError("unexpected end of JSON input"))
     let value = try scanner.value(depth: 0)
     if let byte = scanner.peekPastSpace() { throw Self.unexpected(byte, "after top-level value") }
@@ -31,7 +32,7 @@ struct JSONScanner {
   }
 
   /// The next value; nil at the end.
-  mutating func next() throws(JSONError) -> JSONValue? {
+  package mutating func next() throws(JSONError) -> JSONValue? {
     if peekPastSpace() == nil { return nil }
     return try value(depth: 0)
   }
@@ -53,14 +54,14 @@ struct JSONScanner {
 
   private mutating func object(depth: Int) throws(JSONError) -> JSONValue {
     position += 1
-    var members: [String: JSONValue] = [:]
+    var members: [JSONValue.Member] = []
     while true {
       guard let byte = peekPastSpace() else { throw endOfInput }
       if byte == UInt8(ascii: "}") && members.isEmpty { break }
       if byte != UInt8(ascii: "\"") { throw Self.unexpected(byte, "looking for beginning of object key string") }
-      let name = try string().unescaped()
+      let name = try string()
       try expect(":", "after object key")
-      members[String(decoding: name, as: UTF8.self)] = try value(depth: depth + 1)
+      members.append((name, try value(depth: depth + 1)))
       guard let byte = peekPastSpace() else { throw endOfInput }
       if byte == UInt8(ascii: "}") { break }
       try expect(",", "after object key:value pair")
@@ -175,9 +176,9 @@ struct JSONScanner {
 }
 
 extension UInt8 {
-  var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
+  package var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
 
-  var hexValue: UInt32? {
+  package var hexValue: UInt32? {
     switch self {
     case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt32(self - UInt8(ascii: "0"))
     case UInt8(ascii: "a")...UInt8(ascii: "f"): UInt32(self - UInt8(ascii: "a") + 10)

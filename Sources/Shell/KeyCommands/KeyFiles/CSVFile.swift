@@ -1,0 +1,138 @@
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// Reads keys from a table with the columns `key` and `value` (RFC 4180). The header shows the delimiter.
+///
+///     Settings of 2024          a title
+///     Key;Value;Comment         the header
+///     /app/motd;"a;""b""";      /app/motd = a;"b"
+struct CSVFile {
+  private struct Header {
+    var delimiter: UInt8
+    var names: [String]
+    var key: Int
+    var value: Int
+    /// True if it has blanks beside its delimiters, so that those in the rows aren't part of the values.
+    var isPadded: Bool
+
+    init?(_ line: ArraySlice<UInt8>) {
+      for delimiter in ",;\t|".utf8 {
+        var file = CSVFile(rest: line, delimiter: delimiter)
+        guard let cells = file.row() else { continue }
+        names = cells.map { String(decoding: $0.bytes.trimmed, as: UTF8.self).lowercased() }
+        guard let key = names.firstIndex(of: "key"), let value = names.firstIndex(of: "value") else { continue }
+        (self.delimiter, self.key, self.value) = (delimiter, key, value)
+        isPadded = cells.contains { !$0.isQuoted && $0.bytes.trimmed.count < $0.bytes.count }
+        return
+      }
+      return nil
+    }
+  }
+
+  private var rest: ArraySlice<UInt8>
+  private let delimiter: UInt8
+  private var line = 1
+
+  private static let (newline, quote) = (UInt8(ascii: "\n"), UInt8(ascii: "\""))
+
+  static func isHeader(_ line: String) -> Bool { Header(Array(line.utf8)[...]) != nil }
+
+  static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
+    let lines = bytes.split(separator: newline, maxSplits: 20, omittingEmptySubsequences: false).dropLast()
+    guard let start = lines.firstIndex(where: { Header($0) != nil }), let header = Header(lines[start]) else {
+      throw text.error(
+        "\(text.name) has no header with the columns key and value",
+        cause: "without one, the first row could be either",
+        remedy: "add the line key,value at the top, with the delimiter of the other lines")
+    }
+    // Excel's `sep=;` is no news.
+    if let title = lines[..<start].firstIndex(where: {
+      $0.contains { $0 > 0x20 && $0 != header.delimiter } && !$0.starts(with: "sep=".utf8)
+    }) {
+      text.warn("is above the header, and left out", kind: "title", line: title + 1)
+    }
+    for (index, name) in header.names.enumerated() where index != header.key && index != header.value && !name.isEmpty {
+      if name == "key" || name == "value" { throw text.flaw("has two columns named \(name)", line: start + 1) }
+      text.warn(
+        "has the unknown column \(Quoting.shown(Array(name.utf8))), which is left out", kind: name, line: start + 1)
+    }
+    var file = CSVFile(rest: bytes[(lines[start].endIndex + 1)...], delimiter: header.delimiter, line: start + 2)
+    var list = KeyList()
+    while !file.rest.isEmpty {
+      let line = file.line
+      guard let row = file.row() else {
+        throw text.flaw(
+          "has a quote that is never closed, or text after it", cause: "a quote within quotes is written twice",
+          line: line)
+      }
+      let cells = row.map { header.isPadded && !$0.isQuoted ? Array($0.bytes.trimmed) : $0.bytes }
+      if let (key, value) = try pair(in: cells, below: header, line: line, &text) {
+        try list.add(Data(key), Data(value), line: line, &text)
+      }
+    }
+    return list.keys
+  }
+
+  /// Nil for an empty row, and for the header if it is repeated.
+  private static func pair(
+    in cells: [[UInt8]], below header: Header, line: Int, _ text: inout KeyFileText
+  ) throws(ShellError) -> ([UInt8], [UInt8])? {
+    if cells.allSatisfy(\.trimmed.isEmpty) { return nil }
+    let isOutside = cells.indices.contains { !cells[$0].isEmpty && header.names.dropFirst($0).allSatisfy(\.isEmpty) }
+    guard cells.count > max(header.key, header.value), !isOutside else {
+      throw text.flaw(
+        "has \(isOutside ? "more" : "fewer") cells than the header",
+        cause: isOutside ? "a value with the delimiter in it needs quotes" : "an empty value needs its delimiter, too",
+        line: line)
+    }
+    let (key, value) = (cells[header.key], cells[header.value])
+    if [key, value].map({ String(decoding: $0, as: UTF8.self).lowercased() }) == ["key", "value"] {
+      text.warn("repeats the header, and is left out", kind: "header", line: line)
+      return nil
+    }
+    let name = String(decoding: key, as: UTF8.self)
+    if name.first?.isWhitespace == true || name.last?.isWhitespace == true {
+      throw text.flaw("has blanks around the key \(Quoting.shown(key))", remedy: "remove them", line: line)
+    }
+    if value.first == 0x20 || value.last == 0x20 {
+      text.warn("has blanks around a value, which are kept", kind: " ", line: line)
+    }
+    return (key, value)
+  }
+
+  /// Reads a row and its line end; nil if its quotes are wrong.
+  private mutating func row() -> [(bytes: [UInt8], isQuoted: Bool)]? {
+    var cells: [(bytes: [UInt8], isQuoted: Bool)] = []
+    repeat {
+      let start = rest.drop { $0 == 0x20 }
+      if start.first == Self.quote {
+        rest = start.dropFirst()
+        guard let cell = quoted() else { return nil }
+        cells.append((cell, true))
+      } else {
+        let cell = rest.prefix { [delimiter] in $0 != delimiter && $0 != Self.newline }
+        rest = rest.dropFirst(cell.count)
+        cells.append((Array(cell), false))
+      }
+    } while rest.popFirst() == delimiter
+    line += 1
+    return cells
+  }
+
+  private mutating func quoted() -> [UInt8]? {
+    var cell: [UInt8] = []
+    while let byte = rest.popFirst() {
+      if byte == Self.quote {
+        guard rest.first == Self.quote else {
+          rest = rest.drop { $0 == 0x20 }
+          return [nil, delimiter, Self.newline].contains(rest.first) ? cell : nil
+        }
+        rest.removeFirst()
+      }
+      if byte == Self.newline { line += 1 }
+      cell.append(byte)
+    }
+    return nil
+  }
+}

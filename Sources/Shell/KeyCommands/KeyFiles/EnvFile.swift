@@ -1,0 +1,90 @@
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// Reads keys from a `.env` file. Variables aren't expanded.
+///
+///     export PORT=8080          # a comment
+///     MOTD="two\nlines"         \n \r \t \" \\ \$ are escapes
+///     DIR='C:\new'              nothing is
+struct EnvFile {
+  private var rest: ArraySlice<UInt8>
+  private var line = 1
+
+  private static let newline = UInt8(ascii: "\n")
+  private static let escapes = Dictionary(uniqueKeysWithValues: zip("nrt\"\\$".utf8, "\n\r\t\"\\$".utf8))
+
+  static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
+    var (file, list) = (EnvFile(rest: bytes[...]), KeyList())
+    while !file.rest.isEmpty {
+      let line = file.line
+      if let name = try file.name(text) {
+        try list.add(Data(name), Data(file.value(&text)), line: line, lastCounts: true, &text)
+      }
+      file.skip(file.restOfLine.count + 1)
+    }
+    return list.keys
+  }
+
+  private var restOfLine: ArraySlice<UInt8> { rest.prefix { $0 != Self.newline } }
+
+  private mutating func skip(_ count: Int) {
+    line += rest.prefix(count).count { $0 == Self.newline }
+    rest = rest.dropFirst(count)
+  }
+
+  /// Reads up to the `=`; nil if the line is empty or a comment.
+  private mutating func name(_ text: KeyFileText) throws(ShellError) -> ArraySlice<UInt8>? {
+    guard let first = restOfLine.trimmed.first, first != UInt8(ascii: "#") else { return nil }
+    let lead = restOfLine.prefix { $0 != UInt8(ascii: "=") }
+    var words = lead.split { $0 == 0x20 || $0 == 0x09 }
+    if words.count == 2, words[0].elementsEqual("export".utf8) { words.removeFirst() }
+    guard words.count == 1, lead.count < restOfLine.count else { throw text.flaw("is not NAME=VALUE", line: line) }
+    skip(lead.count + 1)
+    return words[0]
+  }
+
+  private mutating func value(_ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
+    let (typed, start) = (restOfLine, line)
+    let quote = typed.trimmed.first.flatMap { "\"'".utf8.contains($0) ? $0 : nil }
+    let value: [UInt8]
+    if let quote {
+      skip(typed.trimmed.startIndex - rest.startIndex + 1)
+      value = try quoted(by: quote, &text)
+    } else {
+      let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
+      if comment != nil {
+        text.warn(
+          "has a # after a value, taken as a comment; put the value in quotes to keep it", kind: "#", line: line)
+      }
+      value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
+    }
+    let hasVariable = zip(value, value.dropFirst()).contains { $0 == UInt8(ascii: "$") && ($1 >= 0x41 || $1 == 0x28) }
+    if hasVariable, quote != UInt8(ascii: "'") {
+      text.warn("has a $ in a value; variables are stored as typed, and not expanded", kind: "$", line: start)
+    }
+    return value
+  }
+
+  private mutating func quoted(by quote: UInt8, _ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
+    let start = line
+    var value: [UInt8] = []
+    while let byte = rest.first, byte != quote {
+      let isEscape = byte == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"")
+      let escaped = isEscape ? rest.dropFirst().first.flatMap { Self.escapes[$0] } : nil
+      if let escaped, escaped < 0x20 {
+        text.warn(
+          #"has \n, \r or \t in double quotes, taken as an escape; single quotes keep it"#, kind: "\\", line: line)
+      }
+      value.append(escaped ?? byte)
+      skip(escaped == nil ? 1 : 2)
+    }
+    guard !rest.isEmpty else { throw text.flaw("has a quote that is never closed", line: start) }
+    skip(1)
+    guard restOfLine.trimmed.first ?? UInt8(ascii: "#") == UInt8(ascii: "#") else {
+      throw text.flaw(
+        "has text after a closing quote", cause: line > start ? "it was opened in line \(start)" : nil, line: line)
+    }
+    return value
+  }
+}

@@ -1,0 +1,36 @@
+import ShellCore
+
+/// The formats of the files that `import` reads.
+enum KeyFileFormat: String, FlagChoice {
+  /// Records with a key and a value, as `export`, etcdctl and Consul write them.
+  case ndjson
+  case json, yaml, env, csv
+
+  /// Tells the format from a file's name, or else from its first lines. JSON stands for records, too.
+  init?(name: String, head: [String]) {
+    let parts = name.split(separator: "/").last?.lowercased().split(separator: ".", omittingEmptySubsequences: false)
+    let ending = parts?.dropFirst().last ?? ""
+    let first = head.first { !$0.isEmpty && !$0.hasPrefix("#") } ?? ""
+    let isYAML = ending == "yaml" || ending == "yml"
+    // `export` writes records whatever the name is.
+    if first.hasPrefix("{\"key") || first.hasPrefix("{\"lease\"") {
+      self = .json
+    } else if isYAML {
+      self = .yaml
+    } else if ending == "csv" || ending == "tsv" {
+      self = .csv
+    } else if first.hasPrefix("{") || first.hasPrefix("[") || ["json", "ndjson", "jsonl"].contains(ending) {
+      self = .json
+    } else if ending == "env" || parts?.starts(with: ["", "env"]) == true {
+      self = .env
+    } else if head.contains(where: CSVFile.isHeader) {
+      self = .csv
+    } else if first.isEmpty || first.starts(with: /(export\s+)?[\w.\/-]+\s*=/) {
+      self = .env
+    } else if first.starts(with: /---|%YAML|[-?] |("[^"]*"|'[^']*'|[^,;=\t]+):(\s|$)/) {
+      self = .yaml
+    } else {
+      return nil
+    }
+  }
+}

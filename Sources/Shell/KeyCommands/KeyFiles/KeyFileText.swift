@@ -1,0 +1,145 @@
+import Documents
+import Essentials
+import EtcdAPI
+import GoText
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+/// The lines of a file of keys, and the errors and warnings that point into it.
+struct KeyFileText {
+  let name: String
+  private let input: any LineInput
+  private let warn: (String) -> Void
+  private var warnings: Set<String> = []
+  /// Lines that ``head()`` has read, with their numbers.
+  private var ahead: ArraySlice<(number: Int, bytes: [UInt8])> = []
+  /// The line that the last JSON value began in.
+  private var line = 1
+
+  init(_ input: any LineInput, named name: String, warn: @escaping (String) -> Void) {
+    (self.input, self.name, self.warn) = (input, name == "-" ? "standard input" : name, warn)
+  }
+
+  /// Looks at the first lines, without their outer blanks; nil if there are none. A pipe of JSON isn't waited for.
+  mutating func head() async throws -> [String]? {
+    var head: [String] = []
+    var filledCount = 0
+    while filledCount < 10, let bytes = try await input.nextLine(prompt: "") {
+      ahead.append((input.lineNumber, bytes))
+      if ahead.count == 1 { try refuseForeignFile(bytes) }
+      head.append(String(decoding: bytes.trimmed.prefix(1000), as: UTF8.self))
+      guard let first = bytes.trimmed.first, first != UInt8(ascii: "#") else { continue }
+      filledCount += 1
+      if filledCount == 1, "{[".utf8.contains(first) { break }
+    }
+    return head.allSatisfy(\.isEmpty) ? nil : head
+  }
+
+  private mutating func nextLine() async throws -> (number: Int, bytes: [UInt8])? {
+    var next = ahead.popFirst()
+    if next == nil, let bytes = try await input.nextLine(prompt: "") { next = (input.lineNumber, bytes) }
+    if let next, String(validating: next.bytes, as: UTF8.self) == nil {
+      throw flaw("is not in UTF-8", cause: "the file has another encoding; save it as UTF-8", line: next.number)
+    }
+    return next
+  }
+
+  /// All lines that are left, each with a line feed.
+  mutating func rest() async throws -> [UInt8] {
+    var text: [UInt8] = []
+    while let next = try await nextLine() {
+      text += next.bytes
+      text.append(UInt8(ascii: "\n"))
+    }
+    return text
+  }
+
+  /// Returns the next JSON object or array, which may take several lines; nil at the end.
+  mutating func nextJSON() async throws -> Document? {
+    var text: [UInt8] = []
+    var nesting = JSONNesting()
+    while let next = try await nextLine() {
+      if text.isEmpty {
+        guard let first = next.bytes.trimmed.first else { continue }
+        line = next.number
+        guard "{[".utf8.contains(first) else {
+          throw flaw(
+            "is not JSON", cause: "/#".utf8.contains(first) ? "JSON has no comments" : "it should begin with { or [")
+        }
+      }
+      nesting.add(next.bytes)
+      text += next.bytes
+      if nesting.isInString {
+        throw flaw("ends within a string", cause: "a quote is missing, or the file was cut short", line: next.number)
+      }
+      if nesting.depth <= 0 {
+        do throws(Document.Flaw) {
+          return try Document(json: text)
+        } catch {
+          throw flaw("is not JSON", cause: error.text, line: line + (error.place?.line ?? 1) - 1)
+        }
+      }
+      text.append(UInt8(ascii: "\n"))
+    }
+    if text.isEmpty { return nil }
+    throw flaw("begins JSON that has no end", cause: "the file may have been cut short")
+  }
+
+  private func refuseForeignFile(_ head: [UInt8]) throws(ShellError) {
+    if let file = ForeignFile(head: head) { throw error("\(name) \(file.kind)", remedy: file.remedy) }
+    if ForeignFile.isDatabase(head: head) {
+      throw error(
+        "\(name) is a snapshot", remedy: "open it with `etch --from-snapshot`, and `export` the keys that you need")
+    }
+    if head.starts(with: "```".utf8) {
+      throw flaw("begins a code block of Markdown", remedy: "remove the lines with ```")
+    }
+    if head.prefix(2).contains(0) {
+      throw flaw("is not in UTF-8", cause: "this looks like UTF-16 without a byte order mark; save the file as UTF-8")
+    }
+  }
+
+  // MARK: Errors and warnings
+
+  func error(_ message: String, cause: String? = nil, remedy: String? = nil) -> ShellError {
+    ShellError(
+      message.escapingControls, cause: cause?.escapingControls,
+      remedy: remedy ?? "`help import` shows the formats that it reads", status: ExitStatus.invalidInput)
+  }
+
+  /// - Parameter line: nil for that of the last JSON value.
+  func flaw(_ what: String, cause: String? = nil, remedy: String? = nil, line: Int? = nil) -> ShellError {
+    error("line \(line ?? self.line) of \(name) \(what)", cause: cause, remedy: remedy)
+  }
+
+  /// - Parameter kind: only the first warning of a kind is shown.
+  mutating func warn(_ what: String, kind: String, line: Int? = nil) {
+    guard warnings.insert(kind).inserted else { return }
+    warn("line \(line ?? self.line) of \(name) \(what)".escapingControls)
+  }
+}
+
+/// Finds the end of a JSON value that may take several lines.
+private struct JSONNesting {
+  /// The number of objects and arrays that are open.
+  private(set) var depth = 0
+  private(set) var isInString = false
+  private var isEscaped = false
+
+  mutating func add(_ text: [UInt8]) {
+    for byte in text {
+      if isEscaped {
+        isEscaped = false
+      } else if byte == UInt8(ascii: "\"") {
+        isInString.toggle()
+      } else if isInString {
+        isEscaped = byte == UInt8(ascii: "\\")
+      } else if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") {
+        depth += 1
+      } else if byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") {
+        depth -= 1
+      }
+    }
+  }
+}

@@ -1,0 +1,28 @@
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// The keys of a file that is read whole. In a file written by hand, a key that stands twice is most likely a slip.
+struct KeyList {
+  private(set) var keys: [KeyValue] = []
+  private var seen: [Data: (index: Int, line: Int?)] = [:]
+
+  /// - Parameter lastCounts: true if the format says what a repeated key means.
+  mutating func add(
+    _ key: Data, _ value: Data, line: Int?, lastCounts: Bool = false, _ text: inout KeyFileText
+  ) throws(ShellError) {
+    guard !key.isEmpty else { throw text.flaw("has an empty key", line: line) }
+    guard let first = seen[key] else {
+      seen[key] = (keys.count, line)
+      return keys.append(.with { ($0.key, $0.value) = (key, value) })
+    }
+    if keys[first.index].value == value { return }
+    let what = "gives \(Quoting.shown(Array(key))) a second value"
+    guard lastCounts else {
+      throw text.flaw(
+        what, cause: first.line.map { "the first is in line \($0)" }, remedy: "remove one of them", line: line)
+    }
+    text.warn("\(what); the last one counts", kind: what, line: line)
+    keys[first.index].value = value
+  }
+}

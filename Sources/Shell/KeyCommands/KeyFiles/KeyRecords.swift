@@ -1,0 +1,147 @@
+import Documents
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// Reads keys from records, alone or in a list. The fields and their order tell whether they are text or Base64.
+///
+///     {"key":"/a","value":"1","create_revision":2}          export, get -w ndjson: text
+///     {"header":…,"kvs":[{"key":"L2E=",…}]}                 get -w json, the gateway: Base64
+///     {"key":"L2E=","create_revision":2,"value":"MQ=="}     the same after `jq .kvs`
+///     {"key":"a","flags":0,"value":"MQ=="}                  consul kv export: the value in Base64
+struct KeyRecords {
+  /// The time to live of each lease, in seconds.
+  private(set) var lives: [Int64: Int64] = [:]
+  /// True if the last record that showed its origin was etcdctl's, which leaves out empty values.
+  private var isBase64 = false
+
+  static let fields = Set(
+    [
+      "key", "key_base64", "value", "value_base64", "lease", "ttl", "flags", "create_revision", "mod_revision",
+      "version",
+      "type", "prev",
+    ].map { Array($0.utf8) })
+
+  /// False for a map of keys.
+  static func isRecord(_ object: Document) -> Bool {
+    if isResponse(object) || object["key_base64"] != nil { return true }
+    if object["key"]?.bytes != nil, object["value"] != nil || object["value_base64"] != nil { return true }
+    // A record that lacks something is refused, and not taken for a map.
+    let isPart = ["key", "value", "lease"].contains { object[$0]?.bytes != nil }
+    return isPart && object.members?.allSatisfy { fields.contains($0.key) } == true
+  }
+
+  /// etcdctl leaves out an empty list.
+  private static func isResponse(_ object: Document) -> Bool {
+    object["kvs"]?.items != nil || object["header"]?["revision"] != nil || object["header"]?["cluster_id"] != nil
+  }
+
+  mutating func keys(in value: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
+    let records = value.items ?? [value]
+    guard records.allSatisfy({ $0.members != nil }) else { throw text.flaw("holds no keys", line: value.place?.line) }
+    try tellForm(of: records, &text)
+    var keys: [KeyValue] = []
+    for record in records {
+      if Self.isResponse(record) {
+        keys += try self.keys(inResponse: record, &text)
+      } else if let kv = try key(in: record, isBase64: isBase64, &text) {
+        keys.append(kv)
+      }
+    }
+    return keys
+  }
+
+  private mutating func tellForm(of records: [Document], _ text: inout KeyFileText) throws(ShellError) {
+    guard let first = records.first(where: { $0["value"] != nil }) ?? records.first, first["flags"] == nil else {
+      return
+    }
+    let (key, value, revision) = (first.index(of: "key"), first.index(of: "value"), first.index(of: "create_revision"))
+    guard let key, let value else { return }
+    if let revision, revision > key { return isBase64 = revision < value }
+    isBase64 = false
+    let couldBeBase64 = records.allSatisfy { $0["key"]?.base64 != nil && ($0["value"] ?? .text([])).base64 != nil }
+    if couldBeBase64, revision != nil {
+      throw text.flaw("could be text or Base64", cause: "its fields were sorted, so they don't show who wrote them")
+    }
+    // Any word of four or eight letters is Base64, but hardly ever of a text.
+    if couldBeBase64, let decoded = first["key"]?.base64, decoded.allSatisfy({ (0x20..<0x7f).contains($0) }) {
+      text.warn(
+        "looks like Base64, but is taken as text; if it is Base64, name the fields key_base64 and value_base64",
+        kind: "Base64", line: first.place?.line)
+    }
+  }
+
+  private mutating func keys(inResponse response: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue]
+  {
+    let records = response["kvs"]?.items ?? []
+    // A file without any value would empty every key.
+    guard records.isEmpty || records.contains(where: { $0["value"] != nil }) else {
+      throw text.flaw("has keys without values", cause: "it may have been written with --keys-only")
+    }
+    let count = response["count"]?.string.flatMap { Int($0) } ?? 0
+    if count > records.count || response["more"]?.meaning == .bool(true) {
+      let share = count > records.count ? "\(records.count) of \(count) keys" : "a part of the keys"
+      text.warn("has only \(share), as after `get --limit`", kind: "part")
+    }
+    var keys: [KeyValue] = []
+    for record in records { if let kv = try key(in: record, isBase64: true, &text) { keys.append(kv) } }
+    return keys
+  }
+
+  /// Nil for the record of a lease.
+  private mutating func key(in record: Document, isBase64: Bool, _ text: inout KeyFileText) throws(ShellError)
+    -> KeyValue?
+  {
+    let line = record.place?.line
+    for member in record.members ?? [] where !Self.fields.contains(member.key) {
+      text.warn("has the unknown field \(Quoting.shown(member.key)), which is left out", kind: member.name, line: line)
+    }
+    let flags = record["flags"]?.string
+    if let flags, flags != "0" { text.warn("has Consul's flags, which etcd can't keep", kind: "flags", line: line) }
+    let (file, life) = (text, record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 })
+    func field(_ name: String, isBase64: Bool) throws(ShellError) -> Data? {
+      let encoded = record[name + "_base64"].flatMap { $0.isJSONNull ? nil : $0 }
+      guard let value = encoded ?? record[name] else { return nil }
+      // Consul has null for an empty value.
+      if value.isJSONNull { return flags == nil ? nil : Data() }
+      guard encoded != nil || isBase64 else { return try value.storedValue(in: file) }
+      guard let bytes = value.base64 else {
+        throw file.flaw("has a \(name)\(encoded == nil ? "" : "_base64") that is not Base64", line: line)
+      }
+      return bytes
+    }
+    let lease = try self.lease(in: record, isDecimal: isBase64, text)
+    guard let key = try field("key", isBase64: isBase64 && flags == nil), !key.isEmpty else {
+      guard lease != 0, let life = life?.string.flatMap({ Int64($0) }) else {
+        throw text.flaw("has no key", line: line)
+      }
+      lives[lease] = life
+      return nil
+    }
+    if life != nil {
+      throw text.flaw(
+        "gives \(Quoting.shown(Array(key))) a ttl",
+        cause: "in etcd only a lease has one, so the key would never expire",
+        remedy: "remove the field, or write the key with `put --ttl`", line: line)
+    }
+    guard let value = try field("value", isBase64: isBase64 || flags != nil) ?? (isBase64 ? Data() : nil) else {
+      throw text.flaw("has no value", line: line)
+    }
+    return .with { ($0.key, $0.value, $0.lease) = (key, value, lease) }
+  }
+
+  private func lease(in record: Document, isDecimal: Bool, _ text: KeyFileText) throws(ShellError) -> Int64 {
+    guard let lease = record["lease"], lease.meaning != .null, lease.string != "" else { return 0 }
+    let isNumber = isDecimal || lease.meaning != .text
+    guard let id = lease.string.flatMap({ isNumber ? Int64($0) : Numbers.lease($0) }) else {
+      throw text.flaw("has a lease that is not an ID", line: record.place?.line)
+    }
+    return id
+  }
+}
+
+extension Document {
+  fileprivate func index(of name: String) -> Int? { members?.firstIndex { $0.key.elementsEqual(name.utf8) } }
+  fileprivate var base64: Data? { bytes.flatMap { Data(base64Encoded: Data($0)) } }
+  fileprivate var isJSONNull: Bool { if case .plain("null") = content { true } else { false } }
+}

@@ -1,0 +1,43 @@
+import Documents
+import Essentials
+import EtcdAPI
+import ShellLanguage
+import StoredValues
+
+/// `-w yaml`: a document for each key or event. A Kubernetes object is written as kubectl prints it, and any other key as a
+/// map that `import` reads. All other output has the fields of ``NDJSONForm``.
+///
+///     --- # /registry/namespaces/shop
+///     apiVersion: v1
+///     kind: Namespace
+///     ---
+///     /app/port: "8080"
+struct YAMLForm {
+  func write(_ output: CommandOutput, to out: inout ByteWriter) {
+    switch output {
+    case .range(let response, let valueOnly, false):
+      for kv in response.kvs { write(kv, isAlone: valueOnly, to: &out) }
+    case .watch(let response, _):
+      for event in response.events {
+        let label = "\(event.type.name) \(Quoting.quoted(event.kv.key + Array("@\(event.kv.modRevision)".utf8)))"
+        if event.hasPrevKv { write(event.prevKv, label: "before \(label)", to: &out) }
+        if event.type == .delete { out.line("--- # \(label)") } else { write(event.kv, label: label, to: &out) }
+      }
+    default:
+      var lines = ByteWriter()
+      NDJSONForm().write(output, to: &lines)
+      for line in lines.bytes.split(separator: UInt8(ascii: "\n")) {
+        out.line("---")
+        out.raw(((try? Document(json: Array(line))) ?? .text(line)).yaml)
+      }
+    }
+  }
+
+  private func write(_ kv: KeyValue, label: String? = nil, isAlone: Bool = false, to out: inout ByteWriter) {
+    let object = KubernetesObject(kv.value)
+    let name = label ?? (object == nil || isAlone ? nil : Quoting.quoted(kv.key))
+    let comments = [name, EncryptedValue(kv.value)?.description].compactMap(\.self)
+    if !comments.isEmpty { out.line("--- # " + comments.joined(separator: ": ")) } else if !isAlone { out.line("---") }
+    out.raw(object?.yaml() ?? Document.map([Document.Member(kv.key, .text(kv.value))]).yaml)
+  }
+}

@@ -1,0 +1,70 @@
+import Documents
+import Essentials
+
+/// An object as the API server of Kubernetes stores it in etcd. Built-in kinds are protobuf in an envelope with their type,
+/// and custom resources are JSON or CBOR.
+///
+///     6b 38 73 00 | 1: { 1: "apps/v1"  2: "Deployment" }   2: { 1: metadata  2: spec … }
+///     k  8  s  \0
+package struct KubernetesObject {
+  enum Encoding {
+    case protobuf(envelope: ProtobufFields)
+    case json, cbor
+  }
+
+  static let mark = Array("k8s\0".utf8)
+
+  let encoding: Encoding
+  /// The data that the API server would send, before it adds the resource version and defaults.
+  let document: Document
+
+  /// Nil for any other value.
+  package init?(_ value: Data) {
+    if value.starts(with: Self.mark) {
+      var decoder = ProtobufDecoder()
+      guard let envelope = ProtobufFields(Array(value).dropFirst(Self.mark.count)),
+        let document = decoder.object(in: envelope)
+      else { return nil }
+      (encoding, self.document) = (.protobuf(envelope: envelope), document)
+    } else if value.starts(with: Document.cborMark) {
+      guard let document = Document(cbor: Array(value)[...]), document.members != nil else { return nil }
+      (encoding, self.document) = (.cbor, document)
+    } else {
+      // A manifest that someone keeps in a key is left as it is: it has no UID, and mostly several lines.
+      guard value.starts(with: "{\"".utf8), value.firstRange(of: Data("\"apiVersion\":".utf8)) != nil,
+        !value.dropLast().contains(UInt8(ascii: "\n")), let document = try? Document(json: Array(value)),
+        document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?["uid"] != nil
+      else { return nil }
+      (encoding, self.document) = (.json, document)
+    }
+  }
+
+  /// True if the stored value is text, which can be read and edited as it is.
+  package var isJSON: Bool { if case .json = encoding { true } else { false } }
+
+  /// The object as `kubectl get -o yaml` prints it.
+  ///
+  /// - Parameter showsManagers: like kubectl's `--show-managed-fields`.
+  package func yaml(showsManagers: Bool = false) -> [UInt8] {
+    var shown = document
+    if !showsManagers { shown["metadata"]?["managedFields"] = nil }
+    return shown.sorted.yaml
+  }
+}
+
+extension Document {
+  /// The name of a Kubernetes object's message in ``KubernetesSchema``.
+  var messageType: String {
+    KubernetesSchema.type(version: self["apiVersion"]?.string ?? "", kind: self["kind"]?.string ?? "")
+  }
+}
+
+extension ProtobufDecoder {
+  mutating func object(in envelope: ProtobufFields) -> Document? {
+    guard let type = envelope[1]?.bytes.flatMap(ProtobufFields.init), let version = type[1]?.bytes,
+      let kind = type[2]?.bytes, let wire = envelope[2]?.bytes
+    else { return nil }
+    let head = [Document.Member("apiVersion".utf8, .text(version)), Document.Member("kind".utf8, .text(kind))]
+    return message(wire, as: Document.map(head).messageType).map { .map(head + $0) }
+  }
+}

@@ -1,0 +1,155 @@
+import Documents
+import Essentials
+import GoText
+
+/// Writes data as a protobuf message of Kubernetes, and refuses what the API server couldn't read back as that data.
+struct ProtobufEncoder {
+  typealias Flaw = Document.Flaw
+
+  /// From the object before the change.
+  let originals: [ProtobufDecoder.Original: [UInt8]]
+
+  /// - Parameter path: names the message in errors: `spec.template`.
+  func message(_ members: [Document.Member], as type: String, path: String = "") throws(Flaw) -> [UInt8] {
+    var rest = members
+    let wire = try take(type, from: &rest, path)
+    guard let unknown = rest.first else { return wire }
+    let name = Self.path(path, unknown.name)
+    throw Flaw(
+      unknown.name.first?.isNumber == true
+        ? "the type of \(name) is unknown here, so it can only be kept or removed"
+        : "\(name) is not a known field of \(type == KubernetesSchema.unknownKind ? "this kind" : type)",
+      at: unknown.place)
+  }
+
+  /// Writes the members that belong to a message, and leaves the others.
+  private func take(_ type: String, from members: inout [Document.Member], _ path: String) throws(Flaw) -> [UInt8] {
+    var wire: [UInt8] = []
+    for field in KubernetesSchema.fields(of: type) {
+      if field.shape == .inline {
+        let inner = try take(field.type, from: &members, path)
+        if !inner.isEmpty { wire += ProtobufFields.Value.bytes(inner[...]).field(field.number) }
+      } else if let index = members.firstIndex(where: { $0.key.elementsEqual(field.name.utf8) }) {
+        let values = try values(of: field, from: members.remove(at: index).value, Self.path(path, field.name))
+        wire += values.flatMap { $0.field(field.number) }
+      }
+    }
+    members.removeAll { member in
+      let original = originals[ProtobufDecoder.Original("\(type) \(member.name)", member.value)]
+      wire += original ?? []
+      return original != nil
+    }
+    return wire
+  }
+
+  private func values(
+    of field: KubernetesSchema.Field, from document: Document, _ path: String
+  ) throws(Flaw) -> [ProtobufFields.Value] {
+    if document.meaning == .null { return [] }
+    switch field.shape {
+    case .single, .inline: return [try value(document, as: field.type, path)]
+    case .list:
+      guard let items = document.items else { throw wrong(document, path, "a list") }
+      return try items.enumerated().map { index, item throws(Flaw) in
+        try value(item, as: field.type, "\(path)[\(index)]")
+      }
+    case .map:
+      guard let members = document.members else { throw wrong(document, path, "a map") }
+      return try members.map { member throws(Flaw) in
+        let value = try value(member.value, as: field.type, Self.path(path, member.name))
+        return Self.fields([1: .bytes(member.key[...]), 2: value])
+      }
+    }
+  }
+
+  private func value(_ document: Document, as type: String, _ path: String) throws(Flaw) -> ProtobufFields.Value {
+    // A text may be typed without quotes, since the type is known.
+    let text = document.meaning == .null ? nil : document.bytes
+    switch type {
+    case "string":
+      guard let text else { throw wrong(document, path, "a text; an empty one is \"\"") }
+      return .bytes(text[...])
+    case "bytes":
+      guard let text, let bytes = Data(base64Encoded: Data(text.filter { $0 != 0x0a })),
+        bytes.base64EncodedString().utf8.count == text.count(where: { $0 != 0x0a })
+      else { throw wrong(document, path, "Base64") }
+      return .bytes(Array(bytes)[...])
+    case "bool":
+      guard case .bool(let truth) = document.meaning else { throw wrong(document, path, "true or false") }
+      return .number(truth ? 1 : 0)
+    case "int32", "int64":
+      guard case .integer(let number) = document.meaning, type == "int64" || Int32(exactly: number) != nil else {
+        throw wrong(document, path, "a whole number of \(type.suffix(2)) bits, without quotes")
+      }
+      return .number(UInt64(bitPattern: number))
+    default:
+      if let form = SpecialForm(type) { return try special(document, form, path) }
+      guard let members = document.members else { throw wrong(document, path, "a map") }
+      return .bytes(try message(members, as: type, path: path)[...])
+    }
+  }
+
+  private func special(_ document: Document, _ form: SpecialForm, _ path: String) throws(Flaw) -> ProtobufFields.Value {
+    switch form {
+    case .time, .microTime:
+      if document.meaning == .null { return .bytes([]) }
+      guard let time = document.string.flatMap(KubernetesTime.init), time.text(withMicroseconds: true) != nil,
+        time.nanoseconds % (form == .time ? 1_000_000_000 : 1000) == 0
+      else { throw wrong(document, path, "a time such as 2024-05-17T09:30:00\(form == .time ? "" : ".000000")Z") }
+      return Self.fields([1: .number(UInt64(bitPattern: time.seconds)), 2: .number(UInt64(time.nanoseconds))])
+    case .quantity:
+      guard let text = document.string,
+        text.wholeMatch(of: /[-+]?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?/) != nil
+      else { throw wrong(document, path, "a quantity such as 500m or 2Gi") }
+      return Self.fields([1: .bytes(Array(text.utf8)[...])])
+    case .intOrString:
+      if case .integer = document.meaning {
+        return Self.fields([1: .number(0), 2: try value(document, as: "int32", path), 3: .bytes([])])
+      }
+      // As a text, a number is neither a name nor a percentage, and the API server would refuse every later change.
+      guard document.meaning == .text, let text = document.string, Int(text) == nil else {
+        throw wrong(document, path, "a whole number without quotes, a name or a percentage")
+      }
+      return Self.fields([1: .number(1), 2: .number(0), 3: .bytes(Array(text.utf8)[...])])
+    case .strings:
+      guard let items = document.items else { throw wrong(document, path, "a list") }
+      return .bytes(
+        try items.map { item throws(Flaw) in try value(item, as: "string", path).field(1) }.flatMap(\.self)[...])
+    case .embedded:
+      if let original = originals[ProtobufDecoder.Original("", document)] { return .bytes(original[...]) }
+      guard document.members != nil else { throw wrong(document, path, "a map") }
+      return Self.fields([1: .bytes(try document.kubernetesJSON()[...])])
+    }
+  }
+
+  private static func fields(_ fields: KeyValuePairs<Int, ProtobufFields.Value>) -> ProtobufFields.Value {
+    .bytes(fields.flatMap { $0.value.field($0.key) }[...])
+  }
+
+  static func path(_ parent: String, _ name: String) -> String { parent.isEmpty ? name : "\(parent).\(name)" }
+
+  private func wrong(_ document: Document, _ path: String, _ wanted: String) -> Flaw {
+    Flaw("\(path) takes \(wanted)", at: document.place)
+  }
+}
+
+extension Document {
+  /// JSON as Go writes it, with the meaning that kubectl gives to words such as `yes` and `0644`.
+  func kubernetesJSON() throws(Flaw) -> [UInt8] { Array(try resolved().sorted.json(quote: GoValue.json).utf8) }
+
+  /// The same data with only scalars that JSON has.
+  func resolved() throws(Flaw) -> Document {
+    switch meaning {
+    case .null: return .null
+    case .bool(let truth): return .plain("\(truth)")
+    case .integer(let number): return .plain("\(number)")
+    case .real(let real):
+      guard real.isFinite else { throw Flaw("JSON has no number \(string ?? "")", at: place) }
+      return try json() == string ? self : .plain("\(real)")
+    case .text: return Document(.text(bytes ?? []), at: place)
+    case .list: return .list(try (items ?? []).map { item throws(Flaw) in try item.resolved() })
+    case .map:
+      return .map(try (members ?? []).map { member throws(Flaw) in Member(member.key, try member.value.resolved()) })
+    }
+  }
+}

@@ -1,0 +1,87 @@
+import GoText
+import JSONSyntax
+
+extension Document {
+  /// Reads one JSON value.
+  package init(json bytes: [UInt8]) throws(Flaw) {
+    var scanner = JSONScanner(bytes[...])
+    let value: JSONValue?
+    do throws(JSONError) {
+      value = try scanner.next()
+    } catch {
+      throw Flaw(error.message, at: Place(of: scanner.position, in: bytes))
+    }
+    if let more = bytes[scanner.position...].firstIndex(where: { !" \t\r\n".utf8.contains($0) }) {
+      throw Flaw("more text follows the value", at: Place(of: more, in: bytes))
+    }
+    guard let value else { throw Flaw("there is no value") }
+    try self.init(value)
+  }
+
+  private init(_ value: JSONValue) throws(Flaw) {
+    switch value {
+    case .null: self = .null
+    case .bool(let truth): self = .plain("\(truth)")
+    case .number(let digits): self = .plain(String(decoding: digits, as: UTF8.self))
+    case .string(let escaped): self = .text(try Self.unescaped(escaped))
+    case .array(let values): self = .list(try values.map { value throws(Flaw) in try Document(value) })
+    case .object(let members):
+      self = .map(try members.map { name, value throws(Flaw) in Member(try Self.unescaped(name), try Document(value)) })
+    }
+  }
+
+  private static func unescaped(_ string: ArraySlice<UInt8>) throws(Flaw) -> ArraySlice<UInt8> {
+    let text = string.unescaped(halfPair: [0xff])
+    guard String(validating: text, as: UTF8.self) != nil else { throw Flaw("a string is not valid Unicode") }
+    return text
+  }
+
+  /// The document as JSON on one line. A scalar without quotes keeps its spelling, as a string if JSON has no such word.
+  ///
+  /// - Parameter quote: writes a string.
+  package func json(quote: (String) -> String = Document.jsonString) throws(Flaw) -> String {
+    func string(_ bytes: [UInt8]) throws(Flaw) -> String {
+      guard let text = String(validating: bytes, as: UTF8.self) else {
+        throw Flaw("JSON has no form for bytes that are not UTF-8", at: place)
+      }
+      return quote(text)
+    }
+    switch content {
+    case .plain(let word):
+      switch try? JSONScanner.only(Array(word.utf8)[...]) {
+      case .null?, .bool?, .number?: return word
+      default: return quote(word)
+      }
+    case .text(let bytes): return try string(bytes)
+    case .list(let items):
+      return "[" + (try items.map { item throws(Flaw) in try item.json(quote: quote) }).joined(separator: ",") + "]"
+    case .map(let members):
+      let parts = try members.map { member throws(Flaw) in
+        try string(member.key) + ":" + member.value.json(quote: quote)
+      }
+      return "{" + parts.joined(separator: ",") + "}"
+    }
+  }
+
+  /// A JSON string without Go's escapes for HTML, which make URLs hard to read.
+  package static func jsonString(_ text: String) -> String {
+    var result = "\""
+    for scalar in text.unicodeScalars {
+      if scalar < " " || scalar == "\"" || scalar == "\\" {
+        result += GoValue.json(String(scalar)).dropFirst().dropLast()
+      } else {
+        result.unicodeScalars.append(scalar)
+      }
+    }
+    return result + "\""
+  }
+}
+
+extension Document.Place {
+  /// The place of a byte in UTF-8.
+  init(of offset: Int, in bytes: [UInt8]) {
+    let before = bytes.prefix(offset)
+    let start = before.lastIndex(of: 0x0a).map { $0 + 1 } ?? 0
+    self.init(line: before.count { $0 == 0x0a } + 1, column: before[start...].count { $0 & 0xc0 != 0x80 } + 1)
+  }
+}

@@ -1,0 +1,48 @@
+import JSONSyntax
+
+extension Document {
+  /// The type and value of a document in YAML 1.1, as the Go programs around etcd read it.
+  package enum Meaning: Equatable, Sendable {
+    case null
+    case bool(Bool)
+    case integer(Int64)
+    case real(Double)
+    case text, list, map
+  }
+
+  package var meaning: Meaning {
+    switch content {
+    case .plain(let word): Meaning(of: word)
+    case .text: .text
+    case .list: .list
+    case .map: .map
+    }
+  }
+}
+
+extension Document.Meaning {
+  init(of word: String) {
+    switch word {
+    case "", "~", "null", "Null", "NULL": self = .null
+    case "true", "True", "TRUE", "y", "Y", "yes", "Yes", "YES", "on", "On", "ON": self = .bool(true)
+    case "false", "False", "FALSE", "n", "N", "no", "No", "NO", "off", "Off", "OFF": self = .bool(false)
+    case ".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF": self = .real(.infinity)
+    case "-.inf", "-.Inf", "-.INF": self = .real(-.infinity)
+    case ".nan", ".NaN", ".NAN": self = .real(.nan)
+    default: self = Self.number(word) ?? .text
+    }
+  }
+
+  private static func number(_ word: String) -> Self? {
+    guard let first = word.utf8.first, first.isDigit || "+-.".utf8.contains(first) else { return nil }
+    let word = word.filter { $0 != "_" }
+    let sign = word.prefix(word.hasPrefix("-") || word.hasPrefix("+") ? 1 : 0)
+    let digits = word.dropFirst(sign.count).lowercased()
+    for (mark, radix) in [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8), ("", 10)] where digits.hasPrefix(mark) {
+      let rest = digits.dropFirst(mark.count)
+      guard rest.utf8.first?.hexValue != nil else { continue }
+      if let integer = Int64(sign + rest, radix: radix) { return .integer(integer) }
+    }
+    return digits.utf8.allSatisfy { $0.isDigit || ".e+-".utf8.contains($0) } ? Double(word).map(Self.real) : nil
+  }
+}

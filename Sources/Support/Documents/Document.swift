@@ -1,0 +1,102 @@
+/// A value of YAML, JSON or CBOR. Scalars keep their spelling, so `1.10` and `007` are never changed by a conversion.
+///
+///     port: 8080          map(port: plain("8080"),
+///     name: "no"              name: text("no"),
+///     tags: [a]               tags: list(plain("a")))
+///
+/// Texts and names are bytes, because Swift's strings take different spellings of `é` for the same.
+package struct Document: Sendable {
+  package enum Content: Sendable {
+    /// A scalar without quotes. ``Meaning`` tells whether it is a number, a truth value, null or a text.
+    case plain(String)
+    case text([UInt8])
+    case list([Document])
+    /// In the order of the source, in which a name may occur twice.
+    case map([Member])
+  }
+
+  package struct Member: Sendable {
+    package var key: [UInt8]
+    package var value: Document
+    package var place: Place?
+
+    package init(_ key: some Sequence<UInt8>, _ value: Document, at place: Place? = nil) {
+      (self.key, self.value, self.place) = (Array(key), value, place)
+    }
+
+    package var name: String { String(decoding: key, as: UTF8.self) }
+  }
+
+  /// A position in a text, counted from 1.
+  package struct Place: Sendable, Equatable {
+    package var line: Int
+    package var column: Int
+
+    package init(line: Int, column: Int) { (self.line, self.column) = (line, column) }
+  }
+
+  /// The reason why a document can't be read or used.
+  package struct Flaw: Error, Equatable {
+    package var text: String
+    package var place: Place?
+
+    package init(_ text: String, at place: Place? = nil) { (self.text, self.place) = (text, place) }
+  }
+
+  package var content: Content
+  /// Known for YAML only.
+  package var place: Place?
+
+  package init(_ content: Content, at place: Place? = nil) { (self.content, self.place) = (content, place) }
+
+  package static let null = plain("null")
+  package static func plain(_ word: String) -> Document { Document(.plain(word)) }
+  package static func text(_ bytes: some Sequence<UInt8>) -> Document { Document(.text(Array(bytes))) }
+  package static func list(_ items: [Document]) -> Document { Document(.list(items)) }
+  package static func map(_ members: [Member]) -> Document { Document(.map(members)) }
+
+  package var members: [Member]? { if case .map(let members) = content { members } else { nil } }
+  package var items: [Document]? { if case .list(let items) = content { items } else { nil } }
+
+  /// A scalar as it was typed, without quotes; nil for a list or a map.
+  package var bytes: [UInt8]? {
+    switch content {
+    case .plain(let word): Array(word.utf8)
+    case .text(let bytes): bytes
+    case .list, .map: nil
+    }
+  }
+
+  package var string: String? { bytes.map { String(decoding: $0, as: UTF8.self) } }
+
+  /// The last member of a map with this name. Setting nil removes it.
+  package subscript(name: String) -> Document? {
+    get { members?.last { $0.key.elementsEqual(name.utf8) }?.value }
+    set {
+      guard let others = members?.filter({ !$0.key.elementsEqual(name.utf8) }) else { return }
+      content = .map(others + (newValue.map { [Member(name.utf8, $0)] } ?? []))
+    }
+  }
+
+  /// The same document with the members of all maps in the order of their names.
+  package var sorted: Document {
+    switch content {
+    case .plain, .text: return self
+    case .list(let items): return Document(.list(items.map(\.sorted)), at: place)
+    case .map(let members):
+      let members = members.map { Member($0.key, $0.value.sorted, at: $0.place) }
+      return Document(.map(members.sorted { $0.key.lexicographicallyPrecedes($1.key) }), at: place)
+    }
+  }
+
+  /// A member whose name occurs earlier in the same map, at any depth.
+  package var repeatedMember: Member? {
+    var seen: Set<[UInt8]> = []
+    for member in members ?? [] {
+      if !seen.insert(member.key).inserted { return member }
+      if let inner = member.value.repeatedMember { return inner }
+    }
+    for item in items ?? [] { if let inner = item.repeatedMember { return inner } }
+    return nil
+  }
+}

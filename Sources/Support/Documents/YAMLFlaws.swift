@@ -1,0 +1,67 @@
+internal import CYaml
+import GoText
+
+extension Document.Flaw {
+  static func tooDeep(at place: Document.Place) -> Self {
+    Self("more than \(Document.deepest) mappings and lists are nested here", at: place)
+  }
+
+  /// The error of libyaml. The usual slips get words that say what to change.
+  init(of parser: yaml_parser_t, in text: [UInt8]) {
+    let problem = parser.problem.map { String(cString: $0) } ?? "out of memory"
+    if parser.error == YAML_READER_ERROR {
+      let words =
+        switch parser.problem_value {
+        case _ where !problem.hasPrefix("control"): "the text is not in UTF-8"
+        case 0: "the file isn't text, or is UTF-16 without a byte-order mark; save it as UTF-8"
+        case let code: "control characters (\(code)) aren't allowed"
+        }
+      self.init(words, at: Document.Place(of: parser.problem_offset, in: text))
+      return
+    }
+    let context = parser.context.map { String(cString: $0) } ?? ""
+    let (place, start) = (Document.Place(parser.problem_mark), Document.Place(parser.context_mark))
+    let lines = String(decoding: text, as: UTF8.self).split(
+      omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+    func line(_ place: Document.Place) -> Substring { lines.dropFirst(place.line - 1).first ?? "" }
+    func missingSpace(_ place: Document.Place) -> Self? {
+      let word = line(place).trimmingBlanks().prefix { !$0.isWhitespace }
+      guard word.dropLast().contains(":"), !word.hasSuffix(":"), !word.hasPrefix("#") else { return nil }
+      return Self("a space is missing after the colon in \(word)", at: place)
+    }
+    let isAtEnd = lines.dropFirst(place.line - 1).joined().unicodeScalars.dropFirst(place.column - 1).isEmpty
+    let noBreakLine = lines.prefix(place.line).lastIndex { $0.contains(":\u{a0}") }.map { $0 + 1 } ?? 0
+    switch problem {
+    case _ where noBreakLine >= max(1, place.line - 1):
+      self.init(
+        "a no-break space follows the colon; type a plain one", at: Document.Place(line: noBreakLine, column: 1))
+    case _ where line(place).prefix(while: \.isWhitespace).contains("\t") && !context.contains("flow"):
+      self.init("the line is indented with a tab; use spaces", at: Document.Place(line: place.line, column: 1))
+    case "found unexpected end of stream": self.init("the quote is never closed", at: start)
+    case "found unknown escape character":
+      self.init("this is not a valid escape; within single quotes, a backslash stands for itself", at: place)
+    case "found character that cannot start any token":
+      self.init("a value that begins with this character must be in quotes", at: place)
+    case "could not find expected ':'":
+      self =
+        missingSpace(start)
+        ?? Self("expected a colon and a space after the key \(line(start).trimmingBlanks())", at: start)
+    case _ where problem.hasPrefix("mapping values are not allowed"):
+      let above = Document.Place(line: max(1, place.line - 1), column: 1)
+      self =
+        missingSpace(above)
+        ?? Self(
+          "a key can't begin here: check the indentation, or put a value with a colon in quotes", at: place)
+    case _ where problem.hasPrefix("Maximum nesting"): self = .tooDeep(at: place)
+    case "did not find expected key":
+      self.init("expected a key: check the indentation, and that nothing follows a closing quote", at: place)
+    case _ where isAtEnd && problem.hasPrefix("did not find expected ','"):
+      self.init("the \(context.hasSuffix("mapping") ? "{" : "[") is never closed", at: start)
+    default: self.init(context.isEmpty ? problem : "\(problem) \(context)", at: place)
+    }
+  }
+}
+
+extension Document.Place {
+  init(_ mark: yaml_mark_t) { self.init(line: mark.line + 1, column: mark.column + 1) }
+}

@@ -1,0 +1,175 @@
+internal import CYaml
+import JSONSyntax
+
+extension Document {
+  /// Reads all documents of a YAML text in UTF-8. Aliases and merge keys (`<<`) are replaced by their values.
+  package static func all(inYAML bytes: [UInt8]) throws(Flaw) -> [Document] {
+    do {
+      return try YAMLReader.documents(in: bytes)
+    } catch {
+      // libyaml doesn't read all of JSON: it refuses surrogate pairs, for example.
+      guard let json = try? Document(json: bytes), json.height <= deepest else { throw error }
+      return [json]
+    }
+  }
+
+  /// Without a limit, a file of brackets would overflow the stack.
+  static let deepest = 100
+
+  /// The number of maps and lists within each other.
+  fileprivate var height: Int {
+    guard let inner = items ?? members?.map(\.value) else { return 0 }
+    return (inner.map(\.height).max() ?? 0) + 1
+  }
+
+  /// Roughly the bytes that the document takes with all aliases written out.
+  fileprivate var weight: Int {
+    switch content {
+    case .plain(let word): 16 + word.utf8.count
+    case .text(let bytes): 16 + bytes.count
+    case .list(let items): items.reduce(16) { $0 + $1.weight }
+    case .map(let members): members.reduce(16) { $0 + $1.key.count + $1.value.weight }
+    }
+  }
+}
+
+/// Builds documents from the events of libyaml, which is the parser of the Yams package. Yams' own trees can't be used: they
+/// refuse a repeated key, which etcd allows, and expand aliases without a limit to compare keys.
+private struct YAMLReader {
+  private typealias Flaw = Document.Flaw
+
+  private struct Event {
+    var type: yaml_event_type_t
+    var place: Document.Place
+    var anchor: String?
+    var tag: String?
+    var value: [UInt8] = []
+    var isPlain = false
+  }
+
+  private let text: [UInt8]
+  private let parser: UnsafeMutablePointer<yaml_parser_t>
+  private var anchors: [String: Document] = [:]
+  private var aliasWeight = 0
+  /// Ten lines of aliases to aliases can stand for gigabytes.
+  private static let aliasWeightMax = 8 << 20
+
+  static func documents(in text: [UInt8]) throws(Document.Flaw) -> [Document] {
+    let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
+    let input = UnsafeMutablePointer<UInt8>.allocate(capacity: text.count + 1)
+    input.initialize(from: text, count: text.count)
+    yaml_parser_initialize(parser)
+    defer {
+      yaml_parser_delete(parser)
+      parser.deallocate()
+      input.deallocate()
+    }
+    yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
+    yaml_parser_set_input_string(parser, input, text.count)
+    var reader = YAMLReader(text: text, parser: parser)
+    var documents: [Document] = []
+    while case let type = try reader.next().type, type != YAML_STREAM_END_EVENT {
+      if type == YAML_DOCUMENT_START_EVENT { documents.append(try reader.value(from: reader.next(), depth: 0)) }
+    }
+    return documents
+  }
+
+  private init(text: [UInt8], parser: UnsafeMutablePointer<yaml_parser_t>) { (self.text, self.parser) = (text, parser) }
+
+  private mutating func value(from event: Event, depth: Int) throws(Flaw) -> Document {
+    if event.type == YAML_ALIAS_EVENT { return try alias(event, depth: depth) }
+    let content: Document.Content
+    if event.type == YAML_SCALAR_EVENT {
+      content = try scalar(event)
+    } else {
+      guard depth < Document.deepest else { throw .tooDeep(at: event.place) }
+      if let tag = event.tag, tag != "!!map", tag != "!!seq" { throw unknown(tag, event) }
+      var values: [Document] = []
+      while case let inner = try next(), inner.type != YAML_SEQUENCE_END_EVENT, inner.type != YAML_MAPPING_END_EVENT {
+        values.append(try value(from: inner, depth: depth + 1))
+      }
+      content = event.type == YAML_SEQUENCE_START_EVENT ? .list(values) : .map(try members(values))
+    }
+    let document = Document(content, at: event.place)
+    if let anchor = event.anchor { anchors[anchor] = document }
+    return document
+  }
+
+  private func scalar(_ event: Event) throws(Flaw) -> Document.Content {
+    switch event.tag {
+    case nil where event.isPlain, "!!int", "!!float", "!!bool", "!!null":
+      return .plain(String(decoding: event.value, as: UTF8.self))
+    case nil, "!", "!!str", "!!timestamp": return .text(event.value)
+    case "!!binary":
+      guard let bytes = try? event.value.filter({ $0 != 0x20 })[...].base64Decoded() else {
+        throw Flaw("the value after !!binary is not Base64", at: event.place)
+      }
+      return .text(bytes)
+    case let tag?: throw unknown(tag, event)
+    }
+  }
+
+  private mutating func alias(_ event: Event, depth: Int) throws(Flaw) -> Document {
+    guard let document = anchors[event.anchor ?? ""] else {
+      throw Flaw("no value above has the anchor &\(event.anchor ?? "")", at: event.place)
+    }
+    aliasWeight += document.weight
+    guard aliasWeight <= Self.aliasWeightMax else {
+      throw Flaw("the aliases stand for more than \(Self.aliasWeightMax >> 20) MiB", at: event.place)
+    }
+    guard depth + document.height <= Document.deepest else { throw .tooDeep(at: event.place) }
+    return document
+  }
+
+  /// Pairs names and values, and adds the members of the maps at `<<`. A member that is written out overrides those.
+  private func members(_ values: [Document]) throws(Flaw) -> [Document.Member] {
+    var (members, merged): ([Document.Member], [Document.Member]) = ([], [])
+    for index in stride(from: 0, to: values.count, by: 2) {
+      let (name, value) = (values[index], values[index + 1])
+      guard let key = name.bytes else {
+        throw Flaw("a key must be a text; a value that begins with { or [ needs quotes", at: name.place)
+      }
+      guard case .plain("<<") = name.content else {
+        members.append(Document.Member(key, value, at: name.place))
+        continue
+      }
+      for source in value.items ?? [value] {
+        guard let more = source.members else { throw Flaw("<< takes only mappings", at: name.place) }
+        merged += more
+      }
+    }
+    if merged.isEmpty { return members }
+    var names = Set(members.map(\.key))
+    return members + merged.filter { names.insert($0.key).inserted }
+  }
+
+  private func next() throws(Flaw) -> Event {
+    var raw = yaml_event_t()
+    guard yaml_parser_parse(parser, &raw) == 1 else { throw Flaw(of: parser.pointee, in: text) }
+    defer { yaml_event_delete(&raw) }
+    func string(_ pointer: UnsafeMutablePointer<UInt8>?) -> String? { pointer.map { String(cString: $0) } }
+    var event = Event(type: raw.type, place: Document.Place(raw.start_mark))
+    switch raw.type {
+    case YAML_ALIAS_EVENT: event.anchor = string(raw.data.alias.anchor)
+    case YAML_SEQUENCE_START_EVENT:
+      (event.anchor, event.tag) = (string(raw.data.sequence_start.anchor), string(raw.data.sequence_start.tag))
+    case YAML_MAPPING_START_EVENT:
+      (event.anchor, event.tag) = (string(raw.data.mapping_start.anchor), string(raw.data.mapping_start.tag))
+    case YAML_SCALAR_EVENT:
+      let scalar = raw.data.scalar
+      (event.anchor, event.tag) = (string(scalar.anchor), string(scalar.tag))
+      event.value = Array(UnsafeBufferPointer(start: scalar.value, count: scalar.length))
+      event.isPlain = scalar.style == YAML_PLAIN_SCALAR_STYLE
+    default: break
+    }
+    if let tag = event.tag, tag.hasPrefix(yamlTagPrefix) { event.tag = "!!" + tag.dropFirst(yamlTagPrefix.count) }
+    return event
+  }
+
+  private func unknown(_ tag: String, _ event: Event) -> Flaw {
+    Flaw("the tag \(tag) is unknown; a value that begins with ! needs quotes", at: event.place)
+  }
+}
+
+/// The long form of `!!`.
+let yamlTagPrefix = "tag:yaml.org,2002:"

@@ -1,0 +1,177 @@
+import EtcdServer
+import Foundation
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+@testable import ShellLanguage
+
+@Suite("Import and export of plain files", .timeLimit(.minutes(5)))
+struct PlainFileTests {
+  private struct Result {
+    var keys: [String: String] = [:]
+    var warnings = ""
+    var error = ""
+  }
+
+  private func imported(_ bytes: some Sequence<UInt8>, named name: String, _ flags: String = "") async throws -> Result
+  {
+    let folder = TemporaryFolder()
+    try Data(bytes).write(to: URL(filePath: folder.file(name)))
+    let etcd = try EtcdNode.boot()
+    var result = Result()
+    do {
+      result.warnings = try await run("import \(folder.file(name)) \(flags)", on: etcd)
+    } catch let error as ShellError {
+      #expect(error.status == ExitStatus.invalidInput)
+      result.error = [error.message, error.cause].compactMap(\.self).joined(separator: ": ")
+        .replacing(folder.file(name), with: "FILE")
+    }
+    for kv in try await ExportTests.contents(etcd) {
+      result.keys[String(decoding: kv.key, as: UTF8.self)] = String(decoding: kv.value, as: UTF8.self)
+    }
+    await etcd.close()
+    return result
+  }
+
+  /// Returns the warnings.
+  @discardableResult
+  private func run(_ line: String, on etcd: EtcdNode) async throws -> String {
+    let captured = CapturedSession(etcd)
+    for statement in try Tokenizer.statements(in: line) { try await captured.session.run(statement) }
+    captured.session.console.flush()
+    return captured.sink.errors
+  }
+
+  @Test(
+    "Every format gives the values as typed, with any line ends and byte order mark, and without its file name",
+    arguments: [
+      ("a.yaml", "# a\nv: 1.10\nno: no\ndb:\n  id: 007\n  motd: |-\n    é, \"b\"\n    c\nnone:\n"),
+      (
+        "a.json",
+        "{\n\"v\": 1.10, \"no\": \"no\", \"none\": \"\",\n\"db/id\": \"007\", \"db\": {\"motd\": \"\\u00e9, \\\"b\\\"\\nc\"}}"
+      ),
+      (".env", "# a\n\nv=1.10\nexport no = no \ndb/id='007' # b\ndb/motd=\"é, \\\"b\\\"\nc\"\nnone="),
+      ("a.csv", "key,value\nv,1.10\nno,no\ndb/id,007\ndb/motd,\"é, \"\"b\"\"\nc\"\nnone,\n"),
+      ("a.csv", "sep=;\n\"Value\";\"Key\";\n1.10;v;\n;;\n\nno;no;\n007;db/id;\n\"é, \"\"b\"\"\nc\";db/motd;\n;none;"),
+      ("a.tsv", "key\tvalue\nv\t1.10\nno\tno\ndb/id\t007\ndb/motd\t\"é, \"\"b\"\"\nc\"\nnone\t\n"),
+      ("a.csv", "key, value\nv, 1.10\nno, no\ndb/id, 007\ndb/motd, \"é, \"\"b\"\"\nc\"\nnone,\n"),
+      (
+        "consul.json",
+        """
+        [{"key":"v","flags":0,"value":"MS4xMA=="},{"key":"no","flags":0,"value":"bm8="},{"key":"none","flags":0,"value":""},
+         {"key":"db/id","flags":0,"value":"MDA3"},{"key":"db/motd","flags":0,"value":"w6ksICJiIgpj"}]
+        """
+      ),
+    ])
+  func formats(name: String, text: String) async throws {
+    let expected = [
+      "/app/v": "1.10", "/app/no": "no", "/app/db/id": "007", "/app/db/motd": "é, \"b\"\nc", "/app/none": "",
+    ]
+    let windows = text.replacing("\n", with: "\r\n")
+    let marked: [UInt8] = [0xef, 0xbb, 0xbf] + Array(windows.utf8)
+    let wide: [UInt8] = [0xff, 0xfe] + windows.utf16.flatMap { [UInt8($0 & 0xff), UInt8($0 >> 8)] }
+    for (bytes, name) in [(Array(text.utf8), name), (marked, name), (wide, "keys")] {
+      let result = try await imported(bytes, named: name, "--into /app")
+      #expect(result.keys == expected, "\(result.error)")
+      #expect(result.warnings == "")
+    }
+  }
+
+  @Test(
+    "What is assumed or left out is named",
+    arguments: [
+      ("a.yaml", "a: [1.10, 007, b, {c: true}]", #"[1.10,"007","b",{"c":true}]"#, "lists are stored as JSON"),
+      ("a.yaml", "a: ~", "~", "stored as the text ~"),
+      ("a.env", "a=1\na=2", "2", "the last one counts"), ("a.env", "a=b #c", "b", "taken as a comment"),
+      ("a.env", "a=${HOME}", "${HOME}", "not expanded"), ("a.env", #"a="C:\new""#, "C:\new", "taken as an escape"),
+      ("a.csv", "Settings\nkey,value\na,1", "1", "is above the header"),
+      ("a.csv", "key,value,ttl\na,1,30", "1", "unknown column"),
+      ("a.csv", "key,value\na, 1", " 1", "blanks around a value"),
+      ("a", #"{"key":"a","value":{"b": 1},"owner":"c"}"#, #"{"b":1}"#, "unknown field"),
+      ("a", #"[{"key":"a","flags":7,"value":"MQ=="}]"#, "1", "Consul's flags"),
+      ("a", #"{"kvs":[{"key":"YQ==","value":"MQ==","lease":"0"}],"more":true,"count":"3"}"#, "1", "only 1 of 3 keys"),
+      ("a", #"[{"key":"YQ==","value":"MQ=="}]"#, "MQ==", "looks like Base64"),
+    ])
+  func warnings(name: String, text: String, value: String, warning: String) async throws {
+    let result = try await imported(text.utf8, named: name)
+    #expect(Array(result.keys.values) == [value], "\(result.error)")
+    #expect(result.warnings.contains(warning) && result.warnings.count { $0 == "\n" } == 1, "\(result.warnings)")
+  }
+
+  @Test(
+    "A file with an error writes nothing",
+    arguments: [
+      ("a.yaml", "a/b: 1\na:\n  b: 2", "line 3 of FILE gives a/b a second value: the first is in line 1"),
+      ("a.yaml", "a:\n\tb: 2", "line 2 of FILE is not YAML: the line is indented with a tab"),
+      ("a.yaml", "a: 1\nb: !vault c", "the tag !vault is unknown"),
+      ("a.yaml", "a: 1\nb: {{ c }}", "a key must be a text"),
+      ("a.yaml", "apiVersion: v1\nkind: Pod\nmetadata: {name: a}", "begins a Kubernetes manifest"),
+      ("a.json", "{\n\"a\": 1,\n}", "line 3 of FILE is not JSON"), ("a.json", #"{"a":"\ud83d"}"#, "not valid Unicode"),
+      ("a.json", "{\"a\":1}\n{\"b\":1}", "line 2 of FILE follows a map"),
+      ("a.json", #"{"a":1,"":2}"#, "has an empty key"),
+      ("a.env", "a=1\nb", "line 2 of FILE is not NAME=VALUE"),
+      ("a.env", "a=1\nb='2\nc=3", "line 2 of FILE has a quote"),
+      ("a.csv", "a,1\nb,2", "has no header"), ("a.csv", "key,value\na,1\nb,1,5", "line 3 of FILE has more cells"),
+      ("a.csv", "key,value\na,1\nb", "line 3 of FILE has fewer cells"), ("a.csv", "key,value\na,\"1", "never closed"),
+      ("a", #"{"key":"a","value":"1","ttl":30}"#, "gives a a ttl"), ("a", "some words", "can't be told"),
+      ("a.csv", "```\nkey,value\n```", "Markdown"), ("a.json", "// a\n{}", "JSON has no comments"),
+      ("a.yaml", "a: 1\nb:\u{a0}2", "no-break space"),
+    ])
+  func errors(name: String, text: String, message: String) async throws {
+    let result = try await imported(text.utf8, named: name)
+    #expect(result.error.contains(message) && result.keys == [:], "\(result)")
+  }
+
+  @Test("After a late error, a file has written nothing, and a pipe says how much")
+  func lateError() async throws {
+    let text = (0..<3000).map { #"{"key":"k\#($0)","value":"1"}"# + "\n" }.joined() + "oops\n"
+    let result = try await imported(text.utf8, named: "a")
+    #expect(result.error.hasPrefix("line 3001 of FILE is not JSON") && result.keys.isEmpty)
+    let server = try await RealEtcd.start(.etch)
+    defer { server.stop() }
+    let piped = try await Program.run(
+      Program.etch, ["--endpoints", server.clientURL, "import", "-"], input: Array(text.utf8))
+    #expect(piped.status == 3 && piped.errorText.contains(/[0-9]+ keys had been imported/), "\(piped)")
+  }
+
+  @Test("An exported map reads back equal", arguments: ["json", "yaml"])
+  func roundTrip(format: String) async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let pieces =
+      [
+        "a", "/", " ", "\n", "\r", "\t", ":", "#", "-", "---", "...", "'", "\"", "\\", "no", "~", "1.10", "<<", "{",
+        "*", "\0", "é",
+        "e\u{301}", "😀", "\u{85}", "\u{2028}", "\u{feff}", "\u{7f}", String(repeating: "long ", count: 30),
+      ].map { Data($0.utf8) } + (format == "yaml" ? [Data([0xff])] : [])
+    func bytes(_ count: ClosedRange<Int>) -> Data {
+      Data((0..<Int.random(in: count, using: &random)).flatMap { _ in pieces.randomElement(using: &random)! })
+    }
+    let (source, copy, folder) = (try EtcdNode.boot(), try EtcdNode.boot(), TemporaryFolder())
+    for _ in 0..<1500 { _ = try await source.put(.with { ($0.key, $0.value) = (bytes(1...4), bytes(0...4)) }) }
+    try await run("export '' \(folder.file("a.\(format)")) --format \(format)", on: source)
+    try await run("import \(folder.file("a.\(format)"))", on: copy)
+    let (expected, found) = (try await ExportTests.contents(source), try await ExportTests.contents(copy))
+    #expect(expected.count == found.count)
+    let difference = zip(expected, found).first { $0 != $1 }
+    #expect(difference == nil, "\(difference.map { [$0.key, $0.value, $1.key, $1.value].map(Array.init) } ?? [])")
+    await source.close()
+    await copy.close()
+  }
+
+  @Test("An export says what a map can't hold")
+  func losses() async throws {
+    let etcd = try EtcdNode.boot()
+    #expect(try await run("put a 1 --ttl 1h\nexport a --format yaml", on: etcd).contains("1 key would never expire"))
+    #expect(try await run("put key 1\nexport key --format json", on: etcd).contains("import them with --format json"))
+    let error = await #expect(throws: ShellError.self) {
+      try await run("put b $'\\xff'\nexport b --format json", on: etcd)
+    }
+    #expect(error?.message == "b has bytes that are not UTF-8, which a JSON map can't hold")
+    await etcd.close()
+    #expect(
+      try await imported(#"{"key":"a","value":"1"}"#.utf8, named: "a", "--format json").keys == [
+        "key": "a", "value": "1",
+      ])
+  }
+}
