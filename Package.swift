@@ -50,7 +50,7 @@ let package = Package(
       "Storage",
       .target(name: "DiskIO", dependencies: ["Platform"]),
       .target(name: "WAL", dependencies: ["DiskIO", "Checksums", "Varints"]),
-      .target(name: "BoltFile", dependencies: ["DiskIO", "Checksums"])
+      .target(name: "BoltFile", dependencies: ["DiskIO", "Checksums", crypto])
     ),
     wing(
       "Wire",

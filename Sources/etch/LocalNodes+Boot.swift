@@ -13,9 +13,11 @@ extension LocalNodes {
     case .cluster(let count, let folder): return try await .cluster(of: count, in: folder, listeningAt: urls)
     case .folder(let folder) where try EmbeddedCluster.isCluster(at: folder):
       return try await .cluster(of: nil, in: folder, listeningAt: urls)
-    case .folder(let folder): return try await .single(.folder(folder), listeningAt: urls)
+    case .folder(let folder):
+      try checkDepth(of: folder)
+      return try await .single(.folder(folder), listeningAt: urls)
     case .empty: return try await .single(.inMemory, listeningAt: urls)
-    case .copy(let snapshot): return try await .opened(try EtcdNode.boot(copying: snapshot), at: urls)
+    case .copy(let source, let folder): return try await .copy(of: source, in: folder, listeningAt: urls)
     }
   } restore: { restore in
     let restored = try restore.run(on: PosixDisk(keepingOwnerOf: restore.folder))
@@ -24,6 +26,15 @@ extension LocalNodes {
     try HashKVResponse(ofFile: file, at: revision)
   } v2Content: { folder, logFolder in
     try V2Content(ofFolder: folder, logFolder: logFolder)
+  }
+
+  /// Refuses the folder `member` of a data folder. A new node in it would make the keys seem lost.
+  private static func checkDepth(of folder: String) throws(EtcdError) {
+    let names = (try? PosixDisk().list(folder)) ?? []
+    guard names.contains("snap"), names.contains("wal"), !names.contains("member") else { return }
+    let parent = PosixDisk.folder(of: folder.hasSuffix("/") ? String(folder.dropLast()) : folder)
+    guard try FolderStorage.isInitialized(parent) else { return }
+    throw EtcdError(.invalidArgument, "\(folder) is a part of a data folder", remedy: "use --data-dir \(parent)")
   }
 }
 
@@ -44,6 +55,26 @@ extension LocalNodes.Node {
     node.notice = booted.brokenLogCopy.map {
       "cut off an incomplete write at the end of the log; \($0) is a copy from before"
     }
+    return node
+  }
+
+  fileprivate static func copy(
+    of source: BackupSource, in folder: String?, listeningAt urls: [String]
+  ) async throws -> LocalNodes.Node {
+    let backup: Backup
+    do throws(EtcdError) {
+      backup = try Backup(source.path, on: source.disk, salvages: source.salvages)
+    } catch {
+      throw source.explained(error)
+    }
+    var node: LocalNodes.Node
+    if let folder {
+      try backup.restore(into: folder, on: PosixDisk(keepingOwnerOf: folder))
+      node = try await single(.folder(folder), listeningAt: urls)
+    } else {
+      node = try await opened(try EtcdNode.boot(copying: backup), at: urls)
+    }
+    if !backup.notes.isEmpty { node.notice = backup.notes.joined(separator: "\n") }
     return node
   }
 

@@ -100,7 +100,9 @@ import Testing
       let restored = try await etch("snapshot", "restore", path, "--data-dir", folder.file("x"))
       #expect(restored.status == 1 && restored.errorText.contains(reason), "\(restored)")
       let booted = try await etch("--from-snapshot", path, "get", "/key/1")
-      #expect(booted.status == 1 && booted.errorText.contains(reason), "\(booted)")
+      // A database without a SHA-256 can be looked at.
+      let (status, note) = bytes == changed ? (1, reason) : (0, "has no SHA-256")
+      #expect(booted.status == status && booted.errorText.contains(note), "\(booted)")
       #expect(!FileManager.default.fileExists(atPath: folder.file("x")))
     }
     // A file from a data folder has no SHA-256.

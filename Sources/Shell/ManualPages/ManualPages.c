@@ -42,6 +42,9 @@ static const struct ManualPageFile files[] = {
   {"incidents", page {
 #embed "../../etch/etch.docc/incidents.md"
     , 0}},
+  {"recovery", page {
+#embed "../../etch/etch.docc/recovery.md"
+    , 0}},
   {"etcd-tools", page {
 #embed "../../etch/etch.docc/etcd-tools.md"
     , 0}},

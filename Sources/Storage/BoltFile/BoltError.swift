@@ -18,7 +18,7 @@ extension BoltError: CustomStringConvertible {
   }
 
   public static let damageRemedy =
-    "keep the file, which was not changed; use another snapshot, or see `help clusters` if it is a member's"
+    "keep the file, which was not changed; use another snapshot, or see `help recovery` to get its keys out"
 
   public var remedy: String? {
     switch self {

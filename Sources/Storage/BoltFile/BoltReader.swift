@@ -9,9 +9,9 @@ public struct BoltReader {
   private let file: any DiskFile
   private let meta: Meta
   private let checksums: PageChecksums?
-  private var roots: [[UInt8]: Root] = [:]
+  private(set) var roots: [[UInt8]: Root] = [:]
 
-  private enum Root {
+  enum Root {
     case page(UInt64)
     /// The page of a small bucket, stored within the page that names it.
     case inline([UInt8], page: UInt64)
@@ -19,10 +19,13 @@ public struct BoltReader {
 
   private var pageSize: Int { Int(meta.pageSize) }
 
+  /// The bytes of the pages in use. etcd reserves more space behind them.
+  public var size: Int { Int(meta.pageCount) * pageSize }
+
   public init(_ file: any DiskFile) throws(BoltError) {
     self.file = file
     let size = try boltErrors { () throws(DiskError) in try file.size() }
-    guard let meta = try Self.meta(file) else { throw .notBackendFile(path: file.path) }
+    guard let meta = try Self.metas(file).first else { throw .notBackendFile(path: file.path) }
     self.meta = meta
     guard Int(clamping: meta.pageCount) <= size / Int(meta.pageSize) else {
       throw .damaged(
@@ -34,6 +37,15 @@ public struct BoltReader {
     if checksums == nil, meta.transaction <= 1, meta.pageCount > 4, try !Self.hasReusedChecksums(file, meta) {
       throw .damaged(path: file.path, page: meta.freelist, what: "the checksums of the other pages are damaged")
     }
+    try readBuckets()
+  }
+
+  /// A reader that has checked nothing, and knows no buckets yet.
+  init(unchecked file: any DiskFile, _ meta: Meta, _ checksums: PageChecksums?) {
+    (self.file, self.meta, self.checksums) = (file, meta, checksums)
+  }
+
+  mutating func readBuckets() throws(BoltError) {
     var buckets: [(name: [UInt8], value: [UInt8], page: UInt64)] = []
     try walk(.page(meta.root)) { key, value, flags, page throws(BoltError) in
       guard flags & Page.bucketFlag != 0, value.count >= Page.bucketHeaderSize else {
@@ -89,7 +101,7 @@ public struct BoltReader {
     return checksum.value
   }
 
-  private typealias Visit = (
+  typealias Visit = (
     _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ flags: UInt32, _ page: UInt64
   ) throws(BoltError) -> Void
 
@@ -127,7 +139,7 @@ public struct BoltReader {
     }
   }
 
-  private func walkLeaf(
+  func walkLeaf(
     _ bytes: [UInt8], _ id: UInt64, _ lastKey: inout [UInt8], _ visit: Visit
   ) throws(BoltError) {
     var failure: BoltError?
@@ -162,7 +174,7 @@ public struct BoltReader {
   }
 
   /// Reads a page with its overflow pages.
-  private func page(_ id: UInt64) throws(BoltError) -> [UInt8] {
+  func page(_ id: UInt64) throws(BoltError) -> [UInt8] {
     guard id >= PageChecksums.firstPage, id < meta.pageCount else {
       throw damaged(id, "the tree refers to this page, but the file has only \(meta.pageCount)")
     }
@@ -197,20 +209,25 @@ public struct BoltReader {
     .damaged(path: file.path, page: page, what: what)
   }
 
-  /// The valid meta page with the higher transaction.
-  private static func meta(_ file: any DiskFile) throws(BoltError) -> Meta? {
+  /// The transactions that the valid meta pages name, the later one first. They change with every write of etcd's.
+  public static func transactions(of file: any DiskFile) throws(BoltError) -> [UInt64] {
+    try metas(file).map(\.transaction)
+  }
+
+  /// The valid meta pages, that with the higher transaction first.
+  static func metas(_ file: any DiskFile) throws(BoltError) -> [Meta] {
     func meta(at offset: Int) throws(BoltError) -> Meta? {
       let bytes = try boltErrors { () throws(DiskError) in try file.read(Meta.size, at: offset + Page.headerSize) }
       return bytes.withUnsafeBytes { Meta($0) }
     }
     let first = try meta(at: 0)
     // If the first one is damaged, the page size is unknown, so try all possible positions of the second.
-    let sizes = first.map { [Int($0.pageSize)] } ?? (9...16).map { 1 << $0 }
-    for size in sizes {
+    for size in first.map({ [Int($0.pageSize)] }) ?? Page.sizes {
       guard let second = try meta(at: size), second.pageSize == size else { continue }
-      guard let first, first.transaction > second.transaction else { return second }
+      guard let first else { return [second] }
+      return first.transaction > second.transaction ? [first, second] : [second, first]
     }
-    return first
+    return first.map { [$0] } ?? []
   }
 
   /// The page behind the freelist, where the checksum table begins; nil if there is none.

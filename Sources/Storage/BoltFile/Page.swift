@@ -8,6 +8,8 @@
 enum Page {
   static let headerSize = 16
   static let elementSize = 16
+  /// The sizes that a file's pages may have.
+  static let sizes = (9...16).map { 1 << $0 }
 
   enum Kind {
     static let branch: UInt16 = 0x01

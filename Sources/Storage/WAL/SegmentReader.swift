@@ -74,6 +74,38 @@ struct SegmentReader {
     }
   }
 
+  /// Moves to the next record that can be verified, after damage; false if there is none.
+  ///
+  /// A checksum continues that of the frame before. So any frame with an intact header makes the next one verifiable, but
+  /// is lost itself.
+  mutating func skipDamage() throws(DiskError) -> Bool {
+    var position = offset
+    while position < size {
+      let field = try lengthField(at: position)
+      let start = position + Frame.lengthSize
+      position = start
+      if field == 0, position % Self.sectorSize == 0 {
+        guard let written = try file.nextWritten(from: position) else { break }
+        position = max(position, written & ~7)
+      }
+      guard field != 0, let (length, padding) = Frame.decodeLength(field), length <= size - start - padding else {
+        continue
+      }
+      let header = try bytes(start..<start + min(length, Frame.headerSizeMax))
+      guard let stored = header.withUnsafeBytes({ StoredRecord($0, isPrefix: true) }),
+        LogRecord.Kind(rawValue: stored.kind) != nil
+      else { continue }
+      var follower = self
+      (follower.offset, follower.chain) = (start + length + padding, CRC32C(continuing: stored.checksum))
+      follower.isChained = true
+      var trial = follower
+      guard case .record = try trial.next() else { continue }
+      self = follower
+      return true
+    }
+    return false
+  }
+
   /// Loads a range of bytes, which must lie within the file.
   /// - Returns: its position in the window.
   mutating func load(_ position: Int, _ count: Int) throws(DiskError) -> Int {

@@ -8,7 +8,7 @@ public enum Remedy {
   /// A member that is restored alone returns with other data under the same ID.
   public static let damagedFolder =
     "nothing in the folder was changed; \(replaceMember). Restore a snapshot only if the whole cluster is lost, and "
-    + "then on all members: see `help clusters`"
+    + "then on all members: see `help clusters`. To get the keys out of this folder, see `help recovery`"
 
   /// Under writes, the hashes of sound members differ unless all are taken at one revision.
   /// - Parameter revision: one that all members have, if it is known.

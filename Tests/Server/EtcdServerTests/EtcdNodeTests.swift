@@ -125,29 +125,4 @@ import Testing
     #expect(leases.leases.isEmpty)
     await node.close()
   }
-
-  @Test("The leases of a snapshot expire on a node that starts from it")
-  func copiedLeaseExpires() async throws {
-    var configuration = NodeConfiguration.inMemory
-    // With these, a lease of 1 s is allowed.
-    (configuration.heartbeatInterval, configuration.electionTimeout) = (.milliseconds(1), .milliseconds(10))
-    let node = try EtcdNode.boot(configuration)
-    let lease = try await node.leaseGrant(.with { $0.ttl = 1 })
-    let written = try await node.put(PutRequest("a", "1", lease: lease.id))
-    let parts = try await node.snapshot(SnapshotRequest(), at: EtcdNode.endpoint)
-    var snapshot = Data()
-    while let part = try await parts.next() { snapshot += part.blob }
-    await node.close()
-
-    let folder = TemporaryFolder("etch-copied-lease")
-    let path = folder.path + "-snapshot"
-    try snapshot.write(to: URL(fileURLWithPath: path))
-    defer { try? FileManager.default.removeItem(atPath: path) }
-    let copy = try EtcdNode.boot(configuration, copying: path)
-    let watch = try await copy.watch(
-      .with { ($0.key, $0.startRevision) = ("a".data, written.header.revision + 1) })
-    _ = try await watch.responses.next()
-    #expect(try await watch.responses.next()?.events.map(\.type) == [.delete])
-    await copy.close()
-  }
 }

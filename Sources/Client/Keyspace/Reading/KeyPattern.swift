@@ -6,7 +6,7 @@ import Essentials
 ///     port        /port  /app/port                the last segment
 ///     db/*        /app/db/host                    the last two
 ///     /app/*      /app/name                       all from the first slash
-package struct KeyPattern {
+package struct KeyPattern: Sendable {
   private enum Part: Equatable {
     case byte(UInt8)
     case any
@@ -16,7 +16,7 @@ package struct KeyPattern {
 
   private let parts: [Part]
   /// The number of segments to compare from the end of the key; nil for the whole key.
-  private let segments: Int?
+  private var segments: Int?
 
   /// The common prefix of all keys that can match.
   package var head: Data {
@@ -46,6 +46,12 @@ package struct KeyPattern {
     self.parts = parts
     let slashes = parts.count { $0 == .byte(DirectoryPath.separator) }
     segments = parts.first == .byte(DirectoryPath.separator) ? nil : slashes + 1
+  }
+
+  /// A pattern that matches from the first byte, even if that is no slash.
+  init(wholeKey text: [UInt8]) {
+    self.init(text)
+    segments = nil
   }
 
   /// Reads the set after a `[`; nil if it is never closed.

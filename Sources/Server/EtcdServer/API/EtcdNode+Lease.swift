@@ -64,6 +64,8 @@ extension EtcdNode {
     case .gone: then(.success(respond(0)))
     case .renewed(let grant):
       metrics.leasesRenewed.add()
+      // In the copy of a backup, the lease may have had no deadline, and so no timer.
+      if replicator == nil, let expiry = stateMachine.expiryToSchedule() { scheduleExpiry(at: expiry) }
       let response = respond(grant.timeToLive)
       if grant.remaining == 0 { return then(.success(response)) }
       // Otherwise the next leader would go on with the time that the lease had left at its last checkpoint.

@@ -22,21 +22,15 @@ extension EtcdNode {
     return node
   }
 
-  /// Starts a node in memory with the data of a snapshot, as the only member of a new cluster. The file is only read.
-  /// Anything after its last page is ignored, such as a SHA-256.
+  /// Starts a node in memory with the data of a backup, as the only member of a new cluster. The backup's leases stand
+  /// still until someone renews them, because their holders aren't there.
   public static func boot(
-    _ configuration: NodeConfiguration = .inMemory, copying snapshot: String, on disk: any Disk = PosixDisk()
+    _ configuration: NodeConfiguration = .inMemory, copying backup: Backup,
+    in environment: NodeEnvironment = NodeEnvironment()
   ) throws(EtcdError) -> EtcdNode {
-    let file: any DiskFile
-    do throws(DiskError) {
-      file = try disk.open(snapshot, .read)
-    } catch {
-      throw EtcdError("cannot read the snapshot \(snapshot)", error)
-    }
-    defer { file.close() }
-    var state = try Checkpoint(file).state
+    var state = backup.state
     state.leaveCluster()
-    let node = try begin(configuration, inMemory: state, in: NodeEnvironment(disk: disk))
+    let node = try begin(configuration, inMemory: state, in: environment)
     try node.start()
     return node
   }
@@ -77,7 +71,7 @@ extension EtcdNode {
       .failedPrecondition, "etcdserver: the folder belongs to a cluster of several members",
       cause: "its members are \(members.map { StoredMember.key(of: $0.id) }.joined(separator: ", "))",
       remedy: "connect to the cluster with --endpoints, or start this member with `etch serve` and its usual flags. "
-        + "If the others are gone for good, see `help incidents`")
+        + "--from-snapshot reads its keys. If the others are gone for good, see `help incidents`")
   }
 
   /// Creates a node in memory from a state that has no members yet.

@@ -39,7 +39,12 @@ final class StateMachine: Sendable {
       state: state, tokens: SimpleTokens(lifetime: configuration.authTokenTimeToLive), position: position,
       isPrimary: isAlone, commitsAlone: isAlone)
     core.configure(configuration)
-    core.renewLeases(now: runtime.now, extension: configuration.electionTimeout)
+    if isAlone {
+      // Such a node begins with leases only if it is a copy of a backup.
+      for (id, grant) in state.leases.grants { core.expiry.pause(id, remaining: .seconds(grant.renewal)) }
+    } else {
+      core.renewLeases(now: runtime.now, extension: configuration.electionTimeout)
+    }
     self.core = Mutex(core)
   }
 

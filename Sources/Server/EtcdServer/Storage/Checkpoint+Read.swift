@@ -6,6 +6,14 @@ import EtcdAPI
 import EtcdState
 import MVCC
 
+/// The pairs of a backend file, or those that are left of a damaged one.
+protocol BucketReader {
+  func forEach(
+    in bucket: String, _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> Void) throws
+}
+
+extension BoltReader: BucketReader {}
+
 extension Checkpoint {
   /// Reads a backend file written by etch or etcd.
   init(_ file: any DiskFile) throws(EtcdError) {
@@ -13,7 +21,7 @@ extension Checkpoint {
     let reader: BoltReader
     do throws(BoltError) { reader = try BoltReader(file) } catch { throw EtcdError(message, error) }
     do {
-      try self.init(reader)
+      try self.init(reader, records: try Self.records(reader))
     } catch let error as EtcdError {
       throw error
     } catch let error as BoltError {
@@ -35,7 +43,21 @@ extension Checkpoint {
     }
   }
 
-  private init(_ reader: BoltReader) throws {
+  private static func records(_ reader: BoltReader) throws -> ContiguousArray<Record> {
+    var records: ContiguousArray<Record> = []
+    var last = Revision(main: 0, sub: 0)
+    try reader.forEach(in: Bucket.key.rawValue) { key, value in
+      guard let record = Record(encodedRevision: key, keyValue: value), record.revision > last else {
+        throw Malformed(.key, key)
+      }
+      last = record.revision
+      records.append(record)
+    }
+    return records
+  }
+
+  /// - Parameter records: those of the bucket of keys, ascending by revision.
+  init(_ reader: some BucketReader, records: ContiguousArray<Record>) throws {
     var position = LogPosition()
     var compacted: Int64 = -1
     var swept: Int64 = -1
@@ -50,15 +72,6 @@ extension Checkpoint {
         if key.elementsEqual(MetaKey.finishedCompaction.utf8) { swept = revision }
       default: break
       }
-    }
-    var records: ContiguousArray<Record> = []
-    var last = Revision(main: 0, sub: 0)
-    try reader.forEach(in: Bucket.key.rawValue) { key, value in
-      guard let record = Record(encodedRevision: key, keyValue: value), record.revision > last else {
-        throw Malformed(.key, key)
-      }
-      last = record.revision
-      records.append(record)
     }
     var leases = LeaseBook()
     try reader.forEach(in: Bucket.lease.rawValue) { key, value in
@@ -79,7 +92,7 @@ extension Checkpoint {
       position: position)
   }
 
-  private static func membership(_ reader: BoltReader) throws -> Membership {
+  private static func membership(_ reader: some BucketReader) throws -> Membership {
     var members: [Member] = []
     try reader.forEach(in: Bucket.members.rawValue) { key, value in
       guard let member = try? StoredMember(json: Data(value)) else {
@@ -101,7 +114,7 @@ extension Checkpoint {
     return Membership(members: members, removed: removed, clusterVersion: version)
   }
 
-  private static func access(_ reader: BoltReader) throws -> AccessRules {
+  private static func access(_ reader: some BucketReader) throws -> AccessRules {
     var isEnabled = false
     var revision: UInt64 = 0
     try reader.forEach(in: Bucket.auth.rawValue) { key, value in

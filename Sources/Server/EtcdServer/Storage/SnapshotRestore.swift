@@ -21,8 +21,9 @@ extension SnapshotRestore {
   ///     log      metadata | an entry for each member that joins | state | snapshot at the last of them
   ///     marker   TERM-INDEX.snap, for etcd
   ///
+  /// - Parameter snapshotDisk: where the snapshot is, if not on the folder's disk.
   /// - Throws: if one of the folders exists and isn't empty, or the snapshot cannot be read.
-  public func run(on disk: any Disk = PosixDisk()) throws(EtcdError) -> Identity {
+  public func run(on disk: any Disk = PosixDisk(), from snapshotDisk: (any Disk)? = nil) throws(EtcdError) -> Identity {
     let message = "cannot restore \(snapshot) into \(folder)"
     do {
       try checkRoom(on: disk)
@@ -37,7 +38,7 @@ extension SnapshotRestore {
 
       try disk.createDirectory(FolderStorage.snapshotFolder(folder))
       let path = FolderStorage.checkpointPath(folder)
-      try writeBackend(to: path + ".tmp", membership, position, on: disk)
+      try writeBackend(to: path + ".tmp", membership, position, on: disk, from: snapshotDisk ?? disk)
       try writeLog(own, clusterID, membership, position, on: disk)
       let marker = SnapshotMarker(position: position, membership: membership)
       try disk.replace("\(FolderStorage.snapshotFolder(folder))/\(marker.fileName)", with: marker.bytes)
@@ -80,9 +81,9 @@ extension SnapshotRestore {
   }
 
   private func writeBackend(
-    to path: String, _ membership: Membership, _ position: LogPosition, on disk: any Disk
+    to path: String, _ membership: Membership, _ position: LogPosition, on disk: any Disk, from snapshotDisk: any Disk
   ) throws {
-    let source = try disk.open(snapshot, .read)
+    let source = try snapshotDisk.open(snapshot, .read)
     defer { source.close() }
     let reader = try BoltReader(source)
     let file = try disk.open(path, .create)

@@ -10,16 +10,11 @@ import ShellOutput
 /// A saved snapshot: the backend file, followed by its SHA-256.
 ///
 ///     | pages of the backend file, a multiple of 512 bytes | 32 bytes SHA-256 of them |
-package struct SnapshotFile {
-  static let digestSize = SHA256.byteCount
+struct SnapshotFile {
+  static let digestSize = SnapshotDigest.size
 
   let path: String
   var disk: any Disk = PosixDisk()
-
-  package init(path: String, disk: any Disk = PosixDisk()) {
-    self.path = path
-    self.disk = disk
-  }
 
   /// Writes the stream to a temporary file, checks it, and renames it. Links keep pointing to the file.
   ///
@@ -86,11 +81,11 @@ extension SnapshotFile {
     let file = try disk.open(path, .read)
     defer { file.close() }
     try checkKind(of: file)
-    let size = try verifiedSize(of: file)
+    _ = try hasDigest(file)
     let reader = try BoltReader(file)
     let version = try Self.storageVersion(of: reader)
     var status = SnapshotStatus(
-      hash: 0, revision: 0, totalKeys: 0, totalSize: Int64(size), storageVersion: version)
+      hash: 0, revision: 0, totalKeys: 0, totalSize: Int64(reader.size), storageVersion: version)
     var keys: Set<Data> = []
     status.hash = try reader.checksum { bucket, key, value in
       status.totalKeys += 1
@@ -118,13 +113,13 @@ extension SnapshotFile {
   /// Throws if the file isn't a complete snapshot.
   ///
   /// - Parameter skippingHash: also accepts a file copied from a data folder, which has no SHA-256.
-  package func check(skippingHash: Bool) throws {
+  func check(skippingHash: Bool) throws {
     let file = try disk.open(path, .read)
     defer { file.close() }
     try checkKind(of: file)
     if skippingHash { return }
+    if try hasDigest(file) { return }
     let size = try file.size()
-    guard try verifiedSize(of: file) == size else { return }
     guard ForeignFile.isDatabase(head: try file.read(ForeignFile.headSize, at: 0)) else {
       throw ShellError("\(path) is not a snapshot of etcd", remedy: "`snapshot save` writes one")
     }
@@ -150,31 +145,20 @@ extension SnapshotFile {
       guard (try? disk.open(database, .read))?.close() != nil else { throw error }
       throw ShellError(
         "\(path) is a data folder, and not a snapshot",
-        remedy: "name its database, \(database); `snapshot restore` also needs --skip-hash-check then")
+        remedy: "make one of it: etch --from-snapshot \(Quoting.quoted(Data(path.utf8))) snapshot save FILE")
     }
     if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a snapshot again") }
     if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }
   }
 
-  /// Checks the SHA-256, if there is one, and returns the size of the backend file. A file copied from a data folder
-  /// has none.
-  private func verifiedSize(of file: any DiskFile) throws -> Int {
-    let total = try file.size()
-    guard total % 512 == Self.digestSize else { return total }
-    let size = total - Self.digestSize
-    var digest = SHA256()
-    var offset = 0
-    while offset < size {
-      let piece = try file.read(min(1 << 20, size - offset), at: offset)
-      guard !piece.isEmpty else { break }
-      digest.update(data: piece)
-      offset += piece.count
-    }
-    guard try file.read(Self.digestSize, at: size).elementsEqual(digest.finalize()) else {
+  /// Checks the SHA-256, if there is one. A file copied from a data folder has none.
+  private func hasDigest(_ file: any DiskFile) throws -> Bool {
+    let digest = try SnapshotDigest(of: file)
+    guard digest != .wrong else {
       throw ShellError(
         "\(path) does not match its SHA-256: it is damaged or was cut short",
-        remedy: "save a new snapshot under another name")
+        remedy: "save a new snapshot under another name, or see `help recovery` to get the keys out of this one")
     }
-    return size
+    return digest == .right
   }
 }

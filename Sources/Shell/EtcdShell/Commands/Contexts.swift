@@ -46,13 +46,9 @@ extension Command {
       for failure in contexts.failures { invocation.console.writeErrorLine(failure.text(forPerson: true)) }
       return
     }
-    var connection = try contexts.connection(named: word)
+    let connection = try contexts.connection(named: word)
     guard try await invocation.isLeavingConfirmed() else { return }
-    connection.takePassword(from: session.credentials)
-    if let user = connection.user, connection.password == nil {
-      connection.password = try await session.input.nextSecret(prompt: "Password for \(user): ")
-    }
-    try await session.connect(by: try await connection.withDiscoveredEndpoints())
+    try await session.connect(by: try await connection.completed(in: session))
     invocation.console.writeErrorLine("connected to \(word.shown) at \(session.node.name)")
   }
 }
@@ -77,6 +73,20 @@ extension Connection {
     if !namesNodes {
       throw .badArguments("the context \(name.shown) has no endpoint", remedy: "give it --endpoints", at: name)
     }
+  }
+
+  static let ofContext: Session.ContextFinder = { name, session in
+    try await session.contexts().connection(named: name).completed(in: session)
+  }
+
+  /// Adds the password and the endpoints that a context leaves open.
+  fileprivate func completed(in session: Session) async throws -> Connection {
+    var connection = self
+    connection.takePassword(from: session.credentials)
+    if let user, connection.password == nil {
+      connection.password = try await session.input.nextSecret(prompt: "Password for \(user): ")
+    }
+    return try await connection.withDiscoveredEndpoints()
   }
 
   /// The endpoints, or the domain to look them up in.

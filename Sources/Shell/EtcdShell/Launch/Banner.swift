@@ -16,7 +16,7 @@ enum Banner {
       case .copy(let snapshot, nil):
         """
         a copy of \(snapshot) in memory: \(await contents(of: node.etcd)).
-        The file is not changed, and the copy is lost at exit; --data-dir DIR keeps it
+        The original is not changed, and the copy is lost at exit; --data-dir DIR keeps it
         """
       case .copy(let snapshot, let folder?):
         """

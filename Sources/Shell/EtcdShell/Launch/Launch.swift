@@ -26,6 +26,8 @@ struct Launch: Sendable {
   var node = Node.memory
   /// The addresses at which other clients can reach an embedded node.
   var listenURLs: [String] = []
+  /// Whether the snapshot may be damaged.
+  var salvages = false
   var connection = Connection()
   var settings = Settings()
   let program: ProgramName
@@ -183,6 +185,12 @@ struct Launch: Sendable {
     }
     let folder = flags.given(GlobalFlags.dataFolder)
     if folder?.isEmpty == true { throw .badArguments("--data-dir is empty") }
+    salvages = flags[GlobalFlags.salvage]
+    if salvages, !flags.isGiven(GlobalFlags.snapshot) {
+      throw .badArguments(
+        "--salvage needs --from-snapshot",
+        remedy: "for example etch --salvage --from-snapshot DIR; with `import` and `diff`, it follows the command")
+    }
     if let count = flags.given(GlobalFlags.nodeCount) {
       guard [1, 3, 5, 7].contains(count) else {
         throw .badArguments(
@@ -196,6 +204,10 @@ struct Launch: Sendable {
       return
     }
     if let snapshot = flags.given(GlobalFlags.snapshot) {
+      if snapshot == "-" || snapshot == "/dev/stdin", readsStandardInput {
+        throw .badArguments(
+          "standard input can't hold both the snapshot and the commands", remedy: "give a command, -c or -f")
+      }
       node = .copy(snapshot: snapshot, folder: folder)
       return
     }

@@ -1,6 +1,5 @@
 import ShellTerminal
 import ShellCore
-import ClusterCommands
 import KeyCommands
 import EtcdAPI
 import LineEditing
@@ -129,7 +128,7 @@ public struct Shell: Sendable {
     let session = Session(
       node: node, console: console, input: input, mode: mode, table: launch.table, settings: launch.settings,
       program: launch.program, localNodes: localNodes, historyFile: historyFile, startFile: launch.startFile,
-      credentials: launch.credentials, connection: launch.connection
+      credentials: launch.credentials, connection: launch.connection, findContext: Connection.ofContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
     if let habit = launch.unmeantNode { session.doubtNode(habit) }
@@ -144,16 +143,8 @@ public struct Shell: Sendable {
     case .cluster(let count, let folder):
       return try await boot(.cluster(nodeCount: count, folder: folder), folder ?? "memory", launch, console)
     case .copy(let snapshot, let folder):
-      try SnapshotFile(path: snapshot).check(skippingHash: false)
-      guard let folder else {
-        return try await boot(.copy(ofSnapshot: snapshot), "copy of \(snapshot)", launch, console)
-      }
-      let restore = SnapshotRestore(
-        snapshot: snapshot, folder: folder, logFolder: "\(folder)/member/wal", name: "default",
-        initialMembers: [InitialMember(name: "default", peerURLs: ["http://localhost:2380"])],
-        clusterToken: "etcd-cluster")
-      _ = try localNodes.restore(restore)
-      return try await boot(.folder(folder), folder, launch, console)
+      let source = try await BackupSource(snapshot, salvages: launch.salvages)
+      return try await boot(.copy(of: source, folder: folder), folder ?? "copy of \(source.path)", launch, console)
     }
   }
 

@@ -12,19 +12,17 @@ enum KeyFileFlags {
 }
 
 extension Invocation {
-  /// Opens a file of keys, or standard input for `-`. A regular file is read through first, so that an error in its last
-  /// line is found before anything is written.
-  func checkedKeyFile(_ path: String) async throws -> KeyFile {
-    func file(_ input: any LineInput, isSilent: Bool = false) -> KeyFile {
-      KeyFile(input, named: path, as: self[KeyFileFlags.format], below: self[KeyFileFlags.into]) {
-        if !isSilent { console.writeErrorLine("warning: \($0)") }
-      }
+  func keyFile(_ input: any LineInput, named name: String, isSilent: Bool = false) -> KeyFile {
+    KeyFile(input, named: name, as: self[KeyFileFlags.format], below: self[KeyFileFlags.into]) {
+      if !isSilent { console.writeErrorLine("warning: \($0)") }
     }
-    if path == "-" { return file(try await session.input.data()) }
-    let reader = try ScriptReader.file(path)
-    var first = file(reader)
-    guard reader.size != nil else { return first }
+  }
+
+  /// A regular file is read through first, so that an error in its last line is found before anything is written.
+  func checkedKeyFile(_ file: PeekedFile) async throws -> KeyFile {
+    var first = keyFile(ScriptReader.file(file), named: file.path)
+    guard file.size != nil else { return first }
     while try await first.next() != nil { try Task.checkCancellation() }
-    return file(try ScriptReader.file(path), isSilent: true)
+    return keyFile(try ScriptReader.file(file.path), named: file.path, isSilent: true)
   }
 }

@@ -90,7 +90,7 @@ struct KeyFileText {
     if let file = ForeignFile(head: head) { throw error("\(name) \(file.kind)", remedy: file.remedy) }
     if ForeignFile.isDatabase(head: head) {
       throw error(
-        "\(name) is a snapshot", remedy: "open it with `etch --from-snapshot`, and `export` the keys that you need")
+        "\(name) is a snapshot", remedy: "name its file, or /dev/stdin for a pipe")
     }
     if head.starts(with: "```".utf8) {
       throw flaw("begins a code block of Markdown", remedy: "remove the lines with ```")

@@ -7,9 +7,9 @@ import ShellOutput
 
 extension Command {
   package static let `import` = Command(
-    "import", group: .keys, summary: "Puts the keys from an export, or from a JSON, YAML, .env or CSV file",
-    parameters: [Parameter("file", .file)],
-    flags: Plan.flags + KeyFileFlags.all,
+    "import", group: .keys, summary: "Puts the keys from a file, a backup or another cluster",
+    parameters: [Parameter("file", .file), Parameter("name", .key, optional: true, repeated: true)],
+    flags: Plan.flags + KeyFileFlags.all + Flag.list(GlobalFlags.salvage),
     details: """
       Skips keys that already have the same value, so an interrupted import can simply be run again. Keys that are not
       in the file are left alone. A lease that has ended is granted anew, with the time to live from the file. Reads
@@ -24,19 +24,33 @@ extension Command {
 
       Values stay as they are typed: 1.10, no and 007 are not converted. A file with an error writes nothing. From a
       pipe, records are written as they come, and an error says how many were.
+
+      In place of the file, it takes a snapshot, a member's data folder, or context:NAME. Names limit it to those keys
+      and all below them, and may be patterns as for `find`. See `help recovery`.
+
+        import backup.db /app '/registry/*/shop/'
       """,
     examples: ["set /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
     effects: [.writesKeys, .readsInput], except: { .readsInput.when($0.words[0].text != "-") }
   ) { invocation in
-    let path = invocation.words[0].text
+    let (file, names) = (invocation.words[0], invocation.words.dropFirst())
+    if let empty = names.first(where: \.bytes.isEmpty) {
+      throw ShellError.badArguments("a name is empty", remedy: "to import every key, give no name", at: empty)
+    }
+    let selection = KeySelection(names.map(\.bytes))
     let plan = Plan(invocation: invocation)
     let isGuarded = plan.isPreviewed
     let changes = ChangeSet(isRepeatable: false) { take in
-      var keys = try await invocation.checkedKeyFile(path)
-      var importing = Import(on: invocation.etcd, isGuarded: isGuarded)
-      while let page = try await keys.next() {
-        let stored = try await invocation.etcd.pairs(of: page.map(\.key))
-        for kv in page { try await take(try await importing.step(to: kv, from: stored[kv.key], lives: keys.lives)) }
+      try await invocation.withKeySource(file) { source in
+        var keys = source.pages(of: selection)
+        var importing = Import(on: invocation.etcd, isGuarded: isGuarded)
+        var unused = Array(names.enumerated())
+        while let page = try await keys.next() {
+          unused.removeAll { name in page.contains { selection.selects($0.key, byName: name.offset) } }
+          let stored = try await invocation.etcd.pairs(of: page.map(\.key))
+          for kv in page { try await take(try await importing.step(to: kv, from: stored[kv.key], lives: keys.lives)) }
+        }
+        try invocation.checkUnused(unused.map(\.element), of: names, in: file)
       }
     }
     guard let summary = try await plan.carryOut(changes, as: "imported") else { return }

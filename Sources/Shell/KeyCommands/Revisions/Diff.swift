@@ -8,15 +8,17 @@ import ShellOutput
 extension Command {
   private static let prefix = Flag.scope("prefix", "compare all keys with matching prefix")
   private static let keysOnly = Flag.bool(
-    "keys-only", "with --prefix: only the keys, each after - (removed), + (added) or ~ (changed)")
+    "keys-only", "with --prefix or --with: only the keys, each after - (removed), + (added) or ~ (changed)")
+
+  private static let source = Flag.file("with", "compare with a snapshot, data folder, exported file or context:NAME")
 
   package static let diff = Command(
-    "diff", group: .revisions, summary: "Shows the differences between two revisions or two keys",
+    "diff", group: .revisions, summary: "Shows the differences between two revisions or two keys, or from a backup",
     parameters: [
       Parameter("key", .pastKey), Parameter("from", .revision, optional: true),
       Parameter("to", .revision, optional: true),
     ],
-    flags: [prefix, keysOnly],
+    flags: Flag.list(prefix, keysOnly, source, GlobalFlags.salvage) + KeyFileFlags.all,
     details: """
       With a key alone, shows its last change.
 
@@ -24,6 +26,10 @@ extension Command {
       revision, compares with now. These are the same:
 
         diff /app/port 3 5        diff /app/port@3 /app/port@5
+
+      With --with, the first side is what `import` would read there, and the key is a name as for `import`:
+
+        diff /app/ --with backup.db        diff '/registry/*/shop/' --with context:prod --keys-only
 
       Lines that begin with - are from the first revision, those with + from the second. At the prompt, a time can stand
       for a revision: diff --prefix /app/ 5m shows the changes of the last five minutes.
@@ -36,6 +42,10 @@ extension Command {
     ]
   ) { invocation in
     if invocation.format != .yaml { try invocation.checkFormat(for: .lines) }
+    if let path = invocation.given(source) {
+      return try await invocation.showDifferences(
+        from: Word(path), isPrefix: invocation[prefix], keysOnly: invocation[keysOnly])
+    }
     let (old, new) = try await invocation.comparedKeys(isPrefix: invocation[prefix])
     if invocation[prefix] {
       guard old.key == new.key else {
@@ -106,16 +116,21 @@ extension Invocation {
 
   /// Prints a change like `diff -u`.
   func show(_ change: KeyChange, between revisions: (old: Int64, new: Int64)) {
+    let key = { (kv: KeyValue?) in kv?.key ?? change.key }
+    show(change, named: (shownKey(key(change.old), at: revisions.old), shownKey(key(change.new), at: revisions.new)))
+  }
+
+  func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
     if format == .ndjson { return console.write(change.record.jsonLine) }
     func show(_ sign: String, _ text: Data, _ color: String? = nil) {
       guard console.isTerminal else { return showLine(text, after: sign) }
       let line = sign + Quoting.pastable(text)
       console.writeRaw((color.map { terminalStyle.paint(line, $0) } ?? line) + "\n")
     }
-    for (kv, sign, revision) in [(change.old, "--- ", revisions.old), (change.new, "+++ ", revisions.new)] {
+    for (kv, sign, name) in [(change.old, "--- ", names.old), (change.new, "+++ ", names.new)] {
       guard let kv else { continue }
       let lease = change.old?.lease == change.new?.lease || kv.lease == 0 ? "" : " lease \(leaseText(kv.lease))"
-      show(sign, shownKey(kv.key, at: revision) + Array(lease.utf8), TerminalStyle.heading)
+      show(sign, name + Array(lease.utf8), TerminalStyle.heading)
     }
     let (old, new) = LineDifference.comparable(change.old?.value, change.new?.value, decodes: decodesValues)
     for line in LineDifference.lines(from: old, to: new) {

@@ -38,7 +38,7 @@ extension Command {
     } catch let error as EtcdError where error.isCompacted {
       throw ShellError(
         "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
-        remedy: "a backup may have them: etch --from-snapshot FILE")
+        remedy: "a backup may have them: see `help recovery`")
     }
   }
 }

@@ -9,6 +9,10 @@ extension ScriptReader {
     return ScriptReader(name: path, size: size(of: descriptor)) { _ in try await file.next {} }
   }
 
+  package static func file(_ file: PeekedFile) -> ScriptReader {
+    ScriptReader(name: file.path, size: file.size) { _ in try await file.next() }
+  }
+
   /// The size of a regular file; nil for a pipe and anything else.
   package static func size(of descriptor: Int32) -> Int? {
     var facts = stat()
@@ -16,17 +20,18 @@ extension ScriptReader {
   }
 }
 
+func cannotRead(_ path: String, _ error: Int32 = errno) -> ShellError {
+  ShellError("cannot read \(path): \(String(cString: strerror(error)))", status: ExitStatus.io)
+}
+
 /// - Returns: the file's descriptor.
 func openForReading(_ path: String) throws(ShellError) -> Int32 {
-  func cannotRead(_ error: Int32) -> ShellError {
-    ShellError("cannot read \(path): \(String(cString: strerror(error)))", status: ExitStatus.io)
-  }
   let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-  guard descriptor >= 0 else { throw cannotRead(errno) }
+  guard descriptor >= 0 else { throw cannotRead(path) }
   var facts = stat()
   guard fstat(descriptor, &facts) == 0, facts.st_mode & S_IFMT != S_IFDIR else {
     close(descriptor)
-    throw cannotRead(EISDIR)
+    throw cannotRead(path, EISDIR)
   }
   return descriptor
 }

@@ -5,13 +5,13 @@ import ShellLanguage
 /// itself only knows how to talk to nodes.
 public struct LocalNodes: Sendable {
   /// The initial data of an embedded node.
-  public enum Start: Sendable, Equatable {
+  public enum Start: Sendable {
     /// No data; kept in memory.
     case empty
     /// The data in this folder, which is created if necessary.
     case folder(String)
-    /// A copy of the snapshot in this file, kept in memory. Its SHA-256 has been checked.
-    case copy(ofSnapshot: String)
+    /// A copy of a backup, kept in memory or in a new folder.
+    case copy(of: BackupSource, folder: String?)
     /// A cluster with this many nodes, and the data in the folder. Kept in memory if there is no folder.
     case cluster(nodeCount: Int, folder: String?)
   }

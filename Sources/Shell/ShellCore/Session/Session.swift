@@ -82,13 +82,19 @@ package final class Session: Sendable {
   /// The user and password from the ETCDCTL_ variables.
   package let credentials: Connection
   private let connector: @Sendable (Connection) throws -> Node
+  private let findContext: ContextFinder
   private let state: Mutex<State>
+
+  /// Returns the connection that a context names, with its password.
+  package typealias ContextFinder = @Sendable (Word, Session) async throws -> Connection
 
   package init(
     node: Node, console: Console, input: any LineInput, mode: Mode, table: CommandTable,
     settings: Settings = Settings(), program: ProgramName = .etch, localNodes: LocalNodes = .none,
     historyFile: String? = nil, startFile: String? = nil, credentials: Connection = Connection(),
-    connection: Connection = Connection(), connector: @escaping @Sendable (Connection) throws -> Node
+    connection: Connection = Connection(),
+    findContext: @escaping ContextFinder = { name, _ in throw ShellError("no context \(name.shown)", at: name) },
+    connector: @escaping @Sendable (Connection) throws -> Node
   ) {
     conventions = Conventions(program: program, mode: mode)
     self.table = table
@@ -98,6 +104,7 @@ package final class Session: Sendable {
     self.startFile = startFile
     self.credentials = credentials
     self.connector = connector
+    self.findContext = findContext
     jobs = Jobs(console: console, of: conventions.stopsWithJobs ? script : nil)
     state = Mutex(State(node: node, settings: settings, inputs: [input], connection: connection))
   }
@@ -173,6 +180,8 @@ package final class Session: Sendable {
 
   /// The standard input of programs that commands run.
   package var programInput: ChildProcess.Input { mode == .script ? .nothing : .own }
+
+  package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }
 
   /// Connects to other nodes, without switching to them.
   package func open(_ connection: Connection) throws -> Node {

@@ -69,14 +69,16 @@ package enum GlobalFlags {
   package static let keepGoing = Flag.bool("keep-going", "continue after an error")
   package static let readOnly = Flag.bool("readonly", "refuse every command that may write")
   package static let dataFolder = Flag.file("data-dir", "start an embedded node that keeps its data in this folder")
-  package static let snapshot = Flag.file("from-snapshot", "start an embedded node from a copy of a saved snapshot")
+  package static let snapshot = Flag.file(
+    "from-snapshot", "start an embedded node from a copy of a snapshot or data folder")
+  package static let salvage = Flag.bool("salvage", "read what is sound in a damaged snapshot or data folder")
   package static let version = Flag.bool("version", "print the version")
   package static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
   package static let listen = Flag.text("listen", "let other clients connect to the embedded node at this URL")
 
   /// The flags that may stand before a command.
   package static let launch = Flag.list(
-    file, line, keepGoing, readOnly, dataFolder, snapshot, version, nodeCount, listen)
+    file, line, keepGoing, readOnly, dataFolder, snapshot, salvage, version, nodeCount, listen)
 
   // MARK: Only without a command, which may have flags of the same names
 

@@ -9,6 +9,8 @@ public struct ExpiryQueue: Sendable {
 
   private var deadlines: [Int64: Duration] = [:]
   private var heap: [Entry] = []
+  /// The time left of the leases whose clocks stand still.
+  private var paused: [Int64: Duration] = [:]
 
   private struct Entry: Sendable {
     var time: Duration
@@ -19,6 +21,7 @@ public struct ExpiryQueue: Sendable {
 
   public mutating func set(_ id: Int64, deadline: Duration) {
     deadlines[id] = deadline
+    paused[id] = nil
     push(Entry(time: deadline, id: id))
     // Each renewal leaves an outdated entry. Drop them before they outnumber the leases.
     if heap.count > 64 + 2 * deadlines.count {
@@ -26,14 +29,17 @@ public struct ExpiryQueue: Sendable {
     }
   }
 
-  public mutating func remove(_ id: Int64) { deadlines[id] = nil }
+  /// Stops a lease's clock until it gets a deadline.
+  public mutating func pause(_ id: Int64, remaining: Duration) { (deadlines[id], paused[id]) = (nil, remaining) }
+
+  public mutating func remove(_ id: Int64) { (deadlines[id], paused[id]) = (nil, nil) }
 
   /// Time left, negative if expired; nil if the lease is unknown.
-  public func remaining(_ id: Int64, now: Duration) -> Duration? { deadlines[id].map { $0 - now } }
+  public func remaining(_ id: Int64, now: Duration) -> Duration? { deadlines[id].map { $0 - now } ?? paused[id] }
 
-  /// IDs in order of deadline, then ID.
+  /// IDs in order of deadline, then ID. Paused leases come last.
   public var idsByDeadline: [Int64] {
-    deadlines.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key)
+    [deadlines, paused].flatMap { $0.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key) }
   }
 
   /// The next time to call `takeExpired`; nil if there are no leases.

@@ -154,7 +154,7 @@ struct LineSource {
     @Sendable func pairs(in state: Ledger.State) -> [String] {
       state.keys(with: directory).flatMap { [$0, state.keys[$0]!.value] }
     }
-    @Sendable func listed(_ lines: [String]) -> [String]? { lines.isEmpty && directory != "/" ? nil : lines }
+    @Sendable func listed(_ lines: [String]) -> [String]? { lines.isEmpty ? nil : lines }
     switch Int.random(in: 0..<8, using: &random) {
     case 0: return line("get --prefix \(directory)") { state, _ in pairs(in: state) }
     case 1: return line("get --prefix \(directory) --rev \(revision)", at: revision) { pairs(in: $1.state(at: revision)) }

@@ -1,0 +1,43 @@
+import Essentials
+
+/// The keys that some names select, as `tar` selects files: a name stands for a key and all below it, and may be a
+/// ``KeyPattern``.
+///
+///     /app                  /app  /app/port                    not /apple
+///     /app*                 /app  /app/port  /apple
+///     /registry/*/shop/     /registry/pods/shop/web            not /registry/namespaces/shop
+package struct KeySelection: Sendable {
+  private let patterns: [KeyPattern]
+  /// Ascending, and none begins with another.
+  private let prefixes: [Data]
+
+  /// - Parameter names: none selects every key.
+  package init(_ names: [[UInt8]]) {
+    patterns = names.map { KeyPattern(wholeKey: $0) }
+    var prefixes: [Data] = []
+    for head in patterns.map(\.head).sorted(by: { $0.lexicographicallyPrecedes($1) })
+    where prefixes.last.map({ !head.starts(with: $0) }) ?? true {
+      prefixes.append(head)
+    }
+    self.prefixes = names.isEmpty ? [Data()] : prefixes
+  }
+
+  /// Every key that begins with these bytes.
+  package init(prefix: Data) { (patterns, prefixes) = ([], [prefix]) }
+
+  /// Ascending ranges that contain all selected keys.
+  package var ranges: [KeyRange] { prefixes.map { KeyRange(prefix: $0) } }
+
+  package func contains(_ key: Data) -> Bool {
+    patterns.isEmpty ? key.starts(with: prefixes[0]) : patterns.indices.contains { selects(key, byName: $0) }
+  }
+
+  /// Whether the name at this position selects the key.
+  package func selects(_ key: Data, byName index: Int) -> Bool {
+    let pattern = patterns[index]
+    return pattern.matches(key)
+      || key.indices.contains { end in
+        key[end] == DirectoryPath.separator && (pattern.matches(key[..<end]) || pattern.matches(key[...end]))
+      }
+  }
+}

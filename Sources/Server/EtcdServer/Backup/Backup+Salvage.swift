@@ -1,0 +1,45 @@
+import DiskIO
+import EtcdAPI
+import EtcdState
+
+extension Backup {
+  mutating func salvage(file path: String, on disk: any Disk) throws(EtcdError) {
+    let salvaged = try SalvagedCheckpoint(try BackendFile(path, on: disk))
+    state = salvaged.checkpoint.state
+    notes += salvaged.notes
+  }
+
+  /// Takes the first of these that it can: a sound database, a log that has everything, the database's sound pages.
+  mutating func salvage(_ folder: MemberFolder) throws(EtcdError) {
+    let file = try folder.backendFile()
+    guard folder.hasLog else {
+      if let file { try salvage(file: file.file.path, on: folder.disk) }
+      return notes.append(folder.missingLogNote)
+    }
+    let log = try SalvagedLog(folder)
+    let empty = Checkpoint(state: ClusterState(), position: LogPosition())
+    var replay = LogReplay(onto: empty, isWhole: !log.beginsWithRestore)
+    if let sound = try? file?.checkpoint() {
+      replay = LogReplay(onto: sound)
+    } else if let file {
+      let salvaged = try SalvagedCheckpoint(file)
+      if log.hasEverything(upTo: salvaged.checkpoint.position.index) {
+        notes.append("the log goes back to the cluster's first entry, so the database isn't needed")
+      } else if salvaged.knowsPosition {
+        replay = LogReplay(onto: salvaged.checkpoint, isWhole: false)
+        notes += salvaged.notes
+      } else {
+        notes += salvaged.notes
+        state = salvaged.checkpoint.state
+        // With no key to overwrite, the whole log can do no harm.
+        if state.store.keyCount > 0 {
+          return notes.append("left out the log: it is unknown where the database ends in it")
+        }
+      }
+    }
+    replay.apply(log.entries, committedUpTo: log.commit)
+    state = replay.state
+    notes += replay.notes
+    if log.endsInDamage { notes.append("the end of the log is damaged, so the latest writes may be missing") }
+  }
+}

@@ -1,0 +1,103 @@
+import BoltFile
+import DiskIO
+import EtcdAPI
+import EtcdState
+
+/// The data in a snapshot, a backend file or a member's folder. Reading it takes no lock, and writes nothing.
+public struct Backup: Sendable {
+  var state = ClusterState()
+  /// What was read and what may be missing, a sentence each. Empty for a sound snapshot.
+  public internal(set) var notes: [String] = []
+
+  /// - Parameter salvages: whether to read what is sound in spite of damage.
+  /// - Throws: an error with the code `dataLoss` for damage.
+  public init(_ path: String, on disk: any Disk = PosixDisk(), salvages: Bool = false) throws(EtcdError) {
+    let folder = try MemberFolder(path, on: disk)
+    do throws(EtcdError) {
+      if let folder { try read(folder) } else { try read(file: path, on: disk) }
+    } catch {
+      guard salvages, error.code == .dataLoss else {
+        throw EtcdError(error.code, Self.failure(path), cause: error.cause ?? error.message, remedy: error.remedy)
+      }
+      notes = ["salvaging \(path): \(error.cause ?? error.message)"]
+      if let folder { try salvage(folder) } else { try salvage(file: path, on: disk) }
+      guard state.store.revision > 1 else {
+        throw EtcdError(.dataLoss, "no key can be salvaged from \(path)", cause: error.cause ?? error.message)
+      }
+      notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
+    }
+    if !notes.isEmpty, !state.alarms.alarms.isEmpty {
+      notes.append("an alarm is raised, and a snapshot of this copy keeps it: see `alarm list`")
+    }
+  }
+
+  /// Creates the data folder of a new cluster with one member.
+  public func restore(into folder: String, on disk: any Disk) throws(EtcdError) {
+    let (memory, name) = (MemoryDisk(), "the copy")
+    let file = try diskCall("cannot restore \(name)") { () throws(DiskError) in try memory.open(name, .create) }
+    do throws(BoltError) {
+      _ = try Checkpoint(state: state, position: LogPosition()).write(to: file)
+    } catch {
+      throw EtcdError("cannot restore \(name)", error)
+    }
+    let member = NodeConfiguration.inMemory
+    let restore = SnapshotRestore(
+      snapshot: name, folder: folder, logFolder: "\(folder)/member/wal", name: member.name,
+      initialMembers: [InitialMember(name: member.name, peerURLs: member.peerURLs)], clusterToken: member.clusterToken)
+    _ = try restore.run(on: disk, from: memory)
+  }
+
+  static func failure(_ path: String) -> String { "cannot read \(path)" }
+
+  private mutating func read(file path: String, on disk: any Disk) throws(EtcdError) {
+    let file = try BackendFile(path, on: disk)
+    if try file.hasDigest() {
+      state = try Checkpoint(file.file).state
+      return
+    }
+    state = try file.checkpoint().state
+    try file.checkLastTransaction()
+    notes.append(
+      "\(path) has no SHA-256, like the database in a data folder; "
+        + "name that folder to get the writes that only its log has")
+  }
+
+  private mutating func read(_ folder: MemberFolder) throws(EtcdError) {
+    let file = try folder.backendFile()
+    let checkpoint = try file?.checkpoint() ?? Checkpoint(state: ClusterState(), position: LogPosition())
+    guard folder.hasLog else {
+      try file?.checkLastTransaction()
+      state = checkpoint.state
+      return notes.append(folder.missingLogNote)
+    }
+    let (history, isTorn) = try folder.history(after: checkpoint.position)
+    var replay = LogReplay(onto: checkpoint)
+    replay.apply(history.entries, committedUpTo: history.hardState.commit)
+    if let index = replay.lost.first?.lowerBound { throw damage("entry \(index) of its log cannot be read") }
+    state = replay.state
+    let entries = counted(history.entries.count, "entry", "entries")
+    notes.append("read \(folder.path): \(file == nil ? "" : "its database, and ")\(entries) from its log")
+    if isTorn { notes.append("left out an incomplete write at the end of the log") }
+    notes += replay.notes
+  }
+}
+
+/// An error for ``Backup`` to complete.
+func damage(_ what: String) -> EtcdError { EtcdError(.dataLoss, what) }
+
+/// `1 key`, `2 keys`
+func counted(_ count: Int, _ one: String, _ several: String? = nil) -> String {
+  "\(count) \(count == 1 ? one : several ?? one + "s")"
+}
+
+/// `4, 7 to 9, and 2 more`
+func listed(_ items: [String]) -> String {
+  items.prefix(8).joined(separator: ", ") + (items.count > 8 ? ", and \(items.count - 8) more" : "")
+}
+
+extension ClosedRange where Bound: FixedWidthInteger {
+  /// `4`, `7 to 9`, `7 to the end`
+  var text: String {
+    lowerBound == upperBound ? "\(lowerBound)" : "\(lowerBound) to \(upperBound == .max ? "the end" : "\(upperBound)")"
+  }
+}

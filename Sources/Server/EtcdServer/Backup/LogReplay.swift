@@ -1,0 +1,127 @@
+import Essentials
+import EtcdAPI
+import EtcdState
+
+/// Applies a member's log to its checkpoint, without a node.
+///
+/// Once a write is missing, a transaction's comparisons might come out differently than they did, and it would store a
+/// value that the cluster never had. So from there on, only writes without a condition are applied.
+struct LogReplay {
+  private(set) var state: ClusterState
+  /// The entries that are missing or can't be read.
+  private(set) var lost: [ClosedRange<UInt64>] = []
+  private var index: UInt64
+  /// The last revision that is certainly numbered as in the cluster; nil while all are.
+  private var lastExactRevision: Int64?
+  private var uncertainKeys: Set<Data> = []
+  private var uncommitted: (count: Int, after: Int64)?
+  private var hasV2Writes = false
+  private var hasRenumbered = false
+
+  /// - Parameter isWhole: false if the checkpoint may lack something.
+  init(onto checkpoint: Checkpoint, isWhole: Bool = true) {
+    (state, index) = (checkpoint.state, checkpoint.position.index)
+    if !isWhole { lastExactRevision = state.store.revision }
+  }
+
+  /// - Parameter entries: ascending. Those that the checkpoint has are skipped.
+  mutating func apply(_ entries: [RaftEntry], committedUpTo commit: UInt64) {
+    for entry in entries where entry.index > index {
+      if entry.index - 1 > index { lose(index + 1...entry.index - 1) }
+      index = entry.index
+      if index > commit { uncommitted = ((uncommitted?.count ?? 0) + 1, uncommitted?.after ?? state.store.revision) }
+      if entry.isClientWriteToV2Store {
+        hasV2Writes = true
+      } else if let decoded = try? AppliedEntry(entry, hashingPasswordsWith: Self.hash) {
+        if let command = decoded.command { apply(command, by: decoded.caller) }
+      } else {
+        lose(index...index)
+      }
+    }
+    if commit > index { lose(index + 1...commit) }
+  }
+
+  /// What a reader of the state should know, a sentence each.
+  var notes: [String] {
+    var notes: [String] = []
+    if !lost.isEmpty { notes.append("lost from the log: entry \(listed(lost.map(\.text)))") }
+    if hasRenumbered, let lastExactRevision {
+      notes.append("the writes after revision \(lastExactRevision) may have had other revisions in the cluster")
+    }
+    if !uncertainKeys.isEmpty {
+      let keys = uncertainKeys.map { String(decoding: $0, as: UTF8.self).debugDescription }.sorted()
+      notes.append("left out writes that depend on what is lost, to \(counted(keys.count, "key")): \(listed(keys))")
+    }
+    if let (count, revision) = uncommitted {
+      let effect =
+        revision == state.store.revision ? "no key changed by that" : "`at \(revision)` shows the keys without that"
+      notes.append(
+        "applied \(counted(count, "entry", "entries")) at the end of the log that the member didn't know to be committed; "
+          + effect)
+    }
+    if hasV2Writes { notes.append("left out the keys of etcd's v2 store") }
+    return notes
+  }
+
+  private mutating func lose(_ indices: ClosedRange<UInt64>) {
+    lost.append(indices)
+    lastExactRevision = lastExactRevision ?? state.store.revision
+  }
+
+  private mutating func apply(_ command: LogCommand, by caller: Caller) {
+    switch command {
+    // The copy has a member of its own.
+    case .membership, .memberAttributes: return
+    // It could discard the last revision that is certain.
+    case .compaction where uncommitted != nil || lastExactRevision != nil: return
+    default: break
+    }
+    if lastExactRevision == nil { return _ = state.apply(command, by: caller) }
+    // Only a cluster with authentication names the user. Without its rules, a write that it refused would pass.
+    var isUncertain = command.keyOperation?.isConditional ?? false
+    if case .user = caller, !state.access.isEnabled, command.keyOperation != nil { isUncertain = true }
+    if !isUncertain {
+      let outcome = state.apply(command, by: caller)
+      if !outcome.changes.isEmpty { hasRenumbered = true }
+      if case .success = outcome.reply { return }
+    }
+    uncertainKeys.formUnion(command.keyOperation?.writtenKeys ?? [])
+  }
+
+  /// etcd 3.4 wrote passwords to its log in clear text.
+  private static func hash(_ password: String) throws(EtcdError) -> [UInt8] {
+    try Credentials(.inMemory).hash(password)
+  }
+}
+
+extension LogCommand {
+  /// Nil unless the command is about keys.
+  fileprivate var keyOperation: RequestOp? {
+    switch self {
+    case .put(let request): .with { $0.requestPut = request }
+    case .deleteRange(let request): .with { $0.requestDeleteRange = request }
+    case .txn(let request): .with { $0.requestTxn = request }
+    default: nil
+    }
+  }
+}
+
+extension RequestOp {
+  fileprivate var isConditional: Bool {
+    switch request {
+    case .requestPut(let put): put.ignoreValue || put.ignoreLease
+    case .requestTxn(let txn): !txn.compare.isEmpty || txn.success.contains { $0.isConditional }
+    default: false
+    }
+  }
+
+  /// Of a range, only the first.
+  fileprivate var writtenKeys: [Data] {
+    switch request {
+    case .requestPut(let put): [put.key]
+    case .requestDeleteRange(let deletion): [deletion.key]
+    case .requestTxn(let txn): (txn.success + txn.failure).flatMap(\.writtenKeys)
+    default: []
+    }
+  }
+}

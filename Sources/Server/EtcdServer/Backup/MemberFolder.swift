@@ -1,0 +1,86 @@
+import DiskIO
+import EtcdAPI
+import WAL
+
+/// The files of a member, for reading only.
+struct MemberFolder {
+  /// As the user has named it: the data folder, or `member` in it.
+  let path: String
+  let disk: any Disk
+  let hasLog: Bool
+  private let member: String
+
+  var logFolder: String { "\(member)/wal" }
+
+  var missingLogNote: String {
+    "\(logFolder) has no log, so the latest writes may be missing; if it is elsewhere, see `help recovery`"
+  }
+
+  /// Nil if the path names no folder.
+  init?(_ path: String, on disk: any Disk) throws(EtcdError) {
+    // Opening it as a file reports any other reason.
+    guard let names = try? disk.list(path) else { return nil }
+    (self.path, self.disk) = (path, disk)
+    let base = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
+    let member = names.contains("member") ? "\(base)/member" : base
+    self.member = member
+    hasLog = try Self.names(in: "\(member)/wal", on: disk).contains { $0.hasSuffix(".wal") }
+    if hasLog { return }
+    if try Self.names(in: "\(member)/snap", on: disk).contains("db") { return }
+    let inner = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
+    let meant = names.contains("db") || names.contains { $0.hasSuffix(".wal") } ? ["\(base)/.."] : inner
+    throw EtcdError(
+      .invalidArgument, "\(path) is not the data folder of a member",
+      cause: "it has neither member/snap/db nor member/wal",
+      remedy: meant.isEmpty ? "name a snapshot, or the folder that is etcd's --data-dir" : "try \(listed(meant))")
+  }
+
+  /// The newest backend file; nil if the member has written none.
+  func backendFile() throws(EtcdError) -> BackendFile? {
+    let names = try Self.names(in: "\(member)/snap", on: disk)
+    let own = names.contains("db") ? try BackendFile("\(member)/snap/db", on: disk) : nil
+    // etcd stores a snapshot from the leader as INDEX.snap.db, and renames it only after it has written to its log.
+    if let name = names.last(where: { $0.hasSuffix(".snap.db") }), let index = UInt64(name.prefix(16), radix: 16),
+      index > (try? own?.checkpoint().position.index) ?? 0
+    {
+      return try BackendFile("\(member)/snap/\(name)", on: disk)
+    }
+    return own?.size == 0 && hasLog ? nil : own
+  }
+
+  /// Reads the log, and throws for any damage other than a torn write at its end.
+  func history(after position: LogPosition) throws(EtcdError) -> (history: LogHistory, isTorn: Bool) {
+    var history = LogHistory(after: position, folder: logFolder)
+    var isTorn = false
+    try LogReader.forEachFind(in: logFolder, on: disk, from: position.index) { find throws(EtcdError) in
+      switch find {
+      case .record(let record, let path, let offset):
+        if let index = record.restoredIndex, index > position.index {
+          throw damage("it was restored from a snapshot, whose keys only its database had")
+        }
+        do throws(InvalidRecord) {
+          try history.add(record)
+        } catch {
+          throw damage("\(LogError.damaged(path: path, offset: offset, what: error.what))")
+        }
+      case .damage(.disk(let error)): throw BackendFile.failure(error)
+      case .damage(let error): throw damage("\(error)")
+      case .tornEnd: isTorn = true
+      }
+    }
+    do throws(EtcdError) { try history.finish() } catch { throw damage("its log is incomplete: \(error.cause ?? "")") }
+    return (history, isTorn)
+  }
+
+  /// Empty for a folder that doesn't exist.
+  private static func names(in folder: String, on disk: any Disk) throws(EtcdError) -> [String] {
+    try diskCall(Backup.failure(folder)) { () throws(DiskError) in try disk.exists(folder) ? disk.list(folder) : [] }
+  }
+}
+
+extension LogRecord {
+  var snapshot: LogSnapshot? { kind == .snapshot ? try? LogSnapshot(serializedBytes: Array(payload)) : nil }
+
+  /// The position of the database, if `snapshot restore` has written this record. Elected leaders have later terms.
+  var restoredIndex: UInt64? { snapshot.flatMap { $0.term == 1 ? $0.index : nil } }
+}

@@ -1,0 +1,120 @@
+import BoltFile
+import DiskIO
+import EtcdAPI
+import MVCC
+
+/// What the sound pages of a damaged backend file hold.
+///
+/// Records are stored by revision and never change. So a gap in the tree is a range of revisions, and any stray leaf with
+/// records of that range can fill it.
+struct SalvagedCheckpoint {
+  let checkpoint: Checkpoint
+  /// Whether the checkpoint's position in the log has survived.
+  let knowsPosition: Bool
+  /// What is lost, a sentence each.
+  private(set) var notes: [String] = []
+
+  init(_ file: BackendFile) throws(EtcdError) {
+    self = try file.whileUnchanged { () throws(EtcdError) in
+      do throws(DiskError) { return Self(try BoltSalvage(file.file)) } catch { throw BackendFile.failure(error) }
+    }
+  }
+
+  private init(_ pages: BoltSalvage) {
+    let buckets = SalvagedBuckets(pages)
+    var (records, gaps) = buckets.records()
+    // The buckets throw nothing.
+    gaps += try! Checkpoint(buckets, records: records).state.store.missingRevisions
+    gaps = Self.merged(gaps)
+    if !gaps.isEmpty { records = buckets.adding(straysIn: gaps, to: records) }
+    checkpoint = try! Checkpoint(buckets, records: records)
+    knowsPosition = !buckets.damaged.contains(.meta)
+
+    if !gaps.isEmpty {
+      notes.append(
+        "damaged pages held writes of revision \(listed(gaps.map(\.text))): "
+          + "a key that was written then may be missing or have an older value, and a deleted one may be back")
+    }
+    if buckets.damaged.contains(.lease) { notes.append("leases are lost, if there were any; their keys won't expire") }
+    if !buckets.damaged.isDisjoint(with: [.auth, .authUsers, .authRoles]) {
+      notes.append("users and roles are lost, if there were any; check them and `auth status` before you restore this")
+    }
+    if !pages.verifiesPages {
+      notes.append("the pages have no checksums, so a changed byte within a key or value goes unnoticed")
+    }
+  }
+
+  private static func merged(_ ranges: [ClosedRange<Int64>]) -> [ClosedRange<Int64>] {
+    var merged: [ClosedRange<Int64>] = []
+    for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+      if let last = merged.last, last.overlaps(range) {
+        merged[merged.count - 1] = last.lowerBound...max(last.upperBound, range.upperBound)
+      } else {
+        merged.append(range)
+      }
+    }
+    return merged
+  }
+}
+
+/// Passes on the sound pairs of each bucket, and notes which buckets have others.
+private final class SalvagedBuckets: BucketReader {
+  private var pages: BoltSalvage
+  private(set) var damaged: Set<Checkpoint.Bucket> = []
+
+  init(_ pages: BoltSalvage) { self.pages = pages }
+
+  func forEach(in bucket: String, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) throws -> Void) {
+    var isSound = true
+    // A copy, so that the bucket can be read again.
+    var pages = pages
+    pages.forEachLeaf(in: bucket) { leaf in
+      if leaf == nil { isSound = false }
+      for pair in leaf ?? [] where (try? Self.withBytes(of: pair, body)) == nil { isSound = false }
+    }
+    if !isSound, let bucket = Checkpoint.Bucket(rawValue: bucket) { damaged.insert(bucket) }
+  }
+
+  /// The records in the tree, and the revisions at which it has gaps. A gap includes its neighbours, since a transaction can
+  /// span pages.
+  func records() -> (records: ContiguousArray<Record>, gaps: [ClosedRange<Int64>]) {
+    var records: ContiguousArray<Record> = []
+    var gaps: [ClosedRange<Int64>] = []
+    var isInGap = false
+    pages.forEachLeaf(in: Checkpoint.Bucket.key.rawValue) { leaf in
+      guard let found = leaf.flatMap(Self.records), let first = found.first,
+        records.last.map({ $0.revision < first.revision }) ?? true
+      else { return isInGap = isInGap || leaf?.isEmpty != true }
+      if isInGap { gaps.append((records.last?.modRevision ?? 1)...first.modRevision) }
+      isInGap = false
+      records += found
+    }
+    // A damaged name hides the whole bucket.
+    if isInGap || pages.mayBeBehind || records.isEmpty { gaps.append((records.last?.modRevision ?? 1)...Int64.max) }
+    return (records, gaps)
+  }
+
+  func adding(straysIn gaps: [ClosedRange<Int64>], to records: ContiguousArray<Record>) -> ContiguousArray<Record> {
+    var all = Dictionary(uniqueKeysWithValues: records.lazy.map { ($0.revision, $0) })
+    pages.forEachStrayLeaf { leaf in
+      for record in Self.records(in: leaf) ?? []
+      where all[record.revision] == nil && gaps.contains(where: { $0.contains(record.modRevision) }) {
+        all[record.revision] = record
+      }
+    }
+    return ContiguousArray(all.values.sorted { $0.revision < $1.revision })
+  }
+
+  /// Nil if any pair is no record: the damage may reach into the values of its neighbours.
+  private static func records(in leaf: [BoltSalvage.Pair]) -> [Record]? {
+    let records = leaf.compactMap { withBytes(of: $0) { Record(encodedRevision: $0, keyValue: $1) } }
+    let isAscending = zip(records, records.dropFirst()).allSatisfy { $0.revision < $1.revision }
+    return records.count == leaf.count && isAscending ? records : nil
+  }
+
+  private static func withBytes<Value>(
+    of pair: BoltSalvage.Pair, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) throws -> Value
+  ) rethrows -> Value {
+    try pair.key.withUnsafeBytes { key in try pair.value.withUnsafeBytes { try body(key, $0) } }
+  }
+}

@@ -1,0 +1,75 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+
+extension Invocation {
+  /// Shows how the keys of the first word differ from those of a source, which is the old side.
+  func showDifferences(from name: Word, isPrefix: Bool, keysOnly: Bool) async throws {
+    guard words.count == 1 else {
+      throw ShellError.badArguments(
+        "with --with, diff takes one key", remedy: "a revision follows the key: \(words[0].shown)@-1", at: words[1])
+    }
+    let (key, revision) = try await keyAtRevision(words[0])
+    let selection = isPrefix || key.isEmpty ? KeySelection(prefix: key) : KeySelection([Array(key)])
+    try await withKeySource(name) { source in
+      var old = Cursor(pages: try await source.sortedPages(of: selection))
+      var new = Cursor(pages: StoredKeys(selection, on: etcd, at: revision ?? viewpoint.revision))
+      var isEmpty = true
+      while let key = [try await old.key(), try await new.key()].compactMap(\.self)
+        .min(by: { $0.lexicographicallyPrecedes($1) })
+      {
+        isEmpty = false
+        let change = KeyChange(key: key, old: old.take(key), new: new.take(key))
+        if change.isNone { continue }
+        if keysOnly {
+          showKey(of: change)
+        } else {
+          let there = shownKey(key) + Array(" in \(name.shown)".utf8)
+          show(change, named: (there, shownKey(key, at: (new.pages as? StoredKeys)?.revision)))
+        }
+      }
+      // A mistyped name would look like one without differences.
+      if isEmpty {
+        throw ShellError(
+          "neither side has a key \(isPrefix ? "that begins with" : "at or below") \(Quoting.quoted(key))")
+      }
+    }
+  }
+}
+
+/// Goes through keys in order.
+private struct Cursor {
+  var pages: any KeyPages
+  var page: ArraySlice<KeyValue> = []
+
+  /// The next key; nil after the last.
+  mutating func key() async throws -> Data? {
+    while page.isEmpty, let next = try await pages.next() { page = next[...] }
+    return page.first?.key
+  }
+
+  /// Moves on if this is the next key.
+  mutating func take(_ key: Data) -> KeyValue? { page.first?.key == key ? page.removeFirst() : nil }
+}
+
+extension KeySource {
+  /// A file is read whole. Of a key that it has twice, the last counts, as for `import`.
+  fileprivate func sortedPages(of selection: KeySelection) async throws -> any KeyPages {
+    var pages = pages(of: selection)
+    guard case .file = self else { return pages }
+    var keys: [Data: KeyValue] = [:]
+    while let page = try await pages.next() {
+      for kv in page { keys[kv.key] = kv }
+    }
+    return SinglePage(page: keys.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+  }
+}
+
+private struct SinglePage: KeyPages {
+  var page: [KeyValue]?
+  let lives: [Int64: Int64] = [:]
+
+  mutating func next() -> [KeyValue]? { page.take() }
+}

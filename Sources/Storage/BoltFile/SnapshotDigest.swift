@@ -1,0 +1,26 @@
+import Crypto
+import DiskIO
+
+/// The state of the SHA-256 that follows the pages of a snapshot.
+public enum SnapshotDigest: Sendable {
+  case right
+  case wrong
+  /// As in a file from a data folder, or one that was cut short.
+  case missing
+
+  public static let size = SHA256.byteCount
+
+  /// Reads the whole file, if it ends in a digest.
+  public init(of file: any DiskFile) throws(DiskError) {
+    let end = try file.size() - Self.size
+    guard end % 512 == 0 else {
+      self = .missing
+      return
+    }
+    var digest = SHA256()
+    for offset in stride(from: 0, to: end, by: 1 << 20) {
+      digest.update(data: try file.read(min(1 << 20, end - offset), at: offset))
+    }
+    self = try file.read(Self.size, at: end).elementsEqual(digest.finalize()) ? .right : .wrong
+  }
+}

@@ -1,0 +1,135 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Gets keys out of the backups and folders of real etcd.
+@Suite(.serialized, .timeLimit(.minutes(5))) struct RecoveryTests {
+  private let folder = TemporaryFolder()
+
+  /// Runs a line of `sh` in the test's folder, with `$0` for etch.
+  private func sh(_ line: String, _ arguments: String...) async throws -> Program.Output {
+    try await Program.run(
+      "/bin/sh", ["-c", "cd '\(folder.path)' && \(line)", Program.etch] + arguments, environment: RealEtcd.environment)
+  }
+
+  private func etch(lines: String...) async throws -> Program.Output {
+    try await sh(#"printf %s "$1" | "$0""#, lines.joined(separator: "\n"))
+  }
+
+  @Test(
+    "The folder of a killed member of three is read unchanged, and saved as a snapshot that etcd restores",
+    .needsEtcd, arguments: RealEtcd.installed)
+  func deadMember(release: RealEtcd.Release) async throws {
+    // The database then lacks the last writes.
+    let cluster = try await RealEtcd.startCluster(of: 3, release, .init(arguments: ["--backend-batch-interval", "1h"]))
+    let member = cluster[1]
+    let script = (1...30).map { "put /key/\($0 % 20) \($0)\n" }.joined() + "put /leased 1 --ttl 600s\n"
+    try #require(try await member.etch(input: script).status == 0)
+    let keys = try await member.etch("get", "--prefix", "/", "-w", "ndjson").text
+    for member in cluster { member.kill() }
+
+    let listing = #"find "$1" -printf '%p %s %T@ %C@\n'"#
+    let before = try await sh(listing, member.dataFolder).text
+    let read = try await InteropTests.etch("--from-snapshot", member.dataFolder, "get", "--prefix", "/", "-w", "ndjson")
+    #expect(read.text == keys && read.errorText.contains("from its log"), "\(read)")
+    let saved = try await sh(#""$0" --from-snapshot "$1/member/" snapshot save saved.db"#, member.dataFolder)
+    try #require(saved.status == 0, "\(saved)")
+    #expect(try await sh(listing, member.dataFolder).text == before)
+
+    let etcdctl = try #require(RealEtcd.program("etcdctl", release))
+    let restored = try await RealEtcd.startCluster(of: 1, release) { new in
+      let output = try await Program.run(
+        etcdctl,
+        [
+          "snapshot", "restore", folder.file("saved.db"), "--data-dir", new.dataFolder, "--name", new.name,
+          "--initial-cluster", new.initialCluster, "--initial-advertise-peer-urls", new.peerURL,
+        ], environment: RealEtcd.environment)
+      try #require(output.status == 0, "\(output)")
+    }
+    #expect(try await restored[0].etch("get", "--prefix", "/", "-w", "ndjson").text == keys)
+
+    // etcd reserves space behind the pages of its database.
+    let database = member.dataFolder + "/member/snap/db"
+    let ours = try await sh(#"cp "$1" db && truncate -s +1M db && "$0" snapshot status db"#, database)
+    let theirs = try await sh(#""$1" snapshot status db"#, etcdctl)
+    #expect(ours.text == theirs.text && ours.status == 0, "\(ours) \(theirs)")
+  }
+
+  @Test("A snapshot comes through a pipe, and damage is refused with the flag that salvages")
+  func pipesAndDamage() async throws {
+    _ = try await etch(lines: "put a 1", "put b 2", "snapshot save b.db")
+    for line in [
+      #"cat b.db | "$0" --from-snapshot - get a"#, #"cat b.db | "$0" --from-snapshot /dev/stdin --data-dir d get a"#,
+      #"cat b.db | "$0" -c 'import /dev/stdin a' -c 'get a' | tail -n +2"#,
+    ] {
+      let output = try await sh(line)
+      #expect(output.text == "a\n1\n" && output.errorText.isEmpty, "\(line): \(output)")
+    }
+    _ = try await sh("dd if=/dev/zero of=b.db bs=4096 count=2 conv=notrunc")
+    let refused = try await sh(#""$0" --from-snapshot b.db get a"#)
+    #expect(refused.status == 1 && refused.errorText.contains("add --salvage"), "\(refused)")
+    #expect(try await sh(#""$0" --salvage --from-snapshot b.db get a"#).text == "a\n1\n")
+    #expect(try await etch(lines: "import b.db").errorText.contains("add --salvage"))
+    #expect(try await etch(lines: "import --salvage b.db").text.hasPrefix("2 keys: 2 new"))
+  }
+
+  @Test("A namespace comes back from any source in one line, and nothing else does", .needsEtcd35)
+  func namespace() async throws {
+    let etcd = try await RealEtcd.start(.v35)
+    let shop = ["acme.io/widgets/shop/w", "namespaces/shop", "pods/shop/web", "services/specs/shop/web"]
+    let others = ["clusterroles/shop", "namespaces/shop2", "pods/other/shop", "pods/shop2/web"]
+    let puts =
+      (shop + others).map { "put /registry/\($0) \($0)\n" }.joined() + "put /registry/events/shop/e 1 --ttl 600s\n"
+    _ = try await etcd.etch(input: puts + "snapshot save \(folder.file("b.db"))\nexport / \(folder.file("keys"))\n")
+    let expected = (shop + ["events/shop/e"]).sorted().map { "/registry/\($0)\n" }
+    for source in ["b.db", "keys", "context:old", etcd.dataFolder] {
+      if source == etcd.dataFolder { etcd.kill() }
+      let line = "import \(source) /registry/namespaces/shop '/registry/*/shop/' '/registry/*/*/shop/'"
+      let output = try await etch(
+        lines: "context old --endpoints \(etcd.clientURL)", "put /registry/pods/shop/web newer",
+        "put /registry/pods/shop/more 1", "diff '/registry/*/shop/' --with \(source) --keys-only",
+        "diff /registry/pods/shop/web --with \(source)", "del /registry/pods/shop/more", line + " --dry-run", line,
+        "find '*' /",
+        "diff /registry/events --with \(source)", "echo undoing", "undo", "get --prefix /")
+      let plan = expected.map { ($0.contains("pods") ? "~ " : "+ ") + $0 }.joined()
+      let start = """
+        OK
+        OK
+        - /registry/events/shop/e
+        + /registry/pods/shop/more
+        ~ /registry/pods/shop/web
+        --- /registry/pods/shop/web in \(source)
+        +++ /registry/pods/shop/web@3
+        -pods/shop/web
+        +newer
+        1
+        \(plan)5 keys: 4 new, 1 changed, 0 the same already
+        5 keys: 4 new, 1 changed, 0 the same already
+        \(expected.joined())undoing
+
+        """
+      #expect(output.status == 0 && output.text.hasPrefix(start), "\(source): \(output)")
+      let left = output.text.split(separator: "undoing\n").last?.split(separator: "\n").drop { !$0.hasPrefix("/") }
+      #expect(left == ["/registry/pods/shop/web", "newer"], "\(source): \(output)")
+    }
+  }
+
+  @Test("--data-dir one level too deep names the right folder, and creates nothing")
+  func tooDeep() async throws {
+    let output = try await sh(#""$0" --data-dir d put a 1 && "$0" --data-dir d/member get a"#)
+    #expect(output.status == 1 && output.errorText.hasSuffix("use --data-dir d\n"), "\(output)")
+    #expect(!FileManager.default.fileExists(atPath: folder.file("d/member/member")))
+  }
+
+  @Test("A name that selects nothing is an error, and not a restore")
+  func nothingSelected() async throws {
+    for (line, reason) in [
+      ("import b.db /app", "has no key at or below /app"), ("import b.db ''", "a name is empty"),
+      ("diff /app --with b.db", "neither side has a key"), ("import context:none", "no context none"),
+      ("import .", "is not the data folder of a member"),
+    ] {
+      let output = try await etch(lines: "put /apple 1", "snapshot save b.db", line)
+      #expect(output.status != 0 && output.errorText.contains(reason), "\(line): \(output)")
+    }
+  }
+}
