@@ -12,7 +12,6 @@ import NIOCore
 @testable import EtcdServices
 @testable import GRPCWire
 @testable import PeerTransport
-@testable import ServerProcess
 @testable import ShellLanguage
 @testable import WAL
 

@@ -51,12 +51,23 @@ private struct Cluster {
     return output
   }
 
-  /// The objects of the manifests, without the only field that the server adds.
+  /// The objects of the manifests, without what the server adds when it reads them.
   func served() async throws -> [Document] {
     let list = try Document.all(inYAML: Array(await server.kubectl("get", "-f", manifests, "-o", "yaml").utf8))
-    return try #require(list.first?["items"]?.items).map { object in
+    return try #require(list.first?["items"]?.items).compactMap { object in
       var object = object
       object["metadata"]?["resourceVersion"] = nil
+      switch object["kind"]?.string {
+      // It is stored in v1beta1, which isn't served.
+      case "CustomResourceDefinition": return nil
+      case "Job": object["metadata"]?["labels"] = nil
+      case "PersistentVolumeClaim": object["status"]?["phase"] = nil
+      case "StatefulSet":
+        var claim = object["spec"]?["volumeClaimTemplates"]?.items?.first ?? .null
+        (claim["apiVersion"], claim["kind"]) = (nil, nil)
+        object["spec"]?["volumeClaimTemplates"] = .list([claim])
+      default: break
+      }
       return object
     }
   }
@@ -72,7 +83,7 @@ private struct Cluster {
       expected = try await served()
       stored = try Document.all(inYAML: await etch("get", "--prefix", "/registry/", "-w", "yaml").stdout)
     } while try await served().map(\.cbor) != expected.map(\.cbor)
-    #expect(Set(expected.map { $0["kind"]?.string }).count == 35)
+    #expect(Set(expected.map { $0["kind"]?.string }).count == 34)
     var texts: [String] = []
     for object in expected {
       let ours = try #require(stored.first { $0["metadata"]?["uid"]?.string == object["metadata"]?["uid"]?.string })

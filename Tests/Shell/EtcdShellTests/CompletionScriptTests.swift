@@ -30,7 +30,8 @@ struct CompletionScriptTests {
       ("etch --endpoints x lease rev", "revoke"),
       // The words as bash splits --endpoints 10.0.0.1:2379, --endpoints=x and --write-out=ndj.
       ("etch --endpoints 10.0.0.1 : 2379 lease rev", "revoke"), ("etch --endpoints = x lease rev", "revoke"),
-      ("etch get --write-out = nd", "ndjson"), ("etch get --write-out =", "simple fields json protobuf table ndjson"),
+      ("etch get --write-out = nd", "ndjson"),
+      ("etch get --write-out =", "simple fields json protobuf table ndjson yaml"),
       ("etch ser", "serve"), ("etch serve --listen-client-u", "--listen-client-urls"),
       ("etch serve --initial-cluster-state e", "existing"), ("etch serve --data-dir x --name n --wal", "--wal-dir"),
       ("etch compl", "completion"), ("etch completion f", "fish"),
