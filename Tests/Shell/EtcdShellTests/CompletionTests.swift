@@ -165,10 +165,10 @@ struct CompletionTests {
     let home = TemporaryFolder()
     for name in ["backup.db", "back up.db"] { try home.write("", to: name) }
     let terminal = try PromptTests.start(home: home)
-    terminal.type("import ~\t")
-    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> import ~/" }
+    terminal.type("snapshot status ~\t")
+    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> snapshot status ~/" }
     terminal.type("backu\t")
-    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> import ~/backup.db" }
+    try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> snapshot status ~/backup.db" }
     terminal.type("\u{15}source '~/back \t")
     try terminal.waitForScreen { $0.lines[$0.cursorRow] == "etch:memory> source '~/back up.db'" }
   }
