@@ -194,9 +194,9 @@ private struct Cluster {
     try await server.kubectl("replace", "--raw", "/api/v1/namespaces/shop/finalize", "-f", "-", input: namespace.json())
     #expect(try await server.kubectl("get", "namespace/shop", "--ignore-not-found") == "")
 
-    let saved = try await Program.run(Program.etch, ["--from-snapshot", backup, "export", "/registry/"]).text
-    let lines = saved.split(separator: "\n").filter { $0.contains(/^{"key":"[^"]*\/shop["\/]/) }
-    #expect(try await etch("import", "-", input: lines.joined(separator: "\n")).status == 0)
+    let imported = try await etch(
+      "import", backup, "/registry/namespaces/shop", "/registry/*/shop/", "/registry/*/*/shop/")
+    #expect(imported.status == 0, "\(imported)")
     #expect(try await field(".status.phase", of: "namespace/shop") == "Active")
     #expect(try await contents() == before)
   }
