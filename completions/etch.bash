@@ -235,7 +235,7 @@ _etch() {
     version,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     help,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts contexts time-travel fault-lab serving clusters etcd-tools'; fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended recipes contexts time-travel fault-lab serving clusters etcd-tools'; fi ;;
     set,*)
       if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index $everywhere"; fi ;;
     mk,*)

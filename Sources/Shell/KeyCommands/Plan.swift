@@ -108,7 +108,7 @@ struct Plan: Sendable {
         let summary = try await changes.walk { try await writer.add($0) }
         try await writer.flush()
         progress.end()
-        if let revisions = writer.revisions, revisions.count > 1 {
+        if let revisions = writer.revisions, revisions.count > 1, !invocation.session.settings.holdsWritesBack {
           invocation.console.writeErrorLine(
             "written in revisions \(revisions.lowerBound) to \(revisions.upperBound), since the keys did not fit into one transaction"
           )

@@ -32,10 +32,7 @@ struct EventLimitTests {
     let etcd = try EtcdNode.boot()
     try await write(to: etcd)
     let captured = CapturedSession(etcd)
-    for statement in try Tokenizer.statements(in: "watch --prefix /a/ --rev 2 &") {
-      try await captured.session.run(statement)
-    }
-    await captured.session.end()
+    _ = await captured.run(ScriptReader(name: "script", text: Array("watch --prefix /a/ --rev 2 &".utf8)))
     #expect(captured.sink.output.split(separator: "\n").count == 360)
   }
 }

@@ -65,7 +65,7 @@ struct Overlay: Sendable {
     return low
   }
 
-  private func writtenKeys(in range: KeyRange) -> ArraySlice<Data> {
+  func writtenKeys(in range: KeyRange) -> ArraySlice<Data> {
     keys[position(of: range.key)...].prefix(while: range.contains)
   }
 

@@ -65,13 +65,26 @@ package final class OverlayEtcd: EtcdWrapper {
     try await read(request)
   }
 
+  /// Replays the history up to the overlay's start, for keys that it hasn't written.
   package func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
-    guard await !hasWritten else {
+    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    let (start, revision, isWritten) = try await withOverlay {
+      ($0.start, $0.header.revision, !$0.writtenKeys(in: range).isEmpty)
+    }
+    if isWritten {
       throw EtcdError(
         .failedPrecondition, "there is no history of writes that are held back",
-        remedy: "move this line before the script's first write")
+        remedy: "read the history before the script writes these keys")
     }
-    return try await base.watch(request)
+    let stream = try await base.watch(request)
+    let responses = ResponseStream<WatchResponse>(
+      next: { () async throws(EtcdError) -> WatchResponse? in
+        guard var response = try await stream.responses.next() else { return nil }
+        response.events.removeAll { $0.kv.modRevision > start }
+        if response.header.revision >= start { response.header.revision = revision }
+        return response
+      }, cancel: { stream.cancel() })
+    return WatchStream(responses: responses) { () async throws(EtcdError) in try await stream.requestProgress() }
   }
 
   private func withOverlay<Result>(

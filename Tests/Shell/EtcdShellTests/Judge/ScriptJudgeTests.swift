@@ -89,8 +89,9 @@ struct ScriptJudgeTests {
   }
 
   private func judge(expecting wanted: [String], _ body: (inout Case) async throws -> String) async throws {
-    let count = ProcessInfo.processInfo.environment["ETCH_JUDGE_SESSIONS"].flatMap { UInt64($0) } ?? 150
-    let first = TestSeed.make()
+    // Only a longer run draws new seeds.
+    let given = ProcessInfo.processInfo.environment["ETCH_JUDGE_SESSIONS"].flatMap { UInt64($0) }
+    let (count, first) = (given ?? 150, given == nil ? 1 : TestSeed.make())
     var outcomes: [String: Int] = [:]
     for seed in first..<first + count {
       var trial = try await Case(seed: seed)
@@ -100,8 +101,12 @@ struct ScriptJudgeTests {
     for outcome in wanted { #expect(outcomes[outcome] != nil, "\(outcome)") }
   }
 
-  /// The output without revisions, which depend on the number of transactions that a command needs.
-  private func timeless(_ output: String) -> String { output.replacing(/(@|revisions? )\d+( to \d+)?/, with: "@") }
+  /// The output without what depends on the number of transactions that a command needs: revisions, and the keys that
+  /// `undo` shows first.
+  private func timeless(_ output: String) -> String {
+    let plain = output.replacing(/(@|revisions? )\d+( to \d+)?/, with: "@")
+    return output.contains("took back") ? plain.replacing(/[-+~] \/[abc]\/[d\/0-9]+\n/, with: "") : plain
+  }
 
   /// The differences as `diff` prints them, without revisions.
   private func differences(from old: Ledger.State, to new: Ledger.State) -> String {
@@ -130,6 +135,7 @@ struct ScriptJudgeTests {
       let real = await trial.run(on: twin) { $0.keepsGoing = trial.seed % 2 == 0 }
       let hasWritten = etcd.ledger.states.contains(where: \.isByShell)
       #expect(!hasWritten, trial.report(dry))
+      if dry.errors.contains("no history of writes") { return "needs history" }
       // Leases have no revisions, so a dry run sees one end.
       let faults = etcd.events.faults
       if faults.contains(.expiry) || dry.status != 0 && !faults.isSubset(of: [.otherWriter]) { return "disturbed" }
@@ -151,6 +157,7 @@ struct ScriptJudgeTests {
       let isInDoubt = atomic.errors.contains("either all or nothing")
       #expect(commits.count <= (atomic.status == 0 || isInDoubt ? 1 : 0), trial.report(atomic))
       #expect(atomic.status == 0 || isInDoubt || atomic.errors.contains("nothing was written"), trial.report(atomic))
+      if atomic.errors.contains("no history of writes") { return "needs history" }
       if atomic.status != 0, commits.isEmpty, !etcd.events.faults.isEmpty {
         return atomic.errors.contains("has changed since") ? "conflict" : "disturbed"
       }
