@@ -403,8 +403,8 @@ struct LaunchTests {
         "--endpoints a --data-dir d", 128,
         "--data-dir starts an embedded node and --endpoints names remote ones; give only one"
       ),
-      ("-c 'get a' get a", 128, "give only one of: a command, -c, -f"),
-      ("-f x -c y", 128, "give only one of: a command, -c, -f"),
+      ("-c 'get a' get a", 128, "give either a command, or -c and -f"),
+      ("./x y", 128, "a script does not take \"y\""), ("--atomic", 128, "--atomic needs a script"),
       ("--endpoints ,", 128, "--endpoints contains no address"), ("--data-dir ''", 128, "--data-dir is empty"),
       ("--nodes 2", 128, "--nodes takes 1, 3, 5 or 7"),
       (

@@ -60,6 +60,8 @@ struct LetTests {
     #expect(output == "OK\n$X${Y}$Z\nOK\n")
     #expect(
       errors == """
+        warning: script:1:8: $X stays as it is, because the script has no variables
+          remedy: start etch with -v X=VALUE; single quotes keep it as typed
         script:5:8: there is no variable ids
           remedy: did you mean $id? To keep the $: '$ids'
 
