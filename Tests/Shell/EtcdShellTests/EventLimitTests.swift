@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("A watch that reports too much", .timeLimit(.minutes(1)))
