@@ -150,12 +150,14 @@ extension CommandTable {
   }
 
   /// True if a command takes these words as they stand, with an operator among them.
-  fileprivate func accepts(_ words: [Word]) -> Bool {
+  fileprivate func accepts(_ words: [Word], isWrapped: Bool = false) -> Bool {
     guard let parsed = try? parse(words) else { return false }
     let command = parsed.command
     // The operator is missing if `--help` follows it, which is for the other program.
     guard let place = parsed.words.firstIndex(where: \.isOperator) else { return false }
     if command.syntax == .definition { return true }
+    // `assert --fails` takes the pipe as a part of its command, unless a wrapper has taken it first.
+    if parsed.wraps, command.readsFlags { return !isWrapped }
     if command.syntax == .requests { return place > 0 && parsed.words[0].origin != .hereDocument }
     // `get > file` lacks the key. With the sign as the key, it would read or write something else.
     if place == 0, command.parameters.first?.isKey == true { return false }
@@ -163,7 +165,7 @@ extension CommandTable {
     guard let last = command.parameters.last, last.kind == .command else { return true }
     // A command that runs another one, such as `time`.
     let nested = parsed.words.drop { self[$0.text] == nil && family($0.text).isEmpty }
-    return accepts(Array(nested))
+    return accepts(Array(nested), isWrapped: true)
   }
 }
 
