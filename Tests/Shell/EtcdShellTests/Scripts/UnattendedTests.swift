@@ -165,7 +165,6 @@ struct UnattendedTests {
     arguments: CommandTable.standard.commands.filter { !ExampleTests.elsewhere.contains($0.name) && $0.name != "!" }
       .map(\.name))
   func ndjson(name: String) async throws {
-    setenv("VISUAL", "sed -i s/8080/8081/", 1)
     let command = try #require(CommandTable.standard[name])
     let folder = TemporaryFolder()
     // Examples that choose another format, or pass their output on, say nothing about this one.
@@ -175,7 +174,9 @@ struct UnattendedTests {
     let output = try await Program.run(
       "sh",
       ["-c", "cd \"$0\" && exec \"$@\"", folder.path, Program.etch, "-w", "ndjson", "--keep-going"]
-        + (command.place == .lab ? ["--nodes", "3"] : []), input: Array((script + "\n").utf8))
+        + (command.place == .lab ? ["--nodes", "3"] : []),
+      environment: Program.environment.merging(["VISUAL": "sed -i s/8080/8081/"]) { $1 },
+      input: Array((script.replacing(/\secho nobody.*/, with: " &") + "\n").utf8))
     let lines = output.text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
     let wrong = lines.first { (try? JSONSerialization.jsonObject(with: Data($0.utf8))) as? [String: Any] == nil }
     #expect(
