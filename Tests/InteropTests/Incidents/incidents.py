@@ -555,6 +555,8 @@ def restricted_user():
 @incident
 def metrics_on_another_port():
     global cluster
+    if given.etcd_is_etch:
+        return "does not apply: etch serves its metrics on every client port"
     cluster = Cluster(given.etch, [given.etcd], size=1)
     member, metrics, http = cluster.members[0], f"http://127.0.0.1:{free_port()}", free_port()
     member.start("--listen-client-http-urls", f"http://127.0.0.1:{http}", "--listen-metrics-urls", metrics)

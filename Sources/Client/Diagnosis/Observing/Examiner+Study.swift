@@ -94,7 +94,10 @@ extension Examiner {
     }
     let voters = seen.serving
     if voters.count > 1 {
-      study.hashes = await attempt(.hashes) { try await hashes(of: voters) }
+      // A member goes on hashing when its client gives up, so a short time limit would spare it nothing.
+      study.hashes = await attempt(.hashes) {
+        try await CommandTimeout.$current.withValue(.seconds(30)) { try await hashes(of: voters) }
+      }
     } else if seen.voters?.count != 1 {
       study.omissions.append(Omission(.hashes, "only one voter can be asked"))
     }

@@ -77,7 +77,7 @@ extension Rules {
     }
     let base = wait(seen.leader) ?? seen.serving.compactMap(wait).min() ?? 0
     if let leader = seen.leader, base > Limits.roundTrip {
-      let others = seen.serving.filter { $0.id != leader.id }
+      let others = seen.reached.filter { $0.id != leader.id && !$0.isLearner && !$0.lacksLeader }
       return [finding(leader.name, "its followers", base, run: seen.handover(to: others, study))]
     }
     let measured = seen.serving.compactMap { probe in
