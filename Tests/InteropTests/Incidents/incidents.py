@@ -59,6 +59,11 @@ def expect(command, code, member=None, verdict=None, text="", after=()):
     return finding
 
 
+def prints(text):
+    done = cluster.etch("status")
+    assert text in done.stdout, done
+
+
 def is_disturbed(report, code):
     return any(finding["code"] in OF_THE_MACHINE - {code} for finding in report["findings"])
 
@@ -103,6 +108,13 @@ def fill(key=lambda number: "/history", share=None):
                 return
 
 
+def lower_quota():
+    """Leaves no doubt that each database is full: how much of the quota the alarm leaves is a matter of chance."""
+    for member in cluster.members:
+        member.kill()
+        member.start("--quota-backend-bytes", QUOTA[1] // 2)
+
+
 def repeat(count, work, member):
     def run():
         connection = member.connect(60)
@@ -139,7 +151,7 @@ def nospace_with_a_member_down():
     dead = chance.choice(cluster.members)
     dead.kill()
     follow(expect("status", "nospace-alarm", verdict="unhealthy", after=["member-down"]))
-    cluster.run("put", "works", "again")
+    until(lambda: cluster.run("put", "works", "again"))
     expect("status", "member-down", dead, "degraded")
 
 
@@ -150,6 +162,7 @@ def nospace_with_a_learner():
     learner.start()
     until(learner.status)
     fill()
+    lower_quota()
     finding = expect("status", "nospace-alarm", text="learner m2")
     refused = cluster.etch("fix", "nospace")
     assert refused.returncode == 1 and "member promote m2" in refused.stderr, refused
@@ -162,6 +175,7 @@ def nospace_with_a_learner():
 def nospace_of_live_keys():
     start(size=1, flags=QUOTA)
     fill(lambda number: f"/events/{number}")
+    lower_quota()
     expect("health 0.1s", "nospace-alarm", text="the keys themselves take the space (/events/")
     refused = cluster.etch("fix", "nospace")
     assert refused.returncode == 1 and "/events/" in refused.stderr, refused
@@ -260,10 +274,10 @@ def watcher_leak():
 def one_endpoint_given():
     dead = chance.choice(start().members)
     cluster.endpoints = [chance.choice(others(dead)).url]
-    assert "1 more member may fail" in until(lambda: cluster.run("status"))
+    until(lambda: prints("1 more member may fail"))
     dead.kill()
     expect("status", "member-down", dead, "degraded")
-    assert "no more members may fail" in cluster.etch("status").stdout
+    until(lambda: prints("no more members may fail"))
     assert any("leader" not in row and row["name"] == dead.name for row in cluster.report("status")["members"])
     assert dead.url in cluster.run("top", "0.1", "--count", 1)
     dead.start()
@@ -275,7 +289,7 @@ def member_down_behind_a_forwarded_port():
     dead = chance.choice(start().members)
     cluster.forward(chance.choice(others(dead)))
     is_mended("member-down")
-    assert "not reachable from here" in cluster.etch("status").stdout
+    until(lambda: prints("not reachable from here"))
     dead.kill()
     expect("status", "member-down", dead, "degraded")
 
@@ -338,7 +352,7 @@ def version_skew():
 @incident
 def quorum_lost_for_good():
     survivor = chance.choice(start().members)
-    cluster.run("put", "kept", "value")
+    until(lambda: cluster.run("put", "kept", "value"))
     survivor.await_service()
     for member in others(survivor):
         member.discard()
