@@ -260,11 +260,12 @@ def lease_leak():
 @incident
 def watcher_leak():
     member = chance.choice(start().members)
-    (cluster.desk / "leak").write_text("watch /leak &\n" * 8000 + "sleep 10m\n")
-    with open(cluster.desk / "leak.log", "w") as log:
-        client = spawn([given.etch, "--endpoints", member.url, "-f", cluster.desk / "leak"], stdout=log, stderr=log)
+    (cluster.desk / "leak").write_text("watch /leak &\n" * 1000 + "sleep 10m\n")
+    command = [given.etch, "--endpoints", member.url, "-f", cluster.desk / "leak"]
+    clients = [spawn(command, stdout=DEVNULL, stderr=DEVNULL) for _ in range(8)]
     expect("health 1s", "watcher-leak", member, text="8000 watchers")
-    client.kill()
+    for client in clients:
+        client.kill()
     is_mended("watcher-leak", "health 1s")
 
 
