@@ -59,7 +59,8 @@ extension Diagnosis {
   /// The worst finding, and why figures are missing.
   var remarks: [String] {
     let blind = observation.probes.filter { $0.metricsFailure != nil }.map(\.name).joined(separator: ", ")
-    return findings.filter { $0.severity == severity && severity > .note }.prefix(1).map(\.text)
+    let worst = findings.filter { $0.severity == severity && severity > .note }.prefix(1).map(\.text)
+    return (observation.voters.flatMap { $0.areTooFew ? ["there is no quorum: \($0.shortage)"] : nil } ?? worst)
       + (blind.isEmpty ? [] : ["no metrics from \(blind); if they have another port, give --metrics-urls"])
   }
 }
