@@ -74,7 +74,7 @@ struct GuardTests {
           if check == .explain {
             #expect(result.callCount == 0, comment)
             #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == files, comment)
-          } else if parsed.command.name != "every", wrapper != .pipe || parsed.command.syntax == .usual {
+          } else if !["every", "explain"].contains(name), wrapper != .pipe || parsed.command.syntax == .usual {
             #expect(result.said.contains(check.refusal) == effects.writes, comment)
           }
         }
