@@ -1,10 +1,10 @@
-import ShellCore
 import DiskIO
 import EmbeddedCluster
 import EtcdAPI
 import EtcdServer
 import EtcdShell
 import ServerProcess
+import ShellCore
 
 extension LocalNodes {
   /// Starts nodes in this process, and restores data folders.

@@ -1,8 +1,8 @@
-import ShellCore
 import EmbeddedCluster
 import EtcdAPI
 import EtcdShell
 import ServerProcess
+import ShellCore
 
 extension LocalNodes.Node {
   /// Starts several nodes in this process, with ports for other clients if there are URLs.

@@ -1,6 +1,6 @@
-import ShellCore
 import EtcdShell
 import ServerProcess
+import ShellCore
 
 extension ServeFlag {
   /// The flags of `etch serve` that have an effect.

@@ -1,7 +1,7 @@
-import ShellCore
-import Platform
 import EtcdShell
+import Platform
 import ServerProcess
+import ShellCore
 
 // Bytes, because a key or value on the command line need not be text.
 let arguments = (0..<Int(CommandLine.argc)).map { index in

@@ -1,9 +1,9 @@
-import Documents
-import JSONSyntax
 import Checksums
 import DiskIO
+import Documents
 import EtcdAPI
 import Foundation
+import JSONSyntax
 import MVCC
 import NIOCore
 

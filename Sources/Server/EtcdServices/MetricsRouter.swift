@@ -1,6 +1,6 @@
-import JSONSyntax
 import EtcdAPI
 import GRPCWire
+import JSONSyntax
 import Metrics
 import NIOCore
 

@@ -1,7 +1,7 @@
-import ShellTerminal
-import ShellCore
 import Essentials
+import ShellCore
 import ShellLanguage
+import ShellTerminal
 
 extension Command {
   package static let browse = Command(

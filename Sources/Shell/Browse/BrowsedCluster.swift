@@ -1,9 +1,9 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
+import ShellTerminal
 
 /// Carries out the requests of ``Browser``.
 actor BrowsedCluster {

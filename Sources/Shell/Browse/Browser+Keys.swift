@@ -1,8 +1,8 @@
-import Keyspace
-import ShellTerminal
 import Essentials
 import EtcdAPI
+import Keyspace
 import LineEditing
+import ShellTerminal
 
 extension Browser {
   /// Handles a key.

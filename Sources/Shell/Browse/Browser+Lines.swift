@@ -1,9 +1,9 @@
-import GoText
-import ShellTerminal
 import Essentials
 import EtcdAPI
+import GoText
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// Draws the browser.
 ///

@@ -1,6 +1,6 @@
-import ShellCore
 import Essentials
 import EtcdAPI
+import ShellCore
 
 extension Browser {
   enum Request: Sendable, Hashable {

@@ -1,9 +1,9 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
+import ShellTerminal
 
 /// The state of `browse`: a directory with its entries, the facts about those on the screen, and what is open above them.
 ///

@@ -1,5 +1,5 @@
-import ShellTerminal
 import Essentials
+import ShellTerminal
 
 /// The leases, with the facts about those that have been on the screen.
 struct LeaseTable: Sendable, Equatable {

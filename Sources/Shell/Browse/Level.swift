@@ -1,6 +1,6 @@
-import Keyspace
 import Essentials
 import EtcdAPI
+import Keyspace
 
 /// The entries directly below a prefix, as far as they have been read, in key order.
 ///

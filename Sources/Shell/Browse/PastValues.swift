@@ -1,7 +1,7 @@
-import ShellTerminal
 import Essentials
 import EtcdAPI
 import ShellOutput
+import ShellTerminal
 
 /// The earlier values of a key, from the newest back, as far as they have been read.
 ///

@@ -1,10 +1,10 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// Takes a change set through the same stages for every command: the dry run, the question at a prompt, the writes with
 /// their progress, and the account if they stop halfway.

@@ -1,5 +1,5 @@
-import StoredValues
 import Essentials
+import StoredValues
 
 /// The difference between two texts, line by line with some context, like `diff -u`.
 package struct LineDifference {

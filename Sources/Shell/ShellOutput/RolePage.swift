@@ -1,6 +1,6 @@
-import Keyspace
 import Essentials
 import EtcdAPI
+import Keyspace
 import ShellLanguage
 
 /// A role as etcdctl shows it: first the keys it may read, then those it may write.

@@ -1,7 +1,7 @@
 import Crypto
 import Essentials
-import Platform
 import GRPCWire
+import Platform
 
 /// A self-signed certificate and its key, both in PEM.
 ///

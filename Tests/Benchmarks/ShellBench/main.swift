@@ -1,10 +1,10 @@
-import ShellTerminal
-import ShellCore
 import EtcdAPI
 import EtcdServer
 import EtcdShell
 import Foundation
+import ShellCore
 import ShellLanguage
+import ShellTerminal
 
 // Measures how long Tab takes on an embedded node in memory.
 //

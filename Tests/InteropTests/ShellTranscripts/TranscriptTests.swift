@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import EtcdShell
 @testable import Keyspace
 @testable import ShellCore
-@testable import EtcdShell
 
 /// Compares the output of the same sessions between nodes, and between etch and etcdctl.
 @Suite(.serialized, .timeLimit(.minutes(5))) struct TranscriptTests {

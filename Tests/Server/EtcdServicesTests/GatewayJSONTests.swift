@@ -1,6 +1,6 @@
-import JSONSyntax
 import EtcdAPI
 import Foundation
+import JSONSyntax
 import SwiftProtobuf
 import TestSupport
 import Testing

@@ -3,9 +3,9 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Keyspace
 @testable import ClusterCommands
 @testable import EtcdShell
+@testable import Keyspace
 @testable import ShellLanguage
 
 @Suite("The can command names the role that grants access")

@@ -2,8 +2,8 @@ import EtcdServer
 import Foundation
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 
 /// A line with its expected exit status and errors.
 struct BadLine: CustomTestStringConvertible {

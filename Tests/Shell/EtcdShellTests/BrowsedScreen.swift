@@ -3,11 +3,11 @@ import LineEditing
 import TestSupport
 import Testing
 
-@testable import ShellTerminal
-@testable import ShellCore
 @testable import Browse
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellTerminal
 
 /// `browse` without a terminal: keys go in, and the screen comes out as text.
 final class BrowsedScreen {

@@ -4,10 +4,10 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellCore
-@testable import KeyCommands
 @testable import Browse
 @testable import EtcdShell
+@testable import KeyCommands
+@testable import ShellCore
 
 @Suite("browse", .timeLimit(.minutes(2)))
 struct BrowserTests {

@@ -3,11 +3,11 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellTerminal
-@testable import ShellCore
 @testable import ClusterCommands
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellTerminal
 
 @Suite("The prompt reports changes of a real cluster", .serialized, .timeLimit(.minutes(5)))
 struct ClusterMonitorTests {

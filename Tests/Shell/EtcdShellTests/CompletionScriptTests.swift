@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 
 @Suite("Completion scripts")
 struct CompletionScriptTests {

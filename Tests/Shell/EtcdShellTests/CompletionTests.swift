@@ -4,11 +4,11 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Keyspace
-@testable import ShellCore
-@testable import KeyCommands
 @testable import EtcdShell
+@testable import KeyCommands
+@testable import Keyspace
 @testable import LineEditing
+@testable import ShellCore
 
 @Suite("Tab completion")
 struct CompletionTests {

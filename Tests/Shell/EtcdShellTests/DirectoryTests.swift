@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Keyspace
 @testable import EtcdShell
+@testable import Keyspace
 
 /// Directories in a flat key space, and the number of requests that listing them takes.
 @Suite(.timeLimit(.minutes(5))) struct DirectoryTests {

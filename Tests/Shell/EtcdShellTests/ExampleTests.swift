@@ -4,8 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 /// Runs the examples from the help.

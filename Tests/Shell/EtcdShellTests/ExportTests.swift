@@ -3,9 +3,9 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Keyspace
-@testable import KeyCommands
 @testable import EtcdShell
+@testable import KeyCommands
+@testable import Keyspace
 @testable import ShellLanguage
 
 @Suite("Export and import", .timeLimit(.minutes(5)))

@@ -1,7 +1,7 @@
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("Flags are parsed as by pflag")

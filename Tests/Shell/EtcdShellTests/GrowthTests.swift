@@ -1,8 +1,8 @@
 import TestSupport
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 
 /// Input of ten times the size takes about ten times as long.
 @Suite(.serialized, .timeLimit(.minutes(1))) struct GrowthTests {

@@ -3,8 +3,8 @@ import LineEditing
 import TestSupport
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("Colours while typing")

@@ -1,8 +1,8 @@
 import EtcdAPI
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("Commands of the lab") struct LabCommandTests {

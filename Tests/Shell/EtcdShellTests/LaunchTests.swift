@@ -2,10 +2,10 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellTerminal
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellTerminal
 
 @Suite("Command line arguments")
 struct LaunchTests {

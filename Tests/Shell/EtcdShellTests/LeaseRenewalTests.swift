@@ -2,8 +2,8 @@ import EtcdAPI
 import TestSupport
 import Testing
 
-@testable import KeyCommands
 @testable import EtcdShell
+@testable import KeyCommands
 
 @Suite("Keeping a lease alive", .timeLimit(.minutes(1)))
 struct LeaseRenewalTests {

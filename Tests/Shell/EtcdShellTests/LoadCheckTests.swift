@@ -5,9 +5,9 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Keyspace
 @testable import ClusterCommands
 @testable import EtcdShell
+@testable import Keyspace
 @testable import ShellLanguage
 
 @Suite("Load for benchmarks and checks", .timeLimit(.minutes(1)))

@@ -4,8 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import KeyCommands
 @testable import EtcdShell
+@testable import KeyCommands
 @testable import ShellCore
 @testable import ShellLanguage
 

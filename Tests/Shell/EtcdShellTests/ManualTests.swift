@@ -3,8 +3,8 @@ import ShellOutput
 import TestSupport
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 
 @Suite("The manual", .timeLimit(.minutes(5)))
 struct ManualTests {

@@ -4,9 +4,9 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Keyspace
 @testable import ClusterCommands
 @testable import EtcdShell
+@testable import Keyspace
 @testable import ShellLanguage
 
 @Suite("Mirrors", .timeLimit(.minutes(1)))

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import EtcdShell
 @testable import Keyspace
 @testable import ShellCore
-@testable import EtcdShell
 
 @Suite("Directories, patterns and outlines of keys") struct NavigationTests {
   @Test(

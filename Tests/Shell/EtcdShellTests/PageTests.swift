@@ -1,7 +1,7 @@
 import Testing
 
-@testable import ShellTerminal
 @testable import EtcdShell
+@testable import ShellTerminal
 
 @Suite("Paging of long output", .timeLimit(.minutes(1)))
 struct PageTests {

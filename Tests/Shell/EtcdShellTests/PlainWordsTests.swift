@@ -1,8 +1,8 @@
 import EtcdServer
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("A person gets plain words, and a script gets etcdctl's")

@@ -6,10 +6,10 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Keyspace
-@testable import ShellCore
 @testable import ClusterCommands
 @testable import EtcdShell
+@testable import Keyspace
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("Commands that lose something ask at a prompt", .timeLimit(.minutes(2)))

@@ -3,9 +3,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import EtcdShell
 @testable import Keyspace
 @testable import ShellCore
-@testable import EtcdShell
 @testable import ShellLanguage
 
 @Suite("Pipes and files", .timeLimit(.minutes(2)))

@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 
 /// Scripts depend on the released commands, flags and variables, so they must keep working.
 @Suite struct ReleasedTests {

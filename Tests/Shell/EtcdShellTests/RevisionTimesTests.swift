@@ -4,9 +4,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import EtcdShell
 @testable import Keyspace
 @testable import ShellCore
-@testable import EtcdShell
 @testable import ShellLanguage
 
 @Suite("Times of revisions", .timeLimit(.minutes(1)))

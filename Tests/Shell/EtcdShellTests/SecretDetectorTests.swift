@@ -1,7 +1,7 @@
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("Lines with a password are not kept in the history")

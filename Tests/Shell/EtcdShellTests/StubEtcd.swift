@@ -4,11 +4,11 @@ import Foundation
 import SwiftProtobuf
 import Synchronization
 
+@testable import EtcdShell
 @testable import KeyCommands
 @testable import Keyspace
-@testable import ShellTerminal
 @testable import ShellCore
-@testable import EtcdShell
+@testable import ShellTerminal
 
 /// A node that can only read sorted keys, and counts the requests.
 final class StubEtcd: Etcd {

@@ -1,7 +1,7 @@
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 
 @Suite("Cancelling a command that has just begun")
 struct TaskCancellerTests {

@@ -4,10 +4,10 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellOutput
-@testable import Keyspace
 @testable import EtcdShell
+@testable import Keyspace
 @testable import ShellLanguage
+@testable import ShellOutput
 
 /// Compares the shell's view of the past with a model that has recorded everything.
 @Suite("Commands on older revisions", .timeLimit(.minutes(5)))

@@ -2,8 +2,8 @@ import EtcdAPI
 import Foundation
 import Testing
 
-@testable import KeyCommands
 @testable import EtcdShell
+@testable import KeyCommands
 @testable import ShellLanguage
 
 @Suite(.timeLimit(.minutes(5))) struct TransactionTests {

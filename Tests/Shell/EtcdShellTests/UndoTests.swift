@@ -4,8 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ShellCore
 @testable import EtcdShell
+@testable import ShellCore
 @testable import ShellLanguage
 
 @Suite("undo", .timeLimit(.minutes(1)))

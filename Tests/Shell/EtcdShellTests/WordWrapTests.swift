@@ -1,7 +1,7 @@
 import Testing
 
-@testable import ShellTerminal
 @testable import EtcdShell
+@testable import ShellTerminal
 
 @Suite("Lines wider than the screen are broken between words")
 struct WordWrapTests {

@@ -1,6 +1,6 @@
 import Documents
-import StoredValues
 import Foundation
+import StoredValues
 import TestSupport
 import Testing
 

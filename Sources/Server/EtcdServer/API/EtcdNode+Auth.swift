@@ -1,5 +1,5 @@
-import Essentials
 import AccessControl
+import Essentials
 import EtcdAPI
 import EtcdState
 

@@ -1,7 +1,7 @@
-import Essentials
 import AccessControl
 import BoltFile
 import DiskIO
+import Essentials
 import EtcdAPI
 import EtcdState
 import MVCC

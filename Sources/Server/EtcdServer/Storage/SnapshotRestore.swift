@@ -1,6 +1,6 @@
-import Essentials
 import BoltFile
 import DiskIO
+import Essentials
 import EtcdAPI
 import EtcdState
 import MVCC

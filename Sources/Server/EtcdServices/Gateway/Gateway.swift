@@ -1,6 +1,6 @@
-import JSONSyntax
 import EtcdAPI
 import GRPCWire
+import JSONSyntax
 import NIOCore
 
 /// Converts JSON requests below `/v3` into gRPC calls, and their responses into JSON, like etcd's grpc-gateway.

@@ -1,6 +1,6 @@
-import JSONSyntax
 import EtcdAPI
 import GoText
+import JSONSyntax
 import Varints
 
 /// Decodes a protobuf message from JSON like golang/protobuf's jsonpb in etcd's gateway: fields by either of their

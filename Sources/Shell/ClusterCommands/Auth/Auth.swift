@@ -1,5 +1,5 @@
-import ShellCore
 import EtcdAPI
+import ShellCore
 
 extension Command {
   package static let authEnable = Command(

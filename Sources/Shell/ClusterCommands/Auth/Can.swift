@@ -1,8 +1,8 @@
-import Keyspace
-import ShellCore
 import AccessControl
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
 
 extension Command {

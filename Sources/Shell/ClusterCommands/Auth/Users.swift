@@ -1,5 +1,5 @@
-import ShellCore
 import EtcdAPI
+import ShellCore
 import ShellLanguage
 
 extension Command {

@@ -1,11 +1,11 @@
 import Diagnosis
-import GoText
-import ShellTerminal
-import ShellCore
 import EtcdAPI
+import GoText
 import LineEditing
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// The state of `top` on a terminal: a table of the members, and curves of the last minutes.
 struct LoadView: ScreenView {

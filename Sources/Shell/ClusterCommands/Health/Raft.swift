@@ -1,6 +1,6 @@
+import EtcdAPI
 import Keyspace
 import ShellCore
-import EtcdAPI
 import ShellOutput
 
 extension Command {

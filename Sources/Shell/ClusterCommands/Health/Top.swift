@@ -1,11 +1,11 @@
 import Diagnosis
-import ShellTerminal
-import ShellCore
 import EtcdAPI
 import GoText
 import LineEditing
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   private static let tableCount = Flag.integer("count", short: "n", "exit after this many tables")

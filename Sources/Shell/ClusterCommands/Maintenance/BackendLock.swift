@@ -1,6 +1,6 @@
-import ShellCore
 import DiskIO
 import Platform
+import ShellCore
 import ShellLanguage
 
 /// The lock that etcd holds on its backend file while it runs.

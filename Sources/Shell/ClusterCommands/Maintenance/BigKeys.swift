@@ -1,11 +1,11 @@
-import GoText
-import Keyspace
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
+import GoText
+import Keyspace
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   static let listedKeys = Flag.integer("limit", default: 10, "how many keys to list")

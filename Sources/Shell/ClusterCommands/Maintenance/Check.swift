@@ -1,11 +1,11 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
 import EtcdClient
+import Keyspace
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 import Synchronization
 
 extension Command {

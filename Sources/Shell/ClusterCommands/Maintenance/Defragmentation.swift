@@ -1,7 +1,7 @@
-import ShellCore
 import DiskIO
 import EtcdAPI
 import GoText
+import ShellCore
 import ShellLanguage
 import ShellOutput
 

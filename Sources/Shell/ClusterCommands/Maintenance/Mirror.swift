@@ -1,6 +1,6 @@
-import Keyspace
 import Essentials
 import EtcdAPI
+import Keyspace
 import ShellLanguage
 import Synchronization
 

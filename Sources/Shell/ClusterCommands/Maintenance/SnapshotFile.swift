@@ -1,9 +1,9 @@
-import ShellCore
 import BoltFile
 import Crypto
 import DiskIO
 import Essentials
 import EtcdAPI
+import ShellCore
 import ShellLanguage
 import ShellOutput
 

@@ -1,6 +1,6 @@
-import ShellCore
 import DiskIO
 import EtcdAPI
+import ShellCore
 import ShellLanguage
 import ShellOutput
 

@@ -1,6 +1,6 @@
-import ShellCore
 import BoltFile
 import DiskIO
+import ShellCore
 import ShellLanguage
 
 extension Command {

@@ -1,7 +1,7 @@
 import Diagnosis
-import ShellCore
 import EtcdAPI
 import GoText
+import ShellCore
 import ShellLanguage
 import ShellOutput
 

@@ -1,5 +1,5 @@
-import ShellCore
 import LineEditing
+import ShellCore
 
 extension Command {
   static let clear = Command(

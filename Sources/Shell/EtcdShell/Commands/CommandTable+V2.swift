@@ -1,9 +1,8 @@
 import ClusterCommands
-import KeyCommands
-import ShellCore
-import KeyCommands
 import Essentials
 import EtcdAPI
+import KeyCommands
+import ShellCore
 import ShellLanguage
 import ShellOutput
 

@@ -1,10 +1,10 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import GoText
+import Keyspace
 import LineEditing
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   static let every = Command(

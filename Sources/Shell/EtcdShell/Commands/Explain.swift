@@ -1,6 +1,6 @@
-import ShellTerminal
 import ShellCore
 import ShellLanguage
+import ShellTerminal
 
 extension Command {
   static let explain = Command(

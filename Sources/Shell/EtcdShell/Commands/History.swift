@@ -1,5 +1,5 @@
-import ShellCore
 import LineEditing
+import ShellCore
 import ShellLanguage
 
 extension Command {

@@ -1,5 +1,5 @@
-import ShellCore
 import EtcdAPI
+import ShellCore
 
 extension Command {
   static let version = Command(

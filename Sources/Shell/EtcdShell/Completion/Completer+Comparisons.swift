@@ -1,5 +1,5 @@
-import KeyCommands
 import GoText
+import KeyCommands
 import LineEditing
 import ShellLanguage
 

@@ -1,8 +1,8 @@
-import Keyspace
-import ShellCore
-import KeyCommands
 import EtcdAPI
+import KeyCommands
+import Keyspace
 import LineEditing
+import ShellCore
 import ShellLanguage
 import ShellOutput
 import Synchronization

@@ -1,5 +1,5 @@
-import ShellCore
 import KeyCommands
+import ShellCore
 import ShellLanguage
 
 extension CommandTable {

@@ -1,5 +1,5 @@
-import ShellCore
 import Platform
+import ShellCore
 
 /// Lists the files whose path starts with the typed text. `~/` stays as typed.
 enum FileLister {

@@ -1,6 +1,6 @@
-import ShellCore
 import KeyCommands
 import LineEditing
+import ShellCore
 import ShellLanguage
 import ShellOutput
 

@@ -1,6 +1,6 @@
-import Keyspace
 import Essentials
 import EtcdAPI
+import Keyspace
 
 /// Lists the next path segment of the keys that start with the typed text, like `ls`, but only the first ones.
 enum KeyLister {

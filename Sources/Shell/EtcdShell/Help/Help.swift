@@ -1,5 +1,5 @@
-import ShellTerminal
 import ShellCore
+import ShellTerminal
 
 extension Command {
   static let help = Command(

@@ -1,9 +1,9 @@
-import ShellTerminal
-import ShellCore
 import LineEditing
 import Platform
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 import Synchronization
 
 extension Shell {

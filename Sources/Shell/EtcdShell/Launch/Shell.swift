@@ -1,10 +1,10 @@
-import ShellTerminal
-import ShellCore
-import KeyCommands
 import EtcdAPI
+import KeyCommands
 import LineEditing
 import Platform
+import ShellCore
 import ShellLanguage
+import ShellTerminal
 
 /// The program, except for its embedded nodes, which ``LocalNodes`` provides.
 public struct Shell: Sendable {

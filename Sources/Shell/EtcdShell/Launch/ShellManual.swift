@@ -1,5 +1,5 @@
-import ShellCore
 import ManPages
+import ShellCore
 import ShellLanguage
 
 /// The manual page etch(1), written from the command table.

@@ -1,5 +1,5 @@
-import ShellCore
 import DiskIO
+import ShellCore
 import ShellLanguage
 
 /// `~/.etchrc`: commands that run at the start of every prompt. Scripts and one-shots use only its contexts, so that

@@ -1,7 +1,7 @@
 import Diagnosis
+import EtcdAPI
 import Keyspace
 import ShellCore
-import EtcdAPI
 
 /// Watches the nodes that a prompt uses: notes the time of each revision, prints what changes in a remote cluster above the
 /// line being typed, and shows in the prompt if it accepts no writes.

@@ -1,6 +1,6 @@
-import ShellTerminal
-import ShellCore
 import LineEditing
+import ShellCore
+import ShellTerminal
 
 /// Reads typed lines, for the prompt and for commands that read their own.
 final class PromptInput: LineInput {

@@ -1,8 +1,8 @@
-import ShellCore
-import ShellOutput
 import Essentials
 import LineEditing
+import ShellCore
 import ShellLanguage
+import ShellOutput
 
 /// Reads lines from a person and runs them, until Ctrl-D or `exit`.
 struct PromptLoop {

@@ -1,5 +1,5 @@
-import ShellCore
 import LineEditing
+import ShellCore
 
 /// The prompt: which node is in use, and for an embedded cluster its leader and how many members are up and connected.
 ///

@@ -1,11 +1,11 @@
 import Documents
-import StoredValues
-import Keyspace
-import ShellCore
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import StoredValues
 
 extension Command {
   package static let edit = Command(

@@ -1,11 +1,11 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import DiskIO
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   private static let format = Flag.choice(

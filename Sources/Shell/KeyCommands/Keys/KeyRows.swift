@@ -1,9 +1,9 @@
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
+import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// The rows of `get -w table`: a key with its size, revision, lease and the beginning of its value.
 struct KeyRows {

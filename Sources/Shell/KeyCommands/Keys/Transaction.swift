@@ -1,6 +1,6 @@
-import ShellCore
 import Essentials
 import EtcdAPI
+import ShellCore
 import ShellLanguage
 
 extension Command {

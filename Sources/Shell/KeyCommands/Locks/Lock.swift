@@ -1,9 +1,9 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
+import ShellTerminal
 
 extension Command {
   private static let timeToLive = Flag.integer(

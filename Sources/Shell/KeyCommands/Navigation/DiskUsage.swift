@@ -1,7 +1,7 @@
+import Essentials
 import GoText
 import Keyspace
 import ShellCore
-import Essentials
 import ShellLanguage
 import ShellOutput
 

@@ -1,6 +1,6 @@
+import Essentials
 import Keyspace
 import ShellCore
-import Essentials
 import ShellLanguage
 
 extension Command {

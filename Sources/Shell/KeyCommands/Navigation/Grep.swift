@@ -1,9 +1,9 @@
-import StoredValues
+import Essentials
 import Keyspace
 import ShellCore
-import Essentials
 import ShellLanguage
 import ShellOutput
+import StoredValues
 
 extension Command {
   private static let ignoresCase = Flag.bool("ignore-case", short: "i", "treat upper and lower case as the same")

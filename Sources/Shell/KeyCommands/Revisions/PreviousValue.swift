@@ -1,7 +1,7 @@
-import Keyspace
-import ShellCore
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
 import ShellOutput
 

@@ -1,5 +1,5 @@
-import ShellCore
 import Essentials
+import ShellCore
 
 extension Command {
   package static let mkdir = Command(

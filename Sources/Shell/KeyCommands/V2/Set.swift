@@ -1,7 +1,7 @@
-import Keyspace
-import ShellCore
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
 
 // The writing commands of etcdctl v2, on the v3 store. Keys are stored as typed.

@@ -1,5 +1,5 @@
-import ShellCore
 import GoText
+import ShellCore
 import ShellLanguage
 
 extension Command {

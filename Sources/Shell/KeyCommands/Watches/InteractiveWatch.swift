@@ -1,5 +1,5 @@
-import ShellCore
 import EtcdAPI
+import ShellCore
 import ShellLanguage
 
 /// `watch -i`: reads lines that start watches, and prints their events as they come.

@@ -1,10 +1,10 @@
-import Keyspace
-import ShellTerminal
-import ShellCore
 import Essentials
 import EtcdAPI
 import GoText
+import Keyspace
+import ShellCore
 import ShellLanguage
+import ShellTerminal
 import Synchronization
 
 extension Command {

@@ -1,6 +1,6 @@
-import Keyspace
 import DiskIO
 import Essentials
+import Keyspace
 import ShellLanguage
 
 /// A value in a temporary file for an editor.

@@ -1,6 +1,6 @@
-import Keyspace
 import EtcdAPI
 import GoText
+import Keyspace
 import ShellLanguage
 import ShellOutput
 

@@ -1,7 +1,7 @@
 import Diagnosis
-import Keyspace
 import Essentials
 import EtcdAPI
+import Keyspace
 import ShellLanguage
 
 extension Invocation {

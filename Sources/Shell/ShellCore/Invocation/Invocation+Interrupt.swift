@@ -1,7 +1,7 @@
-import Synchronization
 import LineEditing
 import Platform
 import ShellLanguage
+import Synchronization
 
 extension Invocation {
   /// The error, extended by what the command has left behind, if anything.

@@ -1,6 +1,6 @@
-import Keyspace
-import EtcdAPI
 import Essentials
+import EtcdAPI
+import Keyspace
 import ShellLanguage
 
 extension Invocation {

@@ -1,7 +1,7 @@
-import ShellTerminal
 import Essentials
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Invocation {
   /// True if a person reads the results, and not a program or a file that the line names.

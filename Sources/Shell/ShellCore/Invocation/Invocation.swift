@@ -1,8 +1,8 @@
-import ShellTerminal
 import Essentials
 import EtcdAPI
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// A command that is about to run, with its words and flags.
 package struct Invocation: Sendable {

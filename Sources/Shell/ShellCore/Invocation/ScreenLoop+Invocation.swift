@@ -1,6 +1,6 @@
-import ShellTerminal
 import LineEditing
 import ShellLanguage
+import ShellTerminal
 
 extension ScreenLoop {
   /// - Throws: if the session has no terminal that can move its cursor.

@@ -1,8 +1,8 @@
 import Keyspace
-import ShellOutput
-import ShellTerminal
 import LineEditing
 import ShellLanguage
+import ShellOutput
+import ShellTerminal
 
 /// Runs a script's statements in order, and reports where one failed.
 package struct ScriptRunner {

@@ -1,9 +1,9 @@
-import ShellTerminal
 import Essentials
 import EtcdAPI
 import EtcdClient
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Connection {
   /// Returns the same connection with its user's password, which is read if it wasn't given, as etcdctl does.

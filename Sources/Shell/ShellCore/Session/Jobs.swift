@@ -1,7 +1,7 @@
-import ShellTerminal
 import EtcdAPI
 import Keyspace
 import ShellLanguage
+import ShellTerminal
 import Synchronization
 
 /// The commands that run in the background: `watch /app/ &`, `lock /locks/backup &`.

@@ -1,7 +1,7 @@
-import ShellTerminal
 import Essentials
 import Platform
 import ShellLanguage
+import ShellTerminal
 import Synchronization
 
 /// Pipes and files for a command's output and input. The system's shell does the work behind the operator:

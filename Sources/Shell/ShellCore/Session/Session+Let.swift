@@ -1,5 +1,5 @@
-import ShellTerminal
 import ShellLanguage
+import ShellTerminal
 
 extension Session {
   /// Runs the command after `NAME =`, and keeps its result.

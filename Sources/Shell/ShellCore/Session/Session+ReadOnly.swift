@@ -1,5 +1,5 @@
-import Keyspace
 import EtcdAPI
+import Keyspace
 
 // A read-only context guards its cluster, however the session reaches it.
 extension Session {

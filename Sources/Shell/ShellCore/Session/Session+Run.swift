@@ -1,7 +1,7 @@
-import Keyspace
-import ShellTerminal
 import EtcdAPI
+import Keyspace
 import ShellLanguage
+import ShellTerminal
 
 extension Session {
   /// Runs one statement.

@@ -1,5 +1,5 @@
-import ShellTerminal
 import ShellLanguage
+import ShellTerminal
 
 extension Invocation {
   /// Runs a line in the system's shell, which takes over the terminal meanwhile.

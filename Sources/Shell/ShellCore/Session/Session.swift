@@ -1,8 +1,8 @@
-import Keyspace
-import ShellTerminal
 import EtcdAPI
+import Keyspace
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 import Synchronization
 
 /// A user's session: the node in use, the settings, the background jobs, and the console.

@@ -1,5 +1,5 @@
-import Keyspace
 import GoText
+import Keyspace
 import ShellLanguage
 
 /// The flags given to one command, each checked against its kind.

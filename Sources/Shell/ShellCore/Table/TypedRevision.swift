@@ -1,5 +1,5 @@
-import Keyspace
 import GoText
+import Keyspace
 
 /// A revision as typed: `812`, `-3` for three before the current one, `now`. At a prompt, which notes the times of
 /// revisions, also `5m` for five minutes ago, and `10:00`.

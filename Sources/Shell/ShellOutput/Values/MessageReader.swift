@@ -1,7 +1,7 @@
-import StoredValues
 import Essentials
 import EtcdAPI
 import ShellLanguage
+import StoredValues
 
 /// Reads protobuf messages of known types into trees with named fields.
 public struct MessageReader: Sendable {

@@ -1,7 +1,7 @@
 import Documents
-import StoredValues
 import Essentials
 import ShellLanguage
+import StoredValues
 
 /// A kind of value that is easily damaged in an editor, so that programs can no longer read it.
 public enum FragileForm: Sendable {

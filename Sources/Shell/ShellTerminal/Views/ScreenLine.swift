@@ -1,5 +1,5 @@
-import ShellOutput
 import ShellLanguage
+import ShellOutput
 
 /// A line of a view that fills the screen: pieces of text, each with its style.
 package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation {

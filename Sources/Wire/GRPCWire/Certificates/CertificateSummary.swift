@@ -1,5 +1,5 @@
-import Platform
 import NIOSSL
+import Platform
 
 /// The parts of a certificate that error messages mention.
 public struct CertificateSummary: Sendable {

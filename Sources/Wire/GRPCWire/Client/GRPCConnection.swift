@@ -1,6 +1,6 @@
-import Platform
 import NIOCore
 import NIOSSL
+import Platform
 import Synchronization
 
 /// A client's connection to one gRPC server.
