@@ -12,29 +12,30 @@ _etch() {
   local everywhere='--write-out --hex --command-timeout --help --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
   for ((index = 1; index < last; index++)); do
     case ${words[index]} in
-      --file|-f|--command|-c|--data-dir|--from-snapshot|--nodes|--listen|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--rev|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--lease|--ttl|--if-rev|--within|--depth|-L|--count|--timeout|--peer-urls|--new-user-password|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--config-file|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
+      --file|-f|--command|-c|--data-dir|--from-snapshot|--nodes|--listen|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--rev|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--lease|--ttl|--if-rev|--within|--format|--into|--depth|-L|--with|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--config-file|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
       -*) ;;
       *)
         if [[ -z $first ]]; then first=${words[index]}; else second=${words[index]}; break; fi ;;
     esac
   done
   case $previous in
-    --write-out|-w) _etch_words 'simple fields json protobuf table ndjson'; return ;;
+    --write-out|-w) _etch_words 'simple fields json protobuf table ndjson yaml'; return ;;
     --order) _etch_words 'ASCEND DESCEND'; return ;;
     --sort-by) _etch_words 'CREATE KEY MODIFY VALUE VERSION'; return ;;
     --consistency) _etch_words 'l s'; return ;;
+    --format) _etch_words 'ndjson json yaml'; return ;;
     --load) _etch_words 's small m medium l large xl xLarge'; return ;;
     --initial-cluster-state) _etch_words 'new existing'; return ;;
     --v2-deprecation) _etch_words 'not-yet write-only write-only-drop-data write-only-skip-check gone'; return ;;
     --log-format) _etch_words 'json console'; return ;;
     --context) _etch_words "$(sed -n 's/^[[:blank:]]*context[[:blank:]]\{1,\}\([^[:blank:]]*\).*/\1/p' ~/.etchrc 2>/dev/null)"; return ;;
-    --file|-f|--data-dir|--from-snapshot|--cacert|--cert|--key|--wal-dir|--dest-cert|--dest-key|--dest-cacert|--config-file|--cert-file|--key-file|--client-crl-file|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-crl-file) COMPREPLY=($(compgen -f -- "$current")); return ;;
-    --command|-c|--nodes|--listen|--variable|-v|--command-timeout|--endpoints|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--rev|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--lease|--ttl|--if-rev|--within|--depth|-L|--count|--timeout|--peer-urls|--new-user-password|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
+    --file|-f|--data-dir|--from-snapshot|--cacert|--cert|--key|--with|--wal-dir|--dest-cert|--dest-key|--dest-cacert|--config-file|--cert-file|--key-file|--client-crl-file|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-crl-file) COMPREPLY=($(compgen -f -- "$current")); return ;;
+    --command|-c|--nodes|--listen|--variable|-v|--command-timeout|--endpoints|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--rev|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--lease|--ttl|--if-rev|--within|--into|--depth|-L|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
   esac
   case $first,$second in
     ,)
-      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --version --nodes --listen --variable --strict --echo --check --dry-run --atomic --batch $everywhere"
-      else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
+      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --echo --check --dry-run --atomic --batch $everywhere"
+      else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
       return ;;
     lease,) _etch_words 'grant revoke timetolive list of keep-alive'; return ;;
     member,) _etch_words 'list add remove update promote'; return ;;
@@ -69,9 +70,9 @@ _etch() {
     mv,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes $everywhere"; fi ;;
     export,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--format $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     import,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run --yes $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --format --into --salvage $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     browse,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     ls,*)
@@ -87,7 +88,7 @@ _etch() {
     log,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --limit $everywhere"; fi ;;
     diff,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --with --salvage --format --into $everywhere"; fi ;;
     revert,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --rev --dry-run --yes $everywhere"; fi ;;
     watch,*)
@@ -125,9 +126,11 @@ _etch() {
     move-leader,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     status,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--metrics-urls $everywhere"; fi ;;
+    health,*)
+      if [[ $current == -* ]]; then _etch_words "--metrics-urls $everywhere"; fi ;;
     top,*)
-      if [[ $current == -* ]]; then _etch_words "--count $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--count --metrics-urls $everywhere"; fi ;;
     endpoint,health)
       if [[ $current == -* ]]; then _etch_words "--cluster $everywhere"; fi ;;
     endpoint,status)
@@ -195,7 +198,7 @@ _etch() {
     downgrade,cancel)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     fix,nospace)
-      if [[ $current == -* ]]; then _etch_words "--yes --dry-run $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--yes --dry-run --metrics-urls $everywhere"; fi ;;
     bigkeys,*)
       if [[ $current == -* ]]; then _etch_words "--limit $everywhere"; fi ;;
     hotkeys,*)
@@ -235,7 +238,7 @@ _etch() {
     version,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     help,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended recipes contexts time-travel fault-lab serving clusters etcd-tools'; fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended recipes contexts time-travel files kubernetes fault-lab serving clusters incidents recovery etcd-tools'; fi ;;
     set,*)
       if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index $everywhere"; fi ;;
     mk,*)

@@ -2,7 +2,7 @@
 
 Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   param($current, $line, $cursor)
-  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --rev --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --lease --ttl --if-rev --within --depth -L --count --timeout --peer-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
+  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --rev --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --lease --ttl --if-rev --within --format --into --depth -L --with --count --timeout --peer-urls --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
   $first = $second = $previous = ''
   foreach ($element in $line.CommandElements | Select-Object -Skip 1) {
     if ($element.Extent.EndOffset -ge $cursor) { break }
@@ -16,11 +16,12 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   }
   $found = if ($withValue -ccontains $previous) {
     switch -CaseSensitive ($previous) {
-      '--write-out' { 'simple fields json protobuf table ndjson' }
-      '-w' { 'simple fields json protobuf table ndjson' }
+      '--write-out' { 'simple fields json protobuf table ndjson yaml' }
+      '-w' { 'simple fields json protobuf table ndjson yaml' }
       '--order' { 'ASCEND DESCEND' }
       '--sort-by' { 'CREATE KEY MODIFY VALUE VERSION' }
       '--consistency' { 'l s' }
+      '--format' { 'ndjson json yaml' }
       '--load' { 's small m medium l large xl xLarge' }
       '--initial-cluster-state' { 'new existing' }
       '--v2-deprecation' { 'not-yet write-only write-only-drop-data write-only-skip-check gone' }
@@ -29,7 +30,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   } elseif ($current.StartsWith('-')) {
     '--write-out --hex --command-timeout --help --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
     switch -CaseSensitive ($first, "$first $second") {
-      '' { '--file --command --keep-going --readonly --data-dir --from-snapshot --version --nodes --listen --variable --strict --echo --check --dry-run --atomic --batch' }
+      '' { '--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --echo --check --dry-run --atomic --batch' }
       'serve' { '--config-file --version --name --data-dir --wal-dir --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-txn-ops --max-request-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --socket-reuse-port --raft-read-timeout --raft-write-timeout --initial-advertise-peer-urls --initial-cluster --initial-cluster-state --initial-cluster-token --advertise-client-urls --strict-reconfig-check --max-learners --pre-vote --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-cert-auth --client-crl-file --client-cert-allowed-hostname --trusted-ca-file --auto-tls --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-client-cert-auth --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-auto-tls --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --enable-grpc-gateway --logger --log-outputs --log-level --log-format --enable-log-rotation --log-rotation-config-json --feature-gates --experimental-initial-corrupt-check --experimental-corrupt-check-time --experimental-compact-hash-check-enabled --experimental-compact-hash-check-time --experimental-enable-lease-checkpoint --experimental-peer-skip-client-san-verification --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --force-new-cluster --debug --log-output' }
       'get' { '--prefix --from-key --rev --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream' }
       'put' { '--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev' }
@@ -38,13 +39,14 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'assert' { '--within --fails' }
       'cp' { '--prefix --if-rev --dry-run --yes' }
       'mv' { '--prefix --if-rev --dry-run --yes' }
-      'import' { '--dry-run --yes' }
+      'export' { '--format' }
+      'import' { '--dry-run --yes --format --into --salvage' }
       'ls' { '--recursive --long' }
       'tree' { '--depth' }
       'grep' { '--ignore-case --keys-only' }
       'du' { '--count-only' }
       'log' { '--prefix --limit' }
-      'diff' { '--prefix --keys-only' }
+      'diff' { '--prefix --keys-only --with --salvage --format --into' }
       'revert' { '--prefix --rev --dry-run --yes' }
       'watch' { '--interactive --prefix --rev --prev-kv --progress-notify' }
       'await' { '--prefix --count --timeout --rev' }
@@ -58,7 +60,9 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'member add' { '--peer-urls --learner' }
       'member remove' { '--yes' }
       'member update' { '--peer-urls' }
-      'top' { '--count' }
+      'status' { '--metrics-urls' }
+      'health' { '--metrics-urls' }
+      'top' { '--count --metrics-urls' }
       'endpoint health' { '--cluster' }
       'endpoint status' { '--cluster' }
       'endpoint hashkv' { '--cluster --rev' }
@@ -75,7 +79,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'snapshot restore' { '--data-dir --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size' }
       'hashkv' { '--rev --timeout' }
       'migrate' { '--data-dir --target-version --force --timeout' }
-      'fix nospace' { '--yes --dry-run' }
+      'fix nospace' { '--yes --dry-run --metrics-urls' }
       'bigkeys' { '--limit' }
       'hotkeys' { '--limit --revisions' }
       'make-mirror' { '--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password' }
@@ -93,7 +97,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
     }
   } elseif (-not $second) {
     switch -CaseSensitive ($first) {
-      '' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual' }
+      '' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual' }
       'lease' { 'grant revoke timetolive list of keep-alive' }
       'member' { 'list add remove update promote' }
       'endpoint' { 'health status hashkv' }
@@ -107,7 +111,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'check' { 'perf datascale v2store' }
       'bench' { 'put get watch txn' }
       'completion' { 'bash zsh fish powershell' }
-      'help' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended recipes contexts time-travel fault-lab serving clusters etcd-tools' }
+      'help' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended recipes contexts time-travel files kubernetes fault-lab serving clusters incidents recovery etcd-tools' }
     }
   }
   "$found".Split(' ') | Where-Object { $_ -and $_.StartsWith($current) } | Select-Object -Unique
