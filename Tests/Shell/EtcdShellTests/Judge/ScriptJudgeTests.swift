@@ -119,7 +119,7 @@ struct ScriptJudgeTests {
       }
       let values =
         before?.value == after?.value
-        ? " \(after!.value)\n" : (before.map { "-\($0.value)\n" } ?? "") + (after.map { "+\($0.value)\n" } ?? "")
+        ? "" : (before.map { "-\($0.value)\n" } ?? "") + (after.map { "+\($0.value)\n" } ?? "")
       return head("---", before) + head("+++", after) + values
     }.joined()
   }
@@ -139,7 +139,9 @@ struct ScriptJudgeTests {
       // Leases have no revisions, so a dry run sees one end.
       let faults = etcd.events.faults
       if faults.contains(.expiry) || dry.status != 0 && !faults.isSubset(of: [.otherWriter]) { return "disturbed" }
-      if faults.contains(.otherWriter), trial.script.contains("lease revoke") { return "disturbed" }
+      // Unlike etcd, the faulty node lets a user revoke a lease with keys of others.
+      let isUnlike = faults.contains(.otherWriter) || trial.setting.permitted != nil
+      if isUnlike, trial.script.contains("lease revoke") { return "disturbed" }
       let expected = timeless(real.output) + differences(from: before, to: twin.ledger.now)
       #expect(dry.status == real.status && timeless(dry.output) == expected, trial.report(dry, real))
       return real.status != 0
