@@ -68,12 +68,13 @@ extension Invocation {
 }
 
 extension PeekedFile {
-  /// A database begins with zeros, also if its first page is damaged. A pipe of JSON isn't waited for.
+  /// A database begins with zeros, also if its first page is damaged; but a device's zeros may never end. A pipe of JSON
+  /// isn't waited for.
   fileprivate var isDatabase: Bool {
     get async throws {
       guard try await head(1).first.map({ !"{[".utf8.contains($0) }) ?? false else { return false }
       let head = try await head(20)
-      return ForeignFile.isDatabase(head: head) || head.starts(with: [0, 0, 0, 0])
+      return ForeignFile.isDatabase(head: head) || size != nil && head.starts(with: [0, 0, 0, 0])
     }
   }
 }
