@@ -17,14 +17,14 @@ import Testing
   static let since34 = everywhere.filter { $0.name != "auth.etch" }
 
   /// Commands that a transcript cannot contain, because they end the session, undo its writes, connect to other nodes, wait
-  /// for Ctrl-C, need a screen, work on files instead of nodes, print times and sizes, or are younger than etcd 3.4. They have
+  /// for Ctrl-C, need a screen, work on files instead of nodes, print nothing or times and sizes, or are younger than etcd 3.4. They have
   /// their own tests; of the two checks, which take a minute, only the parts are tested.
   static let elsewhere: Set = [
     "exit", "undo", "connect", "login", "source", "history", "fg", "elect", "make-mirror", "top", "browse", "every",
     "time", "status", "health", "raft",
     "version", "snapshot restore", "backup", "check perf", "check datascale", "bench put", "bench get", "bench txn",
     "bench watch", "hashkv", "migrate", "check v2store", "completion", "options", "downgrade validate",
-    "downgrade enable", "downgrade cancel",
+    "downgrade enable", "downgrade cancel", "assert",
   ]
 
   @Test("Every command outside the lab is in a transcript, or listed as an exception")

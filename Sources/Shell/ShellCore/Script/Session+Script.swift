@@ -72,7 +72,14 @@ extension Session {
   }
 
   /// Asks the server whether the script still holds its locks.
-  func checkLocks() async throws { try await (fenced(etcd) as? FencedEtcd)?.check() }
+  func checkLocks() async throws {
+    do {
+      try await (fenced(etcd) as? FencedEtcd)?.check()
+    } catch {
+      // After `auth enable` without a user, only the jobs can notice a loss, when they renew their leases.
+      if !error.isMissingUser { throw error }
+    }
+  }
 
   /// A node that takes writes only while the script holds its locks.
   func fenced(_ etcd: any Etcd) -> any Etcd {

@@ -70,10 +70,15 @@ package final class Job: Sendable {
       // A watch would wait for ever for a cluster that has gone.
       _ = try await etcd.currentRevision()
     }
-    guard last.isPartial else { return }
-    // Only the job's own watch can still have the compacted events. A proxy never answers this request.
+    // Only the job's own watch can still have the compacted events.
+    if last.isPartial { try await awaitProgress(of: stream) }
+  }
+
+  /// Waits for the events that are under way. A proxy never answers this request.
+  func awaitProgress(of stream: WatchStream) async throws {
+    state.withLock { $0.progress = 0 }
     try? await stream.requestProgress()
-    _ = try await wait(for: .seconds(2)) { max($0.progress, $0.lastEvent) >= revision }
+    _ = try await wait(for: .seconds(2)) { $0.progress > 0 }
   }
 
   /// - Returns: false if the time is up.

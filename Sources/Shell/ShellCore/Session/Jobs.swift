@@ -125,6 +125,9 @@ package final class Jobs: Sendable {
     do {
       let now = try await etcd.currentRevision()
       for job in watches { try await job.catchUp(with: now, on: etcd) }
+    } catch let error as EtcdError where error.isMissingUser {
+      // The script has enabled authentication, and can use only the watches that are open.
+      for job in watches { if case .watch(let stream, _, _) = job.role { try? await job.awaitProgress(of: stream) } }
     } catch {
       throw ShellError(any: error).rewording { "a watch may have missed its last events: \($0)" }
     }
@@ -144,4 +147,8 @@ package final class Jobs: Sendable {
     state.jobs.remove(at: index)
     return true
   }
+}
+
+extension EtcdError {
+  var isMissingUser: Bool { message == Self.userEmpty.message }
 }
