@@ -98,7 +98,9 @@ struct Judge {
 
     func prepare(agrees: Bool, isSlow: Bool) { state.withLock { $0 = (agrees, isSlow, nil) } }
 
-    var exchange: (question: String, isAgreed: Bool)? { state.withLock { now in now.question.map { ($0, now.agrees) } } }
+    var exchange: (question: String, isAgreed: Bool)? {
+      state.withLock { now in now.question.map { ($0, now.agrees) } }
+    }
     var isTyped: Bool { true }
     var lineNumber: Int { 1 }
     func remainingBytes() async throws -> [UInt8]? { nil }

@@ -75,8 +75,9 @@ struct LineSource {
     case 3, 4: return line("del \(key)", [key]) { _ in [key: nil] }
     case 5: return line("del --prefix \(directory)", [directory]) { deleting($0.keys(with: directory)) }
     case 6, 7:
-      return line("txn if version(\(key)) > 0 then del --prefix \(directory) else put \(key) \(value)", [key, directory])
-      { $0.keys[key] == nil ? [key: .init(value: value)] : deleting($0.keys(with: directory)) }
+      return line(
+        "txn if version(\(key)) > 0 then del --prefix \(directory) else put \(key) \(value)", [key, directory]
+      ) { $0.keys[key] == nil ? [key: .init(value: value)] : deleting($0.keys(with: directory)) }
     default:
       var revoke = line("lease revoke \(lease)", ["/"]) { state in
         state.leases.contains(lease) ? deleting(state.keys.filter { $1.lease == lease }.map(\.key)) : nil
@@ -157,7 +158,8 @@ struct LineSource {
     @Sendable func listed(_ lines: [String]) -> [String]? { lines.isEmpty ? nil : lines }
     switch Int.random(in: 0..<8, using: &random) {
     case 0: return line("get --prefix \(directory)") { state, _ in pairs(in: state) }
-    case 1: return line("get --prefix \(directory) --rev \(revision)", at: revision) { pairs(in: $1.state(at: revision)) }
+    case 1:
+      return line("get --prefix \(directory) --rev \(revision)", at: revision) { pairs(in: $1.state(at: revision)) }
     case 2: return line("ls -r \(directory)", narrows: true) { state, _ in listed(state.keys(with: directory)) }
     case 3:
       return line("ls \(directory)", narrows: true) { state, _ in
