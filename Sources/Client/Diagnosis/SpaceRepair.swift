@@ -10,7 +10,7 @@ package struct SpaceRepair: Sendable {
   package let revision: Int64
   /// The members to defragment. The leader is last: while it is busy, all of them wait.
   package let members: [Probe]
-  /// What the operator should know beforehand.
+  /// Warnings for the operator, to be shown beforehand.
   package let warnings: [String]
 
   /// - Throws: the reason why the steps would not end with working writes, or would do harm.

@@ -2,7 +2,7 @@ import Checksums
 import DiskIO
 
 extension LogReader {
-  /// What a reader comes across in a log that may be damaged.
+  /// A find in a log that may be damaged.
   public enum Find {
     /// A record with the right checksum.
     case record(LogRecord, path: String, offset: Int)

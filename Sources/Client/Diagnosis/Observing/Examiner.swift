@@ -217,7 +217,7 @@ extension Observation {
     }
   }
 
-  /// Who answered, and who has a leader.
+  /// The members that answered, and those with a leader.
   fileprivate var outline: [String] {
     probes.map {
       "\($0.endpoint) \($0.header?.memberID ?? 0) \($0.term ?? 0) \($0.lastRead != nil) \($0.failure?.reason ?? "")"

@@ -1,7 +1,7 @@
 import EtcdAPI
 import Keyspace
 
-/// What one address has answered, or why it hasn't.
+/// The answers of one address, or the reason why it gave none.
 package struct Probe: Sendable {
   /// A linearizable read, which a member can answer only together with a leader and a quorum.
   struct Read: Sendable {

@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 
-/// What was seen over some seconds, and what is too costly for a quick look. Members are known by their IDs.
+/// Observations that take seconds, or are too costly for a quick look. Members are known by their IDs.
 struct Study: Sendable {
   struct Leadership: Sendable, Equatable {
     var member: UInt64

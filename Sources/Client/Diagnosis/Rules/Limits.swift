@@ -15,7 +15,7 @@ package enum Limits {
 
   /// Seconds. A leader's heartbeats, ten a second, wait for its fsyncs.
   static let fsync = 0.1
-  /// What etcd's FAQ asks of a disk.
+  /// The limit that etcd's FAQ sets for a disk.
   static let fsyncAdvised = 0.01
   /// These three are from etcd's alerts. The first is for the 99th percentile.
   static let fsyncTail = 0.5

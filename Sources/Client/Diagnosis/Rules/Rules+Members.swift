@@ -1,7 +1,7 @@
 import EtcdAPI
 import Keyspace
 
-// Who answers, and whether they make one working cluster.
+// Rules on the members that answer, and on whether they make one working cluster.
 extension Rules {
   static func access(_ seen: Observation) -> [Finding] {
     let refusing = seen.probes(.refusing)

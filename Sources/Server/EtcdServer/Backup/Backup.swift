@@ -6,7 +6,7 @@ import EtcdState
 /// The data in a snapshot, a backend file or a member's folder. Reading it takes no lock, and writes nothing.
 public struct Backup: Sendable {
   var state = ClusterState()
-  /// What was read and what may be missing, a sentence each. Empty for a sound snapshot.
+  /// Sentences on the data that was read, and on any that may be missing. Empty for a sound snapshot.
   public internal(set) var notes: [String] = []
 
   /// - Parameter salvages: whether to read what is sound in spite of damage.

@@ -41,7 +41,7 @@ struct LogReplay {
     if commit > index { lose(index + 1...commit) }
   }
 
-  /// What a reader of the state should know, a sentence each.
+  /// Sentences for a reader of the state.
   var notes: [String] {
     var notes: [String] = []
     if !lost.isEmpty { notes.append("lost from the log: entry \(listed(lost.map(\.text)))") }

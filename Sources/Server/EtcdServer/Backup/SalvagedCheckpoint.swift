@@ -3,7 +3,7 @@ import DiskIO
 import EtcdAPI
 import MVCC
 
-/// What the sound pages of a damaged backend file hold.
+/// The contents of the sound pages of a damaged backend file.
 ///
 /// Records are stored by revision and never change. So a gap in the tree is a range of revisions, and any stray leaf with
 /// records of that range can fill it.
@@ -11,7 +11,7 @@ struct SalvagedCheckpoint {
   let checkpoint: Checkpoint
   /// Whether the checkpoint's position in the log has survived.
   let knowsPosition: Bool
-  /// What is lost, a sentence each.
+  /// A sentence for each loss.
   private(set) var notes: [String] = []
 
   init(_ file: BackendFile) throws(EtcdError) {

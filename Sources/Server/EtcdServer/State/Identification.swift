@@ -3,7 +3,7 @@ import Essentials
 import EtcdAPI
 import EtcdState
 
-/// What the state knows about who is calling.
+/// The state's knowledge about the caller.
 enum Identification {
   case known(Caller)
   /// Verifying a signature takes too long to do it under the lock.

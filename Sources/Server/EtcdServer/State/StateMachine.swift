@@ -302,7 +302,7 @@ extension StateMachine {
     set { core.withLock { $0.commitsAlone = newValue } }
   }
 
-  /// What tells whether a member may be running etcd 3.4.
+  /// The signs that a member may be running etcd 3.4.
   var versionFacts: (membership: Membership, excludesEtcd34: Bool) {
     core.withLock { ($0.state.membership, $0.excludesEtcd34) }
   }

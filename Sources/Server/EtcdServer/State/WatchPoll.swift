@@ -1,7 +1,7 @@
 import EtcdState
 import MVCC
 
-/// What the state has for a watch.
+/// The state's news for a watch.
 enum WatchPoll {
   case delivery(WatchDelivery)
   case nothing

@@ -69,7 +69,7 @@ extension Diagnosis {
 }
 
 extension Observation.Condition {
-  /// What a table shows in place of a member's figures; nil if it has some.
+  /// The text that a table shows in place of a member's figures; nil if it has some.
   var absence: String? {
     switch self {
     case .serving, .leaderless, .stalled: nil
