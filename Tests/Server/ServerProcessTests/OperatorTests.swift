@@ -44,7 +44,7 @@ import Testing
     #expect(output.status == 0, "\(output.errorText)")
     etch.stop()
     for text in [
-      #""request":"put:<key:\"a\" value_size:6>""#, #""request":"key:\"b\" range_end:\"c\"""#,
+      #""request":"put:<key:\"a\" value_size:6>""#, #""request":"key:\"b\" range_end:\"c\""#,
       #""msg":"request stats","remote":"127.0.0.1:"#, #""response type":"/etcdserverpb.KV/Txn""#,
       #""finished scheduled compaction","compact-revision":3"#, "finished defragment",
       "successfully sent database snapshot to client",

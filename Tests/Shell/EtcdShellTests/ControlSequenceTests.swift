@@ -52,8 +52,8 @@ struct ControlSequenceTests {
         default: nil
         }
       }
-      // These wait for changes.
-      if words.contains(nil) || ["await", "hotkeys"].contains(command.name) { return nil }
+      // These would wait.
+      if words.contains(nil) || ["await", "hotkeys", "health"].contains(command.name) { return nil }
       return ([command.name] + words.compactMap(\.self)).joined(separator: " ")
     }
     return fromTable + [
@@ -61,7 +61,7 @@ struct ControlSequenceTests {
       "lease list -l", "lease timetolive 7 --keys", "user get \(name) --detail", "await \(key) --rev 2",
       "del --prefix /d/ --dry-run", "mv --prefix /d/ /e/ --dry-run", "revert \(key) --dry-run",
       "txn get \(key)", "let v = get \(key)\necho $v\nlet v\nlet", "put \(key) x --if-absent", "get \(key)x",
-      "cd \(key)\npwd", "user add \(name) --no-password",
+      "cd \(key)\npwd", "user add \(name) --no-password", "health 100ms",
     ]
   }
 
