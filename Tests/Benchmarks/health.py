@@ -58,7 +58,7 @@ def measure(title: str, command: list[str], runs: int, cluster: Cluster, idle_ra
         rows.append((took * 1000, requests(cluster) - calls, cpu * 1000))
         if done.returncode or "not checked" in done.stdout:
             print(f"{title}: status {done.returncode}\n{done.stdout}{done.stderr}")
-    took, calls, cpu = (statistics.median(column) for column in zip(*rows))
+    took, calls, cpu = (statistics.median(column) for column in zip(*rows, strict=True))
     print(f"{title:<36}{took:>8,.0f} ms{calls:>5.0f} requests{cpu:>8,.0f} ms of etcd's CPU   (median of {runs})", flush=True)
 
 

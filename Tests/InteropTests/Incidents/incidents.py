@@ -71,7 +71,7 @@ def is_disturbed(report, code):
 def follow(finding):
     assert finding["commands"], finding
     # etcd refuses some changes until all members have been connected for five seconds.
-    return [until(lambda: cluster.run("-c", line)) for line in finding["commands"]]
+    return [until(lambda line=line: cluster.run("-c", line)) for line in finding["commands"]]
 
 
 def is_mended(code, command="status"):
@@ -391,7 +391,8 @@ def restore_with(right, wrong):
     odd = chance.choice(cluster.members)
     for member in cluster.members:
         lines = [f"put key {value}" for value in (wrong if member is odd else right)] + [f"snapshot save {member.name}.db"]
-        spawn([given.etch, *[word for line in lines for word in ("-c", line)]], cwd=cluster.desk, stdout=DEVNULL, stderr=DEVNULL).wait()
+        words = [word for line in lines for word in ("-c", line)]
+        spawn([given.etch, *words], cwd=cluster.desk, stdout=DEVNULL, stderr=DEVNULL).wait()
         cluster.run("snapshot", "restore", f"{member.name}.db", "--name", member.name, "--data-dir", member.folder,
                     "--initial-cluster", cluster.initial(), "--initial-advertise-peer-urls", member.peer_url)
     cluster.start()
