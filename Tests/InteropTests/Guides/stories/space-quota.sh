@@ -8,7 +8,7 @@ refuse 'database space exceeded' etcdctl put key value
 expect 'alarm:NOSPACE' etcdctl alarm list
 expect 'NOSPACE' etcdctl --write-out=table endpoint status
 
-revision=$(etcdctl endpoint status --write-out=json | grep -Eo '"revision":[0-9]*' | grep -Eo '[0-9].*' | head -n 1)
+revision=$(etcdctl endpoint status --write-out=json | grep -Eo '"revision":[0-9]*' | grep -Eo '[0-9].*' | sed -n 1p)
 expect "compacted revision $revision" etcdctl compact "$revision"
 expect 'Finished defragmenting' etcdctl defrag --cluster
 expect 'alarm:NOSPACE' etcdctl alarm disarm
