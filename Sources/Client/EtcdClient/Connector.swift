@@ -117,7 +117,7 @@ final class Connector: Sendable {
 
   // MARK: Behind a proxy
 
-  /// Notes that a proxy has no member. Its connection stays open, so nobody waits for one; but a long outage is reported
+  /// Notes that a proxy has no member. Its connection stays open, so no call waits for one; but a long outage is reported
   /// like a long wait.
   func noteOutage(_ error: EtcdError) {
     guard let waitObserver else { return }

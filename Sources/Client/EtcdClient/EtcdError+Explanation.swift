@@ -178,7 +178,7 @@ extension EtcdError {
 }
 
 extension GRPCStatus {
-  /// Whether the call was cut off. A proxy that loses its member resets the call, or ends it without a status. So does a
+  /// True if the call was cut off. A proxy that loses its member resets the call, or ends it without a status. So does a
   /// server with TLS that shuts down.
   var isBroken: Bool {
     switch origin {
@@ -189,7 +189,7 @@ extension GRPCStatus {
     }
   }
 
-  /// Whether the status was sent by a member or by a proxy.
+  /// True if a member or a proxy has sent the status.
   var isResponse: Bool {
     if case .local(.httpStatus, _) = origin { true } else { origin == .peer }
   }

@@ -67,7 +67,7 @@ struct ProxyRules: Sendable {
     return name.hasPrefix(".") ? host.hasSuffix(name) : !name.isEmpty && (host == name || host.hasSuffix(".\(name)"))
   }
 
-  /// Whether a host is an address of a network such as `10.0.0.0/8`.
+  /// True if a host is an address of a network such as `10.0.0.0/8`.
   private static func isIn(_ network: String, _ host: String) -> Bool {
     let parts = network.split(separator: "/")
     guard parts.count == 2, let prefix = NetworkAddress.bytes(ofIP: String(parts[0])), let length = Int(parts[1]),

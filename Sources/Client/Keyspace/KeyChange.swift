@@ -22,7 +22,7 @@ extension KeyChange {
 
   package var kind: Kind { new == nil ? .delete : old == nil ? .create : .overwrite }
 
-  /// Holds as long as nobody has written the key since its old side was read.
+  /// Holds if the key is unchanged since its old side was read.
   package var condition: Compare { WriteCondition.modified(old?.modRevision ?? 0).compare(key) }
 
   package var operation: RequestOp {

@@ -2,8 +2,8 @@ import DiskIO
 
 /// Reads the sound leaves of a damaged backend file. A page that the device can't read counts as damaged.
 ///
-///     root ── branch ── leaf  leaf  XXXX  leaf        a damaged leaf is a gap in its bucket
-///          └─ XXXXXX    leaf  leaf                    leaves without their branch are strays, as are those that were freed
+///     root ── branch ── leaf  leaf  ####  leaf        a damaged leaf is a gap in its bucket
+///          └─ ######    leaf  leaf                    leaves without their branch are strays, as are those that were freed
 public struct BoltSalvage {
   public typealias Pair = (key: [UInt8], value: [UInt8])
 

@@ -120,7 +120,7 @@ package struct Observation: Sendable {
     return probe.member.map { $0.id == header.memberID || $0.id == 0 } ?? true
   }
 
-  /// Whether the leader, or else any member, has a connection to this one; nil without metrics.
+  /// True if the leader, or else any member, has a connection to this one; nil without metrics.
   func isConnected(_ member: Member?) -> Bool? {
     let pages = reached.compactMap(\.metrics) + otherMetrics
     guard let member, !pages.isEmpty else { return nil }

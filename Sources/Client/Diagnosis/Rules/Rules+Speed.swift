@@ -184,7 +184,7 @@ extension MetricsPage.Times {
 }
 
 extension Observation {
-  /// The line that makes the best connected of these the leader; none if there is nobody.
+  /// The line that makes the best connected of these the leader; none if there is no candidate.
   fileprivate func handover(to candidates: [Probe], _ study: Study) -> [String] {
     let best = candidates.min { study.readWaits[$0.id!] ?? .seconds(60) < study.readWaits[$1.id!] ?? .seconds(60) }
     return best?.member.map { ["move-leader \(word(for: $0))"] } ?? []

@@ -21,7 +21,7 @@ package struct ChangeSet: Sendable {
       self.remark = remark
     }
 
-    /// A change that is made only if nobody has written the key meanwhile.
+    /// A change that is made only if the key is unchanged meanwhile.
     package static func guarded(_ change: KeyChange, remark: Remark? = nil) -> Step {
       Step(changes: [change], conditions: [change.condition], remark: remark)
     }
