@@ -9,8 +9,8 @@ import threading
 import time
 import traceback
 
+from cluster import Refused, ask, decoded, encoded
 from history import Operation, Violation
-from members import Refused, ask, decoded, encoded
 
 
 class Client(threading.Thread):

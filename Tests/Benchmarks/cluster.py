@@ -1,200 +1,199 @@
-#!/usr/bin/env python3
-"""Measures clusters of `etch serve` and of etcd 3.5.1 in turn, and prints the results.
+"""Clusters of real processes, of etch or etcd, and calls to their JSON gateway."""
 
-    swift build -c release && Tests/Benchmarks/cluster.py [failover|laggard …]
-
-failover   five members; the leader is killed under load: time until the next write is acknowledged
-laggard    three members; one returns 1,000,000 revisions later: the latency of writes meanwhile
-
-Needs what servers.py names.
-"""
-
-import argparse
+import base64
 import http.client
 import json
+import os
 import pathlib
+import shutil
 import signal
-import statistics
+import socket
+import ssl
 import subprocess
-import sys
-import tempfile
-import threading
 import time
+from collections.abc import Callable
+from typing import Any, Self
 
-from servers import KEY, ROOT, VALUE, etcd_folder, framed, free_port, h2load_rate
+from processes import Command, Failure, cpu_seconds, require
+
+JSON = dict[str, Any]
+# Connections come from 127.0.0.1, so on another address none takes the port of a member that is down.
+LOOPBACK = f"127.{100 + os.getpid() // 250 % 100}.{os.getpid() % 250}.1"
+given_ports: set[int] = set()
+
+
+class Refused(Exception):
+    """An error response."""
+
+
+def encoded(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
+
+
+def decoded(text: str) -> str:
+    return base64.b64decode(text).decode()
+
+
+def prefix_range(prefix: str) -> JSON:
+    return {"key": encoded(prefix), "range_end": encoded(prefix[:-1] + chr(ord(prefix[-1]) + 1))}
+
+
+def ask(connection: http.client.HTTPConnection, path: str, body: JSON) -> JSON:
+    connection.request("POST", f"/v3/{path}", json.dumps(body))
+    response = connection.getresponse()
+    text = response.read()
+    if response.status != 200:
+        raise Refused(text)
+    answer: JSON = json.loads(text)
+    return answer
+
+
+def free_port() -> int:
+    while True:
+        with socket.create_server((LOOPBACK, 0)) as probe:
+            port: int = probe.getsockname()[1]
+        if port not in given_ports:
+            given_ports.add(port)
+            return port
+
+
+class Member:
+    """A server, with its log beside its data folder."""
+
+    process: subprocess.Popen[bytes]
+
+    def __init__(self, command: Command, folder: pathlib.Path, host: str = LOOPBACK, ports: tuple[int, int] | None = None,
+                 certificate: pathlib.Path | None = None) -> None:
+        """The server and its clients share a certificate, if there is one. Its key is beside it, with the extension .key."""
+        self.command, self.folder, self.host, self.certificate = command, folder, host, certificate
+        self.name, self.log = folder.name, folder.with_suffix(".log")
+        self.port, peer_port = ports or (free_port(), free_port())
+        self.endpoint, self.peer_url = f"{host}:{self.port}", f"http://{host}:{peer_port}"
+        self.url = f"{'https' if certificate else 'http'}://{self.endpoint}"
+
+    def start(self, *flags: str) -> None:
+        """The first start needs --initial-cluster."""
+        command = [*self.command, "--name", self.name, "--data-dir", self.folder, "--listen-client-urls", self.url,
+                   "--advertise-client-urls", self.url, "--listen-peer-urls", self.peer_url,
+                   "--initial-advertise-peer-urls", self.peer_url, *flags]
+        if self.certificate:
+            command += ["--client-cert-auth", "--trusted-ca-file", self.certificate, "--cert-file", self.certificate,
+                        "--key-file", self.certificate.with_suffix(".key")]
+        with self.log.open("ab") as log:
+            self.process = subprocess.Popen(list(map(str, command)), stdout=log, stderr=log)
+
+    def require_running(self) -> None:
+        if self.process.poll() is not None:
+            last = self.log.read_text(errors="replace")[-300:]
+            raise Failure(f"{self.name} ended by itself with status {self.process.returncode}; {self.log} ends with {last!r}")
+
+    def await_that(self, condition: Callable[[], object], deed: str, pause: float = 0.01) -> None:
+        end = time.monotonic() + 120
+        while not condition():
+            self.require_running()
+            require(time.monotonic() < end, f"{self.name} did not {deed} within two minutes")
+            time.sleep(pause)
+
+    def stop(self, by: signal.Signals = signal.SIGTERM) -> None:
+        self.require_running()
+        self.process.send_signal(by)
+        self.process.wait(120)
+
+    def kill(self) -> None:
+        self.stop(by=signal.SIGKILL)
+
+    def connect(self, timeout: float) -> http.client.HTTPConnection:
+        if not self.certificate:
+            return http.client.HTTPConnection(self.host, self.port, timeout=timeout)
+        context = ssl.create_default_context(cafile=self.certificate)
+        context.load_cert_chain(self.certificate, self.certificate.with_suffix(".key"))
+        return http.client.HTTPSConnection(self.host, self.port, timeout=timeout, context=context)
+
+    def call(self, path: str, body: JSON, timeout: float = 120) -> JSON:
+        connection = self.connect(timeout)
+        try:
+            return ask(connection, path, body)
+        finally:
+            connection.close()
+
+    def ask(self, path: str, body: JSON, timeout: float = 3) -> JSON:
+        """The response, or an empty one if there is an error or none in time."""
+        try:
+            return self.call(path, body, timeout)
+        except (OSError, http.client.HTTPException, Refused):
+            return {}
+
+    def revision(self) -> int:
+        return int(self.call("kv/range", {"key": encoded("-")})["header"]["revision"])
+
+    def require_keys(self, prefix: str, count: int) -> None:
+        found = int(self.call("kv/range", {**prefix_range(prefix), "count_only": True}).get("count", 0))
+        require(found == count, f"{prefix} has {found:,} keys instead of {count:,}")
 
 
 class Cluster:
-    """A new cluster on free ports of loopback."""
+    """Members that start together. At the end of a `with` block, they and their folders are gone."""
 
-    def __init__(self, command, work, count):
-        work.mkdir()
-        self.command, self.work = command, work
-        self.clients = [free_port() for _ in range(count)]
-        self.peers = [free_port() for _ in range(count)]
-        self.processes = [None] * count
-        for member in range(count):
-            self.start(member)
-        self.wait()
+    def __init__(self, members: list[Member]) -> None:
+        self.members = members
+        try:
+            for member in members:
+                self.start(member)
+            self.wait()
+        except BaseException:
+            self.kill()
+            raise
 
-    def start(self, member):
-        client, peer = (f"http://127.0.0.1:{ports[member]}" for ports in (self.clients, self.peers))
-        cluster = ",".join(f"m{index}=http://127.0.0.1:{port}" for index, port in enumerate(self.peers))
-        self.processes[member] = subprocess.Popen(
-            [*self.command, "--name", f"m{member}", "--data-dir", self.work / f"m{member}",
-             "--listen-client-urls", client, "--advertise-client-urls", client, "--listen-peer-urls", peer,
-             "--initial-advertise-peer-urls", peer, "--initial-cluster", cluster, "--quota-backend-bytes", str(8 << 30),
-             "--log-level", "error"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    def __enter__(self) -> Self:
+        return self
 
-    def kill(self, member):
-        self.processes[member].send_signal(signal.SIGKILL)
-        self.processes[member].wait()
+    def __exit__(self, *_: object) -> None:
+        self.kill()
+        for member in self.members:
+            shutil.rmtree(member.folder, ignore_errors=True)
 
-    def stop(self):
-        for process in self.processes:
-            process.kill()
-            process.wait()
+    def start(self, member: Member, *flags: str) -> None:
+        member.start("--initial-cluster", ",".join(f"{each.name}={each.peer_url}" for each in self.members), *flags)
 
-    def statuses(self):
-        return [ask(port, "maintenance/status") for port in self.clients]
+    def kill(self) -> None:
+        for member in self.members:
+            if hasattr(member, "process"):
+                member.process.kill()
+                member.process.wait()
 
-    def leader(self):
-        for index, status in enumerate(self.statuses()):
+    def leader(self) -> Member:
+        for member in self.members:
+            status = member.ask("maintenance/status", {})
             if status and status.get("leader") == status["header"]["member_id"]:
-                return index
-        return None
+                return member
+        raise Failure("the cluster has no leader")
 
-    def wait(self):
-        """Waits until all members respond, have the same revision, and follow the same leader."""
-        for _ in range(1200):
-            statuses = self.statuses()
-            if all(statuses) and len({s.get("leader") for s in statuses}) == 1 and statuses[0].get("leader"):
-                revisions = {s["header"].get("revision") for s in statuses}
-                if len(revisions) == 1:
-                    return
+    def wait(self, lag: int = 0, compares_data: bool = False, seconds: float = 120) -> int:
+        """Waits until all members follow the same leader and are at most `lag` revisions apart. Returns the revision."""
+        end = time.monotonic() + seconds
+        while True:
+            for member in self.members:
+                member.require_running()
+            statuses = [member.ask("maintenance/status", {}) for member in self.members]
+            if len({status.get("leader") for status in statuses}) == 1 and statuses[0].get("leader"):
+                revisions = [int(status["header"]["revision"]) for status in statuses]
+                if max(revisions) - min(revisions) <= lag and (not compares_data or self.has_one_hash(min(revisions))):
+                    return max(revisions)
+            require(time.monotonic() < end, f"the members do not come together within {seconds} s: {statuses}")
+            time.sleep(0.02)
+
+    def has_one_hash(self, revision: int) -> bool:
+        hashes = {member.ask("maintenance/hashkv", {"revision": str(revision)}).get("hash") for member in self.members}
+        return len(hashes) == 1 and None not in hashes
+
+    def cpu_seconds(self) -> float:
+        """Of the members that run."""
+        return sum(cpu_seconds(member.process.pid) for member in self.members if member.process.returncode is None)
+
+    def settle(self) -> None:
+        """Waits, for at most 10 s, until what a load left behind is done: a checkpoint, or a collection of garbage."""
+        for _ in range(100):
+            before = self.cpu_seconds()
             time.sleep(0.1)
-        sys.exit(f"{self.command}: the members do not come together: {statuses}")
-
-
-def ask(port, path, body={}):
-    """Calls a server's JSON gateway. Returns the answer, or None if there is none."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=15)
-    try:
-        connection.request("POST", f"/v3/{path}", json.dumps(body))
-        answer = connection.getresponse()
-        return json.loads(answer.read()) if answer.status == 200 else None
-    except (OSError, http.client.HTTPException):
-        return None
-    finally:
-        connection.close()
-
-
-def put(connection, key, value):
-    """Puts a Base64-encoded key and value through the JSON gateway. Returns whether that was acknowledged."""
-    connection.request("POST", "/v3/kv/put", json.dumps({"key": key, "value": value}))
-    answer = connection.getresponse()
-    answer.read()
-    return answer.status == 200
-
-
-def failover(ours, theirs, work, rounds):
-    print(f"\nFailover: five members, the leader killed under the load of 8 writers, {rounds} times each, in turn")
-    clusters = [Cluster(command, work / name, 5) for command, name in ((ours, "ours"), (theirs, "theirs"))]
-    times = [[], []]
-    for _ in range(rounds):
-        for cluster, seen in zip(clusters, times):
-            leader = cluster.leader()
-            others = [member for member in range(5) if member != leader]
-            acknowledged, stop = [], threading.Event()
-
-            def write(member):
-                while not stop.is_set():
-                    connection = http.client.HTTPConnection("127.0.0.1", cluster.clients[member], timeout=15)
-                    try:
-                        while not stop.is_set():
-                            sent = time.perf_counter()
-                            if put(connection, "a2V5", "dmFsdWU="):
-                                acknowledged.append((sent, time.perf_counter()))
-                    except (OSError, http.client.HTTPException):
-                        pass
-                    finally:
-                        connection.close()
-
-            writers = [threading.Thread(target=write, args=(others[n % 4],)) for n in range(8)]
-            for writer in writers:
-                writer.start()
-            time.sleep(1)
-            killed = time.perf_counter()
-            cluster.kill(leader)
-            while not any(sent > killed for sent, _ in acknowledged[-64:]):
-                time.sleep(0.001)
-            seen.append(1000 * (min(end for sent, end in acknowledged if sent > killed) - killed))
-            stop.set()
-            for writer in writers:
-                writer.join()
-            cluster.start(leader)
-            cluster.wait()
-    for name, seen in (("etch", times[0]), ("etcd 3.5.1", times[1])):
-        ordered = sorted(seen)
-        print(f"  {name:<12} median {statistics.median(seen):>7,.0f} ms   min {ordered[0]:,.0f}   max {ordered[-1]:,.0f}\n"
-              f"               all: {' '.join(f'{value:.0f}' for value in ordered)}", flush=True)
-    for cluster in clusters:
-        cluster.stop()
-
-
-def latencies(cluster, leader, seconds):
-    """The latencies of sequential writes in milliseconds."""
-    connection = http.client.HTTPConnection("127.0.0.1", cluster.clients[leader], timeout=30)
-    seen, end = [], time.perf_counter() + seconds
-    while time.perf_counter() < end:
-        sent = time.perf_counter()
-        put(connection, "bGF0ZW5jeQ==", "dmFsdWU=")
-        seen.append(1000 * (time.perf_counter() - sent))
-    connection.close()
-    return seen
-
-
-def laggard(ours, theirs, work, revisions):
-    print(f"\nLaggard: one of three members comes back {revisions:,} revisions later")
-    key = b"\x0a" + bytes([len(KEY)]) + KEY.encode()
-    body = framed(work / "put", key + b"\x12" + bytes([len(VALUE)]) + VALUE.encode())
-    for command, name in ((ours, "etch"), (theirs, "etcd 3.5.1")):
-        cluster = Cluster(command, work / f"laggard-{name}", 3)
-        leader = cluster.leader()
-        lagging = (leader + 1) % 3
-        cluster.kill(lagging)
-        h2load_rate(f"127.0.0.1:{cluster.clients[leader]}", body, revisions, streams=200)
-        before = latencies(cluster, leader, 5)
-        begun = time.perf_counter()
-        cluster.start(lagging)
-        during, caught = [], None
-        while caught is None:
-            during += latencies(cluster, leader, 0.25)
-            statuses = cluster.statuses()
-            if statuses[lagging] and int(statuses[lagging]["header"].get("revision", 0)) > revisions:
-                caught = time.perf_counter() - begun
-        a, b = statistics.median(before), statistics.median(during)
-        worst = [sorted(seen)[int(len(seen) * 0.99)] for seen in (before, during)]
-        print(f"  {name:<12} caught up in {caught:.1f} s; a put at the leader takes {a:.2f} ms before and {b:.2f} ms "
-              f"meanwhile: {b / a:.2f}x (99%: {worst[0]:.1f} and {worst[1]:.1f} ms, worst {max(during):.0f} ms)", flush=True)
-        cluster.stop()
-
-
-def main():
-    arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    arguments.add_argument("what", nargs="*", default=["failover", "laggard"])
-    arguments.add_argument("--etch", default=ROOT / ".build/release/etch")
-    arguments.add_argument("--failovers", type=int, default=20)
-    arguments.add_argument("--revisions", type=int, default=1_000_000)
-    options = arguments.parse_args()
-    ours, theirs = [str(options.etch), "serve"], [str(etcd_folder() / "etcd")]
-    with tempfile.TemporaryDirectory() as work:
-        work = pathlib.Path(work)
-        if "failover" in options.what:
-            failover(ours, theirs, work, options.failovers)
-        if "laggard" in options.what:
-            laggard(ours, theirs, work, options.revisions)
-
-
-if __name__ == "__main__":
-    main()
+            if self.cpu_seconds() - before < 0.02:
+                return

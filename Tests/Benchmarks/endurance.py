@@ -8,7 +8,6 @@ with automatic compaction. Needs h2load (nghttp2-client).
 """
 
 import argparse
-import http.client
 import json
 import os
 import pathlib
@@ -20,9 +19,16 @@ import subprocess
 import tempfile
 import time
 
-from cluster import put
-from servers import KEY, ROOT, VALUE, Server, framed
-from members import encoded
+from cluster import Cluster, Member, ask, encoded
+from programs import ROOT, VALUE
+
+KEY = "bench/key"
+
+
+def framed(path: pathlib.Path, message: bytes) -> pathlib.Path:
+    """Writes a message as the body of a gRPC call."""
+    path.write_bytes(b"\0" + len(message).to_bytes(4, "big") + message)
+    return path
 
 
 def watch(endpoint, number):
@@ -50,7 +56,7 @@ def latencies(connection, seconds):
     seen, end = [], time.perf_counter() + seconds
     while time.perf_counter() < end:
         sent = time.perf_counter()
-        put(connection, encoded(f"probe/{random.randrange(10_000)}"), encoded(VALUE))
+        ask(connection, "kv/put", {"key": encoded(f"probe/{random.randrange(10_000)}"), "value": encoded(VALUE)})
         seen.append(1000 * (time.perf_counter() - sent))
         time.sleep(0.02)
     return sorted(seen)
@@ -81,8 +87,9 @@ def main():
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     with tempfile.TemporaryDirectory() as work:
         work = pathlib.Path(work)
-        server = Server([options.etch, "serve", "--auto-compaction-mode", "revision", "--auto-compaction-retention", "10000"],
-                        work / "data")
+        server = Member([options.etch, "serve", "--auto-compaction-mode", "revision", "--auto-compaction-retention", "10000",
+                         "--quota-backend-bytes", 8 << 30, "--log-level", "error"], work / "data")
+        Cluster([server])
         begun = time.perf_counter()
         idle = [watch(server.endpoint, number) for number in range(options.connections)]
         print(f"{len(idle):,} connections with a watch each, opened in {time.perf_counter() - begun:.1f} s", flush=True)
@@ -92,7 +99,7 @@ def main():
             "puts": load(server.endpoint, framed(work / "put", key + b"\x12" + bytes([len(VALUE)]) + VALUE.encode()),
                          "KV/Put", options.puts, seconds),
             "leases": load(server.endpoint, framed(work / "lease", b"\x08\x1e"), "Lease/LeaseGrant", options.leases, seconds)}
-        connection = http.client.HTTPConnection(*server.endpoint.split(":"), timeout=60)
+        connection = server.connect(timeout=60)
         # The first leases expire after 30 seconds. Only then does the load stay the same.
         latencies(connection, min(60, seconds // 4))
         samples = []

@@ -20,17 +20,18 @@ import tempfile
 import time
 
 from clients import Leases, Locks, Registers, Watch
+from cluster import Cluster, encoded
 from history import Violation, check
-from members import Cluster, encoded, isolate
-
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from network import Network, isolate
+from processes import Failure
+from programs import ROOT
 
 
 class Faults:
     """Each function breaks something, waits, and repairs it."""
 
-    def __init__(self, cluster, watches, seed):
-        self.cluster, self.watches, self.random = cluster, watches, random.Random(seed)
+    def __init__(self, cluster, network, watches, seed):
+        self.cluster, self.network, self.watches, self.random = cluster, network, watches, random.Random(seed)
         self.counts = {}
 
     def inject(self, kinds):
@@ -57,7 +58,7 @@ class Faults:
             member.kill()
         for member in members:
             time.sleep(self.random.choice([0, 0, self.random.uniform(0, 2)]))
-            member.start()
+            self.cluster.start(member)
 
     def pause(self):
         members = self.some()
@@ -72,11 +73,11 @@ class Faults:
         some, is_one_way = self.some(), self.random.random() < 0.3
         for one in some:
             for other in set(self.cluster.members) - set(some):
-                self.cluster.set_route(one, other, is_open=False)
+                self.network.set_route(one, other, is_open=False)
                 if not is_one_way:
-                    self.cluster.set_route(other, one, is_open=False)
+                    self.network.set_route(other, one, is_open=False)
         time.sleep(seconds or self.random.uniform(0.5, 6))
-        self.cluster.heal()
+        self.network.heal()
 
     def loss(self):
         """Lets the queue of a member's network card overflow."""
@@ -103,14 +104,15 @@ def await_expiry(member):
 def run(options, seed, folder):
     """One round. Returns a line about it."""
     begun = time.monotonic()
-    cluster = Cluster([options.etch, "serve", "--log-level", "warn", "--snapshot-count", "500"], folder, options.members)
+    network = Network([options.etch, "serve", "--log-level", "warn", "--snapshot-count", "500"], folder, options.members)
+    cluster = Cluster(network.members)
     leases = [Leases(cluster, seed + number) for number in range(4)]
     clients = leases + [Locks(cluster, seed + number) for number in range(3)]
     clients += [Registers(cluster, seed + number) for number in range(options.clients)]
     watches = [Watch(member) for member in cluster.members]
     for thread in watches + clients:
         thread.start()
-    faults = Faults(cluster, watches, seed)
+    faults = Faults(cluster, network, watches, seed)
     while time.monotonic() < begun + options.seconds:
         faults.inject(options.faults.split(","))
     for client in clients:
@@ -119,9 +121,9 @@ def run(options, seed, folder):
         client.join()
         if client.violation:
             raise client.violation
-    cluster.wait()
+    cluster.wait(compares_data=True)
     await_expiry(cluster.members[0])
-    last = cluster.wait()
+    last = cluster.wait(compares_data=True)
     end = time.monotonic() + 60
     while any(len(watch.changes) + 1 < last and not watch.violation for watch in watches) and time.monotonic() < end:
         time.sleep(0.05)
@@ -139,7 +141,9 @@ def run(options, seed, folder):
         raise Violation("no write was acknowledged")
     for client in leases:
         client.check(revisions)
-    cluster.end()
+    for member in cluster.members:
+        member.kill()
+    network.remove()
     answered = sum(operation.revision is not None for operation in operations)
     return (f"{answered:,} of {len(operations):,} operations answered, {puts:,} of them puts, {last:,} revisions, "
             f"{faults.counts}, {sum(watch.resumed for watch in watches)} watches resumed")
@@ -160,7 +164,7 @@ def main():
         folder = tempfile.mkdtemp()
         try:
             print(f"seed {seed}: {run(options, seed, pathlib.Path(folder))}", flush=True)
-        except Violation as violation:
+        except (Violation, Failure) as violation:
             sys.exit(f"seed {seed}: {violation}\ndata and logs: {folder}")
         shutil.rmtree(folder)
 

@@ -1,7 +1,7 @@
 import Platform
 
-/// A connection for calls of one method. It does only what the load needs, so that the server is the bottleneck: it decodes no
-/// headers, and hands out messages without copying them.
+/// A connection for calls of mostly one method. It does only what the load needs, so that the server is the bottleneck: it decodes
+/// no headers, and copies only messages that span frames.
 ///
 /// An error of the server or of the network ends the program.
 final class LoadConnection {
@@ -25,6 +25,8 @@ final class LoadConnection {
   private var waiting: [(stream: UInt32, message: [UInt8], isLast: Bool)] = []
   /// Bytes received since the last WINDOW_UPDATE.
   private var received = 0
+  /// The number of calls whose response is complete.
+  private(set) var endedCalls = 0
 
   private enum Frame: UInt8 {
     case data = 0
@@ -44,8 +46,8 @@ final class LoadConnection {
   private static let window: UInt32 = 1 << 30
   private static let grant: UInt32 = 1 << 28
 
-  init(port: UInt16, method: String) {
-    descriptor = Self.connect(to: port)
+  init(endpoint: String, method: String) {
+    descriptor = Self.connect(to: endpoint)
     // :method POST and :scheme http have their place in HPACK's static table. The others are added to the dynamic one.
     headers =
       [0x83, 0x86] + Self.field(0x44, "/etcdserverpb.\(method)") + Self.field(0x41, "localhost")
@@ -55,7 +57,7 @@ final class LoadConnection {
     append(Self.windowUpdate(0, Self.window))
   }
 
-  private static func connect(to port: UInt16) -> Int32 {
+  private static func connect(to endpoint: String) -> Int32 {
     #if os(Linux)
       let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
     #else
@@ -63,14 +65,16 @@ final class LoadConnection {
     #endif
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
+    let parts = endpoint.split(separator: ":")
+    guard parts.count == 2, let port = UInt16(parts[1]), inet_pton(AF_INET, String(parts[0]), &address.sin_addr) == 1
+    else { fail("\(endpoint) is not an IPv4 address with a port") }
     address.sin_port = port.bigEndian
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
     let status = withUnsafePointer(to: &address) { pointer in
       pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
         Platform.connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
       }
     }
-    guard status == 0 else { fail("port \(port): \(SystemCalls.errorText())") }
+    guard status == 0 else { fail("\(endpoint): \(SystemCalls.errorText())") }
     var yes: Int32 = 1
     setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &yes, socklen_t(MemoryLayout<Int32>.size))
     return descriptor
@@ -83,8 +87,15 @@ final class LoadConnection {
   // MARK: Sending
 
   /// Opens a stream. Of those that stay open, there may be one in a connection.
-  func open() -> UInt32 {
-    let block = nextStream == 1 ? headers : Self.repeatedHeaders
+  func open() -> UInt32 { open(headers: nextStream == 1 ? headers : Self.repeatedHeaders) }
+
+  /// Opens a stream for another method than the connection's own, which must have been called before.
+  func open(method: String) -> UInt32 {
+    precondition(nextStream > 1)
+    return open(headers: [0x83, 0x86] + Self.field(0x04, "/etcdserverpb.\(method)") + Self.repeatedHeaders[3...])
+  }
+
+  private func open(headers block: [UInt8]) -> UInt32 {
     append(Self.frameHeader(block.count, .headers, Self.endHeaders, stream: nextStream) + block)
     defer { nextStream += 2 }
     return nextStream
@@ -164,6 +175,7 @@ final class LoadConnection {
     case .headers:
       // Only an error has a single header block.
       if begun.remove(stream) == nil { fail("the server refused a call: \(String(decoding: payload, as: UTF8.self))") }
+      endedCalls += 1
     // Go's server sends NO_ERROR if it had the answer before it had seen the end of the request.
     case .reset where payload.number(at: 0) != 0: fail("the server reset stream \(stream)")
     case .settings where flags & Self.acknowledgement == 0: append(Self.frameHeader(0, .settings, Self.acknowledgement))
@@ -179,7 +191,13 @@ final class LoadConnection {
   private func receiveData(_ stream: UInt32, _ payload: Message, _ handle: (UInt32, Message) -> Void) {
     if var message = partial.removeValue(forKey: stream) {
       message += payload
-      message.withUnsafeBytes { receiveMessages(stream, $0, handle) }
+      let length = message.withUnsafeBytes { $0.count < 5 ? 5 : 5 + Int($0.number(at: 1)) }
+      if message.count < length {
+        message.reserveCapacity(length)
+        partial[stream] = message
+      } else {
+        message.withUnsafeBytes { receiveMessages(stream, $0, handle) }
+      }
     } else {
       receiveMessages(stream, payload, handle)
     }

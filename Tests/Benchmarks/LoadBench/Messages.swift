@@ -4,6 +4,13 @@ enum Messages {
 
   static func range(_ key: [UInt8]) -> [UInt8] { field(1, key) }
 
+  static func range(_ key: [UInt8], end: [UInt8]) -> [UInt8] { field(1, key) + field(2, end) }
+
+  /// A transaction that puts a key if its version is greater than 0.
+  static func update(_ key: [UInt8], _ value: [UInt8]) -> [UInt8] {
+    field(1, [0x08, 1] + field(3, key) + [0x20, 0]) + txn([put(key, value)])
+  }
+
   /// A transaction that puts keys.
   static func txn(_ puts: [[UInt8]]) -> [UInt8] { puts.flatMap { field(2, field(2, $0)) } }
 
@@ -19,6 +26,9 @@ enum Messages {
     forEachField(of: message) { field, number, _ in if field == wanted { found = number } }
     return found
   }
+
+  /// The number of bytes of the file in a SnapshotResponse.
+  static func blobSize(in response: UnsafeRawBufferPointer) -> Int { number(3, in: response) ?? 0 }
 
   /// Calls `body` with each event of a WatchResponse. An event ends with the value of its key.
   static func forEachEvent(of response: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Void) {

@@ -1,0 +1,23 @@
+"""The rows of figures.py. A section is a function that yields lists of rows; the rows of a list take turns."""
+
+from collections.abc import Callable, Iterator
+
+from rows import Row, Section
+
+from . import keys, machine, members, node, shell
+
+SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
+    "machine": machine.rows,
+    "calls": node.calls,
+    "tls": node.mutual_tls,
+    "watches": node.watches,
+    "large": node.large_values,
+    "members": members.three,
+    "failover": members.failover,
+    "catch-up": members.catch_up,
+    "keys": keys.many,
+    "files": keys.files,
+    "health": shell.health,
+    "shell": shell.scripts,
+    "instructions": shell.instruction_counts,
+}

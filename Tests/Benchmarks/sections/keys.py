@@ -1,0 +1,99 @@
+"""Many keys: the server that holds them, and the shell that reads and writes them."""
+
+import base64
+import time
+from collections.abc import Callable, Iterator
+
+from cluster import Cluster, encoded
+from key_files import write_keys
+from page import ETCD_CPU, MANY_KEYS, MEGABYTES, MEMORY, ONE_NODE, RECOVERY, SECONDS, SHELL_CPU
+from processes import resident_megabytes, run_with_peak
+from programs import PREFIX, VALUE, Programs, key
+from rows import Aim, Figures, Row, Section, Trial, once
+
+from .node import call_row
+
+PEAK, FIRST_LINE = "Peak of memory, MB", "First line after, s"
+
+
+def client(programs: Programs, etcd: Callable[[], Cluster], command: str, shows: str | bytes, times: int = 1) -> Trial:
+    """Runs a command of etch or etcdctl, whose output must have a text so many times."""
+    def trial() -> Figures:
+        cluster, (name, *words) = etcd(), command.split()
+        cluster.settle()
+        endpoint, before = cluster.leader().endpoint, cluster.cpu_seconds()
+        done, peak = run_with_peak([*programs.client(name, endpoint), *words])
+        spent = cluster.cpu_seconds() - before
+        done.require_count(shows.encode() if isinstance(shows, str) else shows, times)
+        return {SECONDS: done.seconds, SHELL_CPU: done.cpu_seconds, ETCD_CPU: spent, PEAK: peak,
+                FIRST_LINE: done.seconds_to_output}
+    return trial
+
+
+def many(section: Section) -> Iterator[list[Row]]:
+    programs, keys = section.programs, section.scaled(1_000_000)
+    pair = section.pair(keys=keys)
+
+    get = client(programs, pair.etcd, f"etcdctl get --prefix {PREFIX}", VALUE, keys)
+    ours = {
+        "du": client(programs, pair.etcd, f"etch du {PREFIX}", f"\t{keys}\t{PREFIX}\n"),
+        "grep": client(programs, pair.etcd, f"etch grep nowhere|^v {PREFIX}", VALUE, keys),
+        "export": client(programs, pair.etcd, f"etch export {PREFIX}", VALUE, keys),
+    }
+    yield [
+        Row(MANY_KEYS, f"`get --prefix` of {keys:,} keys, beside etcdctl's", [SECONDS, PEAK, FIRST_LINE],
+            client(programs, pair.etcd, f"etch get --prefix {PREFIX}", VALUE, keys), get,
+            aims={PEAK: Aim(64, is_ratio=False), FIRST_LINE: Aim(1, is_ratio=False)}),
+        *(Row(MANY_KEYS, f"`{name}` of {keys:,} keys, beside etcdctl's `get --prefix`", [ETCD_CPU], trial, get,
+              aims={ETCD_CPU: Aim(1.3)}) for name, trial in ours.items())]
+    directories = -(-keys // 10_000)
+    yield [Row(MANY_KEYS, f"`ls` of {directories} directories that hold {keys:,} keys", [SECONDS],
+               client(programs, pair.etcd, f"etch ls {PREFIX}", PREFIX, directories))]
+
+    def memory(cluster: Cluster) -> Figures:
+        return {MEGABYTES: resident_megabytes(cluster.leader().process.pid)}
+
+    def restart(cluster: Cluster) -> Figures:
+        member = cluster.leader()
+        member.stop()
+        begun = time.perf_counter()
+        cluster.start(member)
+        member.await_that(lambda: member.ask("kv/range", {"key": encoded(key(keys - 1))}).get("kvs"), "serve the last key")
+        seconds = time.perf_counter() - begun
+        member.require_keys(PREFIX, keys)
+        return {SECONDS: seconds}
+
+    # After restarts, so that what the reads above left in etcd's memory does not count.
+    yield [Row(RECOVERY, f"Restart with {keys:,} keys, until a read is answered", [SECONDS], *pair.trials(restart))]
+    for kind, count in (("put", 10_000), ("range", 20_000)):
+        yield [call_row(section, ONE_NODE, f"{kind} among {keys:,} keys", pair, kind, keys, count, 10)]
+    yield [Row(MEMORY, f"Memory with {keys:,} keys, after a restart and load on them; read once", [MEGABYTES],
+               *pair.trials(memory), rounds=1)]
+
+
+def files(section: Section) -> Iterator[list[Row]]:
+    programs, few, keys = section.programs, section.scaled(10_000), section.scaled(100_000)
+    small, large = section.shared("etcd", keys=few), section.shared("etcd", keys=keys)
+
+    as_json = client(programs, small, f"etcdctl get --prefix {PREFIX} -w json", base64.b64encode(VALUE.encode()), few)
+    yield [Row(MANY_KEYS, f"`{command}` of {few:,} keys, beside `etcdctl get -w json`", [SECONDS],
+               client(programs, small, f"etch {command} {PREFIX}", VALUE, few), as_json, aims={SECONDS: Aim(0.7)})
+           for command in ("get --prefix -w ndjson", "export")]
+
+    file = programs.work / "keys.ndjson"
+    write = once(lambda: write_keys(file, keys))
+
+    def diff() -> Figures:
+        write()
+        return client(programs, large, f"etch diff {PREFIX} --with {file} --keys-only", key(keys - 1))()
+
+    def import_keys() -> Figures:
+        write()
+        with programs.cluster("etcd") as empty:
+            figures = client(programs, lambda: empty, f"etch import {file}", " new")()
+            empty.leader().require_keys(PREFIX, keys)
+        return figures
+
+    get = client(programs, large, f"etch get --prefix {PREFIX}", VALUE, keys)
+    yield [Row(MANY_KEYS, f"`{name}` of {keys:,} keys, beside etch's own `get --prefix`", [SHELL_CPU], trial, get,
+               aims={SHELL_CPU: Aim(2)}) for name, trial in (("import", import_keys), ("diff --with", diff))]

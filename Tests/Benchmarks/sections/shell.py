@@ -1,0 +1,95 @@
+"""Single commands, scripts and health checks."""
+
+import statistics
+from collections.abc import Callable, Iterator
+from functools import partial
+
+import instructions
+from cluster import prefix_range
+from key_files import write_keys
+from page import ETCD_CPU, HEALTH, INSTRUCTIONS, MILLISECONDS, SECONDS, SHELL
+from processes import Command, run, run_with_peak
+from programs import PREFIX, VALUE, key
+from relay import start_relay
+from rows import Aim, Figures, Row, Section, Trial, once
+
+from .keys import PEAK, client
+
+PUTS = "Puts a second"
+
+
+def scripts(section: Section) -> Iterator[list[Row]]:
+    programs, etcd = section.programs, section.shared("etcd", keys=1)
+    slow_link = once(lambda: start_relay(etcd().leader(), round_trip=0.02))
+
+    def remote(name: str, *words: str) -> Command:
+        return [*programs.client(name, etcd().leader().endpoint), *words]
+
+    def start_to_exit(command: Command, shows: str) -> Figures:
+        runs = [run(command) for _ in range(section.scaled(20))]
+        for done in runs:
+            done.require_count(shows.encode(), 1)
+        return {MILLISECONDS: 1000 * statistics.median(done.seconds for done in runs)}
+
+    def get(name: str) -> Figures:
+        return start_to_exit(remote(name, "get", key(0)), key(0))
+
+    yield [Row(SHELL, "`get k` from start to exit, beside etcdctl's", [MILLISECONDS],
+               partial(get, "etch"), partial(get, "etcdctl"))]
+    yield [Row(SHELL, "`etch -c 'put a 1'` on a fresh embedded node", [MILLISECONDS],
+               lambda: start_to_exit([programs.etch, "-c", "put a 1"], "OK"))]
+
+    def piped(lines: int, command: Callable[[], Command]) -> Trial:
+        script = once(lambda: write_keys(programs.folder() / "lines.etch", lines))
+
+        def trial() -> Figures:
+            done, peak = run_with_peak(command(), stdin=script())
+            done.require_count(b"OK\n", lines)
+            return {PUTS: lines / done.seconds, PEAK: peak}
+        return trial
+
+    def processes() -> Figures:
+        return {PUTS: 1000 / start_to_exit(remote("etcdctl", "put", key(0), VALUE), "OK")[MILLISECONDS]}
+
+    def generator() -> Figures:
+        seen = programs.write(etcd().leader(), "put", some, some, 1, 1, len(VALUE))
+        return {PUTS: seen.count / seen.seconds}
+
+    many, some, few = section.scaled(100_000), section.scaled(5_000), section.scaled(50)
+    to_etcd = piped(some, lambda: remote("etch"))
+    yield [Row(SHELL, f"{many:,} piped puts to a node in memory", [PUTS], piped(many, lambda: [programs.etch]))]
+    yield [Row(SHELL, f"{some:,} piped puts to a node in a folder, each synced", [PUTS],
+               piped(some, lambda: [programs.etch, "--data-dir", programs.folder()]))]
+    yield [Row(SHELL, f"{some:,} piped puts to etcd, beside LoadBench, 1 x 1", [PUTS], to_etcd, generator),
+           Row(SHELL, f"{some:,} piped puts to etcd, beside an etcdctl for each", [PUTS], to_etcd, processes)]
+
+    batch = piped(many, lambda: [*programs.client("etch", slow_link()), "--batch"])
+
+    def batched() -> Figures:
+        etcd().leader().call("kv/deleterange", prefix_range(PREFIX))
+        figures = batch()
+        etcd().leader().require_keys(PREFIX, many)
+        return figures
+
+    yield [Row(SHELL, f"{many:,} piped puts with `--batch` over 20 ms of round trip, beside {few} without it", [PUTS, PEAK],
+               batched, piped(few, lambda: programs.client("etch", slow_link())))]
+
+
+def health(section: Section) -> Iterator[list[Row]]:
+    keys = section.scaled(1_000_000)
+    etcd = section.shared("etcd", size=3, keys=keys)
+    for ours, theirs in (("status", "endpoint status"), ("health", "endpoint hashkv")):
+        yield [Row(HEALTH, f"`{ours}`, beside `etcdctl {theirs}` of all members, with {keys:,} keys", [SECONDS, ETCD_CPU],
+                   client(section.programs, etcd, f"etch {ours}", "is healthy"),
+                   client(section.programs, etcd, f"etcdctl {theirs} --cluster", "\n", 3))]
+
+
+def instruction_counts(section: Section) -> Iterator[list[Row]]:
+    column = "Instructions"
+
+    def trial(count: instructions.Count) -> Figures:
+        return {column: count.measure(section.programs.etch, section.programs.folder())}
+
+    for count in instructions.COUNTS:
+        aims = {column: Aim(15_000, is_ratio=False)} if count.measure is instructions.piped_put else {}
+        yield [Row(INSTRUCTIONS, count.name, [column], partial(trial, count), aims=aims, rounds=1)]
