@@ -38,7 +38,8 @@ let package = Package(
       .systemLibrary(name: "CMalloc"),
       .target(name: "Platform", dependencies: ["CMalloc"]),
       .target(name: "Essentials"),
-      .target(name: "Checksums"),
+      .target(name: "CChecksums"),
+      .target(name: "Checksums", dependencies: ["CChecksums"]),
       .target(name: "Varints"),
       .target(name: "GoText"),
       .target(name: "JSONSyntax", dependencies: ["GoText"]),
@@ -152,7 +153,7 @@ let package = Package(
         name: "KeyCommands",
         dependencies: [
           "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
-          "ShellCore", "Documents", "StoredValues",
+          "Platform", "ShellCore", "Documents", "StoredValues",
         ]),
       .target(
         name: "ClusterCommands",

@@ -1,8 +1,10 @@
+import CChecksums
+
 /// The CRC-32C (Castagnoli) checksum of a sequence of bytes, which may be added in parts.
 ///
 /// Equal to Go's `crc32.Update(value, crc32.MakeTable(crc32.Castagnoli), bytes)`. The value is the whole state, so a
-/// checksum can continue from one file to the next. It processes eight bytes at a time with eight tables ("slicing by
-/// 8"):
+/// checksum can continue from one file to the next. Where the processor has no instruction for it, eight bytes at a
+/// time go through eight tables ("slicing by 8"):
 ///
 ///     bytes   b0 b1 b2 b3 | b4 b5 b6 b7
 ///             xor with value so far
@@ -32,6 +34,16 @@ public struct CRC32C: Sendable, Hashable {
   }
 
   public mutating func update(_ bytes: UnsafeRawBufferPointer) {
+    if Self.hasInstruction {
+      value = ~etch_crc32c(~value, bytes.baseAddress, bytes.count)
+    } else {
+      updateByTables(bytes)
+    }
+  }
+
+  private static let hasInstruction = etch_has_crc32c()
+
+  mutating func updateByTables(_ bytes: UnsafeRawBufferPointer) {
     var crc = ~value
     Self.tables.withUnsafeBufferPointer { tables in
       let table = tables.baseAddress!

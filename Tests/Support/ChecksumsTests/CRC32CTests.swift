@@ -26,6 +26,18 @@ import Testing
     }
   }
 
+  @Test("The tables give the same checksum as the processor, at every length and alignment")
+  func tables() {
+    let bytes = (0..<80).map { UInt8(truncatingIfNeeded: $0 &* 73 &+ 5) }
+    for start in 0..<8 {
+      for end in start...bytes.count {
+        var crc = CRC32C()
+        bytes[start..<end].withUnsafeBytes { crc.updateByTables($0) }
+        #expect(crc.value == CRC32C.checksum(bytes[start..<end]))
+      }
+    }
+  }
+
   @Test("Bytes without contiguous storage have the same checksum")
   func scattered() {
     let bytes = (0..<50).map { UInt8($0) }
