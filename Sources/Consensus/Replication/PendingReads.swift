@@ -5,8 +5,9 @@ import Raft
 /// Reads that wait until the state is recent enough.
 ///
 ///     new  --ask-->  asked [context: readers]  --confirm-->  confirmed [index: readers]  --applied-->  answered
-///      ^                       |
-///      +---- no answer --------+
+///
+/// An answer also confirms the readers of all earlier requests. So a request is repeated by making another, and its own
+/// answer still counts if it is only late.
 struct PendingReads<Reader: Sendable>: Sendable {
   private struct Batch: Sendable {
     var readers: [Reader]
@@ -25,6 +26,7 @@ struct PendingReads<Reader: Sendable>: Sendable {
   private let member: UInt64
   private var number: UInt64
   private var term: UInt64 = 0
+  private var isOverdue = false
 
   init(member: UInt64, seed: UInt64) {
     self.member = member
@@ -38,9 +40,10 @@ struct PendingReads<Reader: Sendable>: Sendable {
     if term != self.term {
       // The leader that was asked doesn't lead any more.
       self.term = term
-      forgetUnconfirmed(askedBefore: .max)
+      forgetUnconfirmed()
     }
-    if new.isEmpty { return nil }
+    if new.isEmpty, !isOverdue { return nil }
+    isOverdue = false
     number &+= 1
     var context = Data(capacity: 16)
     for part in [member, number] { withUnsafeBytes(of: part.bigEndian) { context.append(contentsOf: $0) } }
@@ -51,7 +54,8 @@ struct PendingReads<Reader: Sendable>: Sendable {
 
   mutating func confirm(_ read: ReadState) {
     guard let position = asked.firstIndex(where: { $0.context == read.context }) else { return }
-    confirmed.append((read.index, asked.remove(at: position).batches))
+    confirmed.append((read.index, asked[...position].flatMap { $0.batches }))
+    asked.removeFirst(position + 1)
   }
 
   /// - Returns: the readers whose index the state has reached.
@@ -64,11 +68,15 @@ struct PendingReads<Reader: Sendable>: Sendable {
   }
 
   /// Returns reads that the leader hasn't confirmed to the queue, so that they are asked for again.
-  mutating func forgetUnconfirmed(askedBefore time: Int) {
-    let lost = asked.prefix { $0.time < time }
-    if lost.isEmpty { return }
-    new = lost.flatMap { $0.batches } + new
-    asked.removeFirst(lost.count)
+  mutating func forgetUnconfirmed() {
+    new = asked.flatMap { $0.batches } + new
+    (asked, isOverdue) = ([], false)
+  }
+
+  /// Asks again if readers wait, and the last request was made before this time.
+  mutating func repeatUnconfirmed(askedBefore time: Int) {
+    asked.removeFirst(asked.prefix { $0.batches.isEmpty }.count)
+    isOverdue = asked.last.map { $0.time < time } ?? false
   }
 
   /// - Parameter all: whether to expire every reader, however new.

@@ -71,7 +71,7 @@ extension Replica {
     }
     let unanswered = reads.expire(at: now, all: isLeaderless)
     if !unanswered.isEmpty { refusals.append(.refuseReads(unanswered, isLeaderless ? .noLeader : .unknown)) }
-    reads.forgetUnconfirmed(askedBefore: now - timeouts.confirmation)
+    reads.repeatUnconfirmed(askedBefore: now - timeouts.confirmation)
   }
 
   // MARK: Reports from the transport
@@ -132,6 +132,6 @@ extension Replica {
   /// Asks the leader to confirm all waiting reads at once.
   mutating func askForReads() {
     guard raft.leader != 0, let context = reads.ask(at: now, term: raft.term) else { return }
-    do throws(ProposalError) { try raft.read(context) } catch { reads.forgetUnconfirmed(askedBefore: .max) }
+    do throws(ProposalError) { try raft.read(context) } catch { reads.forgetUnconfirmed() }
   }
 }

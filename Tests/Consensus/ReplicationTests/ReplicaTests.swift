@@ -95,6 +95,27 @@ import Testing
     #expect(reads.take(applied: 100) == [])
   }
 
+  @Test func `A late answer still confirms its readers, and so does that of a later request`() throws {
+    var reads = PendingReads<String>(member: 1, seed: 0)
+    func ask(at time: Int) throws -> ReadState {
+      reads.repeatUnconfirmed(askedBefore: time - 5)
+      let context = reads.ask(at: time, term: 1)
+      return ReadState(context: try #require(context), index: 1)
+    }
+    reads.add(["late"], due: 99)
+    let first = try ask(at: 0)
+    _ = try ask(at: 6)
+    reads.add(["lost"], due: 99)
+    _ = try ask(at: 7)
+    reads.confirm(first)
+    #expect(reads.take(applied: 1) == ["late"])
+    let repeated = try ask(at: 13)
+    reads.confirm(repeated)
+    #expect(reads.take(applied: 1) == ["lost"])
+    reads.repeatUnconfirmed(askedBefore: 50)
+    #expect(reads.ask(at: 55, term: 1) == nil)
+  }
+
   @Test func `Abandoning a replica returns all requests, including those of the current write`() {
     var snapshot = RaftSnapshotMetadata()
     snapshot.confState.voters = [1]
