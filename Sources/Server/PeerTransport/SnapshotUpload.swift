@@ -1,4 +1,3 @@
-import DiskIO
 import EtcdAPI
 import EtcdServer
 import Logging
@@ -7,10 +6,10 @@ import NIOHTTP1
 
 /// Sends a snapshot to another member. Used on its event loop only.
 ///
-///     checkpoint -> temporary file -> connection -> head, file in chunks -> 204 -> delivered
-///                -- any failure ------------------------------------------------> not delivered
+///     checkpoint -> its size -> connection -> head, file in chunks -> 204 -> delivered
+///                -- any failure ------------------------------------------> not delivered
 ///
-/// The file is written first, because etcd closes a connection that is silent for 5 s.
+/// The file is measured first, because etcd closes a connection that is silent for 5 s.
 final class SnapshotUpload {
   private static let chunkSize = 256 << 10
   /// The time that the other side may take for a chunk, and later for installing the snapshot.
@@ -36,35 +35,23 @@ final class SnapshotUpload {
     name = hexadecimal(remote.id)
   }
 
-  private struct Written: Sendable {
-    var file: any DiskFile
-    var size: Int
-  }
-
   func begin() {
     context.metrics.snapshotsBeingSent[name].add(1)
-    let (snapshot, files) = (snapshot, context.files)
-    work.run { () -> Result<Written, EtcdError> in
-      Result { () throws(EtcdError) in
-        let file = try files.open()
-        return Written(file: file, size: try snapshot.write(to: file))
-      }
-    } then: { [self] result in
-      switch result {
-      case .success(let written): connect(written)
-      case .failure(let error): end(PeerFailure("\(error.message): \(error.cause ?? "")"))
-      }
+    work.run { [snapshot] in
+      StreamedCheckpoint(snapshot.checkpoint)
+    } then: { [self] file in
+      connect(file)
     }
   }
 
-  private func connect(_ written: Written) {
+  private func connect(_ file: StreamedCheckpoint) {
     guard let url = remote.urls.current else { return end(PeerFailure("its peer URLs are not known")) }
     context.caller.dialer.connect(to: url) { [self] result in
       switch result {
       case .success(let connection) where context.isClosed:
         connection.close()
         end(.closed)
-      case .success(let connection): send(written, on: connection)
+      case .success(let connection): send(file, on: connection)
       case .failure(let failure):
         remote.couldNotReach(url, failure)
         end(failure)
@@ -72,11 +59,11 @@ final class SnapshotUpload {
     }
   }
 
-  private func send(_ written: Written, on connection: HTTPConnection) {
+  private func send(_ file: StreamedCheckpoint, on connection: HTTPConnection) {
     self.connection = connection
     var head = ByteBuffer()
     head.writeFramed(snapshot.head)
-    let size = head.readableBytes + written.size
+    let size = head.readableBytes + file.size
     context.logger.info(
       "sending database snapshot",
       metadata: [
@@ -86,36 +73,22 @@ final class SnapshotUpload {
     let headers = [("Content-Type", "application/octet-stream"), ("Content-Length", "\(size)")]
     connection.begin(.POST, "/raft/snapshot", context.identity.headers() + headers, receiver: self)
     wait(Self.timeout.chunk)
-    connection.write(head) { [self] in sendChunk(of: written, at: 0) }
+    connection.write(head) { [self] in sendChunk(of: file, at: 0) }
   }
 
-  private func sendChunk(of written: Written, at offset: Int) {
+  private func sendChunk(of file: StreamedCheckpoint, at offset: Int) {
     guard !hasEnded, let connection else { return }
-    if offset == written.size {
+    if offset == file.size {
       wait(Self.timeout.answer)
       return connection.endRequest()
     }
-    let size = min(Self.chunkSize, written.size - offset)
-    work.run { () -> Result<ByteBuffer, DiskError> in
-      var result: Result<Void, DiskError> = .success(())
-      var chunk = ByteBuffer()
-      chunk.writeWithUnsafeMutableBytes(minimumWritableBytes: size) { room in
-        let room = UnsafeMutableRawBufferPointer(rebasing: room[..<size])
-        do throws(DiskError) { return try written.file.read(into: room, at: offset) } catch {
-          result = .failure(error)
-          return 0
-        }
-      }
-      return result.map { chunk }
-    } then: { [self] result in
-      switch result {
-      case .success(let chunk):
-        wait(Self.timeout.chunk)
-        connection.write(chunk) { [self] in
-          remote.posted(size: size)
-          sendChunk(of: written, at: offset + size)
-        }
-      case .failure(let error): end(PeerFailure("\(error)"))
+    work.run {
+      file.read(Self.chunkSize) { ByteBuffer(bytes: $0) }
+    } then: { [self] chunk in
+      wait(Self.timeout.chunk)
+      connection.write(chunk) { [self] in
+        remote.posted(size: chunk.readableBytes)
+        sendChunk(of: file, at: offset + chunk.readableBytes)
       }
     }
   }

@@ -52,10 +52,10 @@ extension ClusterState {
   // MARK: Reading
 
   /// Performs a range read if the caller may read the range.
-  public func range(_ request: RangeRequest, by caller: Caller) throws(EtcdError) -> RangeResponse {
+  public func find(_ request: RangeRequest, by caller: Caller) throws(EtcdError) -> FoundKeys {
     try check(.read, request.key, request.rangeEnd, of: caller)
     try checkRevision(of: caller)
-    return try range(request)
+    return try find(request)
   }
 
   /// Performs a read-only transaction without changing the state.

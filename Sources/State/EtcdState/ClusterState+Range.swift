@@ -6,7 +6,9 @@ extension ClusterState {
   ///
   /// `count` is the number of keys in the range, before filters and limit; `more` is set if the limit left out any
   /// after filtering.
-  public func range(_ request: RangeRequest) throws(EtcdError) -> RangeResponse {
+  public func range(_ request: RangeRequest) throws(EtcdError) -> RangeResponse { try find(request).response }
+
+  func find(_ request: RangeRequest) throws(EtcdError) -> FoundKeys {
     let needsAll =
       request.sortOrder != .none || request.minModRevision != 0 || request.maxModRevision != 0
       || request.minCreateRevision != 0 || request.maxCreateRevision != 0
@@ -26,15 +28,11 @@ extension ClusterState {
     var records = found.records
     Self.filter(&records, by: request)
     Self.sort(&records, by: request)
-    var response = RangeResponse()
-    if limit > 0 && records.count > limit {
-      records.removeSubrange(limit...)
-      response.more = true
-    }
-    response.header.revision = found.revision
-    response.count = Int64(found.count)
-    response.kvs = records.map { KeyValue($0, withValue: !request.keysOnly) }
-    return response
+    let more = limit > 0 && records.count > limit
+    if more { records.removeSubrange(limit...) }
+    var keys = FoundKeys(records: records, hasValues: !request.keysOnly, more: more, count: Int64(found.count))
+    keys.header.revision = found.revision
+    return keys
   }
 
   private static func filter(_ records: inout [Record], by request: RangeRequest) {

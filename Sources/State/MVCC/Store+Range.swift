@@ -74,7 +74,12 @@ extension Store {
   ///
   /// From revision 0 on, these are the contents of the backend file's key bucket.
   public func forEachRecord<E: Error>(since revision: Int64 = 0, _ body: (Record) throws(E) -> Bool) throws(E) {
-    try log.forEach(from: Revision(main: revision, sub: 0), body)
+    try forEachRecord(from: Revision(main: revision, sub: 0), body)
+  }
+
+  /// The same from a write within a revision.
+  public func forEachRecord<E: Error>(from revision: Revision, _ body: (Record) throws(E) -> Bool) throws(E) {
+    try log.forEach(from: revision, body)
   }
 
   /// Visits the records of a range from a revision on. Records of other keys may be among them, so the body must check.

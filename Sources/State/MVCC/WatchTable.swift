@@ -19,17 +19,35 @@ extension WatchEvent {
 public final class EventBatch: Sendable {
   public let events: [WatchEvent]
   let byteCount: Int
+  /// The batches that this one joins.
+  private let parts: [EventBatch]
   private let cache = Mutex<[UInt8]?>(nil)
 
   init(_ events: [WatchEvent]) {
     self.events = events
     byteCount = events.reduce(0) { $0 + $1.record.fileByteCount + ($1.previous?.fileByteCount ?? 0) }
+    parts = []
+  }
+
+  init(joining parts: [EventBatch]) {
+    self.parts = parts
+    var events: [WatchEvent] = []
+    events.reserveCapacity(parts.count)
+    for part in parts { events += part.events }
+    self.events = events
+    byteCount = parts.reduce(0) { $0 + $1.byteCount }
   }
 
   /// The events as a client gets them.
-  /// - Parameter encode: called for the first watch only.
+  /// - Parameter encode: called for the first watch only. Its results can be joined.
   public func encoded(_ encode: ([WatchEvent]) -> [UInt8]) -> [UInt8] {
-    cache.withLock { cache in
+    guard parts.isEmpty else {
+      var bytes: [UInt8] = []
+      bytes.reserveCapacity(byteCount)
+      for part in parts { bytes += part.encoded(encode) }
+      return bytes
+    }
+    return cache.withLock { cache in
       if let cache { return cache }
       let bytes = encode(events)
       cache = bytes
@@ -70,6 +88,8 @@ public struct WatchTable: Sendable {
     public var wantsPuts: Bool
     public var wantsDeletes: Bool
     public var wantsPrevious: Bool
+    /// Lets a watch that is some revisions behind get them in one message, as one that reads the history does.
+    public var joinsRevisions = false
 
     public init(
       range: KeyRange, startRevision: Int64 = 0, wantsPuts: Bool = true, wantsDeletes: Bool = true,
@@ -123,18 +143,31 @@ public struct WatchTable: Sendable {
       (queue, queuedBytes) = ([], 0)
     }
 
-    /// Removes the oldest undelivered batch.
+    /// Removes the oldest undelivered batch, or several of them as one.
     mutating func takeBatch() -> (batch: EventBatch, revision: Int64)? {
-      if queue.isEmpty { return nil }
-      let first = queue.removeFirst()
-      queuedBytes -= first.batch.byteCount
-      nextRevision = first.revision + 1
-      return first
+      guard var taken = queue.first else { return nil }
+      var count = 1
+      if interest.joinsRevisions, queue.count >= WatchTable.joinedCountMin {
+        var size = taken.batch.byteCount
+        while count < queue.count, size + queue[count].batch.byteCount <= WatchTable.joinedByteLimit {
+          size += queue[count].batch.byteCount
+          count += 1
+        }
+      }
+      if count > 1 { taken = (EventBatch(joining: queue[..<count].map { $0.batch }), queue[count - 1].revision) }
+      queue.removeFirst(count)
+      queuedBytes -= taken.batch.byteCount
+      nextRevision = taken.revision + 1
+      return taken
     }
 
     /// Whether the store has reached the watch's start. A client that listed keys at another member may ask for events
     /// after a revision that this one doesn't have yet. Progress up to an earlier one would take the client back.
     func hasBegun(at revision: Int64) -> Bool { nextRevision <= revision + 1 }
+
+    func isReady(at revision: Int64) -> Bool {
+      !isSynced || !queue.isEmpty || isProgressWanted && hasBegun(at: revision)
+    }
   }
 
   /// The maximum number of undelivered batches of a synced watch. With more, it becomes unsynced. etcd has the same limit.
@@ -142,30 +175,36 @@ public struct WatchTable: Sendable {
   /// Bytes of keys and values after which the same happens. Encoded events are kept for all watches that share them, so
   /// clients that don't read would fill the memory with copies.
   static let queueByteLimit = 4 << 20
+  /// A watch that keeps up gets a message for each revision, as in etcd. From this many on, it doesn't keep up.
+  static let joinedCountMin = 4
+  /// Far below any client's limit for a message.
+  static let joinedByteLimit = 32 << 10
   /// The maximum number of revisions in a replayed batch, as in etcd.
   static let replayLimit = 1000
   /// Bytes of keys and values after which a replayed batch ends. Without this limit, many watches reading large old
   /// values could exhaust the memory.
   static let replayByteLimit = 1 << 20
 
-  private var watchers: [ID: Watcher] = [:]
+  private var watchers = WatchSlots<Watcher>()
   private var nextID: ID = 0
+  /// IDs for the slots of closed watches.
+  private var freeIDs: [ID] = []
   /// The synced watchers.
   private var synced = WatchIndex()
 
   public init() {}
 
-  public var count: Int { watchers.count }
+  public var count: Int { nextID - freeIDs.count }
   /// Unsynced watches, and the events queued for synced ones. Both visit every watch.
-  public var unsyncedCount: Int { watchers.values.count { !$0.isSynced } }
+  public var unsyncedCount: Int { watchers.all.count { !$0.value.isSynced } }
   public var queuedEventCount: Int {
-    watchers.values.reduce(0) { total, watcher in watcher.queue.reduce(total) { $0 + $1.batch.events.count } }
+    watchers.all.reduce(0) { total, watcher in watcher.value.queue.reduce(total) { $0 + $1.batch.events.count } }
   }
 
   /// Opens a watch on a store at `revision`.
   public mutating func open(_ interest: Interest, at revision: Int64) -> ID {
-    let id = nextID
-    nextID += 1
+    let id = freeIDs.popLast() ?? nextID
+    if id == nextID { nextID += 1 }
     let next = interest.startRevision <= 0 ? revision + 1 : interest.startRevision
     watchers[id] = Watcher(interest, from: next)
     if next > revision { markSynced(id) }
@@ -174,7 +213,7 @@ public struct WatchTable: Sendable {
 
   public mutating func close(_ id: ID) {
     markUnsynced(id)
-    watchers[id] = nil
+    if watchers[id].take() != nil { freeIDs.append(WatchSlots<Watcher>.successor(of: id)) }
   }
 
   /// Requests a progress message, sent once all earlier events are delivered.
@@ -182,8 +221,7 @@ public struct WatchTable: Sendable {
 
   /// Whether `take` may return a message for the watch of a store at `revision`, or the watch is closed.
   public func isReady(_ id: ID, at revision: Int64) -> Bool {
-    guard let watcher = watchers[id] else { return true }
-    return !watcher.isSynced || !watcher.queue.isEmpty || watcher.isProgressWanted && watcher.hasBegun(at: revision)
+    watchers[id]?.isReady(at: revision) ?? true
   }
 
   /// Whether the watch has delivered everything up to `revision`, the store's current one.
@@ -254,7 +292,7 @@ public struct WatchTable: Sendable {
   /// state of the same history.
   /// - Parameter revision: the current store's.
   public mutating func markAllUnsynced(at revision: Int64) {
-    for (id, watcher) in watchers where watcher.isSynced {
+    for (id, watcher) in watchers.all where watcher.isSynced {
       if watcher.queue.isEmpty { watchers[id]!.nextRevision = max(watcher.nextRevision, revision + 1) }
       watchers[id]!.dropQueue()
       markUnsynced(id)

@@ -22,6 +22,9 @@ public struct BoltReader {
   /// The bytes of the pages in use. etcd reserves more space behind them.
   public var size: Int { Int(meta.pageCount) * pageSize }
 
+  /// True for an unchanged file from ``BoltWriter``.
+  public var hasChecksums: Bool { checksums != nil }
+
   public init(_ file: any DiskFile) throws(BoltError) {
     self.file = file
     let size = try boltErrors { () throws(DiskError) in try file.size() }

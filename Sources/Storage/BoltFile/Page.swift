@@ -93,6 +93,11 @@ extension [UInt8] {
     Swift.withUnsafeBytes(of: number.littleEndian) { append(contentsOf: $0) }
   }
 
+  private static let zeros = [UInt8](repeating: 0, count: BoltWriter.pageSize)
+
   /// Appends zeros. Appending an array is fast even in debug builds.
-  mutating func pad(to size: Int) { append(contentsOf: [UInt8](repeating: 0, count: size - count)) }
+  mutating func pad(to size: Int) {
+    while size - count >= Self.zeros.count { append(contentsOf: Self.zeros) }
+    append(contentsOf: Self.zeros[..<(size - count)])
+  }
 }

@@ -5,134 +5,150 @@
 ///     level 0       [a→2 f→3]   [m→10 t→11]
 ///     leaves      2:[a…] 3:[f…] 10:[m…] 11:[t…]
 struct TreeBuilder {
+  private static let pageSize = BoltWriter.pageSize
+
   /// A page being filled. Its elements and the bytes they point to are stored separately, because on the page all
   /// elements come first.
   struct Node {
-    var kind: UInt16
-    var count = 0
-    var elements: [UInt8] = []
-    /// Where each element's key begins in `data`. The positions on the page are known only when it is full.
-    var starts: [Int] = []
-    var data: [UInt8] = []
-    var firstKey: [UInt8] = []
-
-    var size: Int { Page.headerSize + count * Page.elementSize + data.count }
-
-    init(kind: UInt16) {
-      self.kind = kind
-      // Most pages have a few dozen elements of a few dozen bytes.
-      data.reserveCapacity(4096)
+    struct Element {
+      /// Where the key begins in `data`. Its position on the page is known only when that is full.
+      var start: Int
+      var keyCount: Int
+      /// In a leaf.
+      var valueCount = 0
+      var flags: UInt32 = 0
+      /// In a branch.
+      var child: UInt64 = 0
     }
+
+    let kind: UInt16
+    private var elements: [Element] = []
+    /// Only the first `dataCount` bytes are in use.
+    private var data = [UInt8](repeating: 0, count: TreeBuilder.pageSize)
+    private var dataCount = 0
+
+    init(kind: UInt16) { self.kind = kind }
+
+    var isEmpty: Bool { elements.isEmpty }
+    var size: Int { Page.headerSize + elements.count * Page.elementSize + dataCount }
+    var pageCount: Int { (size + TreeBuilder.pageSize - 1) / TreeBuilder.pageSize }
   }
 
-  private let pageSize: Int
   private var leaf = Node(kind: Page.Kind.leaf)
   private var branches: [Node] = []
-  private(set) var lastKey: [UInt8]?
-
-  init(pageSize: Int) { self.pageSize = pageSize }
 
   /// Adds a pair.
-  /// - Parameter write: writes a full page and returns its number.
-  mutating func add<Failure: Error>(
-    _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, flags: UInt32 = 0,
-    write: (Node) throws(Failure) -> UInt64
-  ) throws(Failure) {
-    if let lastKey {
-      precondition(lastKey.withUnsafeBytes { $0.lexicographicallyPrecedes(key) }, "keys must ascend")
+  /// - Parameter fill: writes the value.
+  @inline(__always)
+  mutating func add(
+    _ key: UnsafeRawBufferPointer, valueCount: Int, flags: UInt32 = 0, to pages: inout PageStream,
+    fill: (UnsafeMutableRawBufferPointer) -> Void
+  ) {
+    if !leaf.isEmpty {
+      precondition(leaf.ends(before: key), "keys must ascend")
+      if leaf.size + Page.elementSize + key.count + valueCount > Self.pageSize { finishLeaf(&pages) }
     }
-    if leaf.count > 0, leaf.size + Page.elementSize + key.count + value.count > pageSize {
-      try finishLeaf(write: write)
-    }
-    if leaf.count == 0 { leaf.firstKey = Array(key) }
-    leaf.starts.append(leaf.data.count)
-    leaf.elements.append(number: flags)
-    leaf.elements.append(number: UInt32(0))
-    leaf.elements.append(number: UInt32(key.count))
-    leaf.elements.append(number: UInt32(value.count))
-    leaf.data.append(contentsOf: key)
-    leaf.data.append(contentsOf: value)
-    leaf.count += 1
-    lastKey = Array(key)
+    leaf.add(key, valueCount: valueCount, flags: flags, fill: fill)
   }
 
   /// The whole tree as one page, if it is small enough to be stored inside the element that names it.
   var inlinePage: [UInt8]? {
-    guard branches.isEmpty, leaf.size <= pageSize / 4 else { return nil }
-    var bytes: [UInt8] = []
-    leaf.encode(id: 0, pageSize: leaf.size, into: &bytes)
+    guard branches.isEmpty, leaf.size <= Self.pageSize / 4 else { return nil }
+    var bytes = [UInt8](repeating: 0, count: leaf.size)
+    bytes.withUnsafeMutableBytes { leaf.encode(id: 0, into: $0) }
     return bytes
   }
 
   /// Writes the remaining pages and returns the number of the root page. A tree without pairs is one empty leaf.
-  mutating func finish<Failure: Error>(write: (Node) throws(Failure) -> UInt64) throws(Failure) -> UInt64 {
-    if branches.isEmpty { return try write(leaf) }
-    if leaf.count > 0 { try finishLeaf(write: write) }
+  mutating func finish(_ pages: inout PageStream) -> UInt64 {
+    if branches.isEmpty { return pages.write(leaf) }
+    finishLeaf(&pages)
     var level = 0
     while level < branches.count - 1 {
-      try finishBranch(level, write: write)
+      finishBranch(level, &pages)
       level += 1
     }
-    return try write(branches[level])
+    return pages.write(branches[level])
   }
 
-  private mutating func finishLeaf<Failure: Error>(write: (Node) throws(Failure) -> UInt64) throws(Failure) {
-    let page = try write(leaf)
-    try addChild(page, leaf.firstKey, level: 0, write: write)
+  private mutating func finishLeaf(_ pages: inout PageStream) {
+    addChild(pages.write(leaf), leaf.firstKey, level: 0, &pages)
     leaf.removeAll()
   }
 
-  private mutating func finishBranch<Failure: Error>(
-    _ level: Int, write: (Node) throws(Failure) -> UInt64
-  ) throws(Failure) {
-    let page = try write(branches[level])
-    try addChild(page, branches[level].firstKey, level: level + 1, write: write)
+  private mutating func finishBranch(_ level: Int, _ pages: inout PageStream) {
+    addChild(pages.write(branches[level]), branches[level].firstKey, level: level + 1, &pages)
     branches[level].removeAll()
   }
 
-  private mutating func addChild<Failure: Error>(
-    _ page: UInt64, _ key: [UInt8], level: Int, write: (Node) throws(Failure) -> UInt64
-  ) throws(Failure) {
+  private mutating func addChild(_ page: UInt64, _ key: [UInt8], level: Int, _ pages: inout PageStream) {
     if level == branches.count { branches.append(Node(kind: Page.Kind.branch)) }
-    if branches[level].size + Page.elementSize + key.count > pageSize { try finishBranch(level, write: write) }
-    if branches[level].count == 0 { branches[level].firstKey = key }
-    branches[level].starts.append(branches[level].data.count)
-    branches[level].elements.append(number: UInt32(0))
-    branches[level].elements.append(number: UInt32(key.count))
-    branches[level].elements.append(number: page)
-    branches[level].data.append(contentsOf: key)
-    branches[level].count += 1
+    // With one key to a page, each level would be as wide as the one below.
+    if branches[level].hasSeveral, branches[level].size + Page.elementSize + key.count > Self.pageSize {
+      finishBranch(level, &pages)
+    }
+    key.withUnsafeBytes { branches[level].add($0, child: page) { _ in } }
   }
 }
 
 extension TreeBuilder.Node {
-  mutating func removeAll() {
-    count = 0
-    elements.removeAll(keepingCapacity: true)
-    starts.removeAll(keepingCapacity: true)
-    data.removeAll(keepingCapacity: true)
+  fileprivate var hasSeveral: Bool { elements.count > 1 }
+  fileprivate var firstKey: [UInt8] { Array(data[..<elements[0].keyCount]) }
+
+  fileprivate func ends(before key: UnsafeRawBufferPointer) -> Bool {
+    let last = elements[elements.count - 1]
+    return data.withUnsafeBytes {
+      UnsafeRawBufferPointer(rebasing: $0[last.start..<last.start + last.keyCount]).lexicographicallyPrecedes(key)
+    }
   }
 
-  /// Appends the encoded page, padded to full pages.
-  func encode(id: UInt64, pageSize: Int, into bytes: inout [UInt8]) {
-    let start = bytes.count
-    let pages = (size + pageSize - 1) / pageSize
-    bytes.append(number: id)
-    bytes.append(number: kind)
-    bytes.append(number: UInt16(count))
-    bytes.append(number: UInt32(pages - 1))
-    let elementsStart = bytes.count
-    bytes.append(contentsOf: elements)
-    // The position comes after the flags in a leaf element, and first in a branch element.
-    let field = kind == Page.Kind.leaf ? 4 : 0
-    bytes.withUnsafeMutableBytes { buffer in
-      for index in 0..<count {
-        let element = index * Page.elementSize
-        let position = UInt32(count * Page.elementSize - element + starts[index])
-        buffer.storeBytes(of: position.littleEndian, toByteOffset: elementsStart + element + field, as: UInt32.self)
+  @inline(__always)
+  fileprivate mutating func add(
+    _ key: UnsafeRawBufferPointer, valueCount: Int = 0, flags: UInt32 = 0, child: UInt64 = 0,
+    fill: (UnsafeMutableRawBufferPointer) -> Void
+  ) {
+    let (start, middle) = (dataCount, dataCount + key.count)
+    let end = middle + valueCount
+    elements.append(Element(start: start, keyCount: key.count, valueCount: valueCount, flags: flags, child: child))
+    if data.count < end { data.pad(to: end) }
+    data.withUnsafeMutableBytes { data in
+      UnsafeMutableRawBufferPointer(rebasing: data[start..<middle]).copyMemory(from: key)
+      fill(UnsafeMutableRawBufferPointer(rebasing: data[middle..<end]))
+    }
+    dataCount = end
+  }
+
+  fileprivate mutating func removeAll() {
+    elements.removeAll(keepingCapacity: true)
+    dataCount = 0
+  }
+
+  /// Writes the first ``size`` bytes of the page.
+  func encode(id: UInt64, into page: UnsafeMutableRawBufferPointer) {
+    func store<Number: FixedWidthInteger>(_ number: Number, at offset: Int) {
+      page.storeBytes(of: number.littleEndian, toByteOffset: offset, as: Number.self)
+    }
+    store(id, at: 0)
+    store(kind, at: 8)
+    store(UInt16(elements.count), at: 10)
+    store(UInt32(pageCount - 1), at: 12)
+    let dataStart = Page.headerSize + elements.count * Page.elementSize
+    for (index, element) in elements.enumerated() {
+      let offset = Page.headerSize + index * Page.elementSize
+      let position = UInt32(dataStart + element.start - offset)
+      if kind == Page.Kind.leaf {
+        store(element.flags, at: offset)
+        store(position, at: offset + 4)
+        store(UInt32(element.keyCount), at: offset + 8)
+        store(UInt32(element.valueCount), at: offset + 12)
+      } else {
+        store(position, at: offset)
+        store(UInt32(element.keyCount), at: offset + 4)
+        store(element.child, at: offset + 8)
       }
     }
-    bytes.append(contentsOf: data)
-    bytes.pad(to: start + pages * pageSize)
+    data.withUnsafeBytes {
+      UnsafeMutableRawBufferPointer(rebasing: page[dataStart...]).copyMemory(from: .init(rebasing: $0[..<dataCount]))
+    }
   }
 }

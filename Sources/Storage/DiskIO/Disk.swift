@@ -104,13 +104,6 @@ extension Disk {
     return try file.read(try file.size(), at: 0)
   }
 
-  /// Creates an empty file that disappears when it is closed or the process ends, because its name is removed at once.
-  public func unnamedFile(at path: String) throws(DiskError) -> any DiskFile {
-    let file = try open(path, .create)
-    try remove(path)
-    return file
-  }
-
   /// Replaces a file atomically: after a crash it has the old or the new contents.
   public func replace(_ path: String, with bytes: [UInt8]) throws(DiskError) {
     let temporary = path + ".tmp"

@@ -121,17 +121,12 @@ public final class LogWriter {
     note(records)
   }
 
-  /// Removes the segments that aren't needed to read the entries after `index`. The segment with that entry stays.
-  public func release(upTo index: UInt64) throws(LogError) {
-    guard let needed = segments.lastIndex(where: { $0.firstIndex <= index }), needed > 0 else { return }
-    try logErrors { () throws(DiskError) in
-      // Remove the oldest first, so that a crash leaves no gap.
-      for segment in segments[..<needed] {
-        try disk.remove("\(folder)/\(segment.fileName)")
-        segments.removeFirst()
-      }
-      try disk.syncDirectory(folder)
-    }
+  /// Gives up the segments that aren't needed to read the entries after `index`. The segment with that entry stays.
+  /// - Returns: nil if all are needed.
+  public func release(upTo index: UInt64) -> ReleasedSegments? {
+    guard let needed = segments.lastIndex(where: { $0.firstIndex <= index }), needed > 0 else { return nil }
+    segments.removeFirst(needed)
+    return ReleasedSegments(folder: folder, disk: disk, firstNeeded: segments[0].sequence)
   }
 
   public func close() {
@@ -195,6 +190,23 @@ public final class LogWriter {
       case .state: state = record
       case .entry, .checksum, .snapshot: break
       }
+    }
+  }
+}
+
+/// The segments before those that a log still needs. Removing them can take long, and may happen on another thread.
+public struct ReleasedSegments: Sendable {
+  let folder: String
+  let disk: any Disk
+  let firstNeeded: UInt64
+
+  /// Also removes those that an earlier attempt has left. The oldest goes first, so that a crash leaves no gap.
+  public func remove() throws(LogError) {
+    try logErrors { () throws(DiskError) in
+      for name in try disk.list(folder) where Segment(fileName: name).map({ $0.sequence < firstNeeded }) == true {
+        try disk.remove("\(folder)/\(name)")
+      }
+      try disk.syncDirectory(folder)
     }
   }
 }

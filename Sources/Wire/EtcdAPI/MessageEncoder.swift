@@ -55,6 +55,17 @@ extension Message {
   }
 }
 
+extension WatchResponse {
+  /// The same for a response whose events are encoded already.
+  public func withEncodedBytes(followedBy events: [UInt8], _ body: (UnsafeRawBufferPointer) -> Void) {
+    MessageEncoder.withBytes(
+      of: { encoder in
+        encoder.append(self)
+        encoder.append(encoded: events)
+      }, body)
+  }
+}
+
 /// Writes protobuf's wire format to a buffer, which moves to the heap when it is full.
 private struct FieldWriter {
   var start: UnsafeMutableRawPointer

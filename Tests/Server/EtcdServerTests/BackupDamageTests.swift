@@ -183,7 +183,7 @@ import Testing
       try disk.open(path, .create).write(bytes, at: 0)
     }
     let backup = try Backup(source.path, on: ReadOnlyDisk(base: disk), salvages: salvages)
-    let pairs = try backup.state.range(RangeRequest("\0", "\0"), by: .root).kvs
+    let pairs = try backup.state.range(RangeRequest("\0", "\0")).kvs
     return (Dictionary(uniqueKeysWithValues: pairs.map { ($0.key, $0.value) }), backup.notes)
   }
 

@@ -32,7 +32,7 @@ import WAL
   }
 
   private func keys(_ backup: Backup) throws -> [String] {
-    try backup.state.range(RangeRequest("\0", "\0"), by: .root).kvs.map { String(decoding: $0.key, as: UTF8.self) }
+    try backup.state.range(RangeRequest("\0", "\0")).kvs.map { String(decoding: $0.key, as: UTF8.self) }
   }
 
   private func put(_ key: String, _ value: String = "1") -> LogCommand { .put(PutRequest(key, value)) }

@@ -15,7 +15,7 @@ import Testing
   private func copy(on disk: any Disk) throws -> Checkpoint { try Checkpoint(disk.open(Self.path, .read)) }
 
   private func keys(in checkpoint: Checkpoint) throws -> [String] {
-    try checkpoint.state.range(RangeRequest("\0", "\0"), by: .root).kvs.map { String(decoding: $0.key, as: UTF8.self) }
+    try checkpoint.state.range(RangeRequest("\0", "\0")).kvs.map { String(decoding: $0.key, as: UTF8.self) }
   }
 
   @Test("The backend file exists from the first start, and is complete after a shutdown")
@@ -34,6 +34,32 @@ import Testing
     await node.close()
     #expect(try copy(on: disk).position == first.position)
     #expect(try await FolderStorageTests.all(on: FolderStorageTests.boot(on: disk)) == ["a": "1"])
+  }
+
+  @Test("A checkpoint that is sent as it is made has the bytes of its file", arguments: [0, 3, 900])
+  func streamed(keyCount: Int) throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    var state = ClusterState()
+    for number in 0..<keyCount {
+      let size = [0, 10, 100, 4000, 9000].randomElement(using: &random)!
+      _ = state.apply(.put(PutRequest("k\(number)", String(repeating: "v", count: size))), by: .root)
+      _ = state.apply(.leaseGrant(.with { ($0.id, $0.ttl) = (Int64(number + 1), 60) }), by: .root)
+    }
+    // One revision with more records than a portion has.
+    _ = state.apply(
+      .txn(.with { $0.success = (0..<keyCount).map { .put("t\($0)", String(repeating: "v", count: 99)) } }), by: .root)
+    let checkpoint = Checkpoint(state: state, position: LogPosition(index: 7, term: 2))
+    let file = MemoryFile("a checkpoint")
+    let written = try file.read(try checkpoint.write(to: file), at: 0)
+
+    let stream = StreamedCheckpoint(checkpoint)
+    var sent: [UInt8] = []
+    while case let part = stream.read(.random(in: 1...100_000, using: &random), { Array($0) }), !part.isEmpty {
+      sent += part
+    }
+    #expect(stream.size == written.count)
+    #expect(sent.elementsEqual(written))
+    #expect(try keys(in: Checkpoint(file)).count == 2 * keyCount)
   }
 
   @Test("A shutdown on a full disk loses no acknowledged write")
@@ -78,7 +104,7 @@ import Testing
     var state = RaftHardState()
     (state.term, state.commit) = (2, 900)
     try storage.append([], hardState: state)
-    try storage.install(received)
+    try storage.install(received, from: nil)
     var entry = RaftEntry()
     (entry.index, entry.term) = (901, 2)
     try storage.append([entry], hardState: nil)
@@ -88,6 +114,28 @@ import Testing
     #expect(failure == nil)
     await withCheckedContinuation { continuation in storage.close(with: nil) { continuation.resume() } }
     #expect(try open().recovered.entries.map(\.index) == [901])
+  }
+
+  @Test(
+    "A received file becomes the checkpoint without being written again, unless it is gone", arguments: [false, true])
+  func receivedFile(isGone: Bool) throws {
+    let disk = SimulatedDisk()
+    let identity = try NodeConfiguration(.folder("/data")).identity
+    let (storage, _) = try FolderStorage.open("/data", on: disk, identity: identity)
+    try storage.append([], hardState: .with { ($0.term, $0.commit) = (2, 0) })
+    var checkpoint = Checkpoint(state: ClusterState(), position: LogPosition(index: 900, term: 2))
+    _ = checkpoint.state.apply(.put(PutRequest("in both", "")), by: .root)
+    // One more key shows which of the two is in place.
+    var marked = checkpoint
+    _ = marked.state.apply(.put(PutRequest("only in the file", "")), by: .root)
+    let received = try TemporaryFile(at: "/data/member/snap/peer-1.tmp", on: disk)
+    _ = try marked.write(to: received.file)
+    if isGone { try disk.remove(received.file.path) }
+
+    try storage.install(checkpoint, from: received)
+    disk.crash()
+    #expect(try keys(in: copy(on: disk)) == (isGone ? ["in both"] : ["in both", "only in the file"]))
+    #expect(!disk.paths.contains { $0.hasSuffix(".tmp") })
   }
 
   @Test("A folder with an empty backend file and a complete log can be opened")

@@ -43,6 +43,19 @@ import Testing
     await again.close()
   }
 
+  @Test("A member that is forced to be alone after a crash keeps the last write before a pause")
+  func forcedAfterCrash() async throws {
+    let (disk, runtime) = (SimulatedDisk(), SteppedRuntime())
+    var configuration = NodeConfiguration(.folder("/data"))
+    let node = try EtcdNode.boot(configuration, in: NodeEnvironment(runtime: runtime, disk: disk))
+    for key in ["a", "b"] { _ = try await node.put(PutRequest(key, "1")) }
+    for _ in 0..<2 { node.replicator?.tick() }
+    disk.killProcess()
+    configuration.forcesNewCluster = true
+    let forced = try EtcdNode.boot(configuration, in: NodeEnvironment(runtime: SteppedRuntime(), disk: disk))
+    #expect(try await keys(of: forced) == ["a", "b"])
+  }
+
   @Test("A new name and new client URLs replace the stored ones only if the node publishes them")
   func publication() async throws {
     let folder = TemporaryFolder("etch-members")

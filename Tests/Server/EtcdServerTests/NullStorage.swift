@@ -26,8 +26,7 @@ final class NullStorage: Storage {
   func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {}
   var logByteCount: Int { 0 }
   var lastCheckpoint: LastCheckpoint { LastCheckpoint(size: 0) }
-  func temporaryFile() throws(EtcdError) -> any DiskFile { MemoryFile("none") }
-  func install(_ checkpoint: Checkpoint) {}
+  func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) {}
   func write(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void) { then(nil) }
   func close(with checkpoint: Checkpoint?, then: @escaping @Sendable () -> Void) { then() }
 }

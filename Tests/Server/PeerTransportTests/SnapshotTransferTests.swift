@@ -32,9 +32,8 @@ struct SnapshotTransferTests {
       message: message, checkpoint: Checkpoint(state: state, position: LogPosition(index: 70, term: 3)))
   }
 
-  private func bytes(_ snapshot: SnapshotMessage) throws -> [UInt8] {
-    let file = MemoryFile("a test's snapshot")
-    return try file.read(try snapshot.write(to: file), at: 0)
+  private func bytes(_ snapshot: SnapshotMessage) -> [UInt8] {
+    StreamedCheckpoint(snapshot.checkpoint).read(.max) { Array($0) }
   }
 
   @Test("A snapshot arrives unchanged, and its delivery is reported", arguments: [(0, 0), (3, 10), (300, 100_000)])
@@ -45,7 +44,8 @@ struct SnapshotTransferTests {
     let received = try await stations[1].node.next { if case .snapshot(let snapshot) = $0 { snapshot } else { nil } }
     #expect(received.message == sent.message)
     #expect(received.checkpoint.position == sent.checkpoint.position)
-    #expect(try bytes(received) == bytes(sent))
+    #expect(bytes(received) == bytes(sent))
+    #expect(received.isFileExact)
     let report = try await stations[0].node.next {
       if case .sentSnapshot(let to, let isDelivered) = $0 { (to, isDelivered) } else { nil }
     }

@@ -75,11 +75,11 @@ import Testing
 
   @Test("Reads need permission for the whole range, also in a transaction")
   func read() throws {
-    #expect(try state.range(RangeRequest("a", "b"), by: state.caller("bob")).count == 2)
-    #expect(throws: EtcdError.permissionDenied) { try state.range(RangeRequest("a", "c"), by: state.caller("bob")) }
-    #expect(throws: EtcdError.permissionDenied) { try state.range(RangeRequest("a1"), by: state.caller("carol")) }
-    #expect(throws: EtcdError.userEmpty) { try state.range(RangeRequest("a1"), by: .anonymous) }
-    _ = try state.range(RangeRequest("\0", "\0"), by: .root)
+    #expect(try state.find(RangeRequest("a", "b"), by: state.caller("bob")).keyCount == 2)
+    #expect(throws: EtcdError.permissionDenied) { try state.find(RangeRequest("a", "c"), by: state.caller("bob")) }
+    #expect(throws: EtcdError.permissionDenied) { try state.find(RangeRequest("a1"), by: state.caller("carol")) }
+    #expect(throws: EtcdError.userEmpty) { try state.find(RangeRequest("a1"), by: .anonymous) }
+    _ = try state.find(RangeRequest("\0", "\0"), by: .root)
     _ = try state.readOnlyTxn(TxnRequest([.range("a1")]), by: state.caller("bob"))
     #expect(throws: EtcdError.permissionDenied) {
       try state.readOnlyTxn(TxnRequest([], else: [.range("b1")]), by: state.caller("bob"))
@@ -175,11 +175,11 @@ import Testing
     let alice = state.caller("alice")
     guard case .user(_, let revision) = alice else { fatalError("not a user") }
     #expect(throws: EtcdError.authOldRevision) {
-      try state.range(RangeRequest("a1"), by: .user(name: "alice", authRevision: revision + 1))
+      try state.find(RangeRequest("a1"), by: .user(name: "alice", authRevision: revision + 1))
     }
     try state.perform(.roleAdd(.with { $0.name = "other" }))
     #expect(throws: EtcdError.authOldRevision) { try state.apply(.put(PutRequest("a1")), by: alice).reply.get() }
-    #expect(throws: EtcdError.authOldRevision) { try state.range(RangeRequest("a1"), by: alice) }
+    #expect(throws: EtcdError.authOldRevision) { try state.find(RangeRequest("a1"), by: alice) }
     try state.perform(.put(PutRequest("a1")))
   }
 

@@ -31,6 +31,20 @@ import Testing
     #expect(response.texts.map { String($0.prefix(1)) }.joined() == keys)
   }
 
+  @Test(
+    "Keys that are encoded straight from the store have the bytes of their response", arguments: [0, 2], [false, true])
+  func encoding(limit: Int64, keysOnly: Bool) throws {
+    var state = try sampleState()
+    _ = state.apply(.leaseGrant(.with { ($0.id, $0.ttl) = (-7, 60) }), by: .root)
+    _ = state.apply(.put(.with { ($0.key, $0.lease) = ("0".data, -7) }), by: .root)
+    for size in [127, 128, 20_000] { try state.put("e\(size)", String(repeating: "v", count: size)) }
+    for var request in [RangeRequest("\0", "\0"), RangeRequest("missing")] {
+      (request.limit, request.keysOnly) = (limit, keysOnly)
+      let found = try state.find(request, by: .root)
+      #expect(found.encodedResponse == (try found.response.serializedBytes()))
+    }
+  }
+
   @Test("Filters don't change the count; the limit applies after them and sets `more`")
   func filters() throws {
     let state = try sampleState()

@@ -25,6 +25,45 @@ import Testing
     #expect(batch.events.map(\.record.valueText) == ["5"])
   }
 
+  @Test(
+    "Only a watch that asks for it, and is behind, gets several small revisions in one message",
+    arguments: [
+      (true, 3, 1, [1, 1, 1]), (true, 5, 1, [5]), (false, 5, 1, [1, 1, 1, 1, 1]), (true, 5, 12_000, [2, 1, 1, 1]),
+    ])
+  func joining(joins: Bool, count: Int, size: Int, expected: [Int]) {
+    var store = Store()
+    var table = WatchTable()
+    var interest = WatchTable.Interest(range: .all)
+    interest.joinsRevisions = joins
+    let id = table.open(interest, at: store.revision)
+    for _ in 0..<count {
+      store.put("a", String(repeating: "v", count: size))
+      _ = table.publish(store.commit(), at: store.revision)
+    }
+    var counts: [Int] = []
+    var revisions: [UInt8] = []
+    while case .events(let batch, let revision)? = table.take(id, from: store) {
+      #expect(revision == batch.events.last?.record.modRevision)
+      counts.append(batch.events.count)
+      revisions += batch.encoded { $0.map { UInt8($0.record.modRevision) } }
+    }
+    #expect(counts == expected)
+    #expect(revisions == (0..<count).map { UInt8($0 + 2) })
+    #expect(table.isCurrent(id, at: store.revision))
+  }
+
+  @Test func `The ID of a closed watch never names the watch that takes its place`() {
+    var table = WatchTable()
+    let closed = table.open(WatchTable.Interest(range: .all), at: 1)
+    table.close(closed)
+    let open = table.open(WatchTable.Interest(range: .all), at: 1)
+    table.close(closed)
+    table.requestProgress(closed)
+    #expect(table.count == 1)
+    #expect(table.isCurrent(open, at: 1) && !table.isReady(open, at: 1))
+    #expect(table.open(WatchTable.Interest(range: .all), at: 1) != open)
+  }
+
   @Test func `A watch gets no progress before its start`() throws {
     var store = Store()
     var table = WatchTable()

@@ -91,7 +91,9 @@ import Testing
   func release() throws {
     let log = try create()
     for index in 1...5 { try log.append([entry(UInt64(index), size: 20_000)], nextIndex: UInt64(index)) }
-    try log.release(upTo: 3)
+    // An earlier removal may have failed.
+    _ = log.release(upTo: 2)
+    try log.release(upTo: 3)?.remove()
     log.close()
     #expect(disk.paths.first == "/d/wal/0000000000000002-0000000000000003.wal")
     #expect(try open(from: 3).entries == (3...5).map { Array(entry($0, size: 20_000).payload) })

@@ -65,7 +65,7 @@ import Testing
       #expect(test.codec.streams.count <= (role == .server ? 20 : 200))
       #expect(test.codec.streams.values.allSatisfy { $0.deframer.held <= 20_005 })
       #expect(test.codec.heldBytes == test.codec.streams.values.reduce(0) { $0 + $1.held })
-      #expect(test.codec.backlogBytes == test.codec.streams.values.reduce(0) { $0 + $1.backlog.readableBytes })
+      #expect(test.codec.backlogBytes == test.codec.streams.values.reduce(0) { $0 + $1.backlog.count })
       if test.hasEnded { break }
     }
     #expect(held <= 16_393 + 4096 + 16_384)

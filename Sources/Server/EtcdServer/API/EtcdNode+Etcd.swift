@@ -27,7 +27,8 @@ extension EtcdNode: Etcd {
   }
 
   public func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
-    try await answer { put(request, by: .root, then: $0) }
+    if replicator == nil, !Task.isCancelled { return try putInMemory(request) }
+    return try await answer { put(request, by: .root, then: $0) }
   }
 
   public func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
@@ -53,7 +54,7 @@ extension EtcdNode: Etcd {
 
 extension ResponseStream<SnapshotResponse> {
   public init(_ sender: SnapshotSender) {
-    self.init(next: { () throws(EtcdError) in try sender.next() }, cancel: { sender.cancel() })
+    self.init(next: { () throws(EtcdError) in sender.next() }, cancel: { sender.cancel() })
   }
 }
 

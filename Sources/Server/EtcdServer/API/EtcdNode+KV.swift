@@ -3,10 +3,15 @@ import EtcdState
 
 extension EtcdNode {
   public func range(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<RangeResponse>) {
+    find(request, by: caller) { then($0.map { $0.response }) }
+  }
+
+  /// A range read whose keys aren't copied into a response yet.
+  public func find(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<FoundKeys>) {
     do throws(EtcdError) { try request.validate() } catch { return then(.failure(error)) }
     metrics.countRange()
-    let then: Completion<RangeResponse> = { [self, begun = now] result in
-      let (took, count) = (now - begun, try? result.get().kvs.count)
+    let then: Completion<FoundKeys> = { [self, begun = now] result in
+      let (took, count) = (now - begun, try? result.get().keyCount)
       (count == nil ? metrics.failedRangeTime : metrics.rangeTime).observe(took)
       if took > configuration.warningApplyDuration {
         stateMachine.reportSlow(
@@ -16,21 +21,31 @@ extension EtcdNode {
     }
     whenCurrent(isStaleFine: request.serializable, or: then) { [self] in
       if request.isShort {
-        answer(then) { () throws(EtcdError) in try stateMachine.range(request, by: caller) }
+        answer(then) { () throws(EtcdError) in try stateMachine.find(request, by: caller) }
       } else {
-        answerInBackground(then) { state throws(EtcdError) in try state.range(request, by: caller) }
+        answerInBackground(then) { state throws(EtcdError) in try state.find(request, by: caller) }
       }
     }
   }
 
   public func put(_ request: PutRequest, by caller: Caller, then: @escaping Completion<PutResponse>) {
-    do throws(EtcdError) {
-      try request.validate()
-      try checkSize(request.key.count + request.value.count)
-    } catch {
-      return then(.failure(error))
-    }
+    do throws(EtcdError) { try check(request) } catch { return then(.failure(error)) }
     propose(.put(request), by: caller, then: then) { if case .put(let response) = $0 { response } else { nil } }
+  }
+
+  /// The same without a completion, for scripts that fill a node in memory.
+  func putInMemory(_ request: PutRequest) throws(EtcdError) -> PutResponse {
+    try check(request)
+    guard case .put(var response) = try carryOutInMemory(.put(request), by: .root).get() else {
+      preconditionFailure("a put answers a put")
+    }
+    fill(&response.header)
+    return response
+  }
+
+  private func check(_ request: PutRequest) throws(EtcdError) {
+    try request.validate()
+    try checkSize(request.key.count + request.value.count)
   }
 
   public func deleteRange(

@@ -146,7 +146,7 @@ extension EtcdNode {
     if target != MinorVersion(major: current.major, minor: current.minor - 1) { throw .invalidDowngradeTargetVersion }
   }
 
-  /// Writes the current state to a temporary file, from which it is then sent.
+  /// Begins to send the state as it is now.
   public func openSnapshot(by caller: Caller, then: @escaping Completion<SnapshotSender>) {
     let checkpoint: Checkpoint
     do throws(EtcdError) {
@@ -155,17 +155,13 @@ extension EtcdNode {
       return then(.failure(error))
     }
     runtime.run(on: .reads) { [self] in
-      then(
-        Result { () throws(EtcdError) in
-          let file = try replicator?.temporaryFile() ?? MemoryFile("the snapshot")
-          return try SnapshotSender(checkpoint, through: file, time: metrics.snapshotTime, logger: logger)
-        })
+      then(.success(SnapshotSender(checkpoint, time: metrics.snapshotTime, logger: logger)))
     }
   }
 
   /// Reads the next part of a snapshot on another thread; nil after the last.
-  public func readNext(of sender: SnapshotSender, then: @escaping Completion<SnapshotResponse?>) {
-    runtime.run(on: .reads) { then(Result { () throws(EtcdError) in try sender.next() }) }
+  public func readNext(of sender: SnapshotSender, then: @escaping @Sendable (SnapshotResponse?) -> Void) {
+    runtime.run(on: .reads) { then(sender.next()) }
   }
 }
 

@@ -14,12 +14,17 @@ extension EtcdNode {
 
   /// Opens a watch. Its first response has `created` set.
   ///
-  /// - Parameter id: the watch ID in its responses.
-  public func openWatch(_ request: WatchCreateRequest, id: Int64, by caller: Caller) throws(EtcdError) -> NodeWatch {
+  /// - Parameters:
+  ///   - id: the watch ID in its responses.
+  ///   - joinsRevisions: sends fewer responses to a reader that doesn't keep up.
+  public func openWatch(
+    _ request: WatchCreateRequest, id: Int64, by caller: Caller, joinsRevisions: Bool = false
+  ) throws(EtcdError) -> NodeWatch {
     try checkWatch(request, by: caller)
-    let interest = WatchTable.Interest(
+    var interest = WatchTable.Interest(
       range: request.range, startRevision: request.startRevision, wantsPuts: !request.filters.contains(.noput),
       wantsDeletes: !request.filters.contains(.nodelete), wantsPrevious: request.prevKv)
+    interest.joinsRevisions = joinsRevisions
     let (entry, revision) = try stateMachine.openWatch(interest)
 
     var created = WatchResponse()

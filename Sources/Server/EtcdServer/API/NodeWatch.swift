@@ -54,11 +54,7 @@ public final class NodeWatch: Sendable {
         response.events = events.map(Event.init)
         return serialized(response)
       }
-      MessageEncoder.withBytes(
-        of: { encoder in
-          encoder.append(head)
-          encoder.append(encoded: events ?? [])
-        }, body)
+      head.withEncodedBytes(followedBy: events ?? [], body)
     }
   }
 

@@ -1,7 +1,5 @@
 import Essentials
-import BoltFile
 import Crypto
-import DiskIO
 import EtcdAPI
 import Logging
 import Metrics
@@ -9,10 +7,10 @@ import Synchronization
 
 /// Sends a state like etcd's snapshot: the backend file in chunks, then its SHA-256.
 ///
-///     [32 KiB][32 KiB]…[rest][SHA-256]        each with the bytes of the file that are still to come
+///     [256 KiB][256 KiB]…[rest][SHA-256]      each with the bytes of the file that are still to come
 public final class SnapshotSender: Sendable {
-  /// etcd's chunk size.
-  static let chunkSize = 32 << 10
+  /// Eight of etcd's chunks, since both sides pay for each. gRPC clients take messages of 4 MiB at least.
+  static let chunkSize = 256 << 10
 
   private struct Progress {
     var offset = 0
@@ -20,22 +18,17 @@ public final class SnapshotSender: Sendable {
     var isDone = false
   }
 
-  private let file: any DiskFile
-  private let size: Int
+  private let file: StreamedCheckpoint
+  private var size: Int { file.size }
   private let progress = Mutex(Progress())
   private let begun = ContinuousClock.now
   private let time: Histogram
   private let logger: Logger
 
-  /// Writes the file on the calling thread.
+  /// Measures the file on the calling thread.
   /// - Parameter time: receives the time until everything was sent.
-  init(_ checkpoint: Checkpoint, through file: any DiskFile, time: Histogram, logger: Logger) throws(EtcdError) {
-    do throws(BoltError) {
-      size = try checkpoint.write(to: file)
-    } catch {
-      throw EtcdError("cannot write the snapshot", error)
-    }
-    self.file = file
+  init(_ checkpoint: Checkpoint, time: Histogram, logger: Logger) {
+    file = StreamedCheckpoint(checkpoint)
     self.time = time
     self.logger = logger
     logger.info("sending database snapshot to client", metadata: ["total-bytes": .stringConvertible(size)])
@@ -45,8 +38,8 @@ public final class SnapshotSender: Sendable {
   public func cancel() { progress.withLock { $0.isDone = true } }
 
   /// The next response, nil after the last.
-  public func next() throws(EtcdError) -> SnapshotResponse? {
-    try progress.withLock { progress throws(EtcdError) in
+  public func next() -> SnapshotResponse? {
+    progress.withLock { progress in
       if progress.isDone { return nil }
       var response = SnapshotResponse()
       if progress.offset == size {
@@ -59,13 +52,9 @@ public final class SnapshotSender: Sendable {
         response.blob = Data(progress.hash.finalize())
         return response
       }
-      let chunk: [UInt8]
-      do throws(DiskError) {
-        chunk = try file.read(min(Self.chunkSize, size - progress.offset), at: progress.offset)
-      } catch { throw EtcdError("cannot read the snapshot back", error) }
-      progress.hash.update(data: chunk)
-      progress.offset += chunk.count
-      response.blob = Data(chunk)
+      response.blob = file.read(Self.chunkSize) { Data($0) }
+      progress.hash.update(data: response.blob)
+      progress.offset += response.blob.count
       response.remainingBytes = UInt64(size - progress.offset)
       return response
     }

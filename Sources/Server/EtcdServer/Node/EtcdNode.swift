@@ -82,20 +82,18 @@ public final class EtcdNode: Sendable {
   func propose(
     _ command: LogCommand, by caller: Caller, leadingIn term: UInt64? = nil, then: @escaping Completion<ApplyResult>
   ) {
-    let proposal = Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then)
-    if let replicator { return replicator.submit(proposal) }
-    var gate = stateMachine.proposalGate
-    switch gate.decide(command, by: caller) {
-    case .admit: then(applyInMemory(proposal))
-    case .refuse(let error): then(.failure(error))
-    case .raiseAlarm:
-      let alarm = proposal.raisingAlarm(in: stateMachine)
-      alarm.completion(applyInMemory(alarm))
-    }
+    guard let replicator else { return then(carryOutInMemory(command, by: caller)) }
+    replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
   }
 
-  private func applyInMemory(_ proposal: Proposal) -> Result<ApplyResult, EtcdError> {
-    applyInMemory([AppliedEntry(command: proposal.command, caller: proposal.caller)])[0]
+  func carryOutInMemory(_ command: LogCommand, by caller: Caller) -> Result<ApplyResult, EtcdError> {
+    switch stateMachine.decide(command, by: caller) {
+    case .admit: applyInMemory([AppliedEntry(command: command, caller: caller)])[0]
+    case .refuse(let error): .failure(error)
+    case .raiseAlarm:
+      applyInMemory([AppliedEntry(command: stateMachine.quotaAlarm(), caller: .root)])[0]
+        .flatMap { _ in .failure(.noSpace(stateMachine.quota)) }
+    }
   }
 
   /// Applies commands on a node that has no log.

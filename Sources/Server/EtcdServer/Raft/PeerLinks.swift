@@ -1,3 +1,4 @@
+import DiskIO
 import EtcdAPI
 import EtcdState
 
@@ -38,6 +39,10 @@ public struct SnapshotMessage: Sendable {
   public var checkpoint: Checkpoint
   /// Whether the sender also has keys in etcd's v2 store, which the checkpoint lacks.
   var hasV2Keys = false
+  /// True if it came in a file that is as this member would write it. etcd's files are not.
+  public internal(set) var isFileExact = false
+  /// That file, if it is in the node's folder and durable. It saves writing the checkpoint again.
+  public var syncedFile: TemporaryFile?
 
   public init(message: RaftMessage, checkpoint: Checkpoint) {
     self.message = message

@@ -31,10 +31,8 @@ final class Proposal: Identifiable, Sendable {
   /// after the alarm has been raised.
   func raisingAlarm(in stateMachine: StateMachine) -> Proposal {
     let quota = stateMachine.quota
-    stateMachine.logger.warning(
-      "message exceeded backend quota; raising alarm", metadata: ["quota-size-bytes": "\(quota.limit ?? 0)"])
     // The ID is free, because this command is never proposed.
-    return Proposal(id: id, command: .alarm(AlarmRequest(raisingNoSpaceOf: stateMachine.memberID)), caller: .root) {
+    return Proposal(id: id, command: stateMachine.quotaAlarm(), caller: .root) {
       [completion] in completion($0.flatMap { _ in .failure(.noSpace(quota)) })
     }
   }

@@ -102,7 +102,7 @@ extension Replicator.Deciding {
     guard needsSync else { return }
     let (begun, bytesBefore) = (stateMachine.now, storage.logByteCount)
     try storage.append(entries, hardState: unwritten)
-    unwritten = nil
+    (unwritten, isIdle) = (nil, false)
     let took = stateMachine.now - begun
     metrics.logSync.observe(took)
     metrics.logBytes.add(storage.logByteCount - bytesBefore)
@@ -111,6 +111,18 @@ extension Replicator.Deciding {
       logger.warning(
         "slow fdatasync",
         metadata: ["took": .stringConvertible(took), "expected-duration": .stringConvertible(usual)])
+    }
+  }
+
+  /// Advances the clock. If no write has come to carry the commit index, it is written alone: after a crash,
+  /// `--force-new-cluster` keeps only the entries that the log knows to be committed.
+  mutating func tick() {
+    do throws(EtcdError) {
+      if isIdle { try writeCommitIndex() }
+      isIdle = true
+      replica.tick()
+    } catch {
+      halt(error)
     }
   }
 
@@ -136,7 +148,7 @@ extension Replicator.Deciding {
       "applying snapshot", metadata: ["incoming-leader-snapshot-index": "\(metadata.index)"])
     metrics.snapshotsBeingApplied.set(1)
     defer { metrics.snapshotsBeingApplied.set(0) }
-    try storage.install(checkpoint)
+    try storage.install(checkpoint, from: message.syncedFile)
     stateMachine.install(checkpoint)
     notify(.installedSnapshot)
     links?.setMembers(stateMachine.knownMembers)

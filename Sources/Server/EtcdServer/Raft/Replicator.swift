@@ -1,4 +1,3 @@
-import DiskIO
 import EtcdAPI
 import EtcdState
 import Raft
@@ -79,6 +78,8 @@ final class Replicator: Sendable {
     var received: [SnapshotMessage] = []
     /// A commit index that can wait for the next write.
     var unwritten: RaftHardState?
+    /// True if nothing was written since the last tick.
+    var isIdle = false
     /// The reason why the replicator has stopped: the disk failed, or the log has an entry that can't be applied.
     var failure: EtcdError?
     /// Whether the node has started. Until then, a failure is thrown to its starter.
@@ -104,7 +105,6 @@ final class Replicator: Sendable {
   /// The time since the deciding thread last finished a batch. Each tick of the clock starts one.
   var silence: Duration { runtime.now - published.withLock { $0.time } }
   var lastCheckpoint: LastCheckpoint { storage.lastCheckpoint }
-  func temporaryFile() throws(EtcdError) -> any DiskFile { try storage.temporaryFile() }
   func write(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void) {
     storage.write(checkpoint, then: then)
   }
@@ -220,7 +220,7 @@ final class Replicator: Sendable {
       if !proposals.isEmpty { deciding.replica.propose(entries, for: proposals) }
     }
     if !batch.readers.isEmpty { deciding.replica.read(batch.readers) }
-    if batch.isTick { deciding.replica.tick() }
+    if batch.isTick { deciding.tick() }
   }
 
   /// Selects the proposals that may go into the log. The first one that the quota refuses is answered after the alarm

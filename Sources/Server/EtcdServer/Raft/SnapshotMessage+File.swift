@@ -12,20 +12,12 @@ extension SnapshotMessage {
     return head
   }
 
-  /// Writes the backend file.
-  /// - Parameter file: empty.
-  /// - Returns: its size.
-  public func write(to file: any DiskFile) throws(EtcdError) -> Int {
-    do throws(BoltError) { return try checkpoint.write(to: file) } catch {
-      throw EtcdError("cannot write the snapshot", error)
-    }
-  }
-
   /// Reads a snapshot from another member, which runs etch or etcd.
   public init(_ head: RaftMessage, _ file: any DiskFile) throws(EtcdError) {
     var message = head
     message.snapshot.data.removeAll()
-    var checkpoint = try Checkpoint(file)
+    let stored = try Checkpoint(file)
+    var checkpoint = stored
     // etcd's file names the last entry that changed the file.
     let metadata = head.snapshot.metadata
     checkpoint.position = LogPosition(index: metadata.index, term: metadata.term)
@@ -38,5 +30,8 @@ extension SnapshotMessage {
     }
     self.init(message: message, checkpoint: checkpoint)
     hasV2Keys = store?.hasClientContent ?? false
+    isFileExact =
+      stored.position == checkpoint.position && stored.state.membership == checkpoint.state.membership
+      && (try? BoltReader(file).hasChecksums) == true
   }
 }

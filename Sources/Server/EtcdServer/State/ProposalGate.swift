@@ -17,12 +17,12 @@ struct ProposalGate {
   private let permissions: ClusterState?
 
   /// - Parameter size: the bytes of the database before the batch.
-  init(_ quota: Quota, size: Int64, _ state: ClusterState) {
+  init(_ quota: Quota, size: Int64, _ state: borrowing ClusterState) {
     self.quota = quota
     self.size = size
     isRaised = state.alarms.contains(.nospace)
     // Members of etcd up to 3.5 check no permissions after an alarm, and would carry out what this one refuses.
-    permissions = state.access.isEnabled && !state.alarms.alarms.isEmpty ? state : nil
+    permissions = state.access.isEnabled && !state.alarms.alarms.isEmpty ? copy state : nil
   }
 
   mutating func decide(_ command: LogCommand, by caller: Caller) -> Decision {

@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdState
+import Logging
 
 /// Limits the size of the database by etcd's rule (server/etcdserver/quota.go).
 ///
@@ -68,5 +69,14 @@ extension EtcdError {
     .noSpace.explained(
       cause: "the database is limited to \(quota.limit ?? 0) bytes (--quota-backend-bytes)",
       remedy: Remedy.noSpace)
+  }
+}
+
+extension StateMachine {
+  /// The command to carry out in place of one that the quota refuses.
+  func quotaAlarm() -> LogCommand {
+    logger.warning(
+      "message exceeded backend quota; raising alarm", metadata: ["quota-size-bytes": "\(quota.limit ?? 0)"])
+    return .alarm(AlarmRequest(raisingNoSpaceOf: memberID))
   }
 }

@@ -44,8 +44,8 @@ extension StateMachine.Core {
     configure(configuration)
     expiry = ExpiryQueue()
     renewLeases(now: now, extension: configuration.electionTimeout)
-    defer { wakers = [:] }
-    return Array(wakers.values)
+    defer { wakers = WatchSlots() }
+    return wakers.all.map(\.value)
   }
 
   /// Applies the command of the entry at `position`, and updates watches, leases and tokens.
@@ -55,7 +55,7 @@ extension StateMachine.Core {
     let outcome = state.apply(command, by: caller)
     if !outcome.changes.isEmpty {
       for id in watches.publish(outcome.changes, at: state.store.revision) {
-        if let wake = wakers.removeValue(forKey: id) { awoken.append(wake) }
+        if let wake = wakers[id].take() { awoken.append(wake) }
       }
     }
     switch outcome.reply {

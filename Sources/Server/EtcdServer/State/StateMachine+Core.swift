@@ -16,7 +16,7 @@ extension StateMachine {
     /// Whether this member leads and is the only voter. Its state then has everything that was ever acknowledged.
     var commitsAlone = false
     /// Wake the watches that wait for something to read.
-    var wakers: [WatchTable.ID: Waker] = [:]
+    var wakers = WatchSlots<Waker>()
     /// The next time at which to look for expired leases, if one is scheduled.
     var scheduledExpiry: Duration?
     /// True once no member can be running etcd 3.4, even if the cluster has no version yet.

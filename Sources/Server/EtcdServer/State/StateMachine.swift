@@ -54,8 +54,8 @@ final class StateMachine: Sendable {
   func close() {
     let wakers = core.withLock { core in
       core.isClosed = true
-      defer { core.wakers = [:] }
-      return core.wakers.values + core.takeAwaitingRevocation()
+      defer { core.wakers = WatchSlots() }
+      return core.wakers.all.map(\.value) + core.takeAwaitingRevocation()
     }
     for wake in wakers { wake() }
   }
@@ -66,6 +66,14 @@ final class StateMachine: Sendable {
 extension StateMachine {
   /// Decides which commands of the next batch go into the log.
   var proposalGate: ProposalGate { core.withLock { ProposalGate(quota, size: $0.databaseSize, $0.state) } }
+
+  /// The same for a command that comes alone.
+  func decide(_ command: LogCommand, by caller: Caller) -> ProposalGate.Decision {
+    core.withLock { core in
+      var gate = ProposalGate(quota, size: core.databaseSize, core.state)
+      return gate.decide(command, by: caller)
+    }
+  }
 
   /// Applies committed entries, and wakes the watches that they concern.
   ///
@@ -139,8 +147,8 @@ extension StateMachine {
 
 extension StateMachine {
   /// Only for a single key, or the first few of a range.
-  func range(_ request: RangeRequest, by caller: Caller) throws(EtcdError) -> RangeResponse {
-    try read { core throws(EtcdError) in try core.state.range(request, by: caller) }
+  func find(_ request: RangeRequest, by caller: Caller) throws(EtcdError) -> FoundKeys {
+    try read { core throws(EtcdError) in try core.state.find(request, by: caller) }
   }
 
   func authStatus(by caller: Caller) throws(EtcdError) -> AuthStatusResponse {
@@ -268,14 +276,14 @@ extension StateMachine {
   func requestProgress(ofWatch id: WatchTable.ID) {
     core.withLock { core in
       core.watches.requestProgress(id)
-      return core.wakers.removeValue(forKey: id)
+      return core.wakers[id].take()
     }?()
   }
 
   func closeWatch(_ id: WatchTable.ID) {
     core.withLock { core in
       core.watches.close(id)
-      return core.wakers.removeValue(forKey: id)
+      return core.wakers[id].take()
     }?()
   }
 

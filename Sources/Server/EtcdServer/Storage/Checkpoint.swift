@@ -61,59 +61,79 @@ public struct Checkpoint: Sendable {
   /// - Returns: the file's size.
   func write(to file: any DiskFile) throws(BoltError) -> Int {
     var writer = BoltWriter(file)
-    for bucket in Bucket.allCases {
-      try writer.beginBucket(bucket.rawValue)
-      switch bucket {
-      case .auth:
-        if state.access.isEnabled { try writer.add(Array(AuthKey.enabled.utf8), [1]) }
-        try writer.add(Array(AuthKey.revision.utf8), bigEndian(state.access.revision))
-      case .authRoles: for role in state.access.roles { try writer.add(Array(role.name), serialized(role)) }
-      case .authUsers: for user in state.access.users { try writer.add(Array(user.name), serialized(user)) }
-      case .alarm:
-        for alarm in alarmKeys { try writer.add(alarm, []) }
-      case .cluster:
-        let version = state.membership.clusterVersion
-        if !version.isEmpty { try writer.add(Array(Self.clusterVersionKey.utf8), Array(version.utf8)) }
-      case .key: try writeRecords(to: &writer)
-      case .lease: try writeLeases(to: &writer)
-      case .members:
-        for (key, member) in sortedByKey(state.membership.members, { StoredMember.key(of: $0.id) }) {
-          try writer.add(Array(key.utf8), Array(StoredMember(member).json))
-        }
-      case .removedMembers:
-        for (key, _) in sortedByKey(state.membership.removed, { StoredMember.key(of: $0) }) {
-          try writer.add(Array(key.utf8), Array("removed".utf8))
-        }
-      case .meta:
-        for (key, value) in sortedByKey(meta, { $0.key }) { try writer.add(Array(key.utf8), value.value) }
-      }
-    }
+    var pairs = Pairs(of: self)
+    while !pairs.isAtEnd { try writer.encode { pairs.addSome(to: &$0) } }
     return try writer.finish()
   }
 
-  private func writeRecords(to writer: inout BoltWriter) throws(BoltError) {
-    var key: [UInt8] = []
-    var value: [UInt8] = []
-    var failure: BoltError?
-    state.store.forEachRecord { record in
-      key.removeAll(keepingCapacity: true)
-      value.removeAll(keepingCapacity: true)
-      record.encodeRevision(into: &key)
-      record.encodeKeyValue(into: &value)
-      do throws(BoltError) { try writer.add(key, value) } catch { failure = error }
-      return failure == nil
+  /// The buckets of a checkpoint and their pairs, a few pages at a time.
+  struct Pairs: Sendable {
+    private static let portionSize = 32 << 10
+
+    private let checkpoint: Checkpoint
+    private var buckets = Bucket.allCases[...]
+    /// Nil unless the bucket of keys is unfinished.
+    private var nextRecord: Revision?
+
+    init(of checkpoint: Checkpoint) { self.checkpoint = checkpoint }
+
+    var isAtEnd: Bool { buckets.isEmpty && nextRecord == nil }
+
+    mutating func addSome(to encoder: inout BoltEncoder) {
+      guard let first = nextRecord.take() else {
+        let bucket = buckets.removeFirst()
+        encoder.beginBucket(bucket.rawValue)
+        if bucket == .key { nextRecord = Revision(main: 0, sub: 0) } else { checkpoint.add(bucket, to: &encoder) }
+        return
+      }
+      var (size, next) = (0, Revision?.none)
+      checkpoint.state.store.forEachRecord(from: first) { record in
+        if size >= Self.portionSize {
+          next = record.revision
+          return false
+        }
+        let valueCount = record.keyValueByteCount
+        record.withEncodedRevision { encoder.add($0, valueCount: valueCount) { record.encodeKeyValue(into: $0) } }
+        size += valueCount
+        return true
+      }
+      nextRecord = next
     }
-    if let failure { throw failure }
   }
 
-  private func writeLeases(to writer: inout BoltWriter) throws(BoltError) {
+  private func add(_ bucket: Bucket, to encoder: inout BoltEncoder) {
+    switch bucket {
+    case .auth:
+      if state.access.isEnabled { encoder.add(Array(AuthKey.enabled.utf8), [1]) }
+      encoder.add(Array(AuthKey.revision.utf8), bigEndian(state.access.revision))
+    case .authRoles: for role in state.access.roles { encoder.add(Array(role.name), serialized(role)) }
+    case .authUsers: for user in state.access.users { encoder.add(Array(user.name), serialized(user)) }
+    case .alarm: for alarm in alarmKeys { encoder.add(alarm, []) }
+    case .cluster:
+      let version = state.membership.clusterVersion
+      if !version.isEmpty { encoder.add(Array(Self.clusterVersionKey.utf8), Array(version.utf8)) }
+    case .key: preconditionFailure("records are added in portions")
+    case .lease: addLeases(to: &encoder)
+    case .members:
+      for (key, member) in sortedByKey(state.membership.members, { StoredMember.key(of: $0.id) }) {
+        encoder.add(Array(key.utf8), Array(StoredMember(member).json))
+      }
+    case .removedMembers:
+      for (key, _) in sortedByKey(state.membership.removed, { StoredMember.key(of: $0) }) {
+        encoder.add(Array(key.utf8), Array("removed".utf8))
+      }
+    case .meta: for (key, value) in sortedByKey(meta, { $0.key }) { encoder.add(Array(key.utf8), value.value) }
+    }
+  }
+
+  private func addLeases(to encoder: inout BoltEncoder) {
     for id in state.leases.ids.sorted(by: { UInt64(bitPattern: $0) < UInt64(bitPattern: $1) }) {
       guard let grant = state.leases[id] else { continue }
       var lease = StoredLease()
       lease.id = id
       lease.ttl = grant.timeToLive
       lease.remainingTtl = grant.remaining
-      try writer.add(bigEndian(UInt64(bitPattern: id)), serialized(lease))
+      encoder.add(bigEndian(UInt64(bitPattern: id)), serialized(lease))
     }
   }
 

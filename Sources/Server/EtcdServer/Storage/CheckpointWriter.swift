@@ -108,6 +108,8 @@ final class CheckpointWriter: Sendable {
   /// Returns the checkpoint that `db` holds if the log needs a record of it. There must be no second record for the
   /// same entry: after a snapshot from the leader, a restart would ignore the entries between the two.
   func takeWritten() -> SnapshotMarker? {
+    // The lock of `placed` is held while the disk frees the last checkpoint, for which no write should wait.
+    if jobs.withLock({ $0.written == nil }) { return nil }
     let placed = placedIndex
     return jobs.withLock { jobs in
       defer { jobs.written = nil }
@@ -126,8 +128,10 @@ final class CheckpointWriter: Sendable {
   }
 
   /// Writes a checkpoint, and renames it to `db` unless that is newer. May be called on any thread.
+  /// - Parameter ready: a synced file with this checkpoint, to take in place of writing one.
   func write(
-    _ checkpoint: Checkpoint, through name: String, beforePlacing: () throws(EtcdError) -> Void = {}
+    _ checkpoint: Checkpoint, through name: String, from ready: TemporaryFile? = nil,
+    beforePlacing: () throws(EtcdError) -> Void = {}
   ) throws(EtcdError) -> Written {
     let path = FolderStorage.checkpointPath(folder)
     let message = "cannot write the checkpoint \(path)"
@@ -135,9 +139,15 @@ final class CheckpointWriter: Sendable {
     let marker = SnapshotMarker(position: checkpoint.position, membership: checkpoint.state.membership)
     let begun = runtime.now
     do {
-      let file = try disk.open(temporary, .create)
-      defer { file.close() }
-      let size = try checkpoint.write(to: file)
+      let size: Int
+      // The first write after a start removes all temporary files.
+      if let file = ready?.file, (try? disk.rename(file.path, to: temporary)) != nil {
+        size = try file.size()
+      } else {
+        let file = try disk.open(temporary, .create)
+        defer { file.close() }
+        size = try checkpoint.write(to: file)
+      }
       let fileTime = runtime.now - begun
       try beforePlacing()
       let isNewest = try placed.withLock { placed in

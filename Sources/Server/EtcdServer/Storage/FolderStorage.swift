@@ -3,7 +3,6 @@ import DiskIO
 import EtcdAPI
 import EtcdState
 import Logging
-import Synchronization
 import Varints
 import WAL
 
@@ -48,7 +47,6 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var lacksCheckpoint: Bool
 
   private let runtime: any NodeRuntime
-  private let temporaryNumber = Atomic<Int>(0)
 
   init(
     folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, log: Log,
@@ -145,7 +143,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   public func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {
     guard case .open = log else { return }
-    recordCheckpoint()
+    if let released = recordCheckpoint() { runtime.run(on: .checkpoint) { try? released.remove() } }
     guard !checkpoints.isWriting else { return }
     let isDue =
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
@@ -167,13 +165,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   //
   //     …entries 48 49 50 | snapshot 900 | <- db takes its place -> | commit 900 | entries 901 …
   //                         ignored while db is older                 impossible while db is older
-  public func install(_ checkpoint: Checkpoint) throws(EtcdError) {
-    do { try place(checkpoint) } catch { throw error.endingTheNode }
+  public func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError) {
+    do { try place(checkpoint, from: file) } catch { throw error.endingTheNode }
   }
 
-  private func place(_ checkpoint: Checkpoint) throws(EtcdError) {
+  private func place(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError) {
     let position = checkpoint.position
-    let written = try checkpoints.write(checkpoint, through: "db.received.tmp") { () throws(EtcdError) in
+    let written = try checkpoints.write(checkpoint, through: "db.received.tmp", from: file) { () throws(EtcdError) in
       let marker = SnapshotMarker(position: position, membership: checkpoint.state.membership)
       try append([LogRecord(.snapshot, serialized(marker.logRecord))], nextIndex: position.index + 1)
     }
@@ -186,19 +184,21 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     do { try removeMarkers(except: written.marker) } catch { /* Files too many do no harm. */  }
   }
 
-  /// Writes the log's record of a new checkpoint, and removes log segments and markers that are no longer needed.
-  private func recordCheckpoint() {
-    guard let marker = checkpoints.takeWritten() else { return }
+  /// Writes the log's record of a new checkpoint, and removes the markers of older ones.
+  /// - Returns: the log's segments that are no longer needed. Surplus files do no harm.
+  private func recordCheckpoint() -> ReleasedSegments? {
+    guard let marker = checkpoints.takeWritten() else { return nil }
     do {
       // etcd ignores a snapshot that the log doesn't mark as committed.
       hardState.commit = max(hardState.commit, marker.position.index)
       try append(
         [LogRecord(.state, serialized(hardState)), LogRecord(.snapshot, serialized(marker.logRecord))],
         nextIndex: nextIndex)
-      try writer().release(upTo: marker.position.index)
-      try removeMarkers(except: marker)
+      try? removeMarkers(except: marker)
+      return try writer().release(upTo: marker.position.index)
     } catch {
-      // The next append reports the error. Surplus files do no harm.
+      // The next append reports the error.
+      return nil
     }
   }
 
@@ -209,13 +209,6 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     }
   }
 
-  public func temporaryFile() throws(EtcdError) -> any DiskFile {
-    let number = temporaryNumber.wrappingAdd(1, ordering: .relaxed).newValue
-    do throws(DiskError) {
-      return try disk.unnamedFile(at: "\(Self.snapshotFolder(folder))/send-\(number).tmp")
-    } catch { throw EtcdError("cannot make a temporary file", error) }
-  }
-
   public func close(with checkpoint: Checkpoint?, then: @escaping @Sendable () -> Void) {
     // Runs after a checkpoint that is being written. The deciding thread no longer uses the storage.
     runtime.run(on: .checkpoint) { [self] in
@@ -223,7 +216,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       case .recovered(let recovered): recovered.close()
       case .open(let writer):
         if let checkpoint, checkpoints.placedIndex < lastChangeIndex { checkpoints.write(checkpoint) }
-        recordCheckpoint()
+        try? recordCheckpoint()?.remove()
         writer.close()
       }
       lock?.close()

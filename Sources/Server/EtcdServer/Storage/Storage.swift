@@ -34,16 +34,14 @@ public protocol Storage: AnyObject, Sendable {
 
   /// Replaces the last checkpoint by a received one, and restarts the log after it. It is durable when the call
   /// returns.
-  func install(_ checkpoint: Checkpoint) throws(EtcdError)
+  /// - Parameter file: has this checkpoint, and is synced; nil if it must be written.
+  func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError)
 
   /// Bytes written to the log since it was opened.
   var logByteCount: Int { get }
 
   /// The state of the last checkpoint. May be read on any thread.
   var lastCheckpoint: LastCheckpoint { get }
-
-  /// An empty file without a name, which is deleted when it is closed.
-  func temporaryFile() throws(EtcdError) -> any DiskFile
 
   /// Closes the folder after any unfinished checkpoint.
   /// - Parameters:

@@ -8,6 +8,7 @@ extension ServiceRouter {
   static let methods: [String: Method] = {
     var methods = streams.merging(lockMethods) { _, _ in preconditionFailure("a method's path is in two tables") }
     for function in EtcdNode.functions { methods[function.method.path] = unary(function) }
+    methods[RPCs.range.path] = { RangeCall($0, $1) }
     methods[RPCs.memberPromote.path] = { UnaryCall($0, $1, EtcdNode.memberPromote(withToken: $1.token)) }
     return methods
   }()

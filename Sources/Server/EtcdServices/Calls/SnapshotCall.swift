@@ -47,23 +47,16 @@ final class SnapshotCall: OneRequestCall {
     guard let sender, !isReading, call.isWritable, !call.hasEnded else { return }
     isReading = true
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    router.node.readNext(of: sender) { result in
-      bound.run { $0.send(result) }
-    }
+    router.node.readNext(of: sender) { response in bound.run { $0.send(response) } }
   }
 
-  private func send(_ result: Result<SnapshotResponse?, EtcdError>) {
+  private func send(_ response: SnapshotResponse?) {
     isReading = false
-    switch result {
-    case .success(let response?):
-      call.send(response)
-      sendNext()
-    case .success(nil):
+    guard let response else {
       sender = nil
-      call.finish()
-    case .failure(let error):
-      sender = nil
-      call.finish(GRPCStatus(error))
+      return call.finish()
     }
+    call.send(response)
+    sendNext()
   }
 }

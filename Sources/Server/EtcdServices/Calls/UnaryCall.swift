@@ -29,17 +29,13 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
         try function.validate(router.node, request)
         throw error
       }
-      let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
+      let waiting = WaitingCall(call, router.slowCalls)
       let reads = function.method.effect == .reads
-      let (slowCalls, begun) = (router.slowCalls, NIODeadline.now())
       function.answer(router.node, request, caller) { result in
-        if let slowCalls, case let took = Duration(.now() - begun), took > slowCalls.limit {
-          bound.run { slowCalls.report(request, of: $0, took: took) }
-        }
-        if bound.eventLoop.inEventLoop { return bound.value.finish(result) }
-        guard reads, case .success(let response) = result else { return bound.run { $0.finish(result) } }
-        // Encoded where it was read, because a large range would hold up all connections of the event loop.
-        bound.finish(with: response.withEncodedBytes { Array($0) })
+        waiting.noteAnswer(to: request)
+        if waiting.bound.eventLoop.inEventLoop { return waiting.bound.value.finish(result) }
+        guard reads else { return waiting.bound.run { $0.finish(result) } }
+        waiting.finish(encoded: result.map { $0.withEncodedBytes { Array($0) } })
       }
     } catch {
       call.finish(GRPCStatus(error))
@@ -80,15 +76,6 @@ extension GRPCStatus {
     self.init(
       Code(rawValue: error.code.rawValue)!,
       isEtcds ? error.message : error.cause.map { "\(error.message): \($0)" } ?? error.message)
-  }
-}
-
-extension NIOLoopBound<ServerCall> {
-  fileprivate func finish(with response: [UInt8]) {
-    eventLoop.execute {
-      response.withUnsafeBytes { value.send($0) }
-      value.finish()
-    }
   }
 }
 

@@ -82,7 +82,8 @@ final class WatchCall: CallReceiver {
     do throws(EtcdError) {
       let caller = try router.caller(of: call)
       try router.node.checkWatch(request, by: caller)
-      let watch = try router.node.openWatch(request, id: try chooseID(request.watchID), by: caller)
+      let watch = try router.node.openWatch(
+        request, id: try chooseID(request.watchID), by: caller, joinsRevisions: true)
       watches[watch.watchID] = watch
       ready.append(StreamWatch(watch, of: self, awoken))
     } catch {

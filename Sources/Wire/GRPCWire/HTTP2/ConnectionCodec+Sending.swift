@@ -14,17 +14,27 @@ extension ConnectionCodec {
     if role == .server, !stream.hasResponded { respond(id) }
     let length = MessageDeframer.prefixSize + message.count
     let window = min(sendWindow, stream.sendWindow, peerSettings.maxFrameSize)
-    if stream.backlog.readableBytes == 0, length <= window, canWriteData {
+    if stream.backlog.count == 0, length <= window, canWriteData {
       spendWindow(length, stream)
-      output.writeFrameHeader(length: length, type: .data, flags: last ? .endStream : [], stream: id)
-      output.writeMessagePrefix(length: message.count)
-      output.writeBytes(message)
+      output.writeDataFrame(message: message, flags: last ? .endStream : [], stream: id)
       if last { sendingEnded(stream) }
       return true
     }
     backlogBytes += length
-    stream.enqueue(message)
+    stream.backlog.add(message: message)
     if last { stream.sending = .ending(trailers: nil) }
+    sendBacklog(id)
+    return mayProduce(id)
+  }
+
+  /// The same for a response that may be large, and is then copied only frame by frame.
+  mutating func send(keeping message: [UInt8], on id: UInt32) -> Bool {
+    guard message.count > limits.maxBacklog, let stream = streams[id], case .open = stream.sending else {
+      return message.withUnsafeBytes { send($0, on: id) }
+    }
+    if role == .server, !stream.hasResponded { respond(id) }
+    backlogBytes += MessageDeframer.prefixSize + message.count
+    stream.backlog.add(keeping: message)
     sendBacklog(id)
     return mayProduce(id)
   }
@@ -34,14 +44,14 @@ extension ConnectionCodec {
   mutating func sendBytes(_ bytes: ByteBuffer, on id: UInt32) -> Bool {
     guard let stream = streams[id], case .open = stream.sending else { return true }
     backlogBytes += bytes.readableBytes
-    stream.backlog.writeImmutableBuffer(bytes)
+    stream.backlog.add(bytes: bytes)
     sendBacklog(id)
     return mayProduce(id)
   }
 
   /// Returns false if the stream's backlog is long. An event `writable` follows later.
   private mutating func mayProduce(_ id: UInt32) -> Bool {
-    guard let stream = streams[id], stream.backlog.readableBytes > limits.maxBacklog else {
+    guard let stream = streams[id], stream.backlog.count > limits.maxBacklog else {
       return true
     }
     stream.isProducerWaiting = true
@@ -58,8 +68,8 @@ extension ConnectionCodec {
   /// Discards the unsent data of a stream.
   mutating func clearBacklog(_ id: UInt32) {
     guard let stream = streams[id] else { return }
-    backlogBytes -= stream.backlog.readableBytes
-    stream.backlog = ByteBuffer()
+    backlogBytes -= stream.backlog.count
+    stream.backlog = Backlog()
   }
 
   /// Ends this side of a stream after all pending data.
@@ -87,8 +97,8 @@ extension ConnectionCodec {
   mutating func sendBacklog(_ id: UInt32, frames: Int = .max) {
     guard let stream = streams[id] else { return }
     var framesLeft = frames
-    while stream.backlog.readableBytes > 0 {
-      let waiting = stream.backlog.readableBytes
+    while stream.backlog.count > 0 {
+      let waiting = stream.backlog.count
       let permitted = min(waiting, stream.sendWindow, peerSettings.maxFrameSize)
       guard permitted > 0 else { return }
       guard sendWindow > 0, canWriteData, framesLeft > 0 else { return queue(stream) }
@@ -96,8 +106,7 @@ extension ConnectionCodec {
       var flags: FrameFlags = []
       if length == waiting, case .ending(trailers: nil) = stream.sending { flags = .endStream }
       output.writeFrameHeader(length: length, type: .data, flags: flags, stream: id)
-      let part = stream.backlog.readSlice(length: length)!
-      output.writeImmutableBuffer(part)
+      stream.backlog.move(length, to: &output)
       backlogBytes -= length
       spendWindow(length, stream)
       framesLeft -= 1
@@ -107,7 +116,6 @@ extension ConnectionCodec {
       }
       if flags.contains(.endStream) { return sendingEnded(stream) }
     }
-    if stream.backlog.writerIndex > 0 { stream.backlog = ByteBuffer() }
     guard case .ending(let trailers) = stream.sending else { return }
     if let trailers {
       sendHeaders(trailers, on: id, endStream: true)

@@ -196,7 +196,7 @@ struct ConnectionCodec {
   mutating func remove(_ id: UInt32) {
     guard let stream = streams.removeValue(forKey: id) else { return }
     heldBytes -= stream.held
-    backlogBytes -= stream.backlog.readableBytes
+    backlogBytes -= stream.backlog.count
     if shutdown == .draining { checkDrained() }
     if role == .client { events.append(.streamsAvailable) }
   }

@@ -53,6 +53,21 @@ extension ByteBuffer {
       flags: FrameFlags(rawValue: flags), stream: stream & 0x7fff_ffff)
   }
 
+  /// Writes a DATA frame with one whole message. Each write to a buffer costs more than a small message, so this is one.
+  mutating func writeDataFrame(message: UnsafeRawBufferPointer, flags: FrameFlags, stream: UInt32) {
+    let (length, headerSize) = (MessageDeframer.prefixSize + message.count, 9)
+    writeWithUnsafeMutableBytes(minimumWritableBytes: headerSize + length) { room in
+      room.storeBytes(of: (UInt32(length) << 8 | UInt32(FrameType.data.rawValue)).bigEndian, as: UInt32.self)
+      room[4] = flags.rawValue
+      room.storeBytes(of: stream.bigEndian, toByteOffset: 5, as: UInt32.self)
+      room[headerSize] = 0
+      room.storeBytes(of: UInt32(message.count).bigEndian, toByteOffset: headerSize + 1, as: UInt32.self)
+      UnsafeMutableRawBufferPointer(rebasing: room[(headerSize + MessageDeframer.prefixSize)...]).copyMemory(
+        from: message)
+      return headerSize + length
+    }
+  }
+
   mutating func writeFrameHeader(length: Int, type: FrameType, flags: FrameFlags = [], stream: UInt32) {
     writeMultipleIntegers(UInt32(length) << 8 | UInt32(type.rawValue), flags.rawValue, stream)
   }

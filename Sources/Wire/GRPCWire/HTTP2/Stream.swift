@@ -24,7 +24,7 @@ final class Stream {
   var receiveWindow: ReceiveWindow
   var deframer = MessageDeframer()
   /// Framed messages that wait for a send window.
-  var backlog = ByteBuffer()
+  var backlog = Backlog()
   /// Whether the stream is in the connection's queue.
   var isQueued = false
   /// Whether its producer waits for `writable`.
@@ -44,11 +44,4 @@ final class Stream {
 
   /// Received bytes not yet consumed: complete messages and the beginning of the next one.
   var held: Int { deframer.held + receiveWindow.unconsumed }
-
-  /// Appends a framed message, reusing the space of data already sent.
-  func enqueue(_ message: UnsafeRawBufferPointer) {
-    if backlog.readerIndex > backlog.readableBytes { backlog.discardReadBytes() }
-    backlog.writeMessagePrefix(length: message.count)
-    backlog.writeBytes(message)
-  }
 }

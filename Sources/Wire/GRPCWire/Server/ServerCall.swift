@@ -62,6 +62,13 @@ public final class ServerCall {
     if !transport.send(message) { isWritable = false }
   }
 
+  /// The same for a message that may be large, and is then not copied as a whole.
+  public func send(keeping message: [UInt8]) {
+    guard let transport else { return }
+    observer?.sent(message.count)
+    if !transport.send(keeping: message) { isWritable = false }
+  }
+
   /// Ends the call after all messages.
   public func finish(_ status: GRPCStatus = GRPCStatus(.ok, ""), metadata: [(String, String)] = []) {
     guard let transport else { return }
@@ -155,11 +162,13 @@ public protocol CallTransport {
   func respond(metadata: [(String, String)])
   /// Returns false if nothing more should be sent for now.
   func send(_ message: UnsafeRawBufferPointer) -> Bool
+  func send(keeping message: [UInt8]) -> Bool
   func finish(_ status: GRPCStatus, metadata: [(String, String)])
   /// The receiver has processed a message, so the client may send more.
   func consumed(_ message: ByteBuffer)
 }
 
 extension CallTransport {
+  public func send(keeping message: [UInt8]) -> Bool { message.withUnsafeBytes { send($0) } }
   public func consumed(_ message: ByteBuffer) {}
 }

@@ -123,6 +123,11 @@ private struct HTTP2Call: CallTransport {
     return handler.codec.send(message, on: stream)
   }
 
+  func send(keeping message: [UInt8]) -> Bool {
+    defer { handler.scheduleFlush() }
+    return handler.codec.send(keeping: message, on: stream)
+  }
+
   func finish(_ status: GRPCStatus, metadata: [(String, String)]) {
     handler.finish(stream, status, metadata: metadata)
   }

@@ -1,10 +1,11 @@
 import DiskIO
+import Dispatch
 import EtcdAPI
 import EtcdServer
 import NIOCore
 import Synchronization
 
-/// Files for snapshots in transit. They have no names, so nothing is left when this process ends.
+/// Files for snapshots that arrive.
 final class TemporaryFiles: Sendable {
   private let folder: String?
   private let number = Atomic(0)
@@ -12,12 +13,13 @@ final class TemporaryFiles: Sendable {
   /// - Parameter folder: nil to keep them in memory.
   init(in folder: String?) { self.folder = folder }
 
-  func open() throws(EtcdError) -> any DiskFile {
-    guard let folder else { return MemoryFile("a snapshot") }
+  func open() throws(EtcdError) -> (file: any DiskFile, named: TemporaryFile?) {
+    guard let folder else { return (MemoryFile("a snapshot"), nil) }
     let number = number.wrappingAdd(1, ordering: .relaxed).newValue
     do throws(DiskError) {
       // A node removes files with this ending when it starts.
-      return try PosixDisk().unnamedFile(at: "\(folder)/peer-\(number).tmp")
+      let named = try TemporaryFile(at: "\(folder)/peer-\(number).tmp", on: PosixDisk(keepingOwnerOf: folder))
+      return (named.file, named)
     } catch {
       throw EtcdError(.unavailable, "cannot make a temporary file", cause: "\(error)", remedy: error.remedy)
     }
@@ -27,12 +29,12 @@ final class TemporaryFiles: Sendable {
 /// The file for a received snapshot, created when the first bytes arrive.
 final class ReceivedFile: Sendable {
   private let files: TemporaryFiles
-  private let file = Mutex<(any DiskFile)?>(nil)
+  private let file = Mutex<(file: any DiskFile, named: TemporaryFile?)?>(nil)
 
   init(_ files: TemporaryFiles) { self.files = files }
 
   func write(_ bytes: ByteBuffer, at offset: Int) throws(EtcdError) {
-    let file = try opened()
+    let file = try opened().file
     let failure = bytes.withUnsafeReadableBytes { bytes -> DiskError? in
       do throws(DiskError) { try file.write(bytes, at: offset) } catch { return error }
       return nil
@@ -42,9 +44,19 @@ final class ReceivedFile: Sendable {
     }
   }
 
-  func snapshot(_ head: RaftMessage) throws(EtcdError) -> SnapshotMessage { try SnapshotMessage(head, try opened()) }
+  /// The file is synced while it is read, so that it can become the node's checkpoint.
+  func snapshot(_ head: RaftMessage) throws(EtcdError) -> SnapshotMessage {
+    let (file, named) = try opened()
+    let synced = Mutex<TemporaryFile?>(nil)
+    let syncing = DispatchGroup()
+    DispatchQueue.global().async(group: syncing) { if (try? file.sync()) != nil { synced.withLock { $0 = named } } }
+    var snapshot = try SnapshotMessage(head, file)
+    syncing.wait()
+    if snapshot.isFileExact { snapshot.syncedFile = synced.withLock { $0 } }
+    return snapshot
+  }
 
-  private func opened() throws(EtcdError) -> any DiskFile {
+  private func opened() throws(EtcdError) -> (file: any DiskFile, named: TemporaryFile?) {
     try file.withLock { file throws(EtcdError) in
       if let file { return file }
       let opened = try files.open()
