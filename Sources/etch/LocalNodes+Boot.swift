@@ -51,6 +51,8 @@ extension LocalNodes.Node {
     }
     let disk = if case .folder(let folder) = durability { PosixDisk(keepingOwnerOf: folder) } else { PosixDisk() }
     let booted = try EtcdNode.boot(configuration, in: NodeEnvironment(disk: disk))
+    // It lasts as long as the process, whose end needn't wait for each key to be freed.
+    if case .inMemory = durability { _ = Unmanaged.passRetained(booted) }
     var node = try await opened(booted, at: urls)
     node.notice = booted.brokenLogCopy.map {
       "cut off an incomplete write at the end of the log; \($0) is a copy from before"

@@ -2,7 +2,7 @@ import EtcdAPI
 
 /// The number of bytes to have under way at once. It follows the link, so that a call takes less than a second.
 struct Pace: Sendable {
-  private static let bounds = (16 << 10)...(4 << 20)
+  static let bounds = (16 << 10)...(4 << 20)
   private static let aim = Duration.milliseconds(700)
 
   private(set) var bytes = 256 << 10

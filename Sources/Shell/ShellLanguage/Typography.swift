@@ -19,7 +19,7 @@ enum Typography {
   /// Returns the first character that stands where a plain one would have a meaning: a dash at the start of the word, a
   /// blank anywhere, a quote where one can open. Leaves the apostrophe of `it’s` alone.
   static func slip(in bytes: some Collection<UInt8>) -> Unicode.Scalar? {
-    guard bytes.contains(where: { $0 >= 0x80 }) else { return nil }
+    guard bytes.reduce(0, |) >= 0x80 else { return nil }
     var previous: Unicode.Scalar?
     for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
       defer { previous = scalar }

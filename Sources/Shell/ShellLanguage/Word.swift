@@ -1,3 +1,5 @@
+import Essentials
+
 /// One word of a typed line: the bytes that its quotes and escapes stand for, and its position.
 ///
 /// A word consists of bytes because keys and values do. A name or a number is read from its text.
@@ -9,15 +11,47 @@ public struct Word: Sendable, Equatable {
   public var origin: Origin
   /// True if the last byte is outside quotes, like the `;` in `'a b';`.
   public var endsBare: Bool
+  /// Nil for most words, which makes them cheaper to copy.
+  private var marks: Marks.Box?
+
+  private struct Marks: Sendable, Equatable {
+    indirect enum Box: Equatable { case of(Marks) }
+
+    var verbatim: [UInt8]?
+    var variableParts: [Range<Int>] = []
+    var valueParts: [Range<Int>] = []
+  }
+
+  private var allMarks: Marks {
+    get { if case .of(let marks)? = marks { marks } else { Marks() } }
+    set { marks = newValue == Marks() ? nil : .of(newValue) }
+  }
+
   /// The word as typed, if reading it dropped quotes or backslashes that were probably meant to stay: `C:\temp`.
-  public var verbatim: [UInt8]?
+  public var verbatim: [UInt8]? {
+    get { if case .of(let marks)? = marks { marks.verbatim } else { nil } }
+    set { allMarks.verbatim = newValue }
+  }
 
   /// The parts in which `$NAME` can stand for a variable.
-  public var variableParts: [Range<Int>] = []
+  public var variableParts: [Range<Int>] {
+    get { allMarks.variableParts }
+    set { allMarks.variableParts = newValue }
+  }
+
   /// The parts that variables have filled. They are data, whatever signs they contain.
-  public var valueParts: [Range<Int>] = []
+  public var valueParts: [Range<Int>] {
+    get { allMarks.valueParts }
+    set { allMarks.valueParts = newValue }
+  }
+
   /// Set if the word has a `$` that only strict mode takes for a variable.
   public var template: Template?
+
+  /// False if no `$` in the word can stand for a variable.
+  public var mayHaveVariables: Bool {
+    if template != nil { true } else if case .of(let marks)? = marks { !marks.variableParts.isEmpty } else { false }
+  }
 
   public enum Template: Sendable {
     case json
@@ -44,6 +78,8 @@ public struct Word: Sendable, Equatable {
   public init(_ text: String, line: Int = 1, column: Int = 1) {
     self.init(Array(text.utf8), line: line, column: column)
   }
+
+  public var data: Data { bytes.withUnsafeBytes { Data($0) } }
 
   /// The word as text, with U+FFFD for bytes that are not UTF-8.
   public var text: String { String(decoding: bytes, as: UTF8.self) }

@@ -11,9 +11,12 @@ public struct ByteWriter: Sendable {
   mutating func removeAll() { bytes.removeAll(keepingCapacity: true) }
 
   mutating func byte(_ byte: UInt8) { bytes.append(byte) }
-  mutating func raw(_ data: Data) { bytes.append(contentsOf: data) }
+  mutating func raw(_ data: Data) { data.withUnsafeBytes { bytes.append(contentsOf: $0) } }
   mutating func raw(_ more: [UInt8]) { bytes.append(contentsOf: more) }
-  public mutating func text(_ text: String) { bytes.append(contentsOf: text.utf8) }
+  public mutating func text(_ text: String) {
+    var text = text
+    text.withUTF8 { bytes.append(contentsOf: $0) }
+  }
   public mutating func newline() { bytes.append(UInt8(ascii: "\n")) }
   mutating func line(_ text: String) {
     self.text(text)
@@ -23,6 +26,26 @@ public struct ByteWriter: Sendable {
     raw(data)
     newline()
   }
+
+  mutating func number(_ number: Int64) {
+    if number < 0 { return text(String(number)) }
+    let start = bytes.count
+    var rest = UInt64(number)
+    repeat {
+      bytes.append(UInt8(ascii: "0") + UInt8(rest % 10))
+      rest /= 10
+    } while rest > 0
+    bytes.withUnsafeMutableBufferPointer { $0[start...].reverse() }
+  }
+
+  /// - Returns: false, with nothing written, if the quotes can't hold these bytes.
+  @discardableResult
+  public mutating func text(_ data: Data, in quotes: Quotes) -> Bool {
+    data.withUnsafeBytes { quotes.write($0, to: &bytes) }
+  }
+
+  /// Takes back what was written after the first bytes.
+  mutating func truncate(to count: Int) { bytes.removeLast(bytes.count - count) }
 }
 
 private let hexDigits = Array("0123456789abcdef".utf8)
@@ -31,7 +54,8 @@ extension ByteWriter {
   /// Writes every byte as `\x61` (etcdctl's `--hex`).
   public mutating func hexEscaped(_ data: Data) {
     for byte in data {
-      text("\\x")
+      self.byte(UInt8(ascii: "\\"))
+      self.byte(UInt8(ascii: "x"))
       self.byte(hexDigits[Int(byte >> 4)])
       self.byte(hexDigits[Int(byte & 15)])
     }

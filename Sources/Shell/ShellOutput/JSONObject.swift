@@ -11,10 +11,12 @@ struct JSONObject: ~Copyable {
   fileprivate consuming func close() -> ByteWriter { out }
 
   private mutating func name(_ name: String) {
-    out.text(isOpen ? ",\"" : "{\"")
+    out.byte(UInt8(ascii: isOpen ? "," : "{"))
     isOpen = true
+    out.byte(UInt8(ascii: "\""))
     out.text(name)
-    out.text("\":")
+    out.byte(UInt8(ascii: "\""))
+    out.byte(UInt8(ascii: ":"))
   }
 
   private mutating func nested(_ body: (inout JSONObject) -> Void) {
@@ -27,7 +29,7 @@ struct JSONObject: ~Copyable {
 
   mutating func number(_ name: String, _ value: Int64) {
     self.name(name)
-    out.text(String(value))
+    out.number(value)
   }
 
   /// Writes a number unless it is zero (`omitempty`).
@@ -49,9 +51,16 @@ struct JSONObject: ~Copyable {
     out.text(value)
   }
 
-  mutating func string(_ name: String, _ value: String) {
+  mutating func string(_ name: String, _ value: String) { text(name, Data(value.utf8)) }
+
+  /// Writes a string if the bytes are UTF-8, otherwise base64 under another name.
+  mutating func text(_ name: String, _ data: Data) {
+    let (count, wasOpen) = (out.bytes.count, isOpen)
     self.name(name)
-    out.text(GoValue.json(value))
+    if out.text(data, in: .goJSON) { return }
+    out.truncate(to: count)
+    isOpen = wasOpen
+    bytes("\(name)_base64", data)
   }
 
   mutating func strings(_ name: String, _ values: [String]) {

@@ -26,6 +26,16 @@ public struct UnsupportedFormat: Error, Equatable {
   public var message: String { "\(format.rawValue) not supported as output format" }
 }
 
+/// The place of some keys in the response to a `get`, which is written as they arrive. A first part has keys.
+public struct RangePart: Sendable, Equatable {
+  let isFirst: Bool
+  let isLast: Bool
+
+  public static let whole = RangePart(isFirst: true, isLast: true)
+
+  public init(isFirst: Bool, isLast: Bool) { (self.isFirst, self.isLast) = (isFirst, isLast) }
+}
+
 /// Writes output in the format that the user chose.
 public struct OutputWriter: Sendable {
   var format: OutputFormat
@@ -56,8 +66,18 @@ public struct OutputWriter: Sendable {
     }
   }
 
-  public func write(_ output: CommandOutput, to out: inout ByteWriter) throws(UnsupportedFormat) {
+  public func write(
+    _ output: CommandOutput, part: RangePart = .whole, to out: inout ByteWriter
+  ) throws(UnsupportedFormat) {
     try format.check(canWrite: output.kind)
+    if part != .whole, case .range(let response, _, _) = output {
+      switch format {
+      case .fields: return FieldsForm(hex: hex, release: release).range(response, part, to: &out)
+      case .json: return JSONForm().range(response, part, to: &out)
+      case .protobuf: return ProtobufForm().range(response, part, to: &out)
+      case .simple, .table, .ndjson, .yaml: break
+      }
+    }
     switch format {
     case .simple:
       if let terminal, !hex {

@@ -68,7 +68,8 @@ public struct Records: Sendable, Equatable {
 extension JSONObject {
   mutating func fields(_ row: [Records.Field], of records: Records) {
     for (name, field) in zip(records.names, row) {
-      let name = name.lowercased().split(separator: " ").joined(separator: "_")
+      let isSpelled = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
+      let name = isSpelled ? name : name.lowercased().split(separator: " ").joined(separator: "_")
       switch field {
       case .text(let text): string(name, text)
       case .number, .decimal: literal(name, field.text())

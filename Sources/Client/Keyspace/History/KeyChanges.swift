@@ -23,12 +23,11 @@ package struct KeyChanges {
     }
   }
 
-  /// The values of this many changes are in memory at once.
-  private static let changesMax = 64
-
   private let etcd: any Etcd
   private var old: Side
   private var new: Side
+  /// The number of changes whose values are read at once. It follows their size.
+  private var changesMax = 64
 
   /// - Parameters:
   ///   - oldRevision: 0 for the newest; the same goes for `newRevision`.
@@ -48,10 +47,9 @@ package struct KeyChanges {
   package mutating func next() async throws(EtcdError) -> [KeyChange]? {
     while true {
       var changes: [KeyChange] = []
-      while changes.count < Self.changesMax {
+      while changes.count < changesMax {
         let (before, after) = (try await old.first(), try await new.first())
-        guard let key = [before?.key, after?.key].compactMap(\.self).min(by: { $0.lexicographicallyPrecedes($1) })
-        else { break }
+        guard let key = Data.first(of: before?.key, after?.key) else { break }
         if before?.key == key { old.page.removeFirst() }
         if after?.key == key { new.page.removeFirst() }
         let change = KeyChange(
@@ -65,7 +63,7 @@ package struct KeyChanges {
   }
 
   /// Reads the values, and drops changes that cancelled each other out.
-  private func withValues(_ changes: [KeyChange]) async throws(EtcdError) -> [KeyChange] {
+  private mutating func withValues(_ changes: [KeyChange]) async throws(EtcdError) -> [KeyChange] {
     let (etcd, revisions) = (etcd, revisions)
     let sides = [
       (changes.compactMap(\.old?.key), revisions.old), (changes.compactMap(\.new?.key), revisions.new),
@@ -73,6 +71,8 @@ package struct KeyChanges {
     let values = try await askAll(orFail: sides) { side async throws(EtcdError) in
       try await etcd.pairs(of: side.0, at: side.1)
     }
+    let size = values.reduce(1) { $0 + $1.values.reduce(0) { $0 + $1.value.count } }
+    changesMax = max(16, min(changes.count * (1 << 20) / size, changesMax * 4, 4096))
     return changes.compactMap { change in
       let change = KeyChange(key: change.key, old: values[0][change.key], new: values[1][change.key])
       return change.isNone ? nil : change

@@ -34,10 +34,18 @@ extension Etcd {
   /// - Parameter revision: 0 for the newest, which may change between the calls.
   package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> [Data: KeyValue] {
     do throws(EtcdError) {
-      let ranges = try await runs(of: keys, at: revision)
+      let (ranges, mayHaveOthers) = try await runs(of: keys, at: revision)
       let responses = try await separateRanges(
         ranges.map { range in .with { ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision) } })
-      return Dictionary(responses.flatMap(\.kvs).map { ($0.key, $0) }) { first, _ in first }
+      var found = [Data: KeyValue](minimumCapacity: responses.reduce(0) { $0 + $1.kvs.count })
+      var wanted = keys[...]
+      for response in responses {
+        for kv in response.kvs {
+          while mayHaveOthers, wanted.first?.lexicographicallyPrecedes(kv.key) == true { wanted.removeFirst() }
+          if !mayHaveOthers || wanted.first == kv.key { found[kv.key] = kv }
+        }
+      }
+      return found
     } catch {
       guard keys.count > 1, await suggestsSmallerRead(after: error) else { throw error }
     }
@@ -48,28 +56,35 @@ extension Etcd {
     return found
   }
 
-  /// Ranges that contain these keys, as far as they exist, and no others.
-  private func runs(of keys: [Data], at revision: Int64) async throws(EtcdError) -> [KeyRange] {
+  /// Ranges that contain these keys, as far as they exist. They contain others only if the keys ascend, and then at most as
+  /// many.
+  private func runs(
+    of keys: [Data], at revision: Int64
+  ) async throws(EtcdError) -> (ranges: [KeyRange], mayHaveOthers: Bool) {
+    var singles: [KeyRange] { keys.map { KeyRange(key: $0) } }
     // etcd counts all keys in a range. For keys in no order, that would be most of the store each time.
     guard keys.count > 2, zip(keys, keys.dropFirst()).allSatisfy({ $0.lexicographicallyPrecedes($1) }) else {
-      return keys.map { KeyRange(key: $0) }
+      return (singles, false)
     }
+    let whole = KeyRange(key: keys[0], end: keys[keys.count - 1] + [0])
+    var request = RangeRequest.with { ($0.key, $0.rangeEnd, $0.revision) = (whole.key, whole.end, revision) }
     let span: RangeResponse
     do throws(EtcdError) {
-      span = try await range(
-        .with {
-          ($0.key, $0.rangeEnd, $0.revision) = (keys[0], keys[keys.count - 1] + [0], revision)
-          ($0.keysOnly, $0.limit) = (true, Int64(2 * keys.count))
-        })
+      // A count comes from etcd's index, while even names are read from its file.
+      request.countOnly = true
+      let count = try await range(request).count
+      if count <= keys.count { return (count == 0 ? [] : [whole], true) }
+      (request.countOnly, request.keysOnly, request.limit) = (false, true, Int64(2 * keys.count))
+      span = try await range(request)
     } catch {
       // A user may be allowed to read these keys, but not those between them.
       guard error.code == .permissionDenied else { throw error }
-      return keys.map { KeyRange(key: $0) }
+      return (singles, false)
     }
     let (wanted, found) = (Set(keys), span.kvs.map(\.key))
     let runs = found.split { !wanted.contains($0) }.map { KeyRange(key: $0.first!, end: $0.last! + [0]) }
-    guard span.more, let last = found.last else { return runs }
-    return runs + keys.filter(last.lexicographicallyPrecedes).map { KeyRange(key: $0) }
+    guard span.more, let last = found.last else { return (runs, true) }
+    return (runs + keys.filter { last.lexicographicallyPrecedes($0) }.map { KeyRange(key: $0) }, true)
   }
 
   /// The newest revision of the store.

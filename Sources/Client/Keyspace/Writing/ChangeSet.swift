@@ -47,7 +47,9 @@ package struct ChangeSet: Sendable {
   }
 
   package struct Summary: Sendable {
-    private var keys: [KeyChange.Kind: Sample] = [:]
+    private var created = Sample()
+    private var overwritten = Sample()
+    private var deleted = Sample()
     /// The steps with changes, and those without.
     package private(set) var stepCount = 0
     package private(set) var idleCount = 0
@@ -56,11 +58,23 @@ package struct ChangeSet: Sendable {
 
     package init() {}
 
-    package subscript(kind: KeyChange.Kind) -> Sample { keys[kind] ?? Sample() }
+    package subscript(kind: KeyChange.Kind) -> Sample {
+      switch kind {
+      case .create: created
+      case .overwrite: overwritten
+      case .delete: deleted
+      }
+    }
 
     package mutating func add(_ step: Step) {
       if step.changes.isEmpty { idleCount += 1 } else { stepCount += 1 }
-      for change in step.changes { keys[change.kind, default: Sample()].add(change.key) }
+      for change in step.changes {
+        switch change.kind {
+        case .create: created.add(change.key)
+        case .overwrite: overwritten.add(change.key)
+        case .delete: deleted.add(change.key)
+        }
+      }
       switch step.remark {
       case .withoutLease(let key): withoutLease.add(key)
       case .leftOut(let key): leftOut.add(key)

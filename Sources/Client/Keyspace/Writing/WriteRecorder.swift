@@ -15,15 +15,26 @@ package struct RecordedWrite: Sendable {
 
   /// Keys in one buffer, because a command may write millions.
   struct KeyList: Sendable {
+    /// Each key after its length.
     private var bytes: [UInt8] = []
-    private var ends: [Int] = []
+    private(set) var count = 0
 
-    var count: Int { ends.count }
-    var all: [Data] { zip([0] + ends, ends).map { Data(bytes[$0..<$1]) } }
+    var all: [Data] {
+      bytes.withUnsafeBytes { bytes in
+        var end = 0
+        return (0..<count).map { _ in
+          let start = end + MemoryLayout<UInt32>.size
+          end = start + Int(bytes.loadUnaligned(fromByteOffset: end, as: UInt32.self))
+          return Data(bytes[start..<end])
+        }
+      }
+    }
 
     mutating func append(_ key: Data) {
-      bytes += key
-      ends.append(bytes.count)
+      if count == 0 { bytes.reserveCapacity(MemoryLayout<UInt32>.size + key.count) }
+      withUnsafeBytes(of: UInt32(key.count)) { bytes += $0 }
+      key.withUnsafeBytes { bytes += $0 }
+      count += 1
     }
   }
 
@@ -53,6 +64,8 @@ package final class WriteRecorder: EtcdWrapper {
 
   /// Nil if it is certain that nothing was written.
   package var write: RecordedWrite? { record.withLock { $0.commits.isEmpty && $0.obstacle == nil ? nil : $0 } }
+
+  package var isInterrupted: Bool { record.withLock { $0.isInterrupted } }
 
   package func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
     let response: PutResponse

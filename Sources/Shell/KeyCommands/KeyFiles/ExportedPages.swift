@@ -18,7 +18,7 @@ struct ExportedPages {
   private let warn: (String) -> Void
   private var pages: KeyScan
   /// The leases that have been written already.
-  private var leases: Set<Int64> = [0]
+  private var leases: Set<Int64> = []
   private var isEmpty = true
   private var isAtEnd = false
   private var leasedCount = 0
@@ -44,8 +44,8 @@ struct ExportedPages {
     defer { isEmpty = false }
     if format == .ndjson { return (try await records(page), page.count) }
     leasedCount += page.count { $0.lease != 0 }
-    let members = page.map { Document.Member($0.key, .text($0.value)) }
-    return (format == .yaml ? Document.map(members).yaml : try json(members), page.count)
+    if format == .json { return (try json(page), page.count) }
+    return (Document.map(page.map { Document.Member($0.key, .text($0.value)) }).yaml, page.count)
   }
 
   private mutating func end() -> [UInt8] {
@@ -60,7 +60,7 @@ struct ExportedPages {
 
   private mutating func records(_ page: [KeyValue]) async throws(EtcdError) -> [UInt8] {
     var out = ByteWriter()
-    for lease in Set(page.map(\.lease)).subtracting(leases).sorted() {
+    for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(leases).sorted() {
       leases.insert(lease)
       let life = try await etcd.leaseTimeToLive(.with { $0.id = lease })
       // A lease that has ended since the exported revision has no time to live.
@@ -72,17 +72,21 @@ struct ExportedPages {
     return out.bytes
   }
 
-  private mutating func json(_ members: [Document.Member]) throws(ShellError) -> [UInt8] {
-    var text: [UInt8] = []
-    for member in members {
-      guard let key = try? Document.text(member.key).json(), let value = try? member.value.json() else {
+  private mutating func json(_ page: [KeyValue]) throws(ShellError) -> [UInt8] {
+    var out = ByteWriter()
+    for kv in page {
+      out.text(isEmpty && out.bytes.isEmpty ? "{\n  " : ",\n  ")
+      let isKeyText = out.text(kv.key, in: .json)
+      out.text(": ")
+      guard isKeyText, out.text(kv.value, in: .json) else {
         throw ShellError(
-          "\(Quoting.shown(member.key)) has bytes that are not UTF-8, which a JSON map can't hold",
+          "\(Quoting.shown(Array(kv.key))) has bytes that are not UTF-8, which a JSON map can't hold",
           remedy: "export with --format yaml, or without --format")
       }
-      text += "\(isEmpty && text.isEmpty ? "{" : ",")\n  \(key): \(value)".utf8
-      if telling.isEmpty || KeyRecords.fields.contains(member.key) { telling.append(member) }
+      if telling.isEmpty || KeyRecords.fields.contains(Array(kv.key)) {
+        telling.append(Document.Member(kv.key, .text(kv.value)))
+      }
     }
-    return text
+    return out.bytes
   }
 }

@@ -46,7 +46,10 @@ struct KeyFile {
 
   /// Returns any number of keys; nil at the end.
   private mutating func read() async throws -> [KeyValue]? {
-    if isStarted { return try await text.nextJSON().map { try records.keys(in: $0, &text) } }
+    if isStarted {
+      let exported = records.isBase64 ? [] : text.exportedKeys()
+      return exported.isEmpty ? try await text.nextJSON().map { try records.keys(in: $0, &text) } : exported
+    }
     isStarted = true
     guard let head = try await text.head() else { return nil }
     guard let format = requested ?? KeyFileFormat(name: text.name, head: head) else {

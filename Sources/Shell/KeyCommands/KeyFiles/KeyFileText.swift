@@ -55,6 +55,18 @@ struct KeyFileText {
     return text
   }
 
+  /// The keys of the next lines, as far as those have arrived and are as `export` writes them.
+  mutating func exportedKeys() -> [KeyValue] {
+    guard ahead.isEmpty else { return [] }
+    var keys: [KeyValue] = []
+    input.takeLinesAtHand { line in
+      guard let kv = ExportedLine.pair(in: line) else { return false }
+      keys.append(kv)
+      return true
+    }
+    return keys
+  }
+
   /// Returns the next JSON object or array, which may take several lines; nil at the end.
   mutating func nextJSON() async throws -> Document? {
     var text: [UInt8] = []

@@ -13,7 +13,7 @@ struct KeyRecords {
   /// The time to live of each lease, in seconds.
   private(set) var lives: [Int64: Int64] = [:]
   /// True if the last record that showed its origin was etcdctl's, which leaves out empty values.
-  private var isBase64 = false
+  private(set) var isBase64 = false
 
   static let fields = Set(
     [

@@ -3,6 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   private static let isStreamed = Flag.bool(
@@ -41,8 +42,8 @@ extension Command {
     if !isTable { try invocation.checkFormat(for: .plain) }
 
     let etcd = invocation.etcd
-    var response =
-      if invocation[isStreamed] { try await etcd.rangeInParts(request) } else { try await invocation.read(request) }
+    var (response, part) =
+      invocation[isStreamed] ? (try await etcd.rangeInParts(request), .whole) : try await invocation.read(request)
     // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
     if response.count == 0, invocation.words.count == 1, invocation.session.isAttended || invocation.isForPerson,
       !invocation.isGiven(GetFlags.revision), !invocation[GetFlags.fromKey],
@@ -50,7 +51,7 @@ extension Command {
     {
       let range = request.rangeEnd.isEmpty ? KeyRange(key: key) : KeyRange(prefix: key)
       (request.key, request.rangeEnd, request.revision) = (range.key, range.end, revision)
-      response = try await invocation.read(request)
+      (response, part) = try await invocation.read(request)
     }
     if showsCount { return invocation.showLine("\(response.count)", as: ["count": .count(response.count)]) }
     let isMissing = request.rangeEnd.isEmpty && response.count == 0
@@ -69,7 +70,7 @@ extension Command {
       return invocation.console.write([UInt8](kv.value))
     }
     let isValueOnly = invocation[GetFlags.valueOnly] || invocation.format == .yaml && request.rangeEnd.isEmpty
-    try await invocation.show(.range(response, valueOnly: isValueOnly, keysOnly: request.keysOnly))
+    try await invocation.show(.range(response, valueOnly: isValueOnly, keysOnly: request.keysOnly), part: part)
     if invocation.session.isForPerson, invocation.words.count == 2 { try await invocation.warnOfLeftOutEnd(request) }
   }
 }
@@ -147,30 +148,34 @@ extension Invocation {
     return request
   }
 
-  /// Reads a plain range in pages, so that no size meets the time limit. Formats with lines are printed on the way.
+  /// Reads a plain range in pages, so that no size meets the time limit. They are printed on the way, unless a table or
+  /// a variable needs them all.
   ///
-  /// - Returns: the response, without the keys that were printed.
-  fileprivate func read(_ request: RangeRequest) async throws -> RangeResponse {
+  /// - Returns: the part of the response that is left to print.
+  fileprivate func read(_ request: RangeRequest) async throws -> (RangeResponse, RangePart) {
     let plain = RangeRequest.with {
       ($0.key, $0.rangeEnd, $0.revision, $0.keysOnly) = (
         request.key, request.rangeEnd, request.revision, request.keysOnly
       )
     }
     guard !request.rangeEnd.isEmpty, request == plain, session.conventions.readsInPages else {
-      return try await etcd.range(request)
+      return (try await etcd.range(request), .whole)
     }
-    let hasLines = [.simple, .ndjson, .yaml].contains(format) && console.result == nil
+    let printsPages = format != .table && console.result == nil
     let range = KeyRange(key: request.key, end: request.rangeEnd)
     var scan = KeyScan(range, on: etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
-    var response = RangeResponse()
+    var (response, isFirst) = (RangeResponse(), true)
     while let page = try await scan.next() {
+      response.header = scan.header ?? ResponseHeader()
       response.kvs += page
-      guard hasLines else { continue }
-      try await show(.range(response, valueOnly: self[GetFlags.valueOnly], keysOnly: request.keysOnly))
-      response.kvs = []
+      guard printsPages else { continue }
+      try await show(
+        .range(response, valueOnly: self[GetFlags.valueOnly], keysOnly: request.keysOnly),
+        part: RangePart(isFirst: isFirst, isLast: false))
+      (response.kvs, isFirst) = ([], false)
     }
     (response.header, response.count) = (scan.header ?? ResponseHeader(), Int64(scan.count))
-    return response
+    return (response, RangePart(isFirst: isFirst, isLast: true))
   }
 
   /// Warns that two words are a range. A user who means two keys gets only the first, and may not notice.

@@ -32,7 +32,11 @@ enum KeySource {
 
 extension Invocation {
   /// Opens what a user has named: a backup, a file of keys, `-` or `context:NAME`.
-  func withKeySource<Value>(_ name: Word, _ body: (KeySource) async throws -> Value) async throws -> Value {
+  ///
+  /// - Parameter checksFileFirst: false if `body` reads all keys before it acts on any.
+  func withKeySource<Value>(
+    _ name: Word, checksFileFirst: Bool = true, _ body: (KeySource) async throws -> Value
+  ) async throws -> Value {
     let (path, salvages) = (name.text, self[GlobalFlags.salvage])
     let etcd: any Etcd
     if path == "-" {
@@ -44,7 +48,8 @@ extension Invocation {
     } else {
       let file = PeekedFile.isFolder(path) ? nil : try PeekedFile(path)
       if let file, !salvages, try await !file.isDatabase {
-        return try await body(.file(try await checkedKeyFile(file)))
+        let keys = checksFileFirst ? try await checkedKeyFile(file) : keyFile(ScriptReader.file(file), named: path)
+        return try await body(.file(keys))
       }
       let backup = try await BackupSource(path, salvages: salvages, opened: file)
       let node = try await session.localNodes.boot(.copy(of: backup, folder: nil), [])

@@ -38,7 +38,7 @@ extension Command {
         "--if-absent and --if-rev cannot be combined", at: invocation.word(of: PutFlags.ifRevision))
     }
     let revision = invocation[PutFlags.ifAbsent] ? 0 : expected
-    let lost = timeToLive == nil ? await invocation.leaseLost(by: request) : nil
+    let lost = timeToLive == nil && invocation.session.isAttended ? await invocation.leaseLost(by: request) : nil
     switch try await invocation.put(request, when: revision.map { .modified($0) }, leasedFor: timeToLive) {
     case .done(let response):
       try await invocation.show(.put(response))
@@ -78,7 +78,7 @@ enum PutFlags {
 extension Invocation {
   /// The lease from which a put takes its key, for a note at the prompt. Such a key would stay for ever.
   fileprivate func leaseLost(by request: PutRequest) async -> Int64? {
-    guard session.isAttended, request.lease == 0, !request.ignoreLease else { return nil }
+    guard request.lease == 0, !request.ignoreLease else { return nil }
     // The member's own copy is enough for a note, and is there without a quorum.
     let read = RangeRequest.with { ($0.key, $0.keysOnly, $0.serializable) = (request.key, true, true) }
     let found = await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await etcd.range(read) }
@@ -88,7 +88,7 @@ extension Invocation {
   /// The request of a `put`, on its own or in a transaction.
   func putRequest() async throws -> PutRequest {
     var request = PutRequest()
-    request.key = Data(words[0].bytes)
+    request.key = words[0].data
     request.ignoreValue = self[PutFlags.ignoresValue]
     request.ignoreLease = self[PutFlags.ignoresLease]
     request.prevKv = self[PutFlags.previous]
@@ -98,7 +98,7 @@ extension Invocation {
         throw ShellError.badArguments("put command needs only 1 argument when 'ignore-value' is set", at: words[1])
       }
     } else if words.count > 1 {
-      request.value = Data(words[1].bytes)
+      request.value = words[1].data
     } else if let input = try await session.input.remainingBytes() {
       // Input that never came, as from a program that failed, must not replace the value by an empty one.
       guard !input.isEmpty else {

@@ -13,13 +13,14 @@ extension Invocation {
     }
     let (key, revision) = try await keyAtRevision(words[0])
     let selection = isPrefix || key.isEmpty ? KeySelection(prefix: key) : KeySelection([Array(key)])
-    try await withKeySource(name) { source in
+    try await withKeySource(name, checksFileFirst: false) { source in
       var old = Cursor(pages: try await source.sortedPages(of: selection))
       var new = Cursor(pages: StoredKeys(selection, on: etcd, at: revision ?? viewpoint.revision))
       var isEmpty = true
-      while let key = [try await old.key(), try await new.key()].compactMap(\.self)
-        .min(by: { $0.lexicographicallyPrecedes($1) })
-      {
+      while true {
+        if old.page.isEmpty { try await old.fill() }
+        if new.page.isEmpty { try await new.fill() }
+        guard let key = Data.first(of: old.page.first?.key, new.page.first?.key) else { break }
         isEmpty = false
         let change = KeyChange(key: key, old: old.take(key), new: new.take(key))
         if change.isNone { continue }
@@ -43,11 +44,13 @@ extension Invocation {
 private struct Cursor {
   var pages: any KeyPages
   var page: ArraySlice<KeyValue> = []
+  var isAtEnd = false
 
-  /// The next key; nil after the last.
-  mutating func key() async throws -> Data? {
-    while page.isEmpty, let next = try await pages.next() { page = next[...] }
-    return page.first?.key
+  /// Leaves the page empty only after the last key.
+  mutating func fill() async throws {
+    while page.isEmpty, !isAtEnd {
+      if let next = try await pages.next() { page = next[...] } else { isAtEnd = true }
+    }
   }
 
   /// Moves on if this is the next key.
@@ -59,11 +62,13 @@ extension KeySource {
   fileprivate func sortedPages(of selection: KeySelection) async throws -> any KeyPages {
     var pages = pages(of: selection)
     guard case .file = self else { return pages }
-    var keys: [Data: KeyValue] = [:]
-    while let page = try await pages.next() {
-      for kv in page { keys[kv.key] = kv }
+    var keys: [KeyValue] = []
+    while let page = try await pages.next() { keys += page }
+    if zip(keys, keys.dropFirst()).allSatisfy({ $0.key.lexicographicallyPrecedes($1.key) }) {
+      return SinglePage(page: keys)
     }
-    return SinglePage(page: keys.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+    let last = Dictionary(keys.lazy.map { ($0.key, $0) }) { $1 }
+    return SinglePage(page: last.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })
   }
 }
 

@@ -3,6 +3,8 @@
 package protocol LineInput: Sendable {
   /// Returns the next line without its newline; nil at the end. Shows `prompt` if a person types.
   func nextLine(prompt: String) async throws -> [UInt8]?
+  /// Passes the lines that have arrived to `take`, which is faster than asking for each. One that it refuses stays unread.
+  func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool)
   /// True if a person types the next line.
   var isTyped: Bool { get }
   /// The input for questions; nil if no person is there.
@@ -23,6 +25,8 @@ package protocol LineInput: Sendable {
 }
 
 extension LineInput {
+  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {}
+
   package var isTyped: Bool { false }
 
   package var person: (any LineInput)? { isTyped ? self : nil }

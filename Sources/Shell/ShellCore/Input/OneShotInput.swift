@@ -29,6 +29,8 @@ package final class OneShotInput: LineInput {
 
   package func nextLine(prompt: String) async throws -> [UInt8]? { try await reader.nextLine(prompt: prompt) }
 
+  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) { reader.takeLinesAtHand(take) }
+
   package var lineNumber: Int { reader.lineNumber }
 
   package func nextSecret(prompt: String) async throws -> String? { Secret.read(prompt) }

@@ -1,3 +1,4 @@
+import Platform
 import ShellLanguage
 import Synchronization
 
@@ -181,6 +182,27 @@ package final class ScriptReader: LineInput {
       if line != nil || isDone { return line }
       try checkLineLength()
       try await fill(prompt: prompt)
+    }
+  }
+
+  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {
+    let (input, first) = state.withLock { ($0.input, $0.position) }
+    var (position, count) = (first, 0)
+    input.withUnsafeBytes { input in
+      while position < input.count, case let start = input.baseAddress! + position,
+        let end = memchr(start, 0x0a, input.count - position).map({ UnsafeRawPointer($0) }),
+        take(UnsafeRawBufferPointer(start: start, count: end - start))
+      {
+        position += end - start + 1
+        count += 1
+      }
+    }
+    state.withLock { [position, count] state in
+      state.position = position
+      for _ in 0..<count {
+        state.lineNumber = state.tokenizer.line
+        state.tokenizer.passLine()
+      }
     }
   }
 

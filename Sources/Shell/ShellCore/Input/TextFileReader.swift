@@ -1,3 +1,5 @@
+import Platform
+
 /// Turns a text file into UTF-8 with line feeds, piece by piece, however it was saved.
 ///
 ///     ef bb bf                 a byte order mark, which some editors write: left out
@@ -43,14 +45,30 @@ package struct TextFileReader {
   private mutating func check(_ text: [UInt8]) {
     guard foreignLine == nil else { return }
     guard let end = text.lastIndex(of: Self.newline) else { return unchecked += text }
-    let lines = unchecked + text[...end]
-    unchecked = Array(text[(end + 1)...])
-    if String(validating: lines, as: UTF8.self) == nil {
+    defer { unchecked = Array(text[(end + 1)...]) }
+    let (isASCII, lineCount) = text.withUnsafeBytes(Self.survey)
+    if !isASCII || unchecked.contains(where: { $0 >= 0x80 }), case let lines = unchecked + text[...end],
+      String(validating: lines, as: UTF8.self) == nil
+    {
       let flawed = lines.split(separator: Self.newline, omittingEmptySubsequences: false)
         .firstIndex { String(validating: $0, as: UTF8.self) == nil }
       foreignLine = flawed.map { line + $0 }
     }
-    line += lines.count { $0 == Self.newline }
+    line += lineCount
+  }
+
+  /// Looks at many bytes at a time.
+  private static func survey(_ text: UnsafeRawBufferPointer) -> (isASCII: Bool, lineCount: Int) {
+    let whole = text.count & ~7
+    var bits = text[whole...].reduce(0) { $0 | UInt64($1) }
+    for offset in stride(from: 0, to: whole, by: 8) {
+      bits |= text.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
+    }
+    var (count, start) = (0, 0)
+    while start < text.count, let end = memchr(text.baseAddress! + start, Int32(newline), text.count - start) {
+      (count, start) = (count + 1, UnsafeRawPointer(end) - text.baseAddress! + 1)
+    }
+    return (bits & 0x8080_8080_8080_8080 == 0, count)
   }
 
   /// Checks the last line, which needs no line end.

@@ -8,11 +8,11 @@ extension Invocation {
   package var isForPerson: Bool { session.isForPerson && !console.isRedirected }
 
   /// Prints output in the chosen format, as the etcdctl of the server's release writes it.
-  package func show(_ output: CommandOutput) async throws(ShellError) {
+  package func show(_ output: CommandOutput, part: RangePart = .whole) async throws(ShellError) {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
     console.result?.take(output, in: format)
-    write(formatted: try written(output, by: writer))
+    write(formatted: try written(output, part: part, by: writer))
   }
 
   /// Prints records in the chosen format.
@@ -28,10 +28,12 @@ extension Invocation {
     try written(.records(records), by: outputWriter)
   }
 
-  private func written(_ output: CommandOutput, by writer: OutputWriter) throws(ShellError) -> [UInt8] {
+  private func written(
+    _ output: CommandOutput, part: RangePart = .whole, by writer: OutputWriter
+  ) throws(ShellError) -> [UInt8] {
     var out = ByteWriter()
     do {
-      try writer.write(output, to: &out)
+      try writer.write(output, part: part, to: &out)
     } catch {
       throw ShellError(error.message, status: ExitStatus.badFeature)
     }

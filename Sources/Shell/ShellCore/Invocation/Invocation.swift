@@ -74,7 +74,13 @@ package struct Invocation: Sendable {
   /// The flag's value, or its default when it was not given.
   package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
 
+  // The same for the flags that most lines ask for. Across modules, the generic one looks up its type at each call.
+  package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
+  package subscript(flag: TypedFlag<Int64>) -> Int64 { given(flag) ?? flag.fallback }
+
   /// The flag's value; nil when it was not given.
+  @specialized(where Value == Int64)
+  @specialized(where Value == Duration)
   package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
     assert(
       (command.flags + GlobalFlags.everywhere).contains { $0.name == flag.flag.name },

@@ -37,7 +37,7 @@ extension Session {
   }
 
   package func habits(in statement: Statement) -> [Habit] {
-    let signs = statement.words.contains { !$0.variableParts.isEmpty || $0.template != nil || $0.gluedSign != nil }
+    let signs = statement.words.contains { $0.mayHaveVariables || $0.gluedSign != nil }
     guard signs || statement.isShellExport else { return [] }
     let statement = settings.expanded(statement)
     if table[table.fullFirst(statement.words[0].text)]?.syntax == .definition { return [] }
@@ -131,7 +131,9 @@ extension Session {
 extension Word {
   /// The sign of a pipe or redirection at the beginning, if no blank follows it. `<b>text</b>` and `>=1.2` have none.
   fileprivate var gluedSign: String? {
-    guard origin == .bare, bytes.count > 1, "<>|".utf8.contains(bytes[0]) || bytes[1] == UInt8(ascii: ">"),
+    guard origin == .bare, bytes.count > 1 else { return nil }
+    let (first, greater) = (bytes[0], UInt8(ascii: ">"))
+    guard first == UInt8(ascii: "<") || first == greater || first == UInt8(ascii: "|") || bytes[1] == greater,
       let (_, sign) = text.prefixMatch(of: /(?:(<(?!.*>)|\||>>?)(?=[\w\/.~$&]))|[12&]>/)?.output
     else { return nil }
     return sign.map(String.init) ?? "2>"

@@ -17,13 +17,15 @@ struct ScriptBatch {
 
   init(in session: Session) { self.session = session }
 
+  var isEmpty: Bool { lines.isEmpty }
+
   /// The first line that hasn't been sent.
   var next: Statement? { lines.first?.statement }
 
   /// Nil if the statement has to run on its own, also if it has a mistake or gets a warning.
   func line(for statement: Statement, on output: Console?) async -> Line? {
-    let (node, settings, viewpoint) = session.position
-    guard settings.batches, !settings.holdsWritesBack, !settings.showsTiming, session.script[\.unmeantNode] == nil,
+    let (etcd, _, settings, viewpoint) = session.position
+    guard !settings.holdsWritesBack, !settings.showsTiming, session.script[\.unmeantNode] == nil,
       statement.tail == nil, !statement.isBackground, statement.words.last?.endsInSemicolon == false,
       session.habits(in: statement).isEmpty,
       let parsed = try? session.table.parse(try session.resolved(statement).words),
@@ -31,7 +33,7 @@ struct ScriptBatch {
       !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
     let invocation = Invocation(
-      parsed, session: session, viewpoint: viewpoint, console: output ?? session.console, etcd: ReadOnlyEtcd(node.etcd))
+      parsed, session: session, viewpoint: viewpoint, console: output ?? session.console, etcd: ReadOnlyEtcd(etcd))
     do {
       try session.checkWrites(of: parsed, WriteBan(settings, viewpoint))
       try invocation.checkFormat(for: .plain)

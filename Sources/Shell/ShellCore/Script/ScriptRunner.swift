@@ -55,11 +55,11 @@ package struct ScriptRunner {
           "warning: \(reader.name):\(line): not in UTF-8, and taken as it is; if the file has another encoding, save it as UTF-8"
         )
       }
-      if let line = await batch.line(for: statement, on: output) {
+      if session.settings.batches, let line = await batch.line(for: statement, on: output) {
         if !batch.hasRoom(for: line) { await send(&batch, &outcome) }
         batch.add(line)
       } else {
-        await send(&batch, &outcome)
+        if !batch.isEmpty { await send(&batch, &outcome) }
         if !outcome.isOver, begin(statement, &outcome) { try await run(statement, &outcome) }
       }
     }

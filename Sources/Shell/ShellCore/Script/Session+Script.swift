@@ -14,10 +14,12 @@ extension Session {
   {
     holdWritesBack()
     script[\.piped] = piped
+    let body: @Sendable () async -> Int32 = { [self] in
+      await settleWrites(after: await finish(after: await run(inOrder: readers)), show)
+    }
     let task = script.canceller.start {
-      Task(executorPreference: node.executor) { [self] in
-        await settleWrites(after: await finish(after: await run(inOrder: readers)), show)
-      }
+      // Even a preference of nil would make each `await` take a lock.
+      node.executor.map { Task(executorPreference: $0, operation: body) } ?? Task(operation: body)
     }
     return await withTaskCancellationHandler {
       await task.value

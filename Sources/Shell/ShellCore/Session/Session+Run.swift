@@ -71,7 +71,7 @@ extension Session {
     on other: Console? = nil
   ) async throws {
     let command = parsed.command
-    let (node, settings, current) = position
+    let (etcd, commandTimeout, settings, current) = position
     let viewpoint = viewpoint ?? current
     let console = other ?? console
     let effects = parsed.effects
@@ -86,15 +86,15 @@ extension Session {
     let page = isPaged ? Page(on: console) : nil
     let mayWrite = effects.writes || effects.contains(.runsLines) && ban == nil && !parsed.flags[DryRun.flag]
     let isRecorded = mayWrite && conventions.keepsJournal && !effects.contains(.undoes)
-    let writable = mayWrite ? fenced(node.etcd) : nil
+    let writable = mayWrite ? fenced(etcd) : nil
     let recorder =
       isRecorded
-      ? WriteRecorder(writable ?? node.etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
+      ? WriteRecorder(writable ?? etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
     defer { if let write = recorder?.write { journal.add(write) } }
     let invocation = Invocation(
       parsed, isBackground: isBackground, session: self, viewpoint: viewpoint,
       console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
-      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(node.etcd))
+      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(etcd))
     func runWithin(_ timeout: Duration?) async throws {
       if let timeout { return try await CommandTimeout.$current.withValue(timeout) { try await runWithin(nil) } }
       if let page {
@@ -103,23 +103,22 @@ extension Session {
         try await invocation.run()
       }
     }
-    let start = ContinuousClock.now
+    let start = settings.showsTiming ? ContinuousClock.now : nil
     var failure: (any Error)?
     do {
       let isUnlimited = conventions.isUnlimited(command)
       try await runWithin(
-        parsed.flags.given(GlobalFlags.commandTimeout) ?? (isUnlimited ? CommandTimeout.unlimited : node.commandTimeout)
-      )
+        parsed.flags.given(GlobalFlags.commandTimeout) ?? (isUnlimited ? CommandTimeout.unlimited : commandTimeout))
     } catch {
       failure = error
     }
-    let took = ContinuousClock.now - start
-    await page?.end()
+    let took = start?.duration(to: .now)
+    if let page { await page.end() }
     // Ctrl-C is the usual end of a command that waits, such as for a lock.
-    if effects.isDisjoint(with: [.keepsRunning, .runsPrograms]), recorder?.write?.isInterrupted == true {
+    if effects.isDisjoint(with: [.keepsRunning, .runsPrograms]), recorder?.isInterrupted == true {
       console.writeErrorLine("\nthe write was under way, and may have been applied")
     }
-    if settings.showsTiming { failure = console.showTime(took, after: failure) }
+    if let took { failure = console.showTime(took, after: failure) }
     if let failure { throw failure }
   }
 
@@ -159,15 +158,15 @@ extension Session {
 }
 
 extension Command {
-  package func check(_ node: Session.Node, _ mode: Session.Mode) throws(ShellError) {
+  package func check(_ node: @autoclosure () -> Session.Node, _ mode: Session.Mode) throws(ShellError) {
     switch place {
-    case .remote where node.isEmbedded:
+    case .remote where node().isEmbedded:
       throw ShellError(
         "\(name) needs remote nodes; this is the embedded one", remedy: "connect ENDPOINTS",
         status: ExitStatus.badFeature)
-    case .lab where node.lab == nil:
+    case .lab where node().lab == nil:
       throw ShellError(
-        "\(name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)",
+        "\(name) needs an embedded cluster; this is \(node().isEmbedded ? "a single node" : node().name)",
         remedy: "start one with: etch --nodes 5", status: ExitStatus.badFeature)
     case .session where mode == .oneShot:
       throw ShellError(

@@ -6,7 +6,7 @@ extension Session {
 
   /// Replaces the variables in some words of a statement. An alias keeps them, and gets their values whenever it is used.
   func replaceVariables(in words: inout [Word], _ range: Range<Int>) throws(ShellError) {
-    guard words[range].contains(where: { !$0.variableParts.isEmpty || $0.template != nil }),
+    guard words[range].contains(where: { $0.mayHaveVariables }),
       table[table.fullFirst(words[0].text)]?.syntax != .definition
     else { return }
     let (variables, isStrict, replaces) = (variables, settings.isStrict, replacesVariables)

@@ -118,7 +118,9 @@ package final class Session: Sendable {
   package var connection: Connection { state.withLock { $0.connection } }
 
   /// All that a command starts from, read at once.
-  package var position: (Node, Settings, Viewpoint) { state.withLock { ($0.node, $0.settings, $0.viewpoint) } }
+  var position: (etcd: any Etcd, commandTimeout: Duration?, Settings, Viewpoint) {
+    state.withLock { ($0.node.etcd, $0.node.commandTimeout, $0.settings, $0.viewpoint) }
+  }
 
   package func change(_ body: (inout Settings) -> Void) { state.withLock { body(&$0.settings) } }
 

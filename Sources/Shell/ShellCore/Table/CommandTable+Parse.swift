@@ -31,9 +31,9 @@ extension CommandTable {
     position += 1
 
     let command: Command
-    let name = fullFirst(first.text)
-    let family = family(name)
-    if !family.isEmpty {
+    if let found = soleCommands[first.bytes] {
+      command = found
+    } else if case let name = fullFirst(first.text), case let family = family(name), !family.isEmpty {
       let afterFirst = (position, early)
       try skipFlags(words, &position, globals, &flags, &early)
       let second = position < words.count ? words[position] : nil
@@ -49,7 +49,7 @@ extension CommandTable {
       } else {
         throw Self.notInFamily(name, family, second, first)
       }
-    } else if let found = self[name] {
+    } else if let found = self[fullFirst(first.text)] {
       command = found
     } else {
       // No command needs quotes, so the advice to add some would be of no use: \q

@@ -8,6 +8,8 @@ package struct CommandTable: Sendable {
   private let byName: [String: Command]
   /// `lease` -> `lease grant`, `lease revoke`, …
   private let families: [String: [Command]]
+  /// The commands that their first word names for certain. Most lines need only this look-up.
+  let soleCommands: [[UInt8]: Command]
 
   package init(_ commands: [Command]) { self.init(commands, for: .etch) }
 
@@ -28,6 +30,8 @@ package struct CommandTable: Sendable {
     }
     self.byName = byName
     self.families = families
+    soleCommands = Dictionary(
+      uniqueKeysWithValues: byName.lazy.filter { families[$0.key] == nil }.map { (Array($0.key.utf8), $0.value) })
   }
 
   /// The flags that every command takes on the program's line.

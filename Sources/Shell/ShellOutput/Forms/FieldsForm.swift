@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import GoText
 
@@ -133,23 +134,37 @@ struct FieldsForm {
   private func lease(_ id: Int64) -> String { hex ? leaseText(id) : "\(id)" }
 
   private func quoted(_ name: String, _ value: some Sequence<UInt8>, to out: inout ByteWriter) {
-    out.text("\"\(name)\" : ")
-    out.text(GoValue.quoted(value))
+    begin(name, to: &out)
+    out.text(Data(value), in: .go)
     out.newline()
   }
 
-  private func pair(_ prefix: String, _ kv: KeyValue, to out: inout ByteWriter) {
-    quoted("\(prefix)Key", kv.key, to: &out)
-    out.line("\"\(prefix)CreateRevision\" : \(kv.createRevision)\n\"\(prefix)ModRevision\" : \(kv.modRevision)")
-    out.line("\"\(prefix)Version\" : \(kv.version)")
-    quoted("\(prefix)Value", kv.value, to: &out)
-    out.line("\"\(prefix)Lease\" : \(lease(kv.lease))")
+  private func number(_ name: String, _ value: Int64, to out: inout ByteWriter) {
+    begin(name, to: &out)
+    out.number(value)
+    out.newline()
   }
 
-  private func range(_ response: RangeResponse, to out: inout ByteWriter) {
-    header(response.header, to: &out)
+  private func begin(_ name: String, to out: inout ByteWriter) {
+    out.text("\"")
+    out.text(name)
+    out.text("\" : ")
+  }
+
+  private func pair(_ prefix: String, _ kv: KeyValue, to out: inout ByteWriter) {
+    quoted(prefix + "Key", kv.key, to: &out)
+    number(prefix + "CreateRevision", kv.createRevision, to: &out)
+    number(prefix + "ModRevision", kv.modRevision, to: &out)
+    number(prefix + "Version", kv.version, to: &out)
+    quoted(prefix + "Value", kv.value, to: &out)
+    begin(prefix + "Lease", to: &out)
+    out.line(lease(kv.lease))
+  }
+
+  func range(_ response: RangeResponse, _ part: RangePart = .whole, to out: inout ByteWriter) {
+    if part.isFirst { header(response.header, to: &out) }
     for kv in response.kvs { pair("", kv, to: &out) }
-    out.line("\"More\" : \(response.more)\n\"Count\" : \(response.count)")
+    if part.isLast { out.line("\"More\" : \(response.more)\n\"Count\" : \(response.count)") }
   }
 
   private func put(_ response: PutResponse, to out: inout ByteWriter) {

@@ -43,6 +43,19 @@ struct JSONForm {
     out.newline()
   }
 
+  /// Writes a part of a response that has several.
+  func range(_ response: RangeResponse, _ part: RangePart, to out: inout ByteWriter) {
+    if part.isFirst {
+      out.text("{\"header\":")
+      out.json { $0.headerFields(response.header) }
+    }
+    for (index, kv) in response.kvs.enumerated() {
+      out.text(part.isFirst && index == 0 ? ",\"kvs\":[" : ",")
+      out.json { $0.pair(kv) }
+    }
+    if part.isLast { out.line("],\"count\":\(response.count)}") }
+  }
+
   private func fields(of output: CommandOutput, to json: inout JSONObject) {
     switch output {
     case .range(let response, _, _): json.range(response)

@@ -132,15 +132,6 @@ public struct NDJSONForm {
 }
 
 extension JSONObject {
-  /// Writes a string if the bytes are UTF-8, otherwise base64 under another name.
-  mutating func text(_ name: String, _ data: Data) {
-    if let string = String(validating: data, as: UTF8.self) {
-      self.string(name, string)
-    } else {
-      bytes("\(name)_base64", data)
-    }
-  }
-
   fileprivate mutating func pair(_ kv: KeyValue, keyOnly: Bool = false) {
     text("key", kv.key)
     // A deletion has neither a value nor versions.

@@ -43,8 +43,14 @@ struct ProtobufForm {
     case .leaseRevoke, .endpointHealth, .endpointStatus, .endpointHashKV, .snapshotStatus, .fileHash, .records:
       preconditionFailure("refused by OutputFormat.check")
     }
-    let bytes: [UInt8]
-    do { bytes = try message.serializedBytes() } catch { preconditionFailure("a decoded message encodes: \(error)") }
-    out.raw(bytes)
+    message.withEncodedBytes { out.raw(Array($0)) }
+  }
+
+  /// Writes a part of a response. Messages that follow each other are read as one.
+  func range(_ response: RangeResponse, _ part: RangePart, to out: inout ByteWriter) {
+    var fields = response
+    if !part.isFirst { fields.clearHeader() }
+    if !part.isLast { fields.count = 0 }
+    write(.range(fields), to: &out)
   }
 }

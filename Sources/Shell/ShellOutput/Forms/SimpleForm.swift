@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import GoText
 
@@ -73,14 +74,13 @@ struct SimpleForm: KeyLines {
   func status(_ word: String, isGood: Bool) -> String { word }
 
   func pair(_ kv: KeyValue, valueOnly: Bool = false, to out: inout ByteWriter) {
-    for part in valueOnly ? [kv.value] : [kv.key, kv.value] {
-      if hex {
-        out.hexEscaped(part)
-        out.newline()
-      } else {
-        out.line(part)
-      }
-    }
+    if !valueOnly { line(kv.key, to: &out) }
+    line(kv.value, to: &out)
+  }
+
+  private func line(_ bytes: Data, to out: inout ByteWriter) {
+    if hex { out.hexEscaped(bytes) } else { out.raw(bytes) }
+    out.newline()
   }
 
   private func timeToLive(_ response: LeaseTimeToLiveResponse, keys: Bool, to out: inout ByteWriter) {

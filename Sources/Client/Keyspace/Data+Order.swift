@@ -1,0 +1,28 @@
+import Essentials
+import Platform
+
+// The standard library's functions of these names go through `Data` byte by byte, which takes most of the time of
+// comparing many keys. The compiler prefers these where both sides are `Data`.
+extension Data {
+  package func lexicographicallyPrecedes(_ other: Data) -> Bool {
+    let order = compareSharedLength(with: other)
+    return order == 0 ? count < other.count : order < 0
+  }
+
+  package func starts(with prefix: Data) -> Bool { count >= prefix.count && compareSharedLength(with: prefix) == 0 }
+
+  /// The key that sorts first; nil if there is none.
+  package static func first(of one: Data?, _ other: Data?) -> Data? {
+    guard let one, let other else { return one ?? other }
+    return other.lexicographicallyPrecedes(one) ? other : one
+  }
+
+  private func compareSharedLength(with other: Data) -> Int32 {
+    withUnsafeBytes { one in
+      other.withUnsafeBytes { other in
+        let count = Swift.min(one.count, other.count)
+        return count == 0 ? 0 : memcmp(one.baseAddress!, other.baseAddress!, count)
+      }
+    }
+  }
+}
