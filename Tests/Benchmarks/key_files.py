@@ -6,7 +6,7 @@ from programs import VALUE, key
 
 # By the extension: what comes before the lines, a line, what stands between two, and what comes after them.
 FORMATS = {
-    "ndjson": ("", '{{"key":"{key}","value":"{value}"}}', "\n", "\n"),
+    "ndjson": ("", '{{"key":"{key}","value":"{value}","create_revision":2,"mod_revision":2,"version":1}}', "\n", "\n"),
     "json": ("{\n", '  "{key}": "{value}"', ",\n", "\n}\n"),
     "yaml": ("", "{key}: {value}", "\n", "\n"),
     "csv": ("key,value\n", "{key},{value}", "\n", "\n"),

@@ -95,5 +95,5 @@ def files(section: Section) -> Iterator[list[Row]]:
         return figures
 
     get = client(programs, large, f"etch get --prefix {PREFIX}", VALUE, keys)
-    yield [Row(MANY_KEYS, f"`{name}` of {keys:,} keys, beside etch's own `get --prefix`", [SHELL_CPU], trial, get,
+    yield [Row(MANY_KEYS, f"`{name}` of an export of {keys:,} keys, beside etch's own `get --prefix`", [SHELL_CPU], trial, get,
                aims={SHELL_CPU: Aim(2)}) for name, trial in (("import", import_keys), ("diff --with", diff))]
