@@ -28,30 +28,30 @@ struct PeerMetrics: Sendable {
     func times(_ name: String, _ help: String, _ label: String, _ bounds: [Double]) -> MetricFamily<Histogram> {
       registry.histograms("etcd_network_\(name)", help, labels: [label], bounds: bounds)
     }
-    activePeers = gauges("active_peers", "The current number of active peer connections.", "Local", "Remote")
+    activePeers = gauges("active_peers", "1 for each peer that is connected.", "Local", "Remote")
     disconnectedPeers = counters(
-      "disconnected_peers_total", "The total number of disconnected peers.", "Local", "Remote")
-    sentBytes = counters("peer_sent_bytes_total", "The total number of bytes sent to peers.", "To")
-    receivedBytes = counters("peer_received_bytes_total", "The total number of bytes received from peers.", "From")
-    sentFailures = counters("peer_sent_failures_total", "The total number of send failures from peers.", "To")
+      "disconnected_peers_total", "Times that the connection to a peer was lost.", "Local", "Remote")
+    sentBytes = counters("peer_sent_bytes_total", "Bytes of messages to each peer.", "To")
+    receivedBytes = counters("peer_received_bytes_total", "Bytes of messages from each peer.", "From")
+    sentFailures = counters("peer_sent_failures_total", "Failures to send to a peer.", "To")
     receivedFailures = counters(
-      "peer_received_failures_total", "The total number of receive failures from peers.", "From")
+      "peer_received_failures_total", "Failures to read from a peer.", "From")
     roundTripTimes = times(
-      "peer_round_trip_time_seconds", "Round-Trip-Time histogram between peers", "To",
+      "peer_round_trip_time_seconds", "The time until a peer answers a probe.", "To",
       .doubling(from: 0.0001, count: 16))
 
     let long = [Double].doubling(from: 0.1, count: 10)
-    snapshotsSent = counters("snapshot_send_success", "Total number of successful snapshot sends", "To")
-    snapshotsBeingSent = gauges("snapshot_send_inflights_total", "Total number of inflight snapshot sends", "To")
-    snapshotSendFailures = counters("snapshot_send_failures", "Total number of snapshot send failures", "To")
+    snapshotsSent = counters("snapshot_send_success", "Snapshots that a peer has taken.", "To")
+    snapshotsBeingSent = gauges("snapshot_send_inflights_total", "Snapshots on their way to a peer.", "To")
+    snapshotSendFailures = counters("snapshot_send_failures", "Snapshots that could not be sent.", "To")
     snapshotSendTimes = times(
-      "snapshot_send_total_duration_seconds", "Total latency distributions of v3 snapshot sends", "To", long)
-    snapshotsReceived = counters("snapshot_receive_success", "Total number of successful snapshot receives", "From")
+      "snapshot_send_total_duration_seconds", "The time to send a snapshot to a peer.", "To", long)
+    snapshotsReceived = counters("snapshot_receive_success", "Snapshots that have arrived whole.", "From")
     snapshotsBeingReceived = gauges(
-      "snapshot_receive_inflights_total", "Total number of inflight snapshot receives", "From")
+      "snapshot_receive_inflights_total", "Snapshots that are arriving.", "From")
     snapshotReceiveFailures = counters(
-      "snapshot_receive_failures", "Total number of snapshot receive failures", "From")
+      "snapshot_receive_failures", "Snapshots that could not be received.", "From")
     snapshotReceiveTimes = times(
-      "snapshot_receive_total_duration_seconds", "Total latency distributions of v3 snapshot receives", "From", long)
+      "snapshot_receive_total_duration_seconds", "The time to receive a snapshot.", "From", long)
   }
 }

@@ -123,7 +123,7 @@ struct PromptTests {
     let rest = try terminal.wait(for: "etch:memory")
     #expect(!rest.contains("lease grant"))
     terminal.type("help get\r")
-    try terminal.wait(for: "get - Gets the key")
+    try terminal.wait(for: "get - Reads a key")
     terminal.type(":set pager off\rhelp\r")
     try terminal.wait(for: "lease grant")
     terminal.type("!echo $((20 + 3)) | tr 2 4\r")

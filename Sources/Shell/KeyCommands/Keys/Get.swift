@@ -10,7 +10,7 @@ extension Command {
     "stream", "let the server send the result in parts, for very large ones (etcd 3.7)")
 
   package static let get = Command(
-    "get", group: .keys, summary: "Gets the key or a range of keys",
+    "get", group: .keys, summary: "Reads a key, or a range of keys",
     parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
     flags: GetFlags.all + [isStreamed.flag],
     details: """
@@ -77,20 +77,22 @@ extension Command {
 
 /// The flags of `get`, which also has them in a transaction.
 enum GetFlags {
-  static let prefix = Flag.scope("prefix", "get keys with matching prefix")
+  static let prefix = Flag.scope("prefix", "read all keys with this prefix")
   static let fromKey = Flag.scope(
-    "from-key", "get keys that are greater than or equal to the given key using byte compare")
-  static let revision = Flag.revision("rev", "specify the kv revision; -3 goes three revisions back")
-  static let limit = Flag.integer("limit", "maximum number of results")
-  static let order = Flag.choice("order", of: Order.self, "order of results") { "bad sort order \($0)" }
-  static let target = Flag.choice("sort-by", of: Target.self, "sort target") { "bad sort target \($0)" }
-  static let keysOnly = Flag.bool("keys-only", "get only the keys")
-  static let countOnly = Flag.bool("count-only", "get only the count (in a script with -w fields or ndjson)")
+    "from-key", "read all keys from this one on, in the order of bytes")
+  static let revision = Flag.revision(
+    "rev", "read the keys as they were at this revision; -3 goes three revisions back")
+  static let limit = Flag.integer("limit", "read at most this many keys")
+  static let order = Flag.choice("order", of: Order.self, "the direction in which to sort") { "bad sort order \($0)" }
+  static let target = Flag.choice("sort-by", of: Target.self, "the field to sort by") { "bad sort target \($0)" }
+  static let keysOnly = Flag.bool("keys-only", "leave out the values")
+  static let countOnly = Flag.bool(
+    "count-only", "print only how many keys there are (in a script with -w fields or ndjson)")
   static let minModRevision = Flag.integer("min-mod-rev", "leave out keys modified before this revision")
   static let maxModRevision = Flag.integer("max-mod-rev", "leave out keys modified after this revision")
   static let minCreateRevision = Flag.integer("min-create-rev", "leave out keys created before this revision")
   static let maxCreateRevision = Flag.integer("max-create-rev", "leave out keys created after this revision")
-  static let valueOnly = Flag.bool("print-value-only", "only write values when using the \"simple\" output format")
+  static let valueOnly = Flag.bool("print-value-only", "leave out the keys (with -w simple)")
   static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error")
 
   static let all = Flag.list(

@@ -6,7 +6,7 @@ import ShellOutput
 
 extension Command {
   package static let put = Command(
-    "put", group: .keys, summary: "Puts the given key into the store",
+    "put", group: .keys, summary: "Writes a value to a key",
     parameters: [Parameter("key", .key), Parameter("value", .value, optional: true)],
     flags: PutFlags.all,
     details: """
@@ -63,10 +63,10 @@ extension Command {
 
 /// The flags of `put`, which also has most of them in a transaction.
 enum PutFlags {
-  static let lease = Flag.lease("lease", "lease ID (in hexadecimal) to attach to the key")
-  static let previous = Flag.bool("prev-kv", "return the previous key-value pair before modification")
-  static let ignoresValue = Flag.bool("ignore-value", "updates the key using its current value")
-  static let ignoresLease = Flag.bool("ignore-lease", "updates the key using its current lease")
+  static let lease = Flag.lease("lease", "delete the key when the lease with this hexadecimal ID ends")
+  static let previous = Flag.bool("prev-kv", "print the key with the value that it had before")
+  static let ignoresValue = Flag.bool("ignore-value", "keep the value that the key has")
+  static let ignoresLease = Flag.bool("ignore-lease", "keep the lease that the key has")
   static let timeToLive = Flag.duration("ttl", "attach a new lease with this time to live")
   static let ifAbsent = Flag.bool("if-absent", "only when the key does not exist")
   static let ifRevision = Flag.integer("if-rev", "only when the key was last modified at this revision")

@@ -6,14 +6,14 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let prefix = Flag.scope("prefix", "compare all keys with matching prefix")
+  private static let prefix = Flag.scope("prefix", "compare all keys with this prefix")
   private static let keysOnly = Flag.bool(
     "keys-only", "with --prefix or --with: only the keys, each after - (removed), + (added) or ~ (changed)")
 
   private static let source = Flag.file("with", "compare with a snapshot, data folder, exported file or context:NAME")
 
   package static let diff = Command(
-    "diff", group: .revisions, summary: "Shows the differences between two revisions or two keys, or from a backup",
+    "diff", group: .revisions, summary: "Compares two revisions or keys, or keys and a backup",
     parameters: [
       Parameter("key", .pastKey), Parameter("from", .revision, optional: true),
       Parameter("to", .revision, optional: true),
