@@ -23,7 +23,7 @@ public final class MetricsRouter: CallRouter {
     self.calls = calls
     self.measuresTime = measuresTime
     let requests = metrics.counters(
-      "etcd_server_client_requests_total", "The total number of client requests per client version.",
+      "etcd_server_client_requests_total", "Calls, by the API version that the client names.",
       labels: ["client_api_version", "type"])
     self.requests = requests
     unknownUnary = requests["unknown", "unary"]
@@ -67,27 +67,27 @@ private struct CallMetrics {
 
   init(_ metrics: MetricRegistry, measuresTime: Bool) {
     started = metrics.counters(
-      "grpc_server_started_total", "Total number of RPCs started on the server.", labels: Self.labels)
+      "grpc_server_started_total", "Calls that have begun.", labels: Self.labels)
     handled = metrics.counters(
       "grpc_server_handled_total",
-      "Total number of RPCs completed on the server, regardless of success or failure.",
+      "Calls that have ended, by status.",
       labels: ["grpc_code"] + Self.labels)
     received = metrics.counters(
-      "grpc_server_msg_received_total", "Total number of RPC stream messages received on the server.",
+      "grpc_server_msg_received_total", "Messages from clients.",
       labels: Self.labels)
     sent = metrics.counters(
-      "grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.", labels: Self.labels)
+      "grpc_server_msg_sent_total", "Messages to clients.", labels: Self.labels)
     times =
       measuresTime
       ? metrics.histograms(
         "grpc_server_handling_seconds",
-        "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.",
+        "The time from the start of a call to its end. Only with --metrics extensive.",
         labels: Self.labels, bounds: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10])
       : nil
     receivedBytes = metrics.counter(
-      "etcd_network_client_grpc_received_bytes_total", "The total number of bytes received from grpc clients.")
+      "etcd_network_client_grpc_received_bytes_total", "Bytes of gRPC messages from clients.")
     sentBytes = metrics.counter(
-      "etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.")
+      "etcd_network_client_grpc_sent_bytes_total", "Bytes of gRPC messages to clients.")
   }
 }
 

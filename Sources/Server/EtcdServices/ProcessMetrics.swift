@@ -6,18 +6,19 @@ import Metrics
 /// Linux's /proc lack some of them.
 public enum ProcessMetrics {
   public static func register(in metrics: MetricRegistry) {
-    metrics.computed(.counter, "process_cpu_seconds_total", "Total user and system CPU time spent in seconds.") {
+    metrics.computed(.counter, "process_cpu_seconds_total", "CPU time used, also in the kernel.") {
       var usage = rusage()
       getrusage(ownUsage, &usage)
       return seconds(usage.ru_utime) + seconds(usage.ru_stime)
     }
     for (name, help) in [
-      ("process_max_fds", "Maximum number of open file descriptors."), ("os_fd_limit", "The file descriptor limit."),
+      ("process_max_fds", "How many files and sockets the process may open."),
+      ("os_fd_limit", "The same as process_max_fds."),
     ] {
       metrics.computed(.gauge, name, help) { Double(limit(of: openFiles).rlim_cur) }
     }
     metrics.computed(
-      .gauge, "process_virtual_memory_max_bytes", "Maximum amount of virtual memory available in bytes."
+      .gauge, "process_virtual_memory_max_bytes", "How much address space the process may use."
     ) { Double(limit(of: addressSpace).rlim_cur) }
     #if os(Linux)
       registerFromProc(in: metrics)
@@ -46,18 +47,18 @@ public enum ProcessMetrics {
   #if os(Linux)
     private static func registerFromProc(in metrics: MetricRegistry) {
       for (name, help) in [
-        ("process_open_fds", "Number of open file descriptors."),
-        ("os_fd_used", "The number of used file descriptors."),
+        ("process_open_fds", "Files and sockets that are open."),
+        ("os_fd_used", "The same as process_open_fds."),
       ] {
         metrics.computed(.gauge, name, help) { Double(openDescriptors()) }
       }
-      metrics.computed(.gauge, "process_virtual_memory_bytes", "Virtual memory size in bytes.") { stat(23) }
-      metrics.computed(.gauge, "process_resident_memory_bytes", "Resident memory size in bytes.") {
+      metrics.computed(.gauge, "process_virtual_memory_bytes", "Address space in use.") { stat(23) }
+      metrics.computed(.gauge, "process_resident_memory_bytes", "Physical memory in use.") {
         stat(24) * Double(sysconf(Int32(_SC_PAGESIZE)))
       }
       let started = bootTime() + stat(22) / Double(sysconf(Int32(_SC_CLK_TCK)))
       metrics.computed(
-        .gauge, "process_start_time_seconds", "Start time of the process since unix epoch in seconds."
+        .gauge, "process_start_time_seconds", "When the process started, in seconds since 1970."
       ) { started }
     }
 

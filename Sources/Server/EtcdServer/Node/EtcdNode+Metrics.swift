@@ -6,16 +6,20 @@ extension EtcdNode {
   /// Registers the metrics that are computed on request.
   func registerMetrics() {
     standingInCluster()
-    of(.gauge, "etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.") { node in
+    of(
+      .gauge, "etcd_server_quota_backend_bytes",
+      "The size of the database at which writes are refused; -1 for no limit."
+    ) { node in
       Double(node.stateMachine.quota.limit ?? -1)
     }
-    of(.gauge, "etcd_server_proposals_committed_total", "The total number of consensus proposals committed.") { node in
+    of(.gauge, "etcd_server_proposals_committed_total", "The index of the last entry known to be committed.") { node in
       Double(node.raftStatus.committed)
     }
-    of(.gauge, "etcd_server_proposals_applied_total", "The total number of consensus proposals applied.") { node in
+    of(.gauge, "etcd_server_proposals_applied_total", "The index of the last entry that this member has applied.") {
+      node in
       Double(node.stateMachine.position.index)
     }
-    of(.gauge, "etcd_debugging_auth_revision", "The current revision of auth store.") { node in
+    of(.gauge, "etcd_debugging_auth_revision", "Grows with each change of users and roles.") { node in
       Double(node.stateMachine.authRevision)
     }
     store()
@@ -24,13 +28,13 @@ extension EtcdNode {
   }
 
   private func standingInCluster() {
-    of(.gauge, "etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.") { node in
+    of(.gauge, "etcd_server_has_leader", "1 if this member knows a leader.") { node in
       node.raftStatus.leader == 0 ? 0 : 1
     }
-    of(.gauge, "etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.") { node in
+    of(.gauge, "etcd_server_is_leader", "1 if this member leads.") { node in
       node.raftStatus.role == .leader ? 1 : 0
     }
-    of(.gauge, "etcd_server_is_learner", "Whether or not this member is a learner. 1 if is, 0 otherwise.") { node in
+    of(.gauge, "etcd_server_is_learner", "1 if this member has no vote yet.") { node in
       node.raftStatus.isLearner ? 1 : 0
     }
     metrics.registry.computedSamples(.gauge, "etcd_network_known_peers", "1 for each member that this one knows.") {
@@ -42,61 +46,63 @@ extension EtcdNode {
     for (name, help) in [
       (
         "etcd_server_heartbeat_send_failures_total",
-        "The total number of leader heartbeat send failures (likely overloaded from slow disk)."
+        "Always 0: etch doesn't count late heartbeats."
       ),
       (
         "etcd_server_slow_read_indexes_total",
-        "The total number of pending read indexes not in sync with leader's or timed out read index requests."
+        "Always 0: etch doesn't count reads that the leader confirmed late."
       ),
-      ("etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen."),
+      (
+        "etcd_server_read_indexes_failed_total", "Always 0: etch doesn't count reads that the leader failed to confirm."
+      ),
     ] {
       _ = metrics.registry.counter(name, help)
     }
     labelled(
-      "etcd_server_version", "Which version is running. 1 for 'server_version' label with current version.",
+      "etcd_server_version", "Its label has the release of etcd that etch follows.",
       "server_version"
     ) { _ in EtcdRelease.version }
     labelled(
-      "etcd_server_go_version", "Which Go version the server was built with: none.", "server_go_version"
+      "etcd_server_go_version", "Its label says that etch is not written in Go.", "server_go_version"
     ) { _ in "none (Swift)" }
     labelled(
       "etcd_cluster_version",
-      "Which version is running. 1 for 'cluster_version' label with current cluster version", "cluster_version"
+      "Its label has the version that the members have agreed on.", "cluster_version"
     ) { node in node.clusterVersion.split(separator: ".").prefix(2).joined(separator: ".") }
     labelled(
-      "etcd_server_id", "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
+      "etcd_server_id", "Its label has this member's ID.",
       "server_id"
     ) { node in String(node.memberID, radix: 16) }
   }
 
   private func store() {
-    of(.gauge, "etcd_debugging_mvcc_keys_total", "Total number of keys.") { node in
+    of(.gauge, "etcd_debugging_mvcc_keys_total", "Keys in the store.") { node in
       Double(node.stateMachine.keyCount)
     }
-    of(.gauge, "etcd_debugging_mvcc_current_revision", "The current revision of store.") { node in
+    of(.gauge, "etcd_debugging_mvcc_current_revision", "The newest revision.") { node in
       Double(node.stateMachine.revision)
     }
-    of(.gauge, "etcd_debugging_mvcc_compact_revision", "The revision of the last compaction in store.") { node in
+    of(.gauge, "etcd_debugging_mvcc_compact_revision", "The revision up to which the history is compacted.") { node in
       Double(node.stateMachine.revisions.compacted)
     }
     of(
       .gauge, "etcd_mvcc_db_total_size_in_bytes",
-      "Total size of the underlying database physically allocated in bytes."
+      "The size of the database, with its unused space."
     ) { node in Double(node.databaseSize) }
     of(
       .gauge, "etcd_mvcc_db_total_size_in_use_in_bytes",
-      "Total size of the underlying database logically in use in bytes."
+      "The size of the database, without its unused space."
     ) { node in Double(node.stateMachine.databaseSize) }
   }
 
   private func watches() {
-    of(.gauge, "etcd_debugging_mvcc_watcher_total", "Total number of watchers.") { node in
+    of(.gauge, "etcd_debugging_mvcc_watcher_total", "Open watches.") { node in
       Double(node.stateMachine.watchCount)
     }
-    of(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Total number of unsynced slow watchers.") { node in
+    of(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Watches that are behind the newest revision.") { node in
       Double(node.stateMachine.unsyncedWatchCount)
     }
-    of(.gauge, "etcd_debugging_mvcc_pending_events_total", "Total number of pending events to be sent.") { node in
+    of(.gauge, "etcd_debugging_mvcc_pending_events_total", "Events that wait for their watch to take them.") { node in
       Double(node.stateMachine.queuedEventCount)
     }
   }

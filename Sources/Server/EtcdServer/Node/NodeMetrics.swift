@@ -58,30 +58,32 @@ public final class NodeMetrics: Sendable {
   private static let long = [Double].doubling(from: 0.01, count: 15)
 
   public init() {
-    puts = registry.counter("etcd_mvcc_put_total", "Total number of puts seen by this member.")
-    deletes = registry.counter("etcd_mvcc_delete_total", "Total number of deletes seen by this member.")
-    ranges = registry.counter("etcd_mvcc_range_total", "Total number of ranges seen by this member.")
+    puts = registry.counter("etcd_mvcc_put_total", "Puts that this member has applied.")
+    deletes = registry.counter("etcd_mvcc_delete_total", "Deletes that this member has applied.")
+    ranges = registry.counter("etcd_mvcc_range_total", "Reads of a key or a range at this member.")
     rangesBefore35 = registry.counter(
-      "etcd_debugging_mvcc_range_total", "Total number of ranges seen by this member.")
-    transactions = registry.counter("etcd_mvcc_txn_total", "Total number of txns seen by this member.")
-    eventsSent = registry.counter("etcd_debugging_mvcc_events_total", "Total number of events sent by this member.")
+      "etcd_debugging_mvcc_range_total", "The same as etcd_mvcc_range_total, by its name in etcd 3.4.")
+    transactions = registry.counter("etcd_mvcc_txn_total", "Transactions that ran more than one operation.")
+    eventsSent = registry.counter("etcd_debugging_mvcc_events_total", "Events sent to watches.")
     putBytes = registry.gauge(
-      "etcd_debugging_mvcc_total_put_size_in_bytes", "The total size of put kv pairs seen by this member.")
-    watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Total number of watch streams.")
+      "etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of keys and values in all puts.")
+    watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Open streams of watches.")
 
-    leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "The total number of granted leases.")
-    leasesRevoked = registry.counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.")
+    leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases created.")
+    leasesRevoked = registry.counter(
+      "etcd_debugging_lease_revoked_total", "Leases that have ended, by request or by expiry.")
     leasesRenewed = registry.counter(
-      "etcd_debugging_lease_renewed_total", "The number of renewed leases seen by the leader.")
+      "etcd_debugging_lease_renewed_total", "Renewals of leases while this member led.")
     leasesExpired = registry.counter(
-      "etcd_debugging_server_lease_expired_total", "The total number of expired leases.")
+      "etcd_debugging_server_lease_expired_total", "Leases whose time ran out.")
     leaseTimesToLive = registry.histogram(
-      "etcd_debugging_lease_ttl_total", "Bucketed histogram of lease TTLs.", bounds: .doubling(from: 1, count: 24))
+      "etcd_debugging_lease_ttl_total", "The times to live of new leases, in seconds.",
+      bounds: .doubling(from: 1, count: 24))
 
     leaderChanges = registry.counter(
-      "etcd_server_leader_changes_seen_total", "The number of leader changes seen.")
+      "etcd_server_leader_changes_seen_total", "Times that this member has learned of a new leader.")
     logSync = registry.histogram(
-      "etcd_disk_wal_fsync_duration_seconds", "The latency distributions of fsync called by WAL.", bounds: Self.sync)
+      "etcd_disk_wal_fsync_duration_seconds", "The time to sync the write-ahead log.", bounds: Self.sync)
     logWrite = registry.histogram(
       "etcd_disk_wal_write_duration_seconds", "The time to write a batch to the log, without syncing it.",
       bounds: Self.sync)
@@ -89,74 +91,75 @@ public final class NodeMetrics: Sendable {
       "etcd_server_range_duration_seconds", "The time to answer a range, with the wait for the leader's confirmation.",
       labels: ["success"], bounds: .doubling(from: 0.0001, count: 20))
     (rangeTime, failedRangeTime) = (rangeTimes["true"], rangeTimes["false"])
-    logBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.")
+    logBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes appended to the write-ahead log.")
     failedProposals = registry.counter(
-      "etcd_server_proposals_failed_total", "The total number of failed proposals seen.")
+      "etcd_server_proposals_failed_total", "Proposals that were refused or given up.")
     pendingProposals = registry.gauge(
-      "etcd_server_proposals_pending", "The current number of pending proposals to commit.")
+      "etcd_server_proposals_pending", "Proposals that wait for Raft to take them.")
     slowApplies = registry.counter(
       "etcd_server_slow_apply_total",
-      "The total number of slow apply requests (likely overloaded from slow disk).")
+      "Requests that took longer than --warning-apply-duration.")
     applyTimes = registry.histograms(
-      "etcd_server_apply_duration_seconds", "The latency distributions of v3 apply called by backend.",
+      "etcd_server_apply_duration_seconds", "The time to apply a request, by its kind.",
       labels: ["op", "success", "version"], bounds: .doubling(from: 0.0001, count: 20))
 
     hashTime = registry.histogram(
-      "etcd_mvcc_hash_rev_duration_seconds", "The latency distribution of storage hash by revision operation.",
+      "etcd_mvcc_hash_rev_duration_seconds", "The time to hash the keys up to a revision.",
       bounds: Self.long)
     wholeHashTime = registry.histogram(
-      "etcd_mvcc_hash_duration_seconds", "The latency distribution of storage hash operation.", bounds: Self.long)
+      "etcd_mvcc_hash_duration_seconds", "The time to hash the whole database.", bounds: Self.long)
     openReads = registry.gauge(
       "etcd_mvcc_db_open_read_transactions",
-      "The number of reads under way that have a snapshot of the state to themselves.")
+      "Reads under way that have a snapshot of the state to themselves.")
     // Alerts use this for the time that the backend blocks writes. Here, only applying commands does, not writing the
     // file.
     commitTime = registry.histogram(
       "etcd_disk_backend_commit_duration_seconds",
-      "The latency distributions of applying a batch of committed entries to the state, which is in memory.",
+      "The time to apply a batch of committed entries to the state, which is in memory.",
       bounds: Self.sync)
     defragmentations = registry.gauge(
       "etcd_disk_defrag_inflight",
-      "The number of defragmentations in progress on the member. They rewrite the backend file without blocking requests."
+      "Defragmentations under way. They don't block requests."
     )
     defragmentationTime = registry.histogram(
-      "etcd_disk_backend_defrag_duration_seconds", "The latency distribution of backend defragmentation.",
+      "etcd_disk_backend_defrag_duration_seconds", "The time to defragment.",
       bounds: .doubling(from: 0.1, count: 13))
     markerSync = registry.histogram(
       "etcd_snap_fsync_duration_seconds",
-      "The latency distributions of making the small .snap file durable that goes with a new backend file.",
+      "The time to sync the small .snap file that goes with a new backend file.",
       bounds: Self.sync)
     receivedSnapshotSync = registry.histogram(
       "etcd_snap_db_fsync_duration_seconds",
-      "The latency distributions of writing and syncing the backend file of a snapshot that the leader sent.",
+      "The time to write and sync the backend file of a snapshot that the leader sent.",
       bounds: Self.sync)
     receivedSnapshotTime = registry.histogram(
       "etcd_snap_db_save_total_duration_seconds",
-      "The total latency distributions of saving a snapshot that the leader sent.",
+      "The whole time to save a snapshot that the leader sent.",
       bounds: .doubling(from: 0.1, count: 10))
     snapshotsBeingApplied = registry.gauge(
       "etcd_server_snapshot_apply_in_progress_total",
-      "1 if the server is applying the incoming snapshot. 0 if none.")
+      "1 while this member installs a snapshot that the leader sent.")
     promotions = registry.counter(
       "etcd_server_learner_promote_successes",
-      "The total number of successful learner promotions while this member is leader.")
+      "Learners that this member has made voters.")
     failedPromotions = registry.counters(
       "etcd_server_learner_promote_failures",
-      "The total number of failed learner promotions (likely learner not ready) while this member is leader.",
+      "Promotions that this member has refused, by reason.",
       labels: ["Reason"])
     snapshotTime = registry.histogram(
-      "etcd_disk_backend_snapshot_duration_seconds", "The latency distribution of backend snapshots.",
+      "etcd_disk_backend_snapshot_duration_seconds", "The time to send a snapshot to a client.",
       bounds: .doubling(from: 0.01, count: 17))
     compactionTime = registry.histogram(
       "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-      "Bucketed histogram of db compaction total duration.", bounds: .doubling(from: 100, count: 14))
+      "The time to remove the revisions of a compaction.", bounds: .doubling(from: 100, count: 14))
     compactionPause = registry.histogram(
       "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-      "Bucketed histogram of db compaction pause duration.", bounds: .doubling(from: 1, count: 13))
+      "The time for which one step of a compaction holds up writes.", bounds: .doubling(from: 1, count: 13))
     compactedRecords = registry.counter(
-      "etcd_debugging_mvcc_db_compaction_keys_total", "Total number of db keys compacted.")
+      "etcd_debugging_mvcc_db_compaction_keys_total", "Old revisions of keys that compactions have removed.")
     lastCompaction = registry.gauge(
-      "etcd_debugging_mvcc_db_compaction_last", "The unix time of the last db compaction. Resets to 0 on start.")
+      "etcd_debugging_mvcc_db_compaction_last",
+      "When the last compaction ended, in seconds since 1970; 0 if none has since the start.")
     let (times, version) = (applyTimes, Self.version)
     frequentApplyTimes = Dictionary(
       uniqueKeysWithValues: ["Put", "DeleteRange", "Txn", "Compaction", "LeaseGrant", "LeaseRevoke"].map {

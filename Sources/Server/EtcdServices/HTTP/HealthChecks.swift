@@ -34,12 +34,12 @@ struct HealthChecks: Sendable {
   init(_ node: EtcdNode) {
     self.node = node
     let metrics = node.metrics.registry
-    successes = metrics.counter("etcd_server_health_success", "The total number of successful health checks")
-    failures = metrics.counter("etcd_server_health_failures", "The total number of failed health checks")
+    successes = metrics.counter("etcd_server_health_success", "Requests to /health that found the member healthy.")
+    failures = metrics.counter("etcd_server_health_failures", "Requests to /health that found a fault.")
     results = metrics.gauges(
-      "etcd_server_healthcheck", "The result of each kind of healthcheck.", labels: ["type", "name"])
+      "etcd_server_healthcheck", "1 if a check of /livez or /readyz passed the last time.", labels: ["type", "name"])
     counts = metrics.counters(
-      "etcd_server_healthchecks_total", "The total number of each kind of healthcheck.",
+      "etcd_server_healthchecks_total", "Checks of /livez and /readyz, by result.",
       labels: ["type", "name", "status"])
   }
 
