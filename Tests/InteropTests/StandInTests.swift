@@ -85,7 +85,9 @@ import Testing
       }
       #expect(error(ours) == error(theirs), "\(line)")
       func beginning(_ output: Program.Output) -> [Substring] {
-        Array(Comparison.namingRelease(in: output.text).split(separator: "\n").prefix(2))
+        let lines = Comparison.namingRelease(in: output.text).split(separator: "\n").prefix(2)
+        // In help, the words after the name are etch's own.
+        return lines.map { lines.first == "NAME:" ? $0.prefix { $0 != "-" } : $0 }
       }
       let first = (beginning(ours), beginning(theirs))
       if theirs.status == 0, !line.contains("endp"), !line.hasPrefix("mem"), line != "user", line != "role",

@@ -5,7 +5,7 @@ import ShellTerminal
 
 extension Command {
   package static let browse = Command(
-    "browse", group: .navigation, summary: "Shows the keys on the whole screen, and follows their changes",
+    "browse", group: .navigation, summary: "Shows the keys on the whole screen, as they change",
     parameters: [Parameter("directory", .directory, optional: true)],
     details: """
       Directories with the number and size of their keys, and the selected value beside them. Press ? for the keys: they

@@ -30,7 +30,7 @@ enum FlagTable {
   // These two are no settings of the server, so they aren't in a section.
   static let configFile = ServerFlag(
     "config-file", .text, "", "read all settings from this YAML file; other flags and variables are ignored")
-  static let version = ServerFlag("version", .bool, "false", "print the version and exit")
+  static let version = ServerFlag("version", .bool, "false", "print the version")
 
   // MARK: Why a flag has no effect
 
@@ -58,9 +58,9 @@ enum FlagTable {
     ServerFlag(
       "election-timeout", .unsigned, "1000", "milliseconds without a heartbeat after which an election begins"),
     ServerFlag("initial-election-tick-advance", .bool, "true", "start the first election earlier", fixed),
-    ServerFlag("listen-peer-urls", .urls, "http://localhost:2380", "the URLs to listen on for peers"),
+    ServerFlag("listen-peer-urls", .urls, "http://localhost:2380", "where to accept peers: URLs, separated by commas"),
     ServerFlag(
-      "listen-client-urls", .urls, "http://localhost:2379", "the URLs to listen on for clients, separated by commas"),
+      "listen-client-urls", .urls, "http://localhost:2379", "where to accept clients: URLs, separated by commas"),
     ServerFlag(
       "max-snapshots", .unsigned, "5", "snapshot files to keep",
       .none(because: "the last checkpoint is the only one kept")),
@@ -73,18 +73,19 @@ enum FlagTable {
     ServerFlag("backend-bbolt-freelist-type", .text, "map", "bbolt's free list", noBackend),
     ServerFlag("backend-batch-interval", .duration, "0s", "time between backend commits", noBackend),
     ServerFlag("backend-batch-limit", .integer, "0", "operations between backend commits", noBackend),
-    ServerFlag("max-txn-ops", .unsigned, "128", "the maximum number of operations in a transaction"),
-    ServerFlag("max-request-bytes", .unsigned, "1572864", "the maximum size of a request in bytes"),
-    ServerFlag("max-concurrent-streams", .unsigned, "4294967295", "the maximum number of open calls on a connection"),
+    ServerFlag("max-txn-ops", .unsigned, "128", "how many operations a transaction may have"),
+    ServerFlag("max-request-bytes", .unsigned, "1572864", "how many bytes a request may have"),
+    ServerFlag("max-concurrent-streams", .unsigned, "4294967295", "how many calls a connection may have open"),
     ServerFlag("grpc-keepalive-min-time", .duration, "5s", "the minimum time between a client's pings"),
     ServerFlag(
       "grpc-keepalive-interval", .duration, "2h0m0s", "the time after which a silent client is pinged; 0 for never"),
     ServerFlag(
       "grpc-keepalive-timeout", .duration, "20s", "the time that a client has to answer a ping; 0 for no limit"),
     ServerFlag(
-      "socket-reuse-port", .bool, "false", "set SO_REUSEPORT on listeners"),
+      "socket-reuse-port", .bool, "false", "let other processes listen on the same ports (SO_REUSEPORT)"),
     ServerFlag(
-      "socket-reuse-address", .bool, "false", "set SO_REUSEADDR on listeners", .none(because: "it is always set")),
+      "socket-reuse-address", .bool, "false", "listen on ports whose old connections linger (SO_REUSEADDR)",
+      .none(because: "it is always set")),
     ServerFlag("raft-read-timeout", .duration, "5s", "the read timeout of connections to peers; at least 5s"),
     ServerFlag("raft-write-timeout", .duration, "5s", "the write timeout of connections to peers; at least 5s"),
   ]

@@ -3,7 +3,7 @@ import ShellCore
 
 extension Command {
   package static let authEnable = Command(
-    "auth enable", group: .auth, summary: "Enables authentication", flags: [Confirmation.yes],
+    "auth enable", group: .auth, summary: "Makes every client log in", flags: [Confirmation.yes],
     details: """
       From then on, clients must authenticate. Needs a user root, and gives it the role root if it does not have it.
       At the prompt, asks if it would lock out this session.
@@ -29,7 +29,8 @@ extension Command {
   }
 
   package static let authDisable = Command(
-    "auth disable", group: .auth, summary: "Disables authentication", examples: ["auth disable"], effects: .administers,
+    "auth disable", group: .auth, summary: "Lets every client do everything, without a login",
+    examples: ["auth disable"], effects: .administers,
     wordsMessage: "auth disable command does not accept any arguments"
   ) { invocation in
     _ = try await invocation.etcd.authDisable(AuthDisableRequest())
@@ -37,7 +38,7 @@ extension Command {
   }
 
   package static let authStatus = Command(
-    "auth status", group: .auth, summary: "Returns authentication status", examples: ["auth status"],
+    "auth status", group: .auth, summary: "Shows whether clients must log in", examples: ["auth status"],
     wordsMessage: "auth status command does not accept any arguments"
   ) { invocation in
     try invocation.checkFormat(for: .users)

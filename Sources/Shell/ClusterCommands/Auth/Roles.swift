@@ -6,7 +6,7 @@ import ShellLanguage
 
 extension Command {
   package static let roleAdd = Command(
-    "role add", group: .auth, summary: "Adds a new role", parameters: [Parameter("role", .role)],
+    "role add", group: .auth, summary: "Creates a role without permissions", parameters: [Parameter("role", .role)],
     flags: [existsOK], examples: ["role add app", "role add app --exists-ok"], effects: .administers,
     wordsMessage: "role add command requires role name as its argument"
   ) { invocation in
@@ -21,7 +21,7 @@ extension Command {
   }
 
   package static let roleDelete = Command(
-    "role delete", group: .auth, summary: "Deletes a role", parameters: [Parameter("role", .role)],
+    "role delete", group: .auth, summary: "Removes a role, also from its users", parameters: [Parameter("role", .role)],
     examples: ["role add app", "role delete app"], effects: .administers,
     wordsMessage: "role delete command requires role name as its argument"
   ) { invocation in
@@ -32,7 +32,8 @@ extension Command {
   }
 
   package static let roleGet = Command(
-    "role get", group: .auth, summary: "Gets detailed information of a role", parameters: [Parameter("role", .role)],
+    "role get", group: .auth, summary: "Shows the keys that a role may read and write",
+    parameters: [Parameter("role", .role)],
     examples: ["role add app", "role grant-permission app read /app/ --prefix", "role get app"],
     wordsMessage: "role get command requires role name as its argument"
   ) { invocation in
@@ -42,7 +43,7 @@ extension Command {
   }
 
   package static let roleList = Command(
-    "role list", group: .auth, summary: "Lists all roles", examples: ["role list"],
+    "role list", group: .auth, summary: "Lists the names of the roles", examples: ["role list"],
     wordsMessage: "role list command requires no arguments"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -51,10 +52,10 @@ extension Command {
 
   fileprivate static let prefix = Flag.scope("prefix", "the permission is for all keys with this prefix")
   fileprivate static let fromKey = Flag.scope(
-    "from-key", "the permission is for all keys that are greater than or equal to the given key using byte compare")
+    "from-key", "the permission is for all keys from this one on")
 
   package static let roleGrantPermission = Command(
-    "role grant-permission", group: .auth, summary: "Grants a key to a role",
+    "role grant-permission", group: .auth, summary: "Lets a role read or write keys",
     parameters: [
       Parameter("role", .role), Parameter("permission", .text), Parameter("key", .key),
       Parameter("endkey", .key, optional: true),
@@ -76,7 +77,7 @@ extension Command {
   }
 
   package static let roleRevokePermission = Command(
-    "role revoke-permission", group: .auth, summary: "Revokes a key from a role",
+    "role revoke-permission", group: .auth, summary: "Takes a permission away from a role",
     parameters: [Parameter("role", .role), Parameter("key", .key), Parameter("endkey", .key, optional: true)],
     flags: [prefix, fromKey],
     details: "Give the key and endkey as they were granted.",

@@ -11,7 +11,7 @@ extension Command {
   static let existsOK = Flag.bool("exists-ok", "if it exists already, leave it as it is, and succeed")
 
   package static let userAdd = Command(
-    "user add", group: .auth, summary: "Adds a new user", parameters: [.account("name")],
+    "user add", group: .auth, summary: "Creates a user", parameters: [.account("name")],
     flags: [isInteractive, newPassword, noPassword, existsOK],
     details: """
       Asks for the password without showing it, unless it is given as NAME:PASSWORD or by a flag. Lines that contain a
@@ -32,7 +32,7 @@ extension Command {
   }
 
   package static let userDelete = Command(
-    "user delete", group: .auth, summary: "Deletes a user", parameters: [Parameter("name", .user)],
+    "user delete", group: .auth, summary: "Removes a user", parameters: [Parameter("name", .user)],
     examples: ["user add alice --no-password", "user delete alice"], effects: .administers,
     wordsMessage: "user delete command requires user name as its argument"
   ) { invocation in
@@ -42,10 +42,10 @@ extension Command {
     try await invocation.show(.accessChange("User \(name) deleted", response.header))
   }
 
-  private static let isDetailed = Flag.bool("detail", "show permissions of roles granted to the user")
+  private static let isDetailed = Flag.bool("detail", "with the permissions of each role")
 
   package static let userGet = Command(
-    "user get", group: .auth, summary: "Gets detailed information of a user", parameters: [Parameter("name", .user)],
+    "user get", group: .auth, summary: "Shows the roles of a user", parameters: [Parameter("name", .user)],
     flags: [isDetailed],
     examples: ["user add alice --no-password", "user get alice --detail"],
     wordsMessage: "user get command requires user name as its argument"
@@ -64,7 +64,7 @@ extension Command {
   }
 
   package static let userList = Command(
-    "user list", group: .auth, summary: "Lists all users", examples: ["user list"],
+    "user list", group: .auth, summary: "Lists the names of the users", examples: ["user list"],
     wordsMessage: "user list command requires no arguments"
   ) { invocation in
     try invocation.checkFormat(for: .users)
@@ -72,7 +72,7 @@ extension Command {
   }
 
   package static let userPassword = Command(
-    "user passwd", group: .auth, summary: "Changes password of user", parameters: [.account("name")],
+    "user passwd", group: .auth, summary: "Gives a user a new password", parameters: [.account("name")],
     flags: [isInteractive, newPassword],
     details: "Asks for the password without showing it; --interactive=false reads it from standard input.",
     examples: ["user passwd alice"], effects: .administers,
@@ -92,7 +92,7 @@ extension Command {
   }
 
   package static let userGrantRole = Command(
-    "user grant-role", group: .auth, summary: "Grants a role to a user",
+    "user grant-role", group: .auth, summary: "Gives a user a role",
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], effects: .administers,
     wordsMessage: "user grant command requires user name and role name as its argument"
@@ -108,7 +108,7 @@ extension Command {
   }
 
   package static let userRevokeRole = Command(
-    "user revoke-role", group: .auth, summary: "Revokes a role from a user",
+    "user revoke-role", group: .auth, summary: "Takes a role away from a user",
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: [
       "user add alice --no-password", "role add app", "user grant-role alice app", "user revoke-role alice app",

@@ -6,7 +6,7 @@ import ShellOutput
 
 enum MetricsURLs {
   static let flag = Flag.text(
-    "metrics-urls", "comma separated URLs at which members serve their metrics, if not at their client URLs")
+    "metrics-urls", "where members serve their metrics, if not at their client URLs; separated by commas")
 }
 
 extension Invocation {

@@ -7,7 +7,8 @@ import ShellOutput
 
 extension Command {
   package static let endpointHealth = Command(
-    "endpoint health", group: .health, summary: "Checks the healthiness of endpoints", flags: [EndpointFlags.cluster],
+    "endpoint health", group: .health, summary: "Checks whether each endpoint can serve a read",
+    flags: [EndpointFlags.cluster],
     details: """
       An endpoint is healthy when it answers a linearizable read and no alarm is raised. Checks all endpoints at once.
       Exit status 1 if any is unhealthy.
@@ -28,7 +29,8 @@ extension Command {
   }
 
   package static let endpointStatus = Command(
-    "endpoint status", group: .health, summary: "Prints out the status of endpoints", flags: [EndpointFlags.cluster],
+    "endpoint status", group: .health, summary: "Shows the version, size and Raft state of each endpoint",
+    flags: [EndpointFlags.cluster],
     details: """
       One line for each endpoint: endpoint, ID, version, db size, is leader, is learner, raft term, raft index, raft
       applied index, errors.
@@ -54,10 +56,10 @@ extension Command {
     if let failure = failures.last { throw failure }
   }
 
-  private static let revision = Flag.revision("rev", "maximum revision to hash (default: all revisions)")
+  private static let revision = Flag.revision("rev", "hash up to this revision instead of the newest")
 
   package static let endpointHashKV = Command(
-    "endpoint hashkv", group: .health, summary: "Prints the KV history hash for each endpoint",
+    "endpoint hashkv", group: .health, summary: "Hashes the keys and their history at each endpoint",
     flags: [EndpointFlags.cluster, revision],
     details: "Members with the same data up to a revision report the same hash for it.", examples: ["endpoint hashkv"]
   ) { invocation in
@@ -93,7 +95,7 @@ extension Command {
 }
 
 enum EndpointFlags {
-  static let cluster = Flag.bool("cluster", "use all endpoints from the cluster member list")
+  static let cluster = Flag.bool("cluster", "ask every member, not only the endpoints given")
 }
 
 /// An endpoint that did not answer.

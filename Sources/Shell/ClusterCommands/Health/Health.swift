@@ -6,7 +6,7 @@ import ShellOutput
 
 extension Command {
   package static let health = Command(
-    "health", group: .health, summary: "Watches the cluster for a few seconds, and names the cause of any trouble",
+    "health", group: .health, summary: "Looks for the cause of trouble, for a few seconds",
     parameters: [Parameter("duration", .duration, optional: true)], flags: [MetricsURLs.flag],
     details: """
       Checks what `status` does, and over five seconds or the duration given: disks, links, elections, failing and slow

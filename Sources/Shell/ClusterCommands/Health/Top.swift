@@ -11,7 +11,7 @@ extension Command {
   private static let tableCount = Flag.integer("count", short: "n", "exit after this many tables")
 
   package static let top = Command(
-    "top", group: .health, summary: "Shows the load of every member, refreshed every two seconds",
+    "top", group: .health, summary: "Shows the load of every member, every two seconds",
     parameters: [Parameter("interval", .duration, optional: true)],
     flags: [tableCount, MetricsURLs.flag],
     details: """

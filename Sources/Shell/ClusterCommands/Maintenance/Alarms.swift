@@ -3,7 +3,7 @@ import ShellCore
 
 extension Command {
   package static let alarmList = Command(
-    "alarm list", group: .maintenance, summary: "Lists all alarms", examples: ["alarm list"],
+    "alarm list", group: .maintenance, summary: "Shows the alarms that members have raised", examples: ["alarm list"],
     wordsMessage: "alarm list command accepts no arguments"
   ) { invocation in
     try invocation.checkFormat(for: .plain)
@@ -11,7 +11,7 @@ extension Command {
   }
 
   package static let alarmDisarm = Command(
-    "alarm disarm", group: .maintenance, summary: "Disarms all alarms", examples: ["alarm disarm"],
+    "alarm disarm", group: .maintenance, summary: "Clears the alarms", examples: ["alarm disarm"],
     effects: .administers,
     wordsMessage: "alarm disarm command accepts no arguments"
   ) { invocation in

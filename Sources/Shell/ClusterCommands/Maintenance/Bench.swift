@@ -20,7 +20,8 @@ extension Command {
   }
 
   private static let consistency = Flag.choice(
-    "consistency", default: Consistency.linearizable, "linearizable (l) or serializable (s)")
+    "consistency", default: Consistency.linearizable,
+    "l confirms each read with the leader; s takes the member's own data, which may be old")
 
   package static let benchGet = Command(
     "bench get", group: .maintenance, summary: "Measures how fast keys are read",

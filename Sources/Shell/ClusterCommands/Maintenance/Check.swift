@@ -10,7 +10,7 @@ import Synchronization
 
 extension Command {
   package static let checkPerf = Command(
-    "check perf", group: .maintenance, summary: "Checks the performance of the etcd cluster",
+    "check perf", group: .maintenance, summary: "Checks whether the cluster keeps up with a rate of writes",
     flags: CheckFlags.all(CheckFlags.performancePrefix),
     details: """
       Writes for a minute at the rate of the load: 150, 1,000, 8,000 or 15,000 a second for s, m, l and xl. Passes
@@ -48,7 +48,7 @@ extension Command {
 
   package static let checkDatascale = Command(
     "check datascale", group: .maintenance,
-    summary: "Checks the memory usage of holding data for different workloads on a given server endpoint",
+    summary: "Measures the memory that a server needs for many keys",
     flags: CheckFlags.all(CheckFlags.datascalePrefix),
     details: """
       Writes 10,000, 100,000, 1,000,000 or 3,000,000 keys of 1 KiB for s, m, l and xl, and reports how much memory the
@@ -82,15 +82,15 @@ extension Command {
 }
 
 private enum CheckFlags {
-  static let load = Flag.choice("load", default: Load.s, "the workload: s(small), m(medium), l(large), xl(xLarge)") {
+  static let load = Flag.choice("load", default: Load.s, "the size of the load: s, m, l or xl") {
     "unknown load option \($0)"
   }
   static let performancePrefix = Flag.key(
-    "prefix", default: "/etcdctl-check-perf/", "the prefix for writing the keys")
+    "prefix", default: "/etcdctl-check-perf/", "prefix of the keys to write; no key may have it yet")
   static let datascalePrefix = Flag.key(
-    "prefix", default: "/etcdctl-check-datascale/", "the prefix for writing the keys")
-  static let compacts = Flag.bool("auto-compact", "compact storage with last revision after test is finished")
-  static let defragments = Flag.bool("auto-defrag", "defragment storage after test is finished")
+    "prefix", default: "/etcdctl-check-datascale/", "prefix of the keys to write; no key may have it yet")
+  static let compacts = Flag.bool("auto-compact", "afterwards, discard the history of all keys")
+  static let defragments = Flag.bool("auto-defrag", "afterwards, defragment each endpoint")
 
   static func all(_ prefix: TypedFlag<Data>) -> [Flag] {
     Flag.list(load, prefix, compacts, defragments, Confirmation.yes)

@@ -2,8 +2,9 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  private static let folder = Flag.file("data-dir", "a data directory that no running etcd uses")
-  private static let logFolder = Flag.file("wal-dir", "the WAL directory, if it is not in the data directory")
+  private static let folder = Flag.file("data-dir", "a data folder that no running etcd uses")
+  private static let logFolder = Flag.file(
+    "wal-dir", "the folder of the write-ahead log, if it is not in the data folder")
 
   package static let checkV2Store = Command(
     "check v2store", group: .maintenance, summary: "Checks a data folder for keys of the old v2 store",

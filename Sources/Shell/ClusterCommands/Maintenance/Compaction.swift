@@ -3,10 +3,10 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  private static let isPhysical = Flag.bool("physical", "wait for compaction to physically remove all old revisions")
+  private static let isPhysical = Flag.bool("physical", "return only when the old revisions are gone from the database")
 
   package static let compaction = Command(
-    "compaction", group: .maintenance, summary: "Compacts the event history in etcd",
+    "compaction", group: .maintenance, summary: "Discards the history before a revision",
     parameters: [Parameter("revision", .integer)],
     flags: [isPhysical, Confirmation.yes],
     details: "Older values than those of the revision can no longer be read. At the prompt, asks first.",

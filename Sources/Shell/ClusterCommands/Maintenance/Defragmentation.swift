@@ -7,10 +7,10 @@ import ShellOutput
 
 extension Command {
   private static let defragmentedFolder = Flag.file(
-    "data-dir", "defragment a data directory that no running etcd uses")
+    "data-dir", "defragment a data folder that no running etcd uses")
 
   package static let defrag = Command(
-    "defrag", group: .maintenance, summary: "Defragments the storage of the etcd members with given endpoints",
+    "defrag", group: .maintenance, summary: "Returns the unused space of databases to the disk",
     flags: [EndpointFlags.cluster, defragmentedFolder, LockTimeout.flag],
     details: "Defragments one member after another, because a member does not answer meanwhile.", examples: ["defrag"],
     effects: .administers, place: .nodeOrFile

@@ -3,15 +3,15 @@ import ShellLanguage
 
 /// etcdutl commands that are not supported.
 extension Command {
-  private static let dataFolder = Flag.file("data-dir", "path to the etcd data dir")
-  private static let backupFolder = Flag.file("backup-dir", "path to the backup dir")
+  private static let dataFolder = Flag.file("data-dir", "the data folder of a stopped member")
+  private static let backupFolder = Flag.file("backup-dir", "the folder for the copy")
 
   package static let backup = Command(
-    "backup", group: .maintenance, summary: "[legacy] offline backup of etcd directory",
+    "backup", group: .maintenance, summary: "Is not supported: it was for the v2 store",
     flags: [
-      dataFolder, Flag.file("wal-dir", "path to the etcd wal dir"), backupFolder,
-      Flag.file("backup-wal-dir", "path to the backup wal dir"),
-      Flag.bool("with-v3", default: true, "backup v3 backend data"),
+      dataFolder, Flag.file("wal-dir", "the folder of the write-ahead log"), backupFolder,
+      Flag.file("backup-wal-dir", "the folder for the copy of the log"),
+      Flag.bool("with-v3", default: true, "copy the v3 keys too"),
     ],
     examples: ["backup --data-dir default.etcd --backup-dir backup.etcd"], place: .offline
   ) { invocation in
@@ -25,7 +25,7 @@ extension Command {
   }
 
   package static let snapshotSaveElsewhere = Command(
-    "snapshot save", group: .maintenance, summary: "Stores an etcd node backend snapshot to a given file",
+    "snapshot save", group: .maintenance, summary: "Refers to etcdctl, which saves snapshots",
     parameters: [Parameter("file", .file, optional: true)], examples: ["snapshot save backup.db"],
     place: .offline
   ) { _ in

@@ -3,10 +3,10 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let revision = Flag.integer("rev", "maximum revision to hash (default: latest revision)")
+  private static let revision = Flag.integer("rev", "hash up to this revision instead of the newest")
 
   package static let hashFile = Command(
-    "hashkv", group: .maintenance, summary: "Prints the KV history hash of a given file",
+    "hashkv", group: .maintenance, summary: "Hashes the keys and their history in a database file",
     parameters: [Parameter("file", .file)], flags: [revision, LockTimeout.flag],
     details: """
       Takes a snapshot, or the file member/snap/db of a stopped member. Prints the hash, the revision up to which the

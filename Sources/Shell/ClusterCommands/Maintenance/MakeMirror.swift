@@ -5,7 +5,7 @@ import ShellLanguage
 
 extension Command {
   package static let makeMirror = Command(
-    "make-mirror", group: .maintenance, summary: "Makes a mirror at the destination etcd cluster",
+    "make-mirror", group: .maintenance, summary: "Copies keys to another cluster, and then their changes",
     parameters: [Parameter("destination", .endpoint)],
     flags: MirrorFlags.all,
     details: """
@@ -50,24 +50,24 @@ extension Command {
 }
 
 private enum MirrorFlags {
-  static let prefix = Flag.key("prefix", "key-value prefix to mirror")
+  static let prefix = Flag.key("prefix", "copy only the keys with this prefix")
   static let revision = Flag.integer("rev", "copy the changes from this revision on, and not the existing keys")
   static let operationsMax = Flag.integer(
     "max-txn-ops", default: Int64(ChangeWriter.defaultOperationsMax), "how many operations a transaction may have")
   static let destinationPrefix = Flag.key(
-    "dest-prefix", "destination prefix to mirror a prefix to a different prefix in the destination cluster")
+    "dest-prefix", "replace the prefix by this one at the destination")
   static let noDestinationPrefix = Flag.bool(
-    "no-dest-prefix", "mirror key-values to the root of the destination cluster")
+    "no-dest-prefix", "leave the prefix out at the destination")
   static let certificateFile = Flag.file(
-    "dest-cert", "identify this client with this TLS certificate file at the destination")
-  static let keyFile = Flag.file("dest-key", "identify this client with this TLS key file at the destination")
+    "dest-cert", "like --cert, for the destination")
+  static let keyFile = Flag.file("dest-key", "like --key, for the destination")
   static let authorityFile = Flag.file(
-    "dest-cacert", "verify certificates of TLS servers at the destination with this CA bundle")
+    "dest-cacert", "like --cacert, for the destination")
   static let allowsPlaintext = Flag.bool(
     "dest-insecure-transport", default: true, "allow a connection without TLS to the destination")
   static let user = Flag.secret(
-    .account, "dest-user", "username[:password] at the destination; asked for when the password is missing")
-  static let password = Flag.secret(.password, "dest-password", "password at the destination")
+    .account, "dest-user", "like --user, for the destination")
+  static let password = Flag.secret(.password, "dest-password", "like --password, for the destination")
 
   static let all = Flag.list(
     prefix, revision, operationsMax, destinationPrefix, noDestinationPrefix, certificateFile, keyFile, authorityFile,

@@ -3,7 +3,7 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  private static let folder = Flag.file("data-dir", "path to the etcd data dir")
+  private static let folder = Flag.file("data-dir", "the data folder of a stopped member")
   private static let targetVersion = Flag.text(
     "target-version", "the release that is to open the data, from 3.5 on, for example 3.6")
   private static let isForced = Flag.bool("force", "set the storage version even of an unknown release")

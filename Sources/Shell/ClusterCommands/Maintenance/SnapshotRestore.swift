@@ -6,7 +6,7 @@ import ShellOutput
 
 extension Command {
   package static let snapshotRestore = Command(
-    "snapshot restore", group: .maintenance, summary: "Restores an etcd member snapshot to an etcd directory",
+    "snapshot restore", group: .maintenance, summary: "Makes a data folder for a new cluster from a snapshot",
     parameters: [Parameter("file", .file)],
     flags: RestoreFlags.all,
     details: """
@@ -24,23 +24,25 @@ extension Command {
 }
 
 private enum RestoreFlags {
-  static let folder = Flag.file("data-dir", "path to the output data directory (NAME.etcd if none given)")
-  static let logFolder = Flag.file("wal-dir", "path to the WAL directory (use --data-dir if none given)")
-  static let name = Flag.text("name", default: "default", "human-readable name for this member")
+  static let folder = Flag.file("data-dir", "the data folder to make; NAME.etcd by default")
+  static let logFolder = Flag.file("wal-dir", "a separate folder for the write-ahead log")
+  static let name = Flag.text("name", default: "default", "the name of the member that will use the folder")
   static let cluster = Flag.text(
-    "initial-cluster", default: "default=http://localhost:2380", "initial cluster configuration for restore bootstrap")
+    "initial-cluster", default: "default=http://localhost:2380",
+    "the members of the new cluster, as NAME=PEER-URL,NAME=PEER-URL")
   static let clusterToken = Flag.text(
     "initial-cluster-token", default: "etcd-cluster",
-    "initial cluster token for the etcd cluster during restore bootstrap")
+    "distinguishes the new cluster from others with the same peer URLs")
   static let peerURLs = Flag.text(
     "initial-advertise-peer-urls", default: "http://localhost:2380",
-    "list of this member's peer URLs to advertise to the rest of the cluster")
+    "the URLs at which peers reach this member")
   static let skipsHash = Flag.bool(
-    "skip-hash-check", "ignore snapshot integrity hash value (required if copied from data directory)")
+    "skip-hash-check", "accept a file without a matching checksum, such as the db of a data folder")
 
-  static let revisionBump = Flag.integer("bump-revision", "how much to increase the latest revision after restore")
+  static let revisionBump = Flag.integer(
+    "bump-revision", "add this to the revision, so that clients never see it go back")
   static let marksCompacted = Flag.bool(
-    "mark-compacted", "mark the latest revision after restore as compacted (required with --bump-revision)")
+    "mark-compacted", "refuse watches from earlier revisions; goes with --bump-revision")
   static let mapSize = Flag.integer("initial-memory-map-size", "ignored: the file is not mapped into memory")
 
   static let all = Flag.list(

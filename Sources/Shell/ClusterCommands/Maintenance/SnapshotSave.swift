@@ -5,7 +5,7 @@ import ShellLanguage
 
 extension Command {
   package static let snapshotSave = Command(
-    "snapshot save", group: .maintenance, summary: "Stores an etcd node backend snapshot to a given file",
+    "snapshot save", group: .maintenance, summary: "Saves a backup of a member's data in a file",
     parameters: [Parameter("file", .file)],
     details: """
       Writes to FILE.part, checks the SHA-256 at its end, and only then renames it to FILE, so that FILE is always

@@ -5,7 +5,7 @@ import ShellLanguage
 
 extension Command {
   package static let snapshotStatus = Command(
-    "snapshot status", group: .maintenance, summary: "Gets backend snapshot status of a given file",
+    "snapshot status", group: .maintenance, summary: "Checks a snapshot, and shows its revision and size",
     parameters: [Parameter("file", .file)],
     details: """
       Prints hash, revision, total keys and total size, and for a snapshot from etcd 3.6 or later its version. Reads the whole file, and refuses a snapshot whose SHA-256

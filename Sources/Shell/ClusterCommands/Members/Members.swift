@@ -6,11 +6,12 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  fileprivate static let peerURLs = Flag.text("peer-urls", "comma separated peer URLs of the member")
-  fileprivate static let isLearner = Flag.bool("learner", "indicates if the new member is raft learner")
+  fileprivate static let peerURLs = Flag.text(
+    "peer-urls", "the URLs at which peers reach the member, separated by commas")
+  fileprivate static let isLearner = Flag.bool("learner", "add it without a vote, until `member promote`")
 
   package static let memberList = Command(
-    "member list", group: .members, summary: "Lists all members in the cluster", flags: [Consistency.flag],
+    "member list", group: .members, summary: "Lists the members with their addresses", flags: [Consistency.flag],
     details: """
       One line for each member: ID, status, name, peer addresses, client addresses, is learner. A terminal gets a
       table that also marks the leader. Without a leader, or with --consistency s, the list is the one that the first
@@ -29,7 +30,7 @@ extension Command {
   }
 
   package static let memberAdd = Command(
-    "member add", group: .members, summary: "Adds a member into the cluster",
+    "member add", group: .members, summary: "Adds a member, and prints the settings to start it",
     parameters: [Parameter("name", .text), Parameter("peer_url", .url, optional: true)],
     flags: [peerURLs, isLearner],
     details: """
@@ -43,7 +44,7 @@ extension Command {
   }
 
   package static let memberRemove = Command(
-    "member remove", group: .members, summary: "Removes a member from the cluster",
+    "member remove", group: .members, summary: "Takes a member out of the cluster for good",
     parameters: [Parameter("member", .member)], flags: [Confirmation.yes],
     details: "Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks.",
     examples: ["member remove node-b"], effects: .administers, wordsMessage: "member ID is not provided"
@@ -58,7 +59,7 @@ extension Command {
   }
 
   package static let memberUpdate = Command(
-    "member update", group: .members, summary: "Updates a member in the cluster",
+    "member update", group: .members, summary: "Changes the peer URLs of a member",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
     flags: [peerURLs],
     details: "Takes a member's ID or name.",
@@ -77,7 +78,7 @@ extension Command {
   }
 
   package static let memberPromote = Command(
-    "member promote", group: .members, summary: "Promotes a non-voting member in the cluster",
+    "member promote", group: .members, summary: "Makes a learner a voter",
     parameters: [Parameter("member", .member)], details: "Makes a learner a voting member.",
     examples: ["member promote node-b"], effects: .administers, wordsMessage: "member ID is not provided"
   ) { invocation in
@@ -87,7 +88,7 @@ extension Command {
   }
 
   package static let moveLeader = Command(
-    "move-leader", group: .members, summary: "Transfers leadership to another etcd cluster member",
+    "move-leader", group: .members, summary: "Makes another member the leader",
     parameters: [Parameter("member", .member)], details: "Takes a member's ID or name.",
     examples: ["move-leader node-b"], effects: .administers, wordsMessage: "move-leader command needs 1 argument"
   ) { invocation in

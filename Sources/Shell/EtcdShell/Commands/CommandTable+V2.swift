@@ -19,10 +19,10 @@ extension CommandTable {
 
 extension Command {
   fileprivate static let getValue = Command(
-    "get", group: .keys, summary: "Retrieves the value of a key", parameters: [Parameter("key", .key)],
+    "get", group: .keys, summary: "Prints the value of a key", parameters: [Parameter("key", .key)],
     flags: [
-      Flag.bool("sort", "returns result in sorted order"),
-      Flag.bool("quorum", short: "q", "require quorum for get request (it always is)"),
+      Flag.bool("sort", "ignored: only one key is read"),
+      Flag.bool("quorum", short: "q", "ignored: every read needs a quorum"),
     ], examples: ["get /app/port"]
   ) { invocation in
     let key = Data(invocation.words[0].bytes)
@@ -34,7 +34,7 @@ extension Command {
   }
 
   fileprivate static let memberLines = Command(
-    "member list", group: .members, summary: "Enumerates existing cluster members", examples: ["member list"]
+    "member list", group: .members, summary: "Lists the members with their addresses", examples: ["member list"]
   ) { invocation in
     let etcd = invocation.etcd
     let leader = await etcd.leader() ?? 0
@@ -50,7 +50,7 @@ extension Command {
   }
 
   fileprivate static let memberRemovedLine = Command(
-    "member remove", group: .members, summary: "Removes an existing member from the cluster",
+    "member remove", group: .members, summary: "Takes a member out of the cluster for good",
     parameters: [Parameter("member", .member)], examples: ["member remove 8211f1d0f64f3269"], effects: .administers
   ) { invocation in
     let id = try await invocation.member(at: 0)
@@ -59,7 +59,7 @@ extension Command {
   }
 
   fileprivate static let memberUpdatedLine = Command(
-    "member update", group: .members, summary: "Updates an existing member in the cluster",
+    "member update", group: .members, summary: "Changes the peer URLs of a member",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url)],
     examples: ["member update 8211f1d0f64f3269 http://10.0.0.3:2380"], effects: .administers
   ) { invocation in
@@ -86,7 +86,7 @@ extension Command {
     ("user", "`etcdctl user`"), ("role", "`etcdctl role`"), ("auth", "`etcdctl auth`"),
   ].map { (name: String, now: String?) in
     Command(
-      name, group: .keys, summary: "not supported with ETCDCTL_API=2",
+      name, group: .keys, summary: "Is not supported with ETCDCTL_API=2",
       parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: [name], syntax: .literal
     ) { _ in
       throw ShellError(

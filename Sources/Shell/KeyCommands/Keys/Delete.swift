@@ -6,7 +6,7 @@ import ShellLanguage
 
 extension Command {
   package static let del = Command(
-    "del", group: .keys, summary: "Removes the specified key or range of keys",
+    "del", group: .keys, summary: "Deletes a key, or a range of keys",
     parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
     flags: DeleteFlags.all,
     details: """
@@ -54,10 +54,10 @@ extension Command {
 
 /// The flags of `del`, which also has them in a transaction.
 enum DeleteFlags {
-  static let prefix = Flag.scope("prefix", "delete keys with matching prefix")
+  static let prefix = Flag.scope("prefix", "delete all keys with this prefix")
   static let fromKey = Flag.scope(
-    "from-key", "delete keys that are greater than or equal to the given key using byte compare")
-  static let previous = Flag.bool("prev-kv", "return deleted key-value pairs")
+    "from-key", "delete all keys from this one on, in the order of bytes")
+  static let previous = Flag.bool("prev-kv", "print the deleted keys with their values")
   static let range = Flag.scope(
     "range", "treat two keys as a range: delete from the first up to, not including, the second")
 

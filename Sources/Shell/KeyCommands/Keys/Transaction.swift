@@ -8,7 +8,7 @@ extension Command {
     "interactive", short: "i", "print a heading before each part, as etcdctl does")
 
   package static let txn = Command(
-    "txn", group: .keys, summary: "Processes all the requests in one transaction",
+    "txn", group: .keys, summary: "Compares keys, then reads and writes in one atomic step",
     parameters: [Parameter("request", .text, optional: true, repeated: true)],
     flags: [interactive.flag] + Plan.flags,
     details: """

@@ -5,7 +5,8 @@ import ShellOutput
 
 extension Command {
   package static let leaseGrant = Command(
-    "lease grant", group: .leases, summary: "Creates leases", parameters: [Parameter("ttl", .text)],
+    "lease grant", group: .leases, summary: "Creates a lease with a time to live",
+    parameters: [Parameter("ttl", .text)],
     details: "The time to live is in seconds, or as in 1m30s. Prints the lease's ID in hexadecimal.",
     examples: ["lease grant 60"], effects: [.administers, .changesLeases],
     wordsMessage: "lease grant command needs TTL argument"
@@ -28,7 +29,8 @@ extension Command {
   }
 
   package static let leaseRevoke = Command(
-    "lease revoke", group: .leases, summary: "Revokes leases", parameters: [Parameter("lease_id", .lease)],
+    "lease revoke", group: .leases, summary: "Ends a lease, and deletes its keys",
+    parameters: [Parameter("lease_id", .lease)],
     flags: Plan.flags,
     details: "Deletes the keys that are attached to the lease, too. `undo` cannot take it back.",
     examples: ["lease revoke 37e5a20db1ebf907"],
@@ -45,10 +47,11 @@ extension Command {
     }
   }
 
-  private static let withKeys = Flag.bool("keys", "get keys attached to this lease")
+  private static let withKeys = Flag.bool("keys", "with the keys that it holds")
 
   package static let leaseTimeToLive = Command(
-    "lease timetolive", group: .leases, summary: "Gets lease information", parameters: [Parameter("lease_id", .lease)],
+    "lease timetolive", group: .leases, summary: "Shows how long a lease has left",
+    parameters: [Parameter("lease_id", .lease)],
     flags: [withKeys],
     examples: ["lease timetolive 37e5a20db1ebf907 --keys"],
     wordsMessage: "lease timetolive command needs lease ID as argument"
@@ -69,7 +72,7 @@ extension Command {
     "long", short: "l", "with the time granted, the time left, and the keys attached")
 
   package static let leaseList = Command(
-    "lease list", group: .leases, summary: "Lists all active leases",
+    "lease list", group: .leases, summary: "Lists the leases",
     flags: [isLong],
     examples: ["lease list", "lease list -l"]
   ) { invocation in
@@ -84,7 +87,7 @@ extension Command {
   private static let once = Flag.bool("once", "renew the lease once and exit")
 
   package static let leaseKeepAlive = Command(
-    "lease keep-alive", group: .leases, summary: "Keeps leases alive (renew)",
+    "lease keep-alive", group: .leases, summary: "Renews a lease again and again",
     parameters: [Parameter("lease_id", .lease)],
     flags: [once],
     details: """

@@ -10,7 +10,7 @@ extension Command {
     "ttl", default: 10, "seconds after which the lock of a dead client is released")
 
   package static let lock = Command(
-    "lock", group: .locks, summary: "Acquires a named lock",
+    "lock", group: .locks, summary: "Waits for a lock, and holds it",
     parameters: [Parameter("lockname", .key), Parameter("command", .text, optional: true, repeated: true)],
     flags: [timeToLive],
     details: """
@@ -39,10 +39,10 @@ extension Command {
     }
   }
 
-  private static let listens = Flag.bool("listen", short: "l", "observation mode")
+  private static let listens = Flag.bool("listen", short: "l", "print who is elected, without standing")
 
   package static let elect = Command(
-    "elect", group: .locks, summary: "Observes and participates in leader election",
+    "elect", group: .locks, summary: "Stands for an election, or follows who is elected",
     parameters: [Parameter("election-name", .key), Parameter("proposal", .value, optional: true)],
     flags: [listens],
     details: """

@@ -5,11 +5,11 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let prefix = Flag.scope("prefix", "all keys with matching prefix")
+  private static let prefix = Flag.scope("prefix", "all keys with this prefix")
   private static let limit = Flag.integer("limit", "show only this many of the newest changes")
 
   package static let log = Command(
-    "log", group: .revisions, summary: "Shows the changes of a key, as far back as its history is kept",
+    "log", group: .revisions, summary: "Shows the changes of a key that are still kept",
     parameters: [Parameter("key", .key)],
     flags: [prefix, limit],
     details: """

@@ -7,7 +7,7 @@ import ShellOutput
 
 extension Command {
   private static let prefix = Flag.scope(
-    "prefix", "all keys with matching prefix, removing those that did not exist then")
+    "prefix", "all keys with this prefix, removing those that did not exist then")
   private static let revisionFlag = Flag.revision(
     "rev", "the revision, unless it follows the key; -3 goes three revisions back")
 

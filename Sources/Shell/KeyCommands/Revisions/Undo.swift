@@ -9,7 +9,7 @@ extension Command {
   fileprivate static let isPartial = Flag.bool("partial", "take back what can be, and leave the rest of that command")
 
   package static let undo = Command(
-    "undo", group: .revisions, summary: "Takes back this session's last write; each further undo goes one more back",
+    "undo", group: .revisions, summary: "Takes back this session's writes, the last one first",
     flags: [isPartial.flag] + Plan.flags,
     details: """
       Restores the keys as they were before the command, from the store's history. Changes nothing if another client has

@@ -3,7 +3,7 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  private static let prefix = Flag.scope("prefix", "all keys with matching prefix")
+  private static let prefix = Flag.scope("prefix", "all keys with this prefix")
   private static let changeCount = Flag.integer("count", default: 1, "how many changes to wait for")
   private static let timeLimit = Flag.duration("timeout", "give up after this time")
   private static let revision = Flag.revision(

@@ -10,14 +10,15 @@ import Synchronization
 extension Command {
   private static let watchesInteractively = Flag.bool(
     "interactive", short: "i", "read the watches to create from standard input")
-  fileprivate static let prefix = Flag.scope("prefix", "watch on a prefix")
-  fileprivate static let revision = Flag.revision("rev", "revision to start watching; -3 goes three revisions back")
-  fileprivate static let previous = Flag.bool("prev-kv", "get the previous key-value pair before the event happens")
+  fileprivate static let prefix = Flag.scope("prefix", "watch all keys with this prefix")
+  fileprivate static let revision = Flag.revision(
+    "rev", "start with what happened at this revision; -3 goes three revisions back")
+  fileprivate static let previous = Flag.bool("prev-kv", "with the value that each change replaced")
   fileprivate static let progress = Flag.bool(
-    "progress-notify", "get periodic watch progress notification from server")
+    "progress-notify", "let the server report its revision while nothing changes")
 
   package static let watch = Command(
-    "watch", group: .watches, summary: "Watches events stream on keys or prefixes",
+    "watch", group: .watches, summary: "Shows the changes of keys as they happen",
     parameters: [
       Parameter("key", .key, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),

@@ -36,7 +36,7 @@ extension Command {
   }
 
   package static let unwatch = Command(
-    "unwatch", group: .watches, summary: "Stops background jobs: ends watches, and releases locks",
+    "unwatch", group: .watches, summary: "Ends watches in the background, and releases locks",
     parameters: [Parameter("watch", .watch, repeated: true)], examples: ["watch --prefix /app/ &", "unwatch 1"],
     place: .session
   ) { invocation in

@@ -3,7 +3,8 @@ package enum Consistency: String, FlagChoice {
   case linearizable = "l", serializable = "s"
 
   package static let flag = Flag.choice(
-    "consistency", default: Self.linearizable, "linearizable (l) or serializable (s)"
+    "consistency", default: Self.linearizable,
+    "l confirms each read with the leader; s takes the member's own data, which may be old"
   ) {
     "unknown consistency flag \"\($0)\""
   }

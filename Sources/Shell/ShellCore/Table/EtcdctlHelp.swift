@@ -5,13 +5,13 @@ import ShellLanguage
 /// command table.
 ///
 ///     NAME:
-///     	get - Gets the key or a range of keys
+///     	get - Reads a key, or a range of keys
 ///
 ///     USAGE:
 ///     	etcdctl get [options] <key> [range_end] [flags]
 ///
 ///     OPTIONS:
-///           --limit=0		maximum number of results
+///           --limit=0		read at most this many keys
 package struct EtcdctlHelp {
   package let table: CommandTable
   package let program: ProgramName
@@ -32,7 +32,7 @@ package struct EtcdctlHelp {
 
   private func overview() -> String {
     let about =
-      program == .etcdutl ? "An administrative command line tool for etcd3." : "A simple command line client for etcd3."
+      program == .etcdutl ? "etch as a tool for etcd's files" : "etch as a client of etcd"
     let commands = table.commands.filter { table.listed?.contains($0.name) ?? true }
     return """
       NAME:
@@ -60,7 +60,7 @@ package struct EtcdctlHelp {
     let rows = commands.map { ("\t\($0.name.dropFirst(family.count + 1))", $0.summary) }
     return """
       NAME:
-      \t\(family) - \(family.prefix(1).uppercased())\(family.dropFirst()) related commands
+      \t\(family) - The commands that begin with \(family)
 
       USAGE:
       \t\(program.rawValue) \(family) <subcommand> [flags]

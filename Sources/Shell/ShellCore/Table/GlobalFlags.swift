@@ -6,14 +6,14 @@ package enum GlobalFlags {
   // MARK: For every command, also in scripts and at the prompt
 
   package static let format = Flag.choice(
-    "write-out", short: "w", default: OutputFormat.simple, "set the output format"
+    "write-out", short: "w", default: OutputFormat.simple, "the output format"
   ) { _ in
     "unsupported output format"
   }
-  package static let hex = Flag.bool("hex", "print byte strings as hex encoded strings")
+  package static let hex = Flag.bool("hex", "print keys and values in hexadecimal")
   package static let commandTimeout = Flag.duration(
     "command-timeout", default: .seconds(5), "timeout for a command, not counting the time to connect")
-  package static let help = Flag.bool("help", short: "h", "help for the command")
+  package static let help = Flag.bool("help", short: "h", "explain the command")
 
   package static let everywhere = Flag.list(format, hex, commandTimeout, help)
 
@@ -23,16 +23,16 @@ package enum GlobalFlags {
     "endpoints", default: "127.0.0.1:2379", "addresses of the nodes, separated by commas; may be repeated")
   package static let context = Flag.text(
     "context", "use the context of this name from ~/.etchrc (see `help context`)")
-  package static let authorityFile = Flag.file("cacert", "verify certificates of TLS servers with this CA bundle")
-  package static let certificateFile = Flag.file("cert", "identify this client with this TLS certificate file")
-  package static let keyFile = Flag.file("key", "identify this client with this TLS key file")
+  package static let authorityFile = Flag.file("cacert", "the authorities that sign the servers' certificates (PEM)")
+  package static let certificateFile = Flag.file("cert", "the certificate to show to the servers (PEM)")
+  package static let keyFile = Flag.file("key", "the key of that certificate (PEM)")
   static let serverName = Flag.text(
     "server-name", "name expected in the TLS server's certificate instead of the endpoint's host")
   package static let user = Flag.secret(
-    .account, "user", "username[:password] for authentication; asked for when the password is missing")
-  package static let password = Flag.secret(.password, "password", "password for authentication")
+    .account, "user", "log in as NAME or NAME:PASSWORD; a missing password is asked for")
+  package static let password = Flag.secret(.password, "password", "the user's password")
   static let token = Flag.secret(
-    .password, "auth-jwt-token", "JWT token for authentication, instead of a user and a password")
+    .password, "auth-jwt-token", "log in with this JWT instead of a user and a password")
   static let dialTimeout = Flag.duration(
     "dial-timeout", default: .seconds(2), "timeout for a node to accept a connection")
   static let keepAliveTime = Flag.duration(
