@@ -30,7 +30,7 @@ extension Command {
 
         import backup.db /app '/registry/*/shop/'
       """,
-    examples: ["set /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
+    examples: ["put /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
     effects: [.writesKeys, .readsInput], except: { .readsInput.when($0.words[0].text != "-") }
   ) { invocation in
     let (file, names) = (invocation.words[0], invocation.words.dropFirst())

@@ -37,7 +37,7 @@ extension Command {
       On a terminal and with -w yaml, Kubernetes objects are compared as kubectl prints them.
       """,
     examples: [
-      "set /app/port 8080", "set /app/port 8081", "diff /app/port", "diff /app/port@2 /app/port@3",
+      "put /app/port 8080", "put /app/port 8081", "diff /app/port", "diff /app/port@2 /app/port@3",
       "diff --prefix /app/ 2 3",
     ]
   ) { invocation in
