@@ -10,7 +10,7 @@ extension Command {
     parameters: [Parameter("revision", .integer)],
     flags: [isPhysical, Confirmation.yes],
     details: "Older values than those of the revision can no longer be read. At the prompt, asks first.",
-    examples: ["set /app/port 8080", "compaction 2"], effects: .administers,
+    examples: ["put /app/port 8080", "compaction 2"], effects: .administers,
     wordsMessage: "compaction command needs 1 argument"
   ) { invocation in
     let revision = invocation.integer(at: 0)

@@ -15,7 +15,7 @@ extension Command {
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
     flags: Flag.list(prefix, replacedRevision) + Plan.flags,
     details: "Overwrites an existing key. The copy has no lease.",
-    examples: ["set /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"], effects: .writesKeys
+    examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"], effects: .writesKeys
   ) { invocation in
     try await invocation.transfer(isMove: false)
   }
@@ -27,7 +27,7 @@ extension Command {
       Overwrites an existing key. Each key moves in one transaction, together with its lease; a transaction moves as
       many keys as fit into it.
       """,
-    examples: ["set /app/port 8080", "mv /app/port /app/http-port", "mv --prefix /app/ /web/"], effects: .writesKeys
+    examples: ["put /app/port 8080", "mv /app/port /app/http-port", "mv --prefix /app/ /web/"], effects: .writesKeys
   ) { invocation in
     try await invocation.transfer(isMove: true)
   }

@@ -17,7 +17,7 @@ extension Command {
       A Kubernetes object is edited as kubectl prints it, and fields can be added and removed. Only their types are
       checked, so kubectl is the better way while the API server accepts the change. Encrypted values are refused.
       """,
-    examples: ["set /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
+    examples: ["put /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
   ) { invocation in
     let key = Data(invocation.words[0].bytes)
     let found = try await invocation.etcd.range(.with { $0.key = key })

@@ -11,7 +11,7 @@ extension Command {
       In /app/ the key port means /app/port; a key that begins with a slash is absolute. .. is the directory above.
       Without a directory, returns to the top, where keys are taken as typed. - returns to the last directory.
       """,
-    examples: ["set /app/port 8080", "cd /app", "get port", "cd"], place: .session
+    examples: ["put /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in
     let session = invocation.session
     guard let word = invocation.words.first else { return session.changeDirectory(to: []) }

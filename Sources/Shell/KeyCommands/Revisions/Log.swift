@@ -17,7 +17,7 @@ extension Command {
       prompt adds the time if it was open then. The node reads its whole history for this, which takes long if it is never
       compacted.
       """,
-    examples: ["set /app/port 8080", "set /app/port 8081", "log /app/port"]
+    examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"]
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let limit = Int(try invocation.count(limit))

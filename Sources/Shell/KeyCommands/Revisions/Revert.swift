@@ -23,7 +23,7 @@ extension Command {
       not ended.
       """,
     examples: [
-      "set /app/port 8080", "set /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
+      "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
     ], effects: .writesKeys
   ) { invocation in
     let (key, typed): (Data, Int64?) =
