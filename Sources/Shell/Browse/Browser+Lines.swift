@@ -33,7 +33,9 @@ extension Browser {
   private var sideWidth: Int { size.columns - listWidth - 2 }
   /// The place for a value's lines, below its name and the facts about it.
   var valueWidth: Int { mode == .value || isNarrow ? size.columns : sideWidth }
-  var valueHeight: Int { max(1, bodyHeight - 3) }
+  var valueHeight: Int { max(1, bodyHeight - 2 - (selection.map { title($0, width: valueWidth).count } ?? 1)) }
+  /// The most rows for a long key or message.
+  private var longTextHeight: Int { max(1, bodyHeight / 4) }
 
   // MARK: The screen
 
@@ -44,7 +46,10 @@ extension Browser {
           .fitted(to: size.columns)
       ]
     }
-    return [header] + body + [status.fitted(to: size.columns), footer.fitted(to: size.columns)]
+    let (text, style) = status
+    let last = text.rows(columns: size.columns, atMost: longTextHeight + 1).map { ScreenLine($0, style) } + [footer]
+    // A long status covers the end of the body.
+    return [header] + body.dropLast(last.count - 2) + last.map { $0.fitted(to: size.columns) }
   }
 
   private var isWhole: Bool { level.isComplete && search?.isComplete != false }
@@ -54,8 +59,10 @@ extension Browser {
     let count = "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
     let right = ScreenLine(revision.map { "\(count)  @\($0)" } ?? "reading")
     var left = ScreenLine("\(place)  ", Style.dim)
-    left.add(level.prefix.isEmpty ? "all keys" : Quoting.quoted(level.prefix), Style.directory)
-    return left.fitted(to: size.columns - right.columnCount - 1) + " " + right
+    let width = size.columns - right.columnCount - 1
+    let directory = level.prefix.isEmpty ? "all keys" : Quoting.quoted(level.prefix)
+    left.add(directory.shortened(to: max(width - left.columnCount, 12)), Style.directory)
+    return left.fitted(to: width) + " " + right
   }
 
   private var body: [ScreenLine] {
@@ -84,10 +91,11 @@ extension Browser {
       let progress = filter.text.isEmpty ? "  reading" : "  none in the first \(level.knownCount) entries"
       return [ScreenLine(isWhole ? "  nothing here" : progress)]
     }
-    return cursor.visible(count: rows.count, height: bodyHeight).map { entry(rows[$0], isSelected: $0 == cursor.row) }
+    return cursor.visible(count: rows.count, height: bodyHeight).map(entry(at:))
   }
 
-  private func entry(_ name: Data, isSelected: Bool) -> ScreenLine {
+  private func entry(at row: Int) -> ScreenLine {
+    let (name, isSelected) = (rows[row], row == cursor.row)
     let facts = facts[name]
     let (sign, style) =
       switch marks[name]?.change {
@@ -96,12 +104,19 @@ extension Browser {
       case .deleted: ("-", Style.bad)
       case nil: (" ", isDirectory(name) ? Style.directory : "")
       }
-    let count = isDirectory(name) ? facts.map { Self.short($0.count) } ?? "" : ""
+    let count = isDirectory(name) ? " " + Self.right(facts.map { Self.short($0.count) } ?? "", 6) : ""
     let bytes = facts.map { ($0.isEstimate ? "~" : "") + sizeText(Int64($0.size)) } ?? ""
-    let shown = name == level.prefix ? "." : Quoting.quoted(name.dropFirst(level.prefix.count))
-    var line = ScreenLine((isSelected ? ">" : " ") + sign + shown, style).fitted(to: listWidth - 16)
-    line.add(" " + Self.right(count, 6) + " " + Self.right(bytes, 7) + " ")
+    let figures = count + " " + Self.right(bytes, 7) + " "
+    let width = listWidth - figures.columnCount
+    let neighbours = [row - 1, row + 1].filter(rows.indices.contains).map { shownName(rows[$0]) }
+    let shown = shownName(name).distinguished(from: neighbours, columns: width - 2)
+    var line = ScreenLine((isSelected ? ">" : " ") + sign + shown, style).fitted(to: width)
+    line.add(figures)
     return isSelected ? line.painted(Style.selected) : line
+  }
+
+  private func shownName(_ name: Data) -> String {
+    name == level.prefix ? "." : Quoting.quoted(name.dropFirst(level.prefix.count))
   }
 
   /// A number in at most six columns: `1204`, `1.2M`.
@@ -120,15 +135,19 @@ extension Browser {
     return isDirectory(name) ? contents(of: name) : value(width: sideWidth)
   }
 
+  private func title(_ key: Data, width: Int) -> [ScreenLine] {
+    Quoting.quoted(key).rows(columns: width, atMost: longTextHeight).map { ScreenLine($0, TerminalStyle.key) }
+  }
+
   /// The first keys of a directory.
   private func contents(of name: Data) -> [ScreenLine] {
-    var lines = [ScreenLine(Quoting.quoted(name), TerminalStyle.key)]
+    var lines = title(name, width: sideWidth)
     guard let facts = facts[name] else { return lines }
     let about = facts.isEstimate ? "about " : ""
     lines.append(ScreenLine("\(keyCount(facts.count)), \(about)\(sizeText(Int64(facts.size)))", Style.dim))
     lines.append("")
     for kv in facts.first {
-      var line = ScreenLine(Quoting.quoted(kv.key.dropFirst(name.count)), TerminalStyle.key)
+      var line = ScreenLine(Quoting.quoted(kv.key.dropFirst(name.count)).shortened(to: sideWidth), TerminalStyle.key)
       let start = Quoting.pastable(kv.value.prefix { $0 != UInt8(ascii: "\n") })
       line.add("  " + start)
       lines.append(line)
@@ -140,15 +159,11 @@ extension Browser {
   }
 
   private func value(width: Int) -> [ScreenLine] {
-    guard let kv = selectedKey else {
-      return selection.map { [ScreenLine(Quoting.quoted($0), TerminalStyle.key)] } ?? []
-    }
+    guard let kv = selectedKey else { return selection.map { title($0, width: width) } ?? [] }
     let facts = "\(sizeText(Int64(kv.value.count)))  revision \(kv.modRevision)  version \(kv.version)"
     let rest = leaseOfKey.flatMap { $0.id == kv.lease ? $0.facts.remaining(at: time) : nil }
     let lease = kv.lease == 0 ? "" : "lease \(leaseText(kv.lease))" + (rest.map { ", \($0) s left" } ?? "")
-    let heading = [
-      ScreenLine(Quoting.quoted(kv.key), TerminalStyle.key), ScreenLine(facts, Style.dim), ScreenLine(lease, Style.dim),
-    ]
+    let heading = title(kv.key, width: width) + [ScreenLine(facts, Style.dim), ScreenLine(lease, Style.dim)]
     guard let document else { return heading }
     return heading + (scroll..<min(document.count, scroll + valueHeight)).map { ScreenLine(document[$0]) }
   }
@@ -169,7 +184,7 @@ extension Browser {
   }
 
   private func difference(_ past: PastValues) -> [ScreenLine] {
-    var lines = [ScreenLine(Quoting.quoted(past.key), TerminalStyle.key), ""]
+    var lines = [ScreenLine(Quoting.quoted(past.key).shortened(to: sideWidth), TerminalStyle.key), ""]
     for line in past.difference ?? [] {
       func add(_ sign: String, _ text: Data, _ style: String = "") {
         let lineText = sign + Quoting.pastable(text, keepsLines: true).replacing("\t", with: "    ")
@@ -203,27 +218,26 @@ extension Browser {
   private func keys(of table: LeaseTable) -> [ScreenLine] {
     guard let facts = table.selected.flatMap({ table.facts[$0] }) else { return [] }
     return [ScreenLine("\(keyCount(facts.keys.count)) attached", Style.dim), ""]
-      + facts.keys.prefix(bodyHeight).map { ScreenLine(Quoting.quoted($0), TerminalStyle.key) }
+      + facts.keys.prefix(bodyHeight).map { ScreenLine(Quoting.quoted($0).shortened(to: sideWidth), TerminalStyle.key) }
   }
 
   // MARK: The last two lines
 
-  private var status: ScreenLine {
+  private var status: (text: String, style: String) {
     switch mode {
-    case .filtering: return ScreenLine("/\(filter.text)_")
+    case .filtering: return ("/\(filter.text)_", "")
     case .deleting(let name):
       // Without a current count, a number could be too small.
       let count = facts[name].flatMap { $0.isStale ? nil : keyCount($0.count) } ?? "all keys"
       let what = (isDirectory(name) ? "\(count) below " : "") + Quoting.quoted(name)
-      return ScreenLine("delete \(what)? [y/N]", Style.changed)
-    case .overwriting(let copy, _):
-      return ScreenLine("\(Quoting.quoted(copy.target)) exists: copy over it? [y/N]", Style.changed)
-    case .copying(let name, let entry): return ScreenLine("copy \(Quoting.quoted(name)) to: \(entry.text)_")
+      return ("delete \(what)? [y/N]", Style.changed)
+    case .overwriting(let copy, _): return ("\(Quoting.quoted(copy.target)) exists: copy over it? [y/N]", Style.changed)
+    case .copying(let name, let entry): return ("copy \(Quoting.quoted(name)) to: \(entry.text)_", "")
     default: break
     }
-    if let problem { return ScreenLine(problem, Style.bad) }
-    if let message { return ScreenLine(message) }
-    return filter.text.isEmpty ? ScreenLine() : ScreenLine("/\(filter.text)  (Esc shows all)", Style.dim)
+    if let problem { return (problem, Style.bad) }
+    if let message { return (message, "") }
+    return (filter.text.isEmpty ? "" : "/\(filter.text)  (Esc shows all)", Style.dim)
   }
 
   private var footer: ScreenLine {

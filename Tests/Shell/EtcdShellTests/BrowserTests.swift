@@ -8,6 +8,7 @@ import Testing
 @testable import EtcdShell
 @testable import KeyCommands
 @testable import ShellCore
+@testable import ShellLanguage
 
 @Suite("browse", .timeLimit(.minutes(2)))
 struct BrowserTests {
@@ -279,5 +280,28 @@ struct BrowserTests {
     #expect(screen.text.contains("port"))
     await screen.send(.time(.seconds(4)))
     #expect(!screen.text.contains("connection refused"))
+  }
+
+  @Test("Long keys can be told apart, and no question or typed name is cut off")
+  func longKeys() async throws {
+    let directory = "/registry/pods/production-europe-west/"
+    let names = ["abcde", "fghij"].map { "payments-service-canary-7d9f8b6c5-\($0)-with-a-sidecar-container" }
+    let (_, session) = try await node(names.map { (directory + $0, "1") })
+    let screen = try await BrowsedScreen(directory, of: session)
+    #expect(
+      screen.lines[1].prefix(38).contains("abcde") && screen.lines[2].prefix(38).contains("fghij"), "\(screen.text)")
+    #expect(screen.lines[1...3].map { $0.dropFirst(40) }.joined() == directory + names[0])
+    await screen.type("d")
+    #expect(screen.lines[21...22].joined() == "delete \(directory)\(names[0])? [y/N]")
+    await screen.type("nc-copy")
+    #expect(screen.lines[22].hasSuffix("-copy_") && screen.lines.count == 24, "\(screen.text)")
+  }
+
+  @Test("A text of any length keeps its end within the rows that it may take", arguments: ["k", "日", "a word "])
+  func longTexts(part: String) {
+    for count in [1, 12, 13, 39, 40, 41, 80, 119, 120, 121, 5000] {
+      let rows = (String(repeating: part, count: count) + "?").rows(columns: 41, atMost: 3)
+      #expect(rows.count <= 3 && rows.allSatisfy { $0.columnCount <= 41 } && rows.last?.last == "?", "\(count)")
+    }
   }
 }

@@ -1,0 +1,38 @@
+import ShellLanguage
+import ShellOutput
+import ShellTerminal
+
+/// Fits texts whose end matters as much as their beginning: keys, questions, and errors with their remedy.
+extension String {
+  /// The text without its middle, if it is too wide.
+  func shortened(to columns: Int) -> String {
+    guard columnCount > columns else { return self }
+    let start = prefix(columns: columns / 3)
+    let end = String(reversed()).prefix(columns: columns - start.columnCount - 1).reversed()
+    return start + "…" + String(end)
+  }
+
+  /// The text in at most this many rows, broken between words if those fit.
+  func rows(columns: Int, atMost count: Int) -> [String] {
+    guard columnCount > columns, count > 1 else { return [shortened(to: columns)] }
+    // A wide character can leave the last column of a row empty.
+    let text = shortened(to: (columns - 1) * count)
+    let filled = wrapped(text, at: columns)
+    return filled.count <= count && filled.allSatisfy { $0.columnCount <= columns } ? filled : text.cut(to: columns)
+  }
+
+  /// The name without as much of the start that it shares with a neighbour as it takes to show where they differ. Its
+  /// end may still be too wide.
+  ///
+  ///     payments-service-7d9f8b6c5-abcde      paymen…8b6c5-abcde
+  ///     payments-service-7d9f8b6c5-fghij      paymen…8b6c5-fghij
+  func distinguished(from neighbours: [String], columns: Int) -> String {
+    guard columnCount > columns else { return self }
+    let shared = neighbours.map { zip(self, $0).prefix { $0 == $1 }.count }.max() ?? 0
+    let start = prefix(columns: columns / 3)
+    let room = columns - start.columnCount - 1
+    let lastFit = count - String(reversed()).prefix(columns: room).count
+    let resumption = Swift.min(shared - room / 4, lastFit)
+    return resumption > start.count ? start + "…" + dropFirst(resumption) : shortened(to: columns)
+  }
+}
