@@ -6,7 +6,11 @@ extension Command {
     details: "A session has set those of the connection at its start. `context` and `use` change them.",
     examples: ["options"], place: .offline
   ) { invocation in
-    let flags = invocation.session.mode == .oneShot ? invocation.session.table.globalFlags : GlobalFlags.everywhere
-    invocation.showText("The following options can be passed to any command:\n\n\(HelpPage.table(of: flags))")
+    let (table, isOneShot) = (invocation.session.table, invocation.session.mode == .oneShot)
+    var text = "With every command\n" + HelpPage.table(of: isOneShot ? table.globalFlags : GlobalFlags.everywhere)
+    if isOneShot, table.program == .etch {
+      text += "\nTo start a prompt or a script\n" + HelpPage.table(of: GlobalFlags.program)
+    }
+    invocation.showText(invocation.console.fitted(text))
   }
 }

@@ -5,7 +5,8 @@ extension Command {
   static let help = Command(
     "help", aliases: ["?"], group: .session, summary: "Lists the commands, explains one, or prints a manual page",
     parameters: [Parameter("command", .command, optional: true, repeated: true)],
-    examples: ["help", "help lease grant", "help @keys", "help scripts"], place: .offline
+    details: "At a terminal, `help` alone shows the commands to begin with, and `help all` every one.",
+    examples: ["help", "help all", "help lease grant", "help @keys", "help scripts"], place: .offline
   ) { invocation in
     let session = invocation.session
     if session.program != .etch,
@@ -18,7 +19,11 @@ extension Command {
       if invocation.format == .ndjson { return invocation.showText(page.markdown) }
       return invocation.console.writeRaw(page.text(width: width, style: invocation.terminalStyle))
     }
-    let page = try HelpPage(table: invocation.session.table).text(for: invocation.words)
+    let isBrief = invocation.console.isTerminal && invocation.format != .ndjson
+    let page =
+      isBrief && invocation.words.isEmpty
+      ? FirstHelp(session: session).text
+      : try HelpPage(table: session.table, listsCommonFlags: !isBrief).text(for: invocation.words)
     invocation.showText(invocation.console.fitted(page))
   }
 }

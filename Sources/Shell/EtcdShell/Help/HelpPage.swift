@@ -4,11 +4,17 @@ import ShellLanguage
 /// Help text, generated from the command table.
 struct HelpPage {
   let table: CommandTable
+  /// False to leave the flags that every command takes out of a command's page.
+  var listsCommonFlags = true
+
+  /// The word after `help` that asks for the full list.
+  static let all = "all"
 
   /// Help for all commands, a group (`@keys`), a family (`lease`), or one command.
   func text(for words: [Word]) throws(ShellError) -> String {
     guard let first = words.first else { return overview() }
     let name = words.map(\.text).joined(separator: " ")
+    if [Self.all, "commands"].contains(name.lowercased()) { return overview() }
     if name.hasPrefix("@") {
       let typed = String(name.dropFirst()).lowercased()
       guard let group = Command.Group(rawValue: typed) else {
@@ -54,7 +60,7 @@ struct HelpPage {
     if !command.aliases.isEmpty { text += "also:  \(command.aliases.joined(separator: ", "))\n" }
     if !command.details.isEmpty { text += "\n\(command.details)\n" }
     if !command.flags.isEmpty { text += "\nFlags\n" + Self.table(of: command.flags) }
-    text += "\nWith every command\n" + Self.table(of: GlobalFlags.everywhere)
+    if listsCommonFlags { text += "\nWith every command\n" + Self.table(of: GlobalFlags.everywhere) }
     if !command.examples.isEmpty {
       text += "\nExamples\n" + command.examples.map { "  \($0.replacing("\n", with: "\n  "))\n" }.joined()
     }

@@ -39,7 +39,9 @@ public struct Shell: Sendable {
 
   private func run(_ launch: Launch, _ console: Console, _ environment: [String: String]) async throws -> Int32 {
     switch launch.way {
-    case .usage: console.write(UsagePage(table: launch.table).text)
+    case .usage:
+      let page = UsagePage(table: launch.table)
+      console.write(console.isTerminal ? page.briefText : page.text)
     case .manual: console.write(ShellManual(table: launch.table).text)
     default: return try await converse(launch, console, environment)
     }
