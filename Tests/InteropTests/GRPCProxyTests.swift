@@ -21,14 +21,14 @@ import Testing
     defer { _ = try? proxy.end() }
     let etcd = try RemoteEtcd(.init(endpoints: [address]))
     try await eventually { (try? await etcd.put(PutRequest("/a", "1"))) != nil }
-    func completions() async -> [String] {
+    func completions() async throws -> [String] {
       var found: [String] = []
-      _ = await KeyLister.list(Array("/".utf8), on: etcd) { found.append(String(decoding: $0, as: UTF8.self)) }
+      _ = try await KeyLister.list(Array("/".utf8), on: etcd) { found.append(String(decoding: $0, as: UTF8.self)) }
       return found
     }
-    #expect(await completions() == ["/a"])
+    #expect(try await completions() == ["/a"])
     _ = try await server.etcdctl("put", "/b", "1")
-    #expect(await completions() == ["/a", "/b"])
+    #expect(try await completions() == ["/a", "/b"])
 
     // The end of a script asks its watches for their progress.
     let output = try await etch("--endpoints", address, "-c", "watch /b --rev 1 &", "-c", "put /other 1")

@@ -10,11 +10,12 @@ struct CandidateListing {
   /// The line and cursor for which it was made. It is removed when they change.
   let line: [Unicode.Scalar]
   let cursor: Int
-  let isPartial: Bool
+  /// A last row that says why candidates are missing.
+  let note: String?
   private(set) var page = 0
 
-  init(candidates: [Completion.Candidate], line: [Unicode.Scalar], cursor: Int, isPartial: Bool = false) {
-    self.isPartial = isPartial
+  init(candidates: [Completion.Candidate], line: [Unicode.Scalar], cursor: Int, note: String? = nil) {
+    self.note = note
     self.candidates = candidates
     self.line = line
     self.cursor = cursor
@@ -24,6 +25,12 @@ struct CandidateListing {
 
   /// At most `height` rows, narrower than `columns`.
   func rows(columns: Int, height: Int, dim: Cell.Style) -> [[Cell]] {
+    guard let note else { return candidateRows(columns: columns, height: height, dim: dim) }
+    return candidateRows(columns: columns, height: max(height - 1, 1), dim: dim)
+      + [Cell.cells(plain: note.unicodeScalars, style: dim).truncated(to: columns - 1)]
+  }
+
+  private func candidateRows(columns: Int, height: Int, dim: Cell.Style) -> [[Cell]] {
     let isDescribed = candidates.contains { $0.description != nil }
     let names = candidates.map { Cell.cells(plain: $0.display.unicodeScalars) }
     let widest = min(names.map(\.width).max() ?? 0, isDescribed ? max(columns / 2, 8) : columns - 1)

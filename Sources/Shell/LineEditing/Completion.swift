@@ -3,15 +3,18 @@ public struct Completion: Sendable, Equatable {
   /// The part of the line to replace, as UTF-8 offsets. Usually the word before the cursor.
   public var replacing: Range<Int>
   public var candidates: [Candidate]
-  /// Whether the search continues. Another Tab then asks again.
+  /// Whether the search continues. The editor then asks again at once.
   public var isPartial: Bool
+  /// Why the search ended before it had found all candidates.
+  public var failure: String?
   /// The text to insert when there are several candidates. Nil for the common start of their insertions.
   public var shared: String?
 
-  public init(replacing: Range<Int>, candidates: [Candidate], isPartial: Bool = false) {
+  public init(replacing: Range<Int>, candidates: [Candidate], isPartial: Bool = false, failure: String? = nil) {
     self.replacing = replacing
     self.candidates = candidates
     self.isPartial = isPartial
+    self.failure = failure
   }
 
   public struct Candidate: Sendable, Equatable {

@@ -47,7 +47,8 @@ final class EditLoop {
   /// True if the last key, such as Up, has ended a search.
   var endsSearch = false
   var insertedWord: InsertedWord?
-  var completions = (lastID: 0, arrived: Completion?.none)
+  var completionSearch: CompletionSearch?
+  var lastSearchID = 0
 
   /// The names and descriptions of commands, to which libedit keeps pointers.
   var commandTexts: [UnsafeMutableBufferPointer<wchar_t>] = []
@@ -120,7 +121,7 @@ final class EditLoop {
     addFunctions()
     editline_set_editor(line, wide("emacs"))
     KeyBinding.bindAll(line)
-    Editrc.source(into: line)
+    Editrc.source(into: line, of: configuration.programName)
   }
 
   private nonisolated(unsafe) static let emptyPrompt: UnsafeMutablePointer<wchar_t> = {
@@ -181,7 +182,7 @@ final class EditLoop {
       case .flush(let done): flushed.append(done)
       case .cancel(let id): cancelledRequests.insert(id)
       case .suggest(let line): nextSuggestion = line
-      case .completed(let id, let completion) where id == completions.lastID: completions.arrived = completion
+      case .completed(let id, let completion) where id == lastSearchID: completionSearch?.arrived = completion
       case .completed, .redraw: break
       case .resized: resize()
       case .continued:
@@ -203,7 +204,7 @@ final class EditLoop {
   // MARK: - Reading
 
   private func readLine() -> Input {
-    do { try history.refresh() } catch { show(above: history.errorMessage(error)) }
+    do { try history.load() } catch { show(above: history.errorMessage(error)) }
     measure()
     isBeginningLine = true
     undoStack = UndoStack()
@@ -211,6 +212,7 @@ final class EditLoop {
     insertedWord = nil
     var length: Int32 = 0
     let text = el_wgets(line, &length)
+    endCompletionSearch()
     listing = nil
     nextSuggestion = nil
     switch ending {
@@ -273,6 +275,7 @@ final class EditLoop {
         return nil
       }
       while let key = decoder.next() {
+        endCompletionSearch()
         if key == .scalar("\u{3}") {
           ending = .interrupted
           return nil
@@ -284,6 +287,7 @@ final class EditLoop {
           return character
         }
       }
+      takeLateCompletion()
       // Don't draw if more keys are waiting.
       if !poll(forInput: true, milliseconds: 0).input { show() }
       guard waitForInput() else {

@@ -7,12 +7,12 @@ import CEditline
 /// again before the next line, which may change them. In a `bind` for a key such as Up, its escape sequence is replaced
 /// by the character that stands for this key here (``KeyBinding``).
 enum Editrc {
-  static func source(into line: OpaquePointer) {
+  static func source(into line: OpaquePointer, of program: String) {
     guard let path = path(), let bytes = SystemCalls.contents(of: path) else { return }
-    for text in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
+    for text in String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline) {
       let command = text.drop { $0 == " " || $0 == "\t" }
       guard !command.isEmpty, command.first != "#" else { continue }
-      run(String(command), in: line)
+      run(String(command), in: line, of: program)
     }
   }
 
@@ -21,15 +21,33 @@ enum Editrc {
     return getenv("HOME").map { String(cString: $0) + "/.editrc" }
   }
 
-  private static func run(_ command: String, in line: OpaquePointer) {
+  private static func run(_ command: String, in line: OpaquePointer, of program: String) {
     let tokenizer = tok_winit(nil)
     defer { tok_wend(tokenizer) }
     var count: Int32 = 0
     var words: UnsafeMutablePointer<UnsafePointer<wchar_t>?>?
-    guard tok_wstr(tokenizer, wide(translated(command)), &count, &words) == 0, let words else { return }
+    guard tok_wstr(tokenizer, wide(translated(command)), &count, &words) == 0, count > 0, let words else { return }
+    let texts = (0..<Int(count)).map { text(words[$0]!) }
+    // With `edit off`, libedit would insert the characters that stand for keys here.
+    guard let name = name(in: texts[0], for: program), name != "edit" else { return }
     el_wparse(line, count, words)
-    let resetsKeys = command.split(separator: " ").contains { $0 == "-v" || $0 == "-e" }
-    if resetsKeys { KeyBinding.bindAll(line) }
+    let options = texts.dropFirst().prefix { $0.hasPrefix("-") }
+    if name == "bind", options.contains(where: { $0.hasPrefix("-v") || $0.hasPrefix("-e") }) {
+      KeyBinding.bindAll(line)
+    }
+  }
+
+  /// The command in `bind` or `etch:bind`; nil in `mysql:bind`. Before the colon stands a regular expression.
+  private static func name(in word: String, for program: String) -> Substring? {
+    guard let colon = word.firstIndex(of: ":") else { return word[...] }
+    guard colon != word.startIndex, let programs = try? Regex(String(word[..<colon])), program.contains(programs)
+    else { return nil }
+    return word[colon...].dropFirst()
+  }
+
+  private static func text(_ word: UnsafePointer<wchar_t>) -> String {
+    let characters = UnsafeBufferPointer(start: word, count: wcslen(word))
+    return String(decoding: characters.map { UInt32(bitPattern: $0) }, as: UTF32.self)
   }
 
   /// Replaces keys in `bind "^[[A" ed-search-prev-history` and `bind -k up ed-search-prev-history`.

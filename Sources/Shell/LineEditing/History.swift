@@ -1,9 +1,12 @@
 import CEditline
 
 /// The history entries: in memory for libedit's commands and suggestions, and in a file shared with other sessions.
+///
+/// The file is read only once. Otherwise Up would recall what was just typed in another window, for another cluster.
 final class History {
   let editlineHistory: OpaquePointer
   private var file: HistoryFile?
+  private var isLoaded = false
   private(set) var entries: [String] = []
   private let limit: Int
 
@@ -16,16 +19,18 @@ final class History {
 
   deinit { history_wend(editlineHistory) }
 
-  /// Adds new entries from other sessions.
-  func refresh() throws(HistoryFile.Failure) {
-    if let update = try file?.refresh() { take(update) }
+  /// Takes the entries of earlier sessions, unless it already has.
+  func load() throws(HistoryFile.Failure) {
+    guard !isLoaded else { return }
+    isLoaded = true
+    try file?.read().suffix(limit).forEach(remember)
   }
 
-  /// Adds an entry unless it is blank or equal to the last one.
+  /// Adds an entry unless it is blank, begins with a space, or is equal to the last one.
   func enter(_ entry: String) throws(HistoryFile.Failure) {
-    guard entry.contains(where: { !$0.isWhitespace }), entry != entries.last else { return }
-    defer { remember(entry) }
-    if let update = try file?.append(entry) { take(update) }
+    guard entry.contains(where: { !$0.isWhitespace }), entry.first != " ", entry != entries.last else { return }
+    remember(entry)
+    try file?.append(entry)
   }
 
   /// The newest entry that starts with `prefix`, is longer, and satisfies the condition.
@@ -37,17 +42,6 @@ final class History {
   func errorMessage(_ failure: HistoryFile.Failure) -> String {
     file = nil
     return "This session's history is not saved: \(failure.message)\n"
-  }
-
-  private func take(_ update: HistoryFile.Update) {
-    switch update {
-    case .added(let added):
-      added.suffix(limit).forEach(remember)
-    case .replaced(let all):
-      entries = []
-      editline_history_clear(editlineHistory)
-      all.suffix(limit).forEach(remember)
-    }
   }
 
   private func remember(_ entry: String) {
@@ -63,9 +57,7 @@ extension LineEditor {
   public static func entries(inHistory path: String) throws(Failure) -> [String] {
     var file = HistoryFile(path: path, limit: .max)
     do throws(HistoryFile.Failure) {
-      switch try file.refresh() {
-      case .added(let entries), .replaced(let entries): return entries
-      }
+      return try file.read()
     } catch {
       throw Failure(message: error.message)
     }

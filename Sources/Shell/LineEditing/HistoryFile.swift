@@ -2,16 +2,14 @@ import Platform
 
 /// A history file in libedit's format, shared by several sessions.
 ///
-/// An entry is appended by one `write` while the file is locked. Each session remembers how much it has read, to find
-/// new entries of others. If the file far exceeds its limit, it is replaced by a shorter one with `rename`. Sessions
-/// that hold or wait for the old file's lock detect this and open the new file.
+/// An entry is appended by one `write` while the file is locked. If the file far exceeds its limit, it is replaced by a
+/// shorter one with `rename`. Sessions that wait for the old file's lock detect this and open the new file.
 struct HistoryFile {
   let path: String
   /// Number of entries kept when the file is trimmed.
   let limit: Int
-  private var readOffset = 0
-  private var readFile: ino_t?
-  private var entriesRead = 0
+  /// The entries that this session knows of. Those that others add meanwhile are counted by the next session.
+  private var count = 0
 
   struct Failure: Error, Equatable {
     var message: String
@@ -25,41 +23,33 @@ struct HistoryFile {
     self.limit = max(limit, 1)
   }
 
-  enum Update: Equatable {
-    /// New entries, oldest first.
-    case added([String])
-    /// All entries of a file that replaced the previous one.
-    case replaced([String])
-  }
-
-  /// Reads new entries. A missing file is an empty history.
-  mutating func refresh() throws(Failure) -> Update {
-    if isDeviceOrPipe { return .added([]) }
+  /// The entries, oldest first. A missing file is an empty history.
+  mutating func read() throws(Failure) -> [String] {
+    if isDeviceOrPipe { return [] }
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else {
-      if errno == ENOENT { return .added([]) }
+      if errno == ENOENT { return [] }
       throw failure()
     }
     defer { close(descriptor) }
     guard flock(descriptor, LOCK_SH) == 0 else { throw failure() }
-    return try readUpdate(descriptor)
+    let lines = Self.lines(in: descriptor)
+    count = lines.count
+    return lines.map { HistoryText.decode($0) }
   }
 
-  /// Appends an entry, and returns new entries of other sessions.
-  mutating func append(_ entry: String) throws(Failure) -> Update {
-    if isDeviceOrPipe { return .added([]) }
+  mutating func append(_ entry: String) throws(Failure) {
+    if isDeviceOrPipe { return }
     let descriptor = try openLocked()
     defer { close(descriptor) }
-    let update = try readUpdate(descriptor)
-    let end = Int(lseek(descriptor, 0, SEEK_END))
+    let end = lseek(descriptor, 0, SEEK_END)
     // End an incomplete line left by a full disk, so that it doesn't damage this entry.
-    let start = end == 0 ? HistoryText.header + "\n" : end > readOffset ? "\n" : ""
-    let text = start + HistoryText.encode(entry) + "\n"
-    guard SystemCalls.write(text, to: descriptor) else { throw failure() }
-    readOffset = end + text.utf8.count
-    entriesRead += 1
-    if entriesRead > limit + max(limit / 4, 16) { try trim(descriptor) }
-    return update
+    var last = Self.newline
+    if end > 0 { _ = pread(descriptor, &last, 1, end - 1) }
+    let start = end == 0 ? HistoryText.header + "\n" : last == Self.newline ? "" : "\n"
+    guard SystemCalls.write(start + HistoryText.encode(entry) + "\n", to: descriptor) else { throw failure() }
+    count += 1
+    if count > limit + max(limit / 4, 16) { try trim(descriptor) }
   }
 
   /// People turn a history off with a link to /dev/null. Others need that device, so it must get no other mode, and must
@@ -89,37 +79,20 @@ struct HistoryFile {
     }
   }
 
-  private mutating func readUpdate(_ descriptor: Int32) throws(Failure) -> Update {
-    var status = stat()
-    guard fstat(descriptor, &status) == 0 else { throw failure() }
-    let isReplaced = readFile != nil && (readFile != status.st_ino || Int(status.st_size) < readOffset)
-    if isReplaced {
-      readOffset = 0
-      entriesRead = 0
-    }
-    readFile = status.st_ino
-    lseek(descriptor, off_t(readOffset), SEEK_SET)
+  private static let newline = UInt8(ascii: "\n")
+
+  /// The encoded entries, without an incomplete last one.
+  private static func lines(in descriptor: Int32) -> [ArraySlice<UInt8>] {
+    lseek(descriptor, 0, SEEK_SET)
     var bytes: [UInt8] = []
     while let chunk = SystemCalls.read(from: descriptor), !chunk.isEmpty { bytes += chunk }
-    let newline = UInt8(ascii: "\n")
-    // Leave an incomplete last line unread until it is completed.
-    guard let end = bytes.lastIndex(of: newline) else { return isReplaced ? .replaced([]) : .added([]) }
-    readOffset += end + 1
-    let entries = bytes[..<end].split(separator: newline)
+    return bytes[..<(bytes.lastIndex(of: newline) ?? 0)].split(separator: newline)
       .filter { !$0.elementsEqual(HistoryText.header.utf8) }
-      .map { HistoryText.decode($0) }
-    entriesRead += entries.count
-    return isReplaced ? .replaced(entries) : .added(entries)
   }
 
   /// Keeps only the newest entries. The file must be locked by `descriptor`.
   private mutating func trim(_ descriptor: Int32) throws(Failure) {
-    lseek(descriptor, 0, SEEK_SET)
-    var bytes: [UInt8] = []
-    while let chunk = SystemCalls.read(from: descriptor), !chunk.isEmpty { bytes += chunk }
-    let kept = bytes.split(separator: UInt8(ascii: "\n"))
-      .filter { !$0.elementsEqual(HistoryText.header.utf8) }
-      .suffix(limit)
+    let kept = Self.lines(in: descriptor).suffix(limit)
     let text = ([HistoryText.header] + kept.map { String(decoding: $0, as: UTF8.self) }).joined(separator: "\n") + "\n"
 
     let temporary = path + ".\(getpid()).new"
@@ -135,10 +108,7 @@ struct HistoryFile {
       unlink(temporary)
       throw failure
     }
-    fstat(replacement, &status)
-    readFile = status.st_ino
-    readOffset = text.utf8.count
-    entriesRead = kept.count
+    count = kept.count
   }
 
   private func failure() -> Failure { Failure(message: "\(path): \(SystemCalls.errorText())") }

@@ -13,8 +13,8 @@ extension LineEditor {
     public var isSuggested: @Sendable (String) -> Bool = { _ in true }
     /// Whether an entry needs another line, because of an open quote or a trailing backslash.
     public var isIncomplete: @Sendable (String) -> Bool = { _ in false }
-    /// Returns the candidates at a cursor (a UTF-8 offset). It may be slow: keys typed meanwhile are kept, and Ctrl-C
-    /// cancels its task.
+    /// Returns the candidates at a cursor (a UTF-8 offset). Keys typed meanwhile are kept, and Ctrl-C cancels its task.
+    /// A slow search returns a partial result after a short wait, and is called again until a key is pressed.
     public var completer: @Sendable (_ line: String, _ cursor: Int) async -> Completion = { _, cursor in
       Completion(replacing: cursor..<cursor, candidates: [])
     }

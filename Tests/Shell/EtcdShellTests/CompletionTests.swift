@@ -199,9 +199,9 @@ struct CompletionTests {
 
   static func list(
     _ prefix: String, on etcd: StubEtcd, limit: Int = KeyLister.limit
-  ) async -> (entries: [String], isCut: Bool) {
+  ) async throws -> (entries: [String], isCut: Bool) {
     var entries: [String] = []
-    let isCut = await KeyLister.list(Array(prefix.utf8), on: etcd, limit: limit) {
+    let isCut = try await KeyLister.list(Array(prefix.utf8), on: etcd, limit: limit) {
       entries.append(String(decoding: $0, as: UTF8.self))
     }
     return (entries, isCut)
@@ -210,25 +210,25 @@ struct CompletionTests {
   @Test("Completion reads no more keys than it shows, however many there are")
   func frugal() async throws {
     let folders = StubEtcd(keys: (0..<10_000).map { "/d\($0 % 10)/\($0)" })
-    let listing = await Self.list("/", on: folders)
+    let listing = try await Self.list("/", on: folders)
     #expect(listing.entries.count == 10 && !listing.isCut)
     #expect(folders.asked.keys <= KeyLister.limit + 20)
     #expect(try await folders.roundTrips(toList: "/") <= 4)
 
     let flat = StubEtcd(keys: (0..<10_000).map { "/flat/\($0)" })
-    let many = await Self.list("/flat/", on: flat)
+    let many = try await Self.list("/flat/", on: flat)
     #expect(many.entries.count == KeyLister.limit)
     #expect(many.isCut)
     #expect(flat.asked.requests <= 2)
   }
 
   @Test("Completion finds every segment that the keys have")
-  func segments() async {
+  func segments() async throws {
     var random = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<20 { await checkSegments(&random) }
+    for _ in 0..<20 { try await checkSegments(&random) }
   }
 
-  private func checkSegments(_ random: inout SeededGenerator) async {
+  private func checkSegments(_ random: inout SeededGenerator) async throws {
     var keys: Set<String> = []
     for _ in 0..<60 {
       let length = Int.random(in: 1...6, using: &random)
@@ -245,7 +245,7 @@ struct CompletionTests {
           expected.insert(key)
         }
       }
-      let found = await Self.list(prefix, on: StubEtcd(keys: Array(keys)), limit: 1000).entries
+      let found = try await Self.list(prefix, on: StubEtcd(keys: Array(keys)), limit: 1000).entries
       #expect(found.sorted() == expected.sorted(), "keys \(keys.sorted()), prefix \(prefix)")
     }
   }
@@ -263,12 +263,21 @@ struct CompletionTests {
     #expect(await completer.complete("get /", cursor: 5).candidates.isEmpty)
   }
 
-  @Test("A slow node's answer is offered at a later Tab")
+  @Test("A slow node's answer is offered when the editor asks again")
   func slow() async {
     let etcd = StubEtcd(keys: ["/a", "/b"], delay: .milliseconds(400))
     let completer = Completer(session: CapturedSession(etcd, mode: .prompt).session)
     while await completer.complete("get /", cursor: 5).candidates.isEmpty {}
     #expect(etcd.asked.requests == 1)
+  }
+
+  @Test("A slow search for a key with an @ comes to an end, although it takes two reads")
+  func slowPastKey() async {
+    let etcd = StubEtcd(keys: ["mail@home"], delay: .milliseconds(50))
+    let completer = Completer(session: CapturedSession(etcd, mode: .prompt).session, timeout: .milliseconds(5))
+    var found = await completer.complete("diff mail@", cursor: 10)
+    while found.isPartial { found = await completer.complete("diff mail@", cursor: 10) }
+    #expect(found.candidates.map(\.insertion) == ["mail@home"])
   }
 
   @Test("A second Tab sends no new request")

@@ -118,13 +118,13 @@ struct PromptTests {
     let home = TemporaryFolder()
     // `sed 1q` shows the first line and reads no further, as if q had been pressed.
     let terminal = try Self.start(home: home, environment: ["PAGER": "sed 1q", "LC_ALL": "C"])
-    terminal.type("help\r")
+    terminal.type("help all\r")
     try terminal.wait(for: "Keys\r\n")
     let rest = try terminal.wait(for: "etch:memory")
     #expect(!rest.contains("lease grant"))
     terminal.type("help get\r")
     try terminal.wait(for: "get - Reads a key")
-    terminal.type(":set pager off\rhelp\r")
+    terminal.type(":set pager off\rhelp all\r")
     try terminal.wait(for: "lease grant")
     terminal.type("!echo $((20 + 3)) | tr 2 4\r")
     try terminal.wait(for: "43\r\n")
@@ -309,6 +309,36 @@ struct PromptTests {
     #expect(!text.contains("hunter2"))
     let mode = try FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? Int
     #expect(mode == 0o600)
+  }
+
+  @Test("ETCH_HISTORY moves the history, and turns it off if it is empty", arguments: ["elsewhere", ""])
+  func historyVariable(name: String) throws {
+    let home = TemporaryFolder()
+    let terminal = try Self.start(home: home, environment: ["ETCH_HISTORY": name.isEmpty ? "" : home.file(name)])
+    try terminal.wait(for: "etch:memory")
+    terminal.type("echo kept\r")
+    try terminal.waitForScreen { $0.text.hasSuffix("\nkept\netch:memory>") }
+    terminal.type("\u{1b}[A")
+    try terminal.waitForScreen { $0.text.contains("\nkept\netch:memory> echo kept") }
+    #expect(try FileManager.default.contentsOfDirectory(atPath: home.path) == (name.isEmpty ? [] : [name]))
+  }
+
+  @Test("Tab says when the user may not list what it looks for")
+  func refusedCompletion() async throws {
+    let server = try await RealEtcd.start(.etch, .init(arguments: ["--bcrypt-cost", "4"]))
+    let endpoints = ["--endpoints", server.clientURL]
+    let setup = ["user add root:a", "user add joe:b", "user grant-role root root", "auth enable"]
+    try #require(try await Program.run(Program.etch, endpoints + setup.flatMap { ["-c", $0] }).status == 0)
+    let home = TemporaryFolder()
+    let terminal = try Self.start(endpoints + ["--user", "joe:b"], home: home)
+    try terminal.wait(for: "joe@")
+    for line in ["user get ", "role get ", "get /"] {
+      terminal.type("\u{15}\(line)")
+      try terminal.waitForScreen { !$0.text.contains("cannot complete") }
+      terminal.type("\t")
+      try terminal.waitForScreen { $0.text.contains("\ncannot complete: permission denied") }
+    }
+    server.stop()
   }
 
   @Test("NO_COLOR turns colours off, and a terminal that cannot move its cursor gets a plain prompt")

@@ -23,8 +23,6 @@ let commands = [
   ("get", "read keys"), ("grep", "search values"), ("put", "write a key"), ("quit", "leave"),
 ]
 let names = ["größe", "grünkohl", "日本", "日本語"]
-/// The number of late candidates found so far; it grows with each call.
-let lateCount = Mutex(1)
 
 func complete(_ line: String, _ cursor: Int) async -> Completion {
   let before = String(decoding: line.utf8.prefix(cursor), as: UTF8.self)
@@ -38,12 +36,13 @@ func complete(_ line: String, _ cursor: Int) async -> Completion {
     try? await Task.sleep(for: .milliseconds(300))
     candidates = [Completion.Candidate(insertion: "slowly")]
   } else if word.hasPrefix("late") {
-    let count = lateCount.withLock { count in
-      count += 1
-      return count
-    }
-    let late = (0..<count).map { Completion.Candidate(insertion: "late-\($0)") }
-    return Completion(replacing: offset..<cursor, candidates: late, isPartial: true)
+    // The search goes on until the test creates the file.
+    try? await Task.sleep(for: .milliseconds(20))
+    let isWhole = value("DEMO_LATE").map { access($0, F_OK) == 0 } ?? false
+    let late = (isWhole ? ["late-one", "late-only"] : ["late-one"]).map { Completion.Candidate(insertion: $0) }
+    return Completion(replacing: offset..<cursor, candidates: late, isPartial: !isWhole)
+  } else if word.hasPrefix("refused") {
+    return Completion(replacing: offset..<cursor, candidates: [], failure: "permission denied")
   } else if word.hasPrefix("item") {
     candidates = (0..<500).map { Completion.Candidate(insertion: "item-\($0)") }
   } else if word.hasPrefix("/") {

@@ -240,13 +240,36 @@ struct EditorTests {
     #expect(terminal.screen.text == "demo> get item-^C\ninterrupted\ndemo>")
   }
 
-  @Test("During a long search, another Tab shows the candidates found since")
-  func partialCompletion() throws {
+  @Test("A long search says so, and its result is used without another key", arguments: ["late", "late-on"])
+  func lateCompletion(typed: String) throws {
+    let folder = TemporaryFolder()
+    let terminal = try demo(environment: ["DEMO_LATE": folder.file("end")])
+    terminal.type("get \(typed)\t")
+    try terminal.waitForScreen { $0.text == "demo> get \(typed)\nlate-one\nsearching…" }
+    try folder.write("", to: "end")
+    try terminal.waitForScreen { $0.text == "demo> get late-on" + (typed == "late" ? "" : "\nlate-one   late-only") }
+    try enter(terminal, "e", reads: "get late-one")
+  }
+
+  @Test("A key ends a long search, whose result then leaves the line alone")
+  func abandonedCompletion() throws {
+    let folder = TemporaryFolder()
+    let terminal = try demo(environment: ["DEMO_LATE": folder.file("end")])
+    terminal.type("get late\t")
+    try terminal.waitForScreen { $0.text.hasSuffix("searching…") }
+    terminal.type("r")
+    try terminal.waitForScreen { $0.text == "demo> get later" }
+    try folder.write("", to: "end")
+    try enter(terminal, " slow\t", reads: "get later slowly ")
+  }
+
+  @Test("A search that has failed says why, until the line changes")
+  func failedCompletion() throws {
     let terminal = try demo()
-    terminal.type("get late-\t")
-    try terminal.waitForScreen { $0.lines[1] == "late-0  late-1" }
-    terminal.type("\t")
-    try terminal.waitForScreen { $0.lines[1] == "late-0  late-1  late-2" }
+    terminal.type("get refused\t")
+    try terminal.waitForScreen { $0.text == "demo> get refused\npermission denied" }
+    terminal.type("!")
+    try terminal.waitForScreen { $0.text == "demo> get refused!" }
   }
 
   @Test("Keys typed during a completion are kept, and Ctrl-C cancels it")
@@ -386,17 +409,20 @@ struct EditorTests {
     try expect(terminal, shows: "demo> put '日本語日…", cursor: 9)
   }
 
-  @Test("Sessions share their history, except secret entries")
+  @Test("Up recalls the lines of this session and of earlier ones, but not what another window adds meanwhile")
   func sharedHistory() throws {
     let folder = TemporaryFolder()
-    let one = try demo(history: folder.file("history"))
-    let two = try demo(history: folder.file("history"))
-    try enter(one, "from one", reads: "from one")
-    try enter(one, "login root", reads: "login root")
-    try enter(two, "", reads: "")
-    two.type("\u{1b}[A")
-    try expect(two, shows: "demo> from one")
-    #expect(try folder.read("history") == "_HiStOrY_V2_\nfrom\\040one\n")
+    let file = try folder.write("_HiStOrY_V2_\nold\n", to: "history")
+    let (one, two) = (try demo(history: file), try demo(history: file))
+    try enter(one, "first", reads: "first")
+    try enter(two, "other", reads: "other")
+    for line in ["second", "login root", " private"] { try enter(one, line, reads: line) }
+    for line in ["second", "first", "old"] {
+      one.type("\u{1b}[A")
+      try expect(one, shows: "demo> \(line)")
+    }
+    #expect(try folder.read("history") == "_HiStOrY_V2_\nold\nfirst\nother\nsecond\n")
+    try enter(try demo(history: file), "\u{1b}[A\u{1b}[A", reads: "other")
   }
 
   @Test("A secret is neither shown nor saved")
@@ -436,6 +462,20 @@ struct EditorTests {
     let own = try folder.write("other:bind ^R ed-newline\ndemo:bind ^R ed-move-to-beg\n", to: "own")
     let emacs = try demo(environment: ["EDITRC": own])
     try enter(emacs, "bc\u{12}a", reads: "abc")
+  }
+
+  @Test(
+    "No line of ~/.editrc costs the arrows or an earlier binding",
+    arguments: [
+      "bind\t-v\nbind ^R ed-move-to-beg\n", "de.*:bind -v\nbind ^R ed-move-to-beg\n",
+      "bind -v\r\nbind ^R ed-move-to-beg\r\n",
+      "bind ^R ed-move-to-beg\nedit off\n", "bind ^R ed-move-to-beg\nmysql:bind -v\n",
+    ])
+  func editrcOfOthers(text: String) throws {
+    let folder = TemporaryFolder()
+    let terminal = try demo(environment: ["EDITRC": try folder.write(text, to: "editrc")])
+    try enter(terminal, "bc", reads: "bc")
+    try enter(terminal, "\u{1b}[A\u{12}a", reads: "abc")
   }
 
   @Test(

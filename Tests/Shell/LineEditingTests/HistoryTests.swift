@@ -26,7 +26,7 @@ struct HistoryTests {
   func libeditReads() throws {
     let folder = TemporaryFolder()
     var file = HistoryFile(path: folder.file("history"), limit: 100)
-    for entry in entries { _ = try file.append(entry) }
+    for entry in entries { try file.append(entry) }
     let history = history_winit()
     defer { history_wend(history) }
     editline_history_set_size(history, 100)
@@ -44,7 +44,7 @@ struct HistoryTests {
     for entry in entries { editline_history_enter(history, wide(entry)) }
     #expect(editline_history_save(history, folder.file("history")) > 0)
     var file = HistoryFile(path: folder.file("history"), limit: 100)
-    #expect(try file.refresh() == .added(entries))
+    #expect(try file.read() == entries)
   }
 
   private func text(_ wide: UnsafePointer<wchar_t>) -> String {
@@ -57,17 +57,14 @@ struct HistoryTests {
     return String(text)
   }
 
-  @Test("Two sessions see each other's entries in order")
+  @Test("The entries of two sessions are saved in order")
   func twoSessions() throws {
     let folder = TemporaryFolder()
     var one = HistoryFile(path: folder.file("history"), limit: 100)
     var two = HistoryFile(path: folder.file("history"), limit: 100)
-    #expect(try one.append("first") == .added([]))
-    #expect(try two.append("second") == .added(["first"]))
-    #expect(try one.refresh() == .added(["second"]))
-    #expect(try one.append("third") == .added([]))
-    #expect(try two.refresh() == .added(["third"]))
-    #expect(try two.refresh() == .added([]))
+    try one.append("first")
+    try two.append("second")
+    try one.append("third")
     #expect(try folder.read("history") == "_HiStOrY_V2_\nfirst\nsecond\nthird\n")
   }
 
@@ -76,10 +73,10 @@ struct HistoryTests {
     let folder = TemporaryFolder()
     let path = folder.file("history")
     var file = HistoryFile(path: path, limit: 100)
-    _ = try file.append("a")
+    try file.append("a")
     #expect(try permissions(path) == 0o600)
     chmod(path, 0o644)
-    _ = try file.append("b")
+    try file.append("b")
     #expect(try permissions(path) == 0o600)
   }
 
@@ -87,19 +84,20 @@ struct HistoryTests {
     try #require(FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int)
   }
 
-  @Test("A file far over its limit is trimmed to the newest entries, and other sessions notice")
+  @Test("A file far over its limit is trimmed to the newest entries, and other sessions go on with the new file")
   func trimming() throws {
     let folder = TemporaryFolder()
     let path = folder.file("history")
     var one = HistoryFile(path: path, limit: 10)
     var two = HistoryFile(path: path, limit: 10)
-    _ = try two.append("old")
-    for number in 0..<26 { _ = try one.append("entry \(number)") }
+    try two.append("old")
+    #expect(try one.read() == ["old"])
+    for number in 0..<26 { try one.append("entry \(number)") }
     let kept = (16..<26).map { "entry \($0)" }
     #expect(try HistoryTests.entries(of: path) == kept)
     #expect(try permissions(path) == 0o600)
-    #expect(try two.append("new") == .replaced(kept))
-    #expect(try one.refresh() == .added(["new"]))
+    try two.append("new")
+    #expect(try one.read() == kept + ["new"])
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["history"])
   }
 
@@ -110,7 +108,7 @@ struct HistoryTests {
     try folder.write("", to: "real")
     #expect(symlink(folder.file("real"), path) == 0)
     var file = HistoryFile(path: path, limit: 1)
-    for number in 0..<20 { _ = try file.append("\(number)") }
+    for number in 0..<20 { try file.append("\(number)") }
     #expect(try FileManager.default.destinationOfSymbolicLink(atPath: path) == folder.file("real"))
     #expect(try HistoryTests.entries(of: folder.file("real")).last == "19")
   }
@@ -123,7 +121,7 @@ struct HistoryTests {
       for session in 0..<8 {
         group.addTask {
           var file = HistoryFile(path: path, limit: 1000)
-          for number in 0..<50 { _ = try file.append("session \(session) entry \(number)") }
+          for number in 0..<50 { try file.append("session \(session) entry \(number)") }
         }
       }
       try await group.waitForAll()
@@ -138,8 +136,8 @@ struct HistoryTests {
     let folder = TemporaryFolder()
     let path = try folder.write("_HiStOrY_V2_\nwhole\nto", to: "history")
     var file = HistoryFile(path: path, limit: 10)
-    #expect(try file.append("next") == .added(["whole"]))
-    #expect(try file.refresh() == .added([]))
+    #expect(try file.read() == ["whole"])
+    try file.append("next")
     #expect(try HistoryTests.entries(of: path) == ["whole", "to", "next"])
   }
 
@@ -170,7 +168,6 @@ struct HistoryTests {
 
   private static func entries(of path: String) throws -> [String] {
     var file = HistoryFile(path: path, limit: 1000)
-    guard case .added(let entries) = try file.refresh() else { return [] }
-    return entries
+    return try file.read()
   }
 }

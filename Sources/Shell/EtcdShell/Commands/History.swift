@@ -7,15 +7,17 @@ extension Command {
     "history", group: .session, summary: "Lists the lines typed at the prompt, in this session and earlier ones",
     parameters: [Parameter("count", .integer, optional: true)],
     details: """
-      The newest come last. Lines that hold a password are not kept. Ctrl-R searches. Up finds the lines that begin with
-      what you have typed.
+      The newest come last. Lines that hold a password or begin with a space are not kept. Ctrl-R searches. Up finds
+      the lines that begin with what you have typed, but none that other sessions have added since this one began.
+
+      The lines are in ~/.etch_history, or in the file that ETCH_HISTORY names. If that is empty, none are saved.
       """,
     examples: ["history 20"], place: .session
   ) { invocation in
     guard let file = invocation.session.historyFile else {
       throw ShellError(
         invocation.session.mode == .prompt
-          ? "there is no history: it needs HOME, to keep lines in ~/.etch_history, and a terminal that can edit them"
+          ? "no history is saved: that needs a file in ETCH_HISTORY, or HOME without that variable, and a terminal that can edit lines"
           : "there is no history: lines are kept only when they are typed at the prompt")
     }
     let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))

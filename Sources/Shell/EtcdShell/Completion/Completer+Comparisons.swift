@@ -44,7 +44,8 @@ extension Completer {
     if found.hasMore {
       candidates.append(Candidate(insertion: String(decoding: head[open...], as: UTF8.self), display: "…"))
     }
-    var completion = Completion(replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial)
+    var completion = Completion(
+      replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial, failure: found.failure)
     // The common start of the insertions could end inside an escape.
     if !found.hasMore, let start = Self.commonStart(of: found.words) {
       completion.shared = String(GoValue.quoted(start).dropLast())

@@ -9,7 +9,8 @@ extension Completer {
     let now = Matches.Word("now", "the newest revision")
     guard let key else { return Matches(words: [now]) }
     guard typed.isEmpty || TypedRevision(typed) != nil else { return await pastKeys(typed) }
-    var found = await changes(of: key.bytes)
+    var found = await search("changes \(key.bytes)") { [self] query in try await listChanges(of: key.bytes, for: query)
+    }
     found.words.append(now)
     return found
   }
@@ -17,28 +18,33 @@ extension Completer {
   /// Suggests keys, and after an `@` the revisions at which the key changed.
   func pastKeys(_ typed: [UInt8]) async -> Matches {
     guard let sign = typed.lastIndex(of: UInt8(ascii: "@")) else { return await keys(typed) }
-    var found = await changes(of: Array(typed[..<sign]))
-    // The key's name may contain the `@`.
-    if found.words.isEmpty { return await keys(typed) }
-    found.words = found.words.map { .init(typed[...sign] + $0.bytes, $0.description) }
-    return found
+    return await search("past \(typed)") { [self] query in
+      // The key's name may contain the `@`, and the user may have no right to read what comes before it.
+      let count = try? await listChanges(of: Array(typed[..<sign]), after: Array(typed[...sign]), for: query)
+      if count ?? 0 == 0 { try await listKeys(typed, for: query) }
+    }
   }
 
-  /// The newest changes of a key first, each with the value that was written.
-  private func changes(of key: [UInt8]) async -> Matches {
+  /// Lists the newest changes of a key first, each with the value that was written.
+  ///
+  /// - Parameter lead: the text before each revision.
+  /// - Returns: the number of changes.
+  @discardableResult
+  private func listChanges(of key: [UInt8], after lead: [UInt8] = [], for query: CompletionQuery) async throws -> Int {
     let viewpoint = session.viewpoint
-    let key = viewpoint.key(key)
-    return await search("changes \(key)") { [session] query in
-      let history = KeyHistory(range: KeyRange(key: Data(key)), etcd: session.etcd, last: viewpoint.revision)
-      _ = try? await history.read { entry in
-        let text = entry.type == .put ? Quoting.shown(Array(entry.kv.value)) : entry.type.name
-        query.learn { found in
-          found.words.insert(.init("\(entry.revision)", text), at: 0)
-          guard found.words.count > KeyLister.limit else { return }
-          found.words.removeLast()
-          found.hasMore = true
-        }
+    let history = KeyHistory(
+      range: KeyRange(key: Data(viewpoint.key(key))), etcd: session.etcd, last: viewpoint.revision)
+    var count = 0
+    _ = try await history.read { entry in
+      count += 1
+      let text = entry.type == .put ? Quoting.shown(Array(entry.kv.value)) : entry.type.name
+      query.learn { found in
+        found.words.insert(.init(lead + "\(entry.revision)".utf8, text), at: 0)
+        guard found.words.count > KeyLister.limit else { return }
+        found.words.removeLast()
+        found.hasMore = true
       }
     }
+    return count
   }
 }

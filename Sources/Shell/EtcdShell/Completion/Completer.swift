@@ -25,6 +25,8 @@ package final class Completer: Sendable {
     var hasMore = false
     /// True if the search is still running.
     var isPartial = false
+    /// Why the search ended early.
+    var failure: String?
 
     struct Word: Sendable {
       var bytes: [UInt8]
@@ -82,7 +84,8 @@ package final class Completer: Sendable {
           insertion: String(line.utf8.dropFirst(typed.start).prefix(cursor - typed.start))!, display: Candidate.ellipsis
         ))
     }
-    var completion = Completion(replacing: typed.start..<cursor, candidates: candidates, isPartial: found.isPartial)
+    var completion = Completion(
+      replacing: typed.start..<cursor, candidates: candidates, isPartial: found.isPartial, failure: found.failure)
     if !hasMore, typed.quote == nil {
       switch expectation {
       case .parameter, .file: completion.shared = Self.shared(matching)
@@ -212,7 +215,8 @@ package final class Completer: Sendable {
   private func commandNames(after words: [Word]) -> Matches {
     guard let first = words.first else {
       let groups = Command.Group.allCases.map { Matches.Word("@\($0.rawValue)", "the group \($0.title)") }
-      return Matches(words: firstWords() + groups + ManualPage.all.map { .init($0.name, $0.summary) })
+      let all = Matches.Word(HelpPage.all, "every command and manual page")
+      return Matches(words: firstWords() + [all] + groups + ManualPage.all.map { .init($0.name, $0.summary) })
     }
     return Matches(
       words: session.table.family(first.text).map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
@@ -221,30 +225,30 @@ package final class Completer: Sendable {
   // MARK: Words from the node
 
   func keys(_ typed: [UInt8]) async -> Matches {
+    await search("key \(typed)") { [self] query in try await listKeys(typed, for: query) }
+  }
+
+  func listKeys(_ typed: [UInt8], for query: CompletionQuery) async throws {
     let viewpoint = session.viewpoint
     let prefix = viewpoint.key(typed)
     // Only `.` and `..` don't end like the key they stand for: its slash is still missing.
     let typed = typed.isEmpty || typed.last == prefix.last ? typed : typed + [DirectoryPath.separator]
-    return await search("key \(prefix)") { [session] query in
-      let hasQuorum = session.node.lab?.quorum.isReached ?? (session.outage == nil)
-      let hasMore = await KeyLister.list(
-        prefix, on: session.permittedEtcd, at: viewpoint.revision, hasQuorum: hasQuorum
-      ) {
-        entry in
-        // Continues what was typed, relative to the session's directory.
-        let word = Matches.Word(
-          typed + entry.dropFirst(prefix.count),
-          isWhole: entry.last != DirectoryPath.separator || entry.count == prefix.count)
-        query.learn { $0.words.append(word) }
-      }
-      query.learn { $0.hasMore = hasMore }
+    let hasQuorum = session.node.lab?.quorum.isReached ?? (session.outage == nil)
+    let etcd = session.permittedEtcd
+    let hasMore = try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum) { entry in
+      // Continues what was typed, relative to the session's directory.
+      let word = Matches.Word(
+        typed + entry.dropFirst(prefix.count),
+        isWhole: entry.last != DirectoryPath.separator || entry.count == prefix.count)
+      query.learn { $0.words.append(word) }
     }
+    query.learn { $0.hasMore = hasMore }
   }
 
   /// - Parameter withAllIDs: false lists each member once, by its name if it has one.
   private func members(withAllIDs: Bool) async -> Matches {
     await search("members \(withAllIDs)") { [session] query in
-      guard let members = try? await session.etcd.memberList(.init()).members else { return }
+      let members = try await session.etcd.memberList(.init()).members
       let added = session.addedMembers
       let named = members.compactMap { member in
         (member.name.isEmpty ? added[member.id] : member.name).map { (name: $0, id: member.id) }
@@ -274,14 +278,14 @@ package final class Completer: Sendable {
 
   private func endpoints() async -> Matches {
     await search("endpoints") { [session] query in
-      guard let members = try? await session.etcd.memberList(.init()).members else { return }
+      let members = try await session.etcd.memberList(.init()).members
       query.learn { $0.words = members.flatMap { member in member.clientUrls.map { .init($0, member.name) } } }
     }
   }
 
   private func leases() async -> Matches {
     await search("leases") { [session] query in
-      guard let leases = try? await session.etcd.leaseLeases(.init()).leases else { return }
+      let leases = try await session.etcd.leaseLeases(.init()).leases
       let shown = leases.prefix(KeyLister.limit).map(\.id)
       query.learn {
         $0.words = shown.map { .init(leaseText($0)) }
@@ -303,20 +307,21 @@ package final class Completer: Sendable {
 
   private func users() async -> Matches {
     await search("users") { [session] query in
-      guard let users = try? await session.etcd.userList(.init()).users else { return }
+      let users = try await session.etcd.userList(.init()).users
       query.learn { $0.words = users.map { .init($0) } }
     }
   }
 
   private func roles() async -> Matches {
     await search("roles") { [session] query in
-      guard let roles = try? await session.etcd.roleList(.init()).roles else { return }
+      let roles = try await session.etcd.roleList(.init()).roles
       query.learn { $0.words = roles.map { .init($0) } }
     }
   }
 
   /// Returns what is known about a subject after a short wait. Cancels the search for any other subject.
-  func search(_ subject: String, _ search: @escaping @Sendable (CompletionQuery) async -> Void) async -> Matches {
+  func search(_ subject: String, _ search: @escaping @Sendable (CompletionQuery) async throws -> Void) async -> Matches
+  {
     let query = query.withLock { query in
       if let query, query.subject == subject, query.isCurrent { return query }
       query?.cancel()

@@ -1,10 +1,10 @@
+import ShellLanguage
 import Synchronization
 
 /// A search that Tab has started.
 ///
-///     Tab    asks, waits a moment, and shows what is known by then
-///            the query continues: etcd needs a third of a second for a million keys
-///     Tab    shows the rest
+/// etcd needs a third of a second for a million keys. So the completer returns what is known after a moment, and the
+/// query continues until the editor asks again.
 final class CompletionQuery: Sendable {
   private struct State {
     var found = Completer.Matches()
@@ -20,10 +20,14 @@ final class CompletionQuery: Sendable {
   private let state = Mutex(State())
 
   /// - Parameter ask: adds results to the query as they arrive.
-  init(_ subject: String, _ ask: @escaping @Sendable (CompletionQuery) async -> Void) {
+  init(_ subject: String, _ ask: @escaping @Sendable (CompletionQuery) async throws -> Void) {
     self.subject = subject
     let task = Task {
-      await ask(self)
+      do {
+        try await ask(self)
+      } catch {
+        learn { ($0.hasMore, $0.failure) = (true, Self.text(of: ShellError(any: error))) }
+      }
       end()
     }
     state.withLock { $0.task = task }
@@ -46,6 +50,11 @@ final class CompletionQuery: Sendable {
   }
 
   func cancel() { state.withLock { $0.task }?.cancel() }
+
+  private static func text(of error: ShellError) -> String {
+    let reason = (error.plainMessage ?? error.message).trimmingPrefix("etcdserver: ")
+    return "cannot complete: \(reason)" + (error.cause.map { "; \($0)" } ?? "")
+  }
 
   private func end() {
     state.withLock { state in

@@ -15,7 +15,7 @@ enum KeyLister {
   static func list(
     _ prefix: [UInt8], on etcd: any Etcd, at revision: Int64 = 0, limit: Int = limit, hasQuorum: Bool = true,
     _ show: ([UInt8]) -> Void
-  ) async -> Bool {
+  ) async throws(EtcdError) -> Bool {
     var level = DirectoryLister(below: Data(prefix), on: etcd, at: revision, isSerializable: !hasQuorum)
     var count = 0
     do throws(EtcdError) {
@@ -26,8 +26,8 @@ enum KeyLister {
       }
       return false
     } catch {
-      guard hasQuorum, count == 0, error.message == EtcdError.notSupportedForLearner.message else { return true }
-      return await list(prefix, on: etcd, at: revision, limit: limit, hasQuorum: false, show)
+      guard hasQuorum, count == 0, error.message == EtcdError.notSupportedForLearner.message else { throw error }
+      return try await list(prefix, on: etcd, at: revision, limit: limit, hasQuorum: false, show)
     }
   }
 }

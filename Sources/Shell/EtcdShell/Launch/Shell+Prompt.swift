@@ -16,7 +16,7 @@ extension Shell {
     let completing = Mutex<Completer?>(nil)
     let hinter = Hinter(table: launch.table)
     var configuration = LineEditor.Configuration(programName: "etch")
-    configuration.historyFile = environment["HOME"].map { "\($0)/.etch_history" }
+    configuration.historyFile = Self.historyFile(in: environment)
     let secrets = SecretDetector(table: launch.table)
     // Answers to questions don't belong in the history.
     configuration.isSecret = { line in
@@ -77,6 +77,12 @@ extension Shell {
     await editor.close()
     await session.end()
     return status
+  }
+
+  /// Nil if the history is to end with the session.
+  private static func historyFile(in environment: [String: String]) -> String? {
+    guard let named = environment["ETCH_HISTORY"] else { return environment["HOME"].map { "\($0)/.etch_history" } }
+    return named.isEmpty ? nil : named
   }
 
   /// Knows the first revision of an embedded node before anything is written to it.

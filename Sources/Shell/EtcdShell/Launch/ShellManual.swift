@@ -18,8 +18,10 @@ struct ShellManual {
       for command in table.commands where command.group == group { add(command, to: &page) }
     }
     page.section("ENVIRONMENT")
-    page.paragraphs("Each connection flag is also a variable: --endpoints is ETCDCTL_ENDPOINTS. The flag wins.")
+    page.paragraphs(UsagePage.variables)
+    page.item("ETCH_HISTORY", "The file for the prompt's history. If it is empty, no lines are saved.")
     page.section("FILES")
+    page.item("~/.etch_history", "The lines typed at the prompt, unless ETCH_HISTORY is set.")
     page.item("~/.etchrc", "Lines that run at the start of every prompt: contexts, aliases, settings.")
     page.section("EXIT STATUS")
     for (status, meaning) in Self.statuses { page.item("\(status)", meaning) }
