@@ -48,6 +48,18 @@ static const struct ManualPageFile files[] = {
   {"etcd-tools", page {
 #embed "../../etch/etch.docc/etcd-tools.md"
     , 0}},
+  {"metrics", page {
+#embed "../../etch/etch.docc/metrics.md"
+    , 0}},
+  {"promises", page {
+#embed "../../etch/etch.docc/promises.md"
+    , 0}},
+  {"changes", page {
+#embed "../../etch/etch.docc/changes.md"
+    , 0}},
+  {"benchmarks", page {
+#embed "../../etch/etch.docc/benchmarks.md"
+    , 0}},
   {0, 0},
 };
 

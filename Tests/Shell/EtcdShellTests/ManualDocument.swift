@@ -27,6 +27,7 @@ struct ManualDocument: Sendable, CustomTestStringConvertible {
 
   static let all: [ManualDocument] = {
     let pages = try! FileManager.default.contentsOfDirectory(at: catalogue, includingPropertiesForKeys: nil)
+      .filter { $0.pathExtension == "md" }
     return ([root.appending(path: "README.md")] + pages.sorted { $0.path < $1.path }).map { file in
       ManualDocument(file: file, markdown: try! String(contentsOf: file, encoding: .utf8))
     }

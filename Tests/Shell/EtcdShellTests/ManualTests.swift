@@ -119,6 +119,15 @@ struct ManualTests {
         """)
   }
 
+  @Test("A table that is too wide for columns is printed row by row")
+  func wideTable() {
+    let page = ManualPage(
+      name: "x", markdown: "| Promise | Test | Runs |\n|---|---|---|\n| Nothing is ever lost. | kills | 5 |")
+    #expect(
+      page.text(width: 44, style: TerminalStyle(color: false))
+        == "  Nothing is ever lost.\n      Test: kills\n      Runs: 5\n")
+  }
+
   @Test("Tab completes the names of pages after help")
   func completion() async {
     #expect(await CompletionTests.insertions("help fau") == ["fault-lab"])

@@ -39,14 +39,26 @@ extension ManualPage {
   /// Columns as wide as their widest cell. The last one takes the rest of the line and is wrapped. Backticks are
   /// removed, because the columns already set commands apart.
   private static func lines(of rows: [[String]], width: Int) -> [String] {
-    let rows = rows.filter { row in row.contains { !$0.isEmpty } }.map { $0.map { plain($0).replacing("`", with: "") } }
+    let cells = rows.map { $0.map { plain($0).replacing("`", with: "") } }
+    let rows = cells.filter { row in row.contains { !$0.isEmpty } }
     let widths = (0..<(rows[0].count - 1)).map { column in rows.reduce(0) { max($0, $1[column].columnCount) } + 2 }
     let indent = widths.reduce(0, +)
+    guard width - indent >= narrowestColumn else { return stacked(cells, width: width) }
     return rows.flatMap { row in
       let left = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.columnCount) }.joined()
-      return wrapped(row[row.count - 1], at: max(width - indent, 24)).enumerated().map { index, line in
+      return wrapped(row[row.count - 1], at: width - indent).enumerated().map { index, line in
         (index == 0 ? left : String(repeating: " ", count: indent)) + line
       }
+    }
+  }
+
+  private static let narrowestColumn = 24
+
+  /// A table that is too wide for columns: each row's first cell, and below it the others after their headings.
+  private static func stacked(_ rows: [[String]], width: Int) -> [String] {
+    rows.dropFirst().flatMap { row in
+      let others = zip(rows[0], row).dropFirst().filter { !$1.isEmpty }.map { row.count > 2 ? "\($0): \($1)" : $1 }
+      return wrapped(row[0], at: width) + others.flatMap { wrapped($0, at: width - 4) }.map { "    " + $0 }
     }
   }
 }
