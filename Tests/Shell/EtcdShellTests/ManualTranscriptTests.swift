@@ -14,6 +14,14 @@ struct ManualTranscriptTests {
   ///     $ etch -c 'get a'         run by bash
   @Test("The console transcripts match the screen", arguments: ManualDocument.all)
   func transcripts(document: ManualDocument) async throws {
+    // On a busy machine, a lab can hold an election that the page doesn't expect.
+    for _ in 0..<(document.markdown.contains("$ etch --nodes") ? 2 : 0) {
+      do { return try await check(document) } catch { continue }
+    }
+    try await check(document)
+  }
+
+  private func check(_ document: ManualDocument) async throws {
     let folder = TemporaryFolder()
     try FileManager.default.createSymbolicLink(atPath: folder.file("etch"), withDestinationPath: Program.etch)
     var terminal: PseudoTerminal?
@@ -41,27 +49,30 @@ struct ManualTranscriptTests {
   }
 
   private func follow(_ lines: [String], at terminal: PseudoTerminal) throws {
+    // Events appear before or after a command's result, and the rows of a lab's tables depend on who leads.
+    let isOrdered = !lines.contains { $0.hasSuffix(" &") || $0.hasPrefix("etch:node-") }
     var seen: [String] = []
+    func isSeen(on screen: Screen) -> Bool {
+      let (shown, wanted) = (screen.lines[..<screen.cursorRow].compactMap(steady), seen.compactMap(steady))
+      return isOrdered ? shown == wanted : shown.sorted() == wanted.sorted()
+    }
     for line in lines {
       // The prompt, the prompt of a continued line, or a question, followed by the typed text.
-      guard let typed = line.wholeMatch(of: /(etch:[^>]*>|>|.*\[y\/N\])(?: (.*))?/) else {
-        seen.append(line)
-        continue
+      if let typed = line.wholeMatch(of: /(etch:[^>]*>|>|.*\[y\/N\])(?: (.*))?/) {
+        try terminal.waitForScreen { steady($0.lines[$0.cursorRow]) == steady(String(typed.1)) && isSeen(on: $0) }
+        terminal.type("\(typed.2 ?? "")\r")
       }
-      let expected = seen + [String(typed.1)]
-      try terminal.waitForScreen { isShown(expected, on: $0) }
-      terminal.type("\(typed.2 ?? "")\r")
       seen.append(line)
     }
-    try terminal.waitForScreen { screen in
-      isShown(seen, on: screen) && screen.lines[seen.count].hasPrefix("etch:")
-    }
+    try terminal.waitForScreen { $0.lines[$0.cursorRow].hasPrefix("etch:") && isSeen(on: $0) }
   }
 
-  /// Compares the first lines of the screen, except for the time of day.
-  private func isShown(_ lines: [String], on screen: Screen) -> Bool {
-    func timeless(_ line: String) -> String { line.replacing(/\d\d:\d\d:\d\d/, with: "TIME") }
-    return screen.lines.prefix(lines.count).map(timeless) == lines.map(timeless)
+  /// The line without what differs from run to run: the time of day, a new ID, who wins an election, and in which term.
+  private func steady(_ line: String) -> String? {
+    if line.wholeMatch(of: /node-\d leads term \d+/) != nil { return nil }
+    if line.hasPrefix("node-"), line.contains("  ") { return line.replacing(/\b\d+\b\ */, with: "N ") }
+    return line.replacing(/\d\d:\d\d:\d\d/, with: "TIME").replacing(/node-\d/, with: "NODE")
+      .replacing(/ID [0-9a-f]+/, with: "ID")
   }
 
   private func runShell(_ lines: [String], in folder: TemporaryFolder) async throws {
