@@ -176,7 +176,7 @@ complete -c etch -n '__etch_after' -a 'completion' -d 'Prints a completion scrip
 complete -c etch -n '__etch_after' -a 'options' -d 'Lists the flags that every command takes'
 complete -c etch -n '__etch_after' -a 'version' -d 'Prints the version of etch'
 complete -c etch -n '__etch_after' -a 'help' -d 'Lists the commands, explains one, or prints a manual page'
-complete -c etch -n '__etch_after' -a 'set' -d 'Sets the value of a key, and prints it'
+complete -c etch -n '__etch_after' -a 'set' -d 'Writes a value to a key, and prints it'
 complete -c etch -n '__etch_after' -a 'mk' -d 'Creates a key, and prints its value'
 complete -c etch -n '__etch_after' -a 'update' -d 'Changes the value of an existing key, and prints it'
 complete -c etch -n '__etch_after' -a 'rm' -d 'Removes a key, or with --recursive a directory'

@@ -10,7 +10,8 @@ extension ManualPage {
     var isInList = false
     for block in MarkdownBlock.blocks(in: markdown) {
       let lines: [String]
-      var continuesList = false
+      let wasInList = isInList
+      isInList = false
       switch block {
       case .heading(_, let text): lines = [style.paint(Self.plain(text), TerminalStyle.heading)]
       case .paragraph(let text, let marker):
@@ -18,12 +19,11 @@ extension ManualPage {
         lines = wrapped(Self.plain(text), at: width - 2 - indent).enumerated().map { index, line in
           "  " + (index == 0 ? marker.map { $0 + " " } ?? "" : String(repeating: " ", count: indent)) + line
         }
-        continuesList = isInList && marker != nil
         isInList = marker != nil
       case .code(_, let code): lines = code.map { $0.isEmpty ? "" : "    " + $0 }
       case .table(let rows): lines = Self.lines(of: rows, width: width - 2).map { "  " + $0 }
       }
-      parts.append((parts.isEmpty || continuesList ? "" : "\n") + lines.joined(separator: "\n") + "\n")
+      parts.append((parts.isEmpty || wasInList && isInList ? "" : "\n") + lines.joined(separator: "\n") + "\n")
     }
     return parts.joined()
   }
@@ -57,7 +57,7 @@ extension ManualPage {
   /// A table that is too wide for columns: each row's first cell, and below it the others after their headings.
   private static func stacked(_ rows: [[String]], width: Int) -> [String] {
     rows.dropFirst().flatMap { row in
-      let others = zip(rows[0], row).dropFirst().filter { !$1.isEmpty }.map { row.count > 2 ? "\($0): \($1)" : $1 }
+      let others = zip(rows[0], row).dropFirst().filter { !$1.isEmpty }.map { $0.isEmpty ? $1 : "\($0): \($1)" }
       return wrapped(row[0], at: width) + others.flatMap { wrapped($0, at: width - 4) }.map { "    " + $0 }
     }
   }

@@ -14,7 +14,7 @@ extension Command {
     "swap-with-index", "only when the key was last modified at this revision")
 
   package static let set = Command(
-    "set", group: .v2, summary: "Sets the value of a key, and prints it", parameters: keyAndValue,
+    "set", group: .v2, summary: "Writes a value to a key, and prints it", parameters: keyAndValue,
     flags: [PutFlags.timeToLive, swapWithValue, swapWithIndex],
     details: "Fails with exit status 4 if a condition does not hold (error 101) or the key is missing (error 100).",
     examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys
