@@ -41,6 +41,7 @@ let package = Package(
       .target(name: "CChecksums"),
       .target(name: "Checksums", dependencies: ["CChecksums"]),
       .target(name: "Varints"),
+      .target(name: "ProtobufWire", dependencies: ["Varints"]),
       .target(name: "GoText"),
       .target(name: "JSONSyntax", dependencies: ["GoText"]),
       .target(name: "Documents", dependencies: ["Essentials", "GoText", "JSONSyntax", yams]),
@@ -55,9 +56,10 @@ let package = Package(
     ),
     wing(
       "Wire",
-      .target(name: "EtcdAPI", dependencies: ["Essentials", "GoText", protobuf], exclude: ["Protos"]),
+      .target(name: "EtcdAPI", dependencies: ["Essentials", "GoText", "ProtobufWire", protobuf], exclude: ["Protos"]),
       .target(
-        name: "GRPCWire", dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, protobuf]),
+        name: "GRPCWire",
+        dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, protobuf]),
       .target(
         name: "CCertificateUsage", dependencies: [nioSSL],
         linkerSettings: [
@@ -74,7 +76,9 @@ let package = Package(
       "State",
       .target(name: "MVCC", dependencies: ["Platform", "Checksums", "Varints"]),
       .target(name: "AccessControl", dependencies: ["Essentials", "EtcdAPI"]),
-      .target(name: "EtcdState", dependencies: ["Essentials", "MVCC", "AccessControl", "EtcdAPI", "Varints"])
+      .target(
+        name: "EtcdState",
+        dependencies: ["Essentials", "MVCC", "AccessControl", "EtcdAPI", "Varints", "ProtobufWire"])
     ),
     wing(
       "Consensus",
@@ -87,19 +91,20 @@ let package = Package(
         name: "EtcdServer",
         dependencies: [
           "Essentials", "Platform", "GoText", "Replication", "Raft", "EtcdState", "AccessControl", "MVCC", "EtcdAPI",
-          "WAL", "BoltFile", "DiskIO", "Checksums", "Varints", "Metrics", asn1, crypto, cryptoExtras, logging, protobuf,
+          "WAL", "BoltFile", "DiskIO", "Checksums", "Varints", "ProtobufWire", "Metrics", asn1, crypto, cryptoExtras,
+          logging, protobuf,
         ]),
       .target(
         name: "PeerTransport",
         dependencies: [
           "Essentials", "Platform", "EtcdServer", "EtcdState", "TransportSecurity", "GRPCWire", "EtcdAPI", "DiskIO",
-          "Metrics", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, logging, protobuf,
+          "ProtobufWire", "Metrics", nioCore, nioPosix, nioHTTP1, nioTLS, nioSSL, logging, protobuf,
         ]),
       .target(
         name: "EtcdServices",
         dependencies: [
           "Essentials", "Platform", "GoText", "EtcdServer", "EtcdState", "TransportSecurity", "GRPCWire", "EtcdAPI",
-          "JSONSyntax", "Metrics", "Varints", nioCore, nioPosix, nioSSL, logging, protobuf,
+          "JSONSyntax", "Metrics", "ProtobufWire", nioCore, nioPosix, nioSSL, logging, protobuf,
         ]),
       .target(
         name: "EmbeddedCluster", dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", logging]),
@@ -131,14 +136,16 @@ let package = Package(
       .systemLibrary(name: "CSpawn"),
       .target(name: "LineEditing", dependencies: ["Platform", "CEditline"]),
       .target(name: "ManualPages"),
-      .target(name: "ShellLanguage", dependencies: ["Essentials", "GoText", "EtcdAPI"]),
       .target(
-        name: "StoredValues", dependencies: ["Essentials", "GoText", "Varints", "Documents"],
+        name: "ShellLanguage", dependencies: ["Essentials", "GoText", "EtcdAPI"]),
+      .target(
+        name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
       .target(
         name: "ShellOutput",
         dependencies: [
-          "Essentials", "GoText", "Documents", "EtcdAPI", "Keyspace", "ShellLanguage", "StoredValues", protobuf,
+          "Essentials", "GoText", "ProtobufWire", "Documents", "EtcdAPI", "Keyspace", "ShellLanguage",
+          "StoredValues", protobuf,
         ]),
       .target(
         name: "ShellTerminal",

@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import ProtobufWire
 import Varints
 
 /// A write to etcd's v2 store (`etcdserverpb.Request`, server/etcdserver/apply_v2.go). Members of etcd up to 3.5
@@ -36,15 +37,10 @@ public struct V2Request {
   }
 
   var bytes: Data {
-    var bytes = Data()
-    bytes.append(varint: 1 << 3)
-    bytes.append(varint: id)
-    for (field, part) in [(2, Array(method.utf8)), (3, Array(path.utf8)), (4, value)] {
-      bytes.append(varint: UInt64(field) << 3 | 2)
-      bytes.append(varint: UInt64(part.count))
-      bytes.append(contentsOf: part)
-    }
-    return bytes
+    let values: [ProtobufFields.Value] = [
+      .number(id), .bytes(ArraySlice(method.utf8)), .bytes(ArraySlice(path.utf8)), .bytes(value[...]),
+    ]
+    return Data(zip(1..., values).flatMap { number, value in value.field(number) })
   }
 
   /// The entry in the form that etcd 3.7 reads, too; nil if it has that form already, or must keep its own.
@@ -69,25 +65,14 @@ public struct V2Request {
   /// with the method's number.
   public init?(_ bytes: Data) {
     var rest = bytes[...]
-    guard rest.popVarint() == 1 << 3, let id = rest.popVarint(), rest.first == 2 << 3 | 2 else { return nil }
+    // Every entry of the log comes here, so the others are refused before they are copied.
+    guard rest.popVarint() == 1 << 3, let id = rest.popVarint(), rest.first == 2 << 3 | 2,
+      let fields = ProtobufFields(ArraySlice(rest))
+    else { return nil }
     self.id = id
-    while !rest.isEmpty {
-      guard let tag = rest.popVarint(), let value = rest.popVarint() else { return nil }
-      switch tag & 7 {
-      case 0: break
-      case 2:
-        guard value <= rest.count else { return nil }
-        let run = rest.prefix(Int(value))
-        rest = rest.dropFirst(Int(value))
-        switch tag >> 3 {
-        case 2: method = String(decoding: run, as: UTF8.self)
-        case 3: path = String(decoding: run, as: UTF8.self)
-        case 4: self.value = Array(run)
-        default: break
-        }
-      default: return nil
-      }
-    }
+    method = String(decoding: fields[2]?.bytes ?? [], as: UTF8.self)
+    path = String(decoding: fields[3]?.bytes ?? [], as: UTF8.self)
+    value = Array(fields[4]?.bytes ?? [])
     if method.isEmpty { return nil }
   }
 

@@ -1,3 +1,5 @@
+import ProtobufWire
+
 /// The fields of etcd's messages by name, to convert messages to and from JSON without knowing their type. The
 /// generated types don't expose their field names.
 ///
@@ -53,6 +55,15 @@ public struct MessageSchema: Sendable {
 }
 
 extension MessageSchema.Field {
+  /// All values that a message has for this field, in their order.
+  package func values(in message: ProtobufFields) -> [ProtobufFields.Value] {
+    let values = message.fields.compactMap { $0.number == number ? $0.value : nil }
+    switch kind {
+    case .bytes, .string, .message: return values
+    case .bool, .int64, .uint64, .uint32, .enumeration: return isRepeated ? values.flatMap(\.unpacked) : values
+    }
+  }
+
   fileprivate init(_ words: [String]) {
     let kind: MessageSchema.Kind =
       switch words[2] {

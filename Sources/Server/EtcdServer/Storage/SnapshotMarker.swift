@@ -3,7 +3,7 @@ import Checksums
 import DiskIO
 import EtcdAPI
 import EtcdState
-import Varints
+import ProtobufWire
 import WAL
 
 /// The small file `member/snap/TERM-INDEX.snap`, in which etcd up to 3.6 finds the beginning of the log.
@@ -30,19 +30,14 @@ struct SnapshotMarker {
     snapshot.metadata.index = position.index
     snapshot.metadata.term = position.term
     let data = serialized(snapshot)
-    var bytes: [UInt8] = [0x08]
-    bytes.append(varint: UInt64(CRC32C.checksum(data)))
-    bytes.append(0x12)
-    bytes.append(varint: UInt64(data.count))
-    return bytes + data
+    let checksum = ProtobufFields.Value.number(UInt64(CRC32C.checksum(data)))
+    return checksum.field(1) + ProtobufFields.Value.bytes(ArraySlice(data)).field(2)
   }
 
   /// The v2 store in the content of such a file; nil if the file is damaged.
   static func store(inFile bytes: [UInt8]) -> V2Store? {
-    var rest = bytes[...]
-    guard rest.popVarint() == 0x08, let checksum = rest.popVarint(), rest.popVarint() == 0x12,
-      let count = rest.popVarint(), count == rest.count, checksum == UInt64(CRC32C.checksum(rest)),
-      let snapshot = try? RaftSnapshot(serializedBytes: Array(rest))
+    guard let file = ProtobufFields(bytes[...]), let data = file[2]?.bytes,
+      file[1]?.number == UInt64(CRC32C.checksum(data)), let snapshot = try? RaftSnapshot(serializedBytes: Array(data))
     else { return nil }
     return V2Store(of: snapshot)
   }

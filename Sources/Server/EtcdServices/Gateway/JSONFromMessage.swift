@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 import GoText
-import Varints
+import ProtobufWire
 
 /// Encodes a protobuf message as JSON like etcd's gateway: without spaces, fields ordered by number with their .proto
 /// names, absent fields omitted, 64-bit numbers as strings, bytes as Base64, enumerations by name.
@@ -23,16 +23,17 @@ struct JSONFromMessage {
 
   mutating func message(_ wire: ArraySlice<UInt8>, _ name: String) {
     let fields = MessageSchema.etcd.messages[name]!
-    let values = Self.values(in: wire)
+    guard let message = ProtobufFields(wire) else { preconditionFailure("a response is not a message") }
     append("{")
     var separator = ""
     for field in fields {
-      guard let found = values[field.number] else { continue }
+      let found = field.values(in: message)
+      if found.isEmpty { continue }
       append("\(separator)\"\(field.name)\":")
       separator = ","
       if field.isRepeated {
         append("[")
-        for (index, element) in elements(found, of: field).enumerated() {
+        for (index, element) in found.enumerated() {
           if index > 0 { append(",") }
           value(element, field.kind)
         }
@@ -44,12 +45,7 @@ struct JSONFromMessage {
     append("}")
   }
 
-  private enum WireValue {
-    case number(UInt64)
-    case bytes(ArraySlice<UInt8>)
-  }
-
-  private mutating func value(_ value: WireValue, _ kind: MessageSchema.Kind) {
+  private mutating func value(_ value: ProtobufFields.Value, _ kind: MessageSchema.Kind) {
     switch (kind, value) {
     case (.message(let name), .bytes(let wire)): message(wire, name)
     case (.bytes, .bytes(let bytes)):
@@ -70,41 +66,5 @@ struct JSONFromMessage {
       }
     default: preconditionFailure("a response doesn't match its own type")
     }
-  }
-
-  // MARK: Protobuf's encoding
-
-  /// The elements of a repeated field. Numbers may be packed.
-  private func elements(_ found: [WireValue], of field: MessageSchema.Field) -> [WireValue] {
-    switch field.kind {
-    case .bytes, .string, .message: return found
-    case .bool, .int64, .uint64, .uint32, .enumeration:
-      return found.flatMap { value -> [WireValue] in
-        guard case .bytes(let packed) = value else { return [value] }
-        var rest = packed
-        var elements: [WireValue] = []
-        while !rest.isEmpty { elements.append(.number(rest.popVarint()!)) }
-        return elements
-      }
-    }
-  }
-
-  private static func values(in wire: ArraySlice<UInt8>) -> [Int: [WireValue]] {
-    var rest = wire
-    var values: [Int: [WireValue]] = [:]
-    while !rest.isEmpty {
-      let tag = rest.popVarint()!
-      let value: WireValue
-      switch tag & 7 {
-      case 0: value = .number(rest.popVarint()!)
-      case 2:
-        let count = Int(rest.popVarint()!)
-        value = .bytes(rest.prefix(count))
-        rest = rest.dropFirst(count)
-      default: preconditionFailure("etcd's messages have no fixed-width fields")
-      }
-      values[Int(tag >> 3), default: []].append(value)
-    }
-    return values
   }
 }

@@ -1,7 +1,7 @@
 import EtcdAPI
 import GoText
 import JSONSyntax
-import Varints
+import ProtobufWire
 
 /// Decodes a protobuf message from JSON like golang/protobuf's jsonpb in etcd's gateway: fields by either of their
 /// names, unknown ones ignored, null for absent, 64-bit numbers as numbers or strings, bytes as Base64, enumerations by
@@ -112,13 +112,10 @@ struct MessageFromJSON {
   // MARK: Protobuf's encoding
 
   private mutating func lengthDelimited(_ number: Int, _ bytes: [UInt8]) {
-    wire.append(varint: UInt64(number << 3 | 2))
-    wire.append(varint: UInt64(bytes.count))
-    wire += bytes
+    wire += ProtobufFields.Value.bytes(bytes[...]).field(number)
   }
 
   private mutating func varint(_ number: Int, _ value: UInt64) {
-    wire.append(varint: UInt64(number << 3))
-    wire.append(varint: value)
+    wire += ProtobufFields.Value.number(value).field(number)
   }
 }

@@ -1,6 +1,6 @@
 import Essentials
+import ProtobufWire
 import ShellLanguage
-import StoredValues
 
 extension FieldTree {
   /// More deeply nested messages are shown as bytes.

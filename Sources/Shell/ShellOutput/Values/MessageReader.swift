@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
+import ProtobufWire
 import ShellLanguage
-import StoredValues
 
 /// Reads protobuf messages of known types into trees with named fields.
 public struct MessageReader: Sendable {
@@ -17,7 +17,7 @@ public struct MessageReader: Sendable {
     guard depth < FieldTree.deepest, let message = ProtobufFields(wire) else { return nil }
     let known = schema.messages[type] ?? []
     let fields = known.compactMap { field -> FieldTree.Field? in
-      let values = message.fields.filter { $0.number == field.number }.map(\.value)
+      let values = field.values(in: message)
       return values.isEmpty ? nil : FieldTree.Field(field.name, tree(values, of: field, depth))
     }
     let unknown = message.fields.filter { found in !known.contains { $0.number == found.number } }
@@ -26,7 +26,7 @@ public struct MessageReader: Sendable {
 
   private func tree(_ values: [ProtobufFields.Value], of field: MessageSchema.Field, _ depth: Int) -> FieldTree {
     if !field.isRepeated { return tree(values.last!, field.kind, depth) }
-    return .list(values.flatMap { $0.unpacked(field.kind) }.map { tree($0, field.kind, depth) })
+    return .list(values.map { tree($0, field.kind, depth) })
   }
 
   private func tree(_ value: ProtobufFields.Value, _ kind: MessageSchema.Kind, _ depth: Int) -> FieldTree {
@@ -39,20 +39,6 @@ public struct MessageReader: Sendable {
       .text(schema.enumerations[name]?[Int(truncatingIfNeeded: number)] ?? "\(number)")
     case (.int64, .number(let number)): .text("\(Int64(bitPattern: number))")
     case (_, .number(let number)), (_, .fixed(let number, _)): .text("\(number)")
-    }
-  }
-}
-
-extension ProtobufFields.Value {
-  /// The numbers of a repeated field may be packed into one run of bytes.
-  fileprivate func unpacked(_ kind: MessageSchema.Kind) -> [ProtobufFields.Value] {
-    switch kind {
-    case .bytes, .string, .message: return [self]
-    case .bool, .int64, .uint64, .uint32, .enumeration:
-      guard case .bytes(var rest) = self else { return [self] }
-      var numbers: [ProtobufFields.Value] = []
-      while !rest.isEmpty, let number = ProtobufFields.number(&rest) { numbers.append(.number(number)) }
-      return numbers
     }
   }
 }

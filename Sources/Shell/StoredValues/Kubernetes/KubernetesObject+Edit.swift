@@ -1,5 +1,6 @@
 import Documents
 import Essentials
+import ProtobufWire
 
 extension KubernetesObject {
   private typealias Flaw = Document.Flaw

@@ -1,5 +1,6 @@
 import Documents
 import Essentials
+import ProtobufWire
 
 /// An object as the API server of Kubernetes stores it in etcd. Built-in kinds are protobuf in an envelope with their type,
 /// and custom resources are JSON or CBOR.

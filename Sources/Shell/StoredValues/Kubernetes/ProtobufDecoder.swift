@@ -1,5 +1,6 @@
 import Documents
 import Essentials
+import ProtobufWire
 
 /// Reads a protobuf message of Kubernetes into the data that the API server would send as JSON.
 ///

@@ -1,6 +1,7 @@
 import Documents
 import Essentials
 import GoText
+import ProtobufWire
 
 /// Writes data as a protobuf message of Kubernetes, and refuses what the API server couldn't read back as that data.
 struct ProtobufEncoder {

@@ -43,10 +43,10 @@ package struct ProtobufFields {
   }
 
   /// The last value of a field.
-  subscript(number: Int) -> Value? { fields.last { $0.number == number }?.value }
+  package subscript(number: Int) -> Value? { fields.last { $0.number == number }?.value }
 
   /// Reads a varint. Rejects one with needless bytes, which no encoder writes.
-  package static func number(_ rest: inout ArraySlice<UInt8>) -> UInt64? {
+  fileprivate static func number(_ rest: inout ArraySlice<UInt8>) -> UInt64? {
     let written = rest
     guard let value = rest.popVarint() else { return nil }
     let last = rest.startIndex - 1
@@ -62,12 +62,20 @@ package struct ProtobufFields {
 }
 
 extension ProtobufFields.Value {
-  var bytes: ArraySlice<UInt8>? { if case .bytes(let bytes) = self { bytes } else { nil } }
-  var number: UInt64? { if case .number(let number) = self { number } else { nil } }
-  var isZero: Bool { number == 0 || bytes?.isEmpty == true }
+  package var bytes: ArraySlice<UInt8>? { if case .bytes(let bytes) = self { bytes } else { nil } }
+  package var number: UInt64? { if case .number(let number) = self { number } else { nil } }
+  package var isZero: Bool { number == 0 || bytes?.isEmpty == true }
+
+  /// The numbers of a repeated field, which may be packed into one run of bytes.
+  package var unpacked: [Self] {
+    guard var rest = bytes else { return [self] }
+    var numbers: [Self] = []
+    while let number = ProtobufFields.number(&rest) { numbers.append(.number(number)) }
+    return numbers
+  }
 
   /// The value with its tag, as it stands in a message.
-  func field(_ number: Int) -> [UInt8] {
+  package func field(_ number: Int) -> [UInt8] {
     var wire: [UInt8] = []
     switch self {
     case .number(let value):
