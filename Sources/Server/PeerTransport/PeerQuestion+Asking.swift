@@ -4,6 +4,7 @@ import EtcdServer
 import EtcdState
 import GRPCWire
 import NIOCore
+import ProtobufWire
 
 /// Encodes questions as the requests that etcd's members send (server/lease/leasehttp, api/etcdhttp/peer.go,
 /// corrupt.go), and decodes the answers.
@@ -152,26 +153,9 @@ extension ByteBuffer {
   /// Encodes a message whose only field is another message: leasepb's `LeaseInternalRequest` and
   /// `LeaseInternalResponse`.
   init(wrapping message: ByteBuffer) {
-    self.init()
-    writeInteger(UInt8(1 << 3 | 2))
-    writeVarint(UInt64(message.readableBytes))
-    writeImmutableBuffer(message)
+    self.init(bytes: ProtobufFields.Value.bytes(ArraySlice(message.readableBytesView)).field(1))
   }
 
   /// The inner message; nil if there is none.
-  var unwrapped: ByteBuffer? {
-    var rest = self
-    guard rest.readInteger(as: UInt8.self) == 1 << 3 | 2, let size = rest.readVarint() else { return nil }
-    return rest.readSlice(length: size)
-  }
-
-  private mutating func readVarint() -> Int? {
-    var number = 0
-    for shift in stride(from: 0, to: 35, by: 7) {
-      guard let byte = readInteger(as: UInt8.self) else { return nil }
-      number |= Int(byte & 0x7f) << shift
-      if byte < 0x80 { return number }
-    }
-    return nil
-  }
+  var unwrapped: ByteBuffer? { ProtobufFields(ArraySlice(readableBytesView))?[1]?.bytes.map { ByteBuffer(bytes: $0) } }
 }
