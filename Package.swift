@@ -137,14 +137,14 @@ let package = Package(
       .target(name: "LineEditing", dependencies: ["Platform", "CEditline"]),
       .target(name: "ManualPages"),
       .target(
-        name: "ShellLanguage", dependencies: ["Essentials", "GoText", "EtcdAPI"]),
+        name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI"]),
       .target(
         name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
       .target(
         name: "ShellOutput",
         dependencies: [
-          "Essentials", "GoText", "ProtobufWire", "Documents", "EtcdAPI", "Keyspace", "ShellLanguage",
+          "Essentials", "GoText", "JSONSyntax", "ProtobufWire", "Documents", "EtcdAPI", "Keyspace", "ShellLanguage",
           "StoredValues", protobuf,
         ]),
       .target(

@@ -1,12 +1,10 @@
-import Essentials
+import JSONSyntax
 
 /// Finds the end of a JSON object or array, so that it can be typed without quotes, blanks and line breaks included.
 struct JSONExtent {
   /// True where a line break ends a word in any case.
   private let endsWithLine: Bool
-  private var depth = 0
-  private var isInString = false
-  private var isEscaped = false
+  private var nesting = JSONNesting()
   private var isAtLineStart = false
   /// The first bytes after the first bracket, without blanks: enough to tell if a value begins there.
   private var beginning: [UInt8] = []
@@ -29,7 +27,7 @@ struct JSONExtent {
       if Self.literals.contains(literal) { return Self.isBlank(byte) || ",]}".utf8.contains(byte) }
       return Self.literals.contains { $0.starts(with: literal + [byte]) }
     }
-    if byte == UInt8(ascii: "\n") { return !endsWithLine && !isInString && mayBeginValue }
+    if byte == UInt8(ascii: "\n") { return !endsWithLine && !nesting.isInString && mayBeginValue }
     return !isAtLineStart || spansLines || Self.isBlank(byte) || Self.beginsValue(byte) || Self.beginsLiteral(byte)
   }
 
@@ -44,7 +42,7 @@ struct JSONExtent {
 
   private static func isBlank(_ byte: UInt8) -> Bool { " \t\r\n".utf8.contains(byte) }
 
-  /// Reads the next byte. Returns true if it closes the first bracket.
+  /// Reads the next byte, beginning with the first bracket. Returns true if it closes that bracket.
   mutating func closes(with byte: UInt8) -> Bool {
     let isBlank = Self.isBlank(byte)
     if !literal.isEmpty, !Self.literals.contains(literal) {
@@ -56,23 +54,9 @@ struct JSONExtent {
       literal = []
     }
     if !isBlank { isAtLineStart = false } else if byte == UInt8(ascii: "\n") { isAtLineStart = true }
-    if depth > 0, beginning.count < 5, !isBlank || !beginning.isEmpty { beginning.append(byte) }
-    if isEscaped {
-      isEscaped = false
-    } else if isInString {
-      isInString = byte != UInt8(ascii: "\"")
-      isEscaped = byte == UInt8(ascii: "\\")
-    } else {
-      switch byte {
-      case UInt8(ascii: "\""): isInString = true
-      case UInt8(ascii: "{"), UInt8(ascii: "["): depth += 1
-      case UInt8(ascii: "}"), UInt8(ascii: "]"):
-        depth -= 1
-        return depth == 0
-      default: break
-      }
-    }
-    return false
+    if nesting.depth > 0, beginning.count < 5, !isBlank || !beginning.isEmpty { beginning.append(byte) }
+    nesting.add(byte)
+    return nesting.depth == 0
   }
 
   /// Returns the position after the JSON object or array that begins at `start`; nil if there is none.
@@ -88,12 +72,6 @@ struct JSONExtent {
     return bytes[start...].firstIndex { extent.closes(with: $0) }.map { $0 + 1 }
   }
 
-  static func isJSON(_ bytes: [UInt8]) -> Bool {
-    (try? JSONDecoder().decode(AnyJSON.self, from: Data(bytes))) != nil
-  }
-
-  /// Accepts every value: only the syntax matters.
-  private struct AnyJSON: Decodable {
-    init(from decoder: any Decoder) {}
-  }
+  /// Slips don't count, because the text is stored as it was typed.
+  static func isJSON(_ bytes: [UInt8]) -> Bool { JSONScanner.resemblesJSON(bytes[...]) }
 }

@@ -1,29 +1,21 @@
+import JSONSyntax
+
 /// Puts the values of variables into JSON, so that none can change what stands around it.
 ///
 ///     {"name": "$name"}      any text, escaped
 ///     {"port": $port}        one JSON value
 struct JSONFiller {
-  private var isInString = false
-  private var isEscaped = false
+  private var nesting = JSONNesting()
 
   /// Reads the text up to the next variable.
-  mutating func pass(_ text: ArraySlice<UInt8>) {
-    for byte in text {
-      if byte == UInt8(ascii: "\""), !isEscaped { isInString.toggle() }
-      isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
-    }
-  }
+  mutating func pass(_ text: ArraySlice<UInt8>) { nesting.add(text) }
 
   func filling(_ value: [UInt8], of name: String, in word: Word) throws(ShellError) -> [UInt8] {
-    guard let text = String(validating: value, as: UTF8.self) else {
+    guard String(validating: value, as: UTF8.self) != nil else {
       throw .badArguments("$\(name) cannot be part of JSON, because it isn't UTF-8", at: word)
     }
-    if isInString { return value.flatMap(Self.escaped) }
-    // The decoder doesn't look into a number that nobody asks for.
-    let isNumber = "-0123456789".utf8.contains(value.trimmed.first ?? 0)
-    guard JSONExtent.isJSON(value),
-      !isNumber || text.wholeMatch(of: /\s*-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?\s*/) != nil
-    else {
+    if nesting.isInString { return value.flatMap(Self.escaped) }
+    guard (try? JSONScanner.only(value[...])) != nil else {
       throw .badArguments("$\(name) is not a JSON value", remedy: "for a string, write \"$\(name)\"", at: word)
     }
     return value

@@ -1,110 +1,66 @@
 import Essentials
+import JSONSyntax
 
 /// Lays out JSON for reading: one member on each line, indented by two spaces. Numbers and strings are copied
 /// unchanged, so that no digits are lost.
 public struct PrettyJSON {
   /// A value that fits into this many columns is left unchanged.
   static let shortEnough = 80
-  /// More deeply nested values are left unchanged.
-  private static let deepest = 100
 
-  private let bytes: [UInt8]
-  private var position = 0
   private var text: [UInt8] = []
 
   /// Lays out an object or array that is written on one long line; nil for anything else.
   public static func layOut(_ data: Data) -> String? {
-    guard data.count > shortEnough, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "[") else {
-      return nil
-    }
-    if data.contains(UInt8(ascii: "\n")) { return nil }
-    var layout = PrettyJSON(bytes: [UInt8](data))
-    guard layout.value(depth: 0) else { return nil }
-    layout.skipBlanks()
-    return layout.position == layout.bytes.count ? String(validating: layout.text, as: UTF8.self) : nil
+    guard data.count > shortEnough, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "["),
+      !data.contains(UInt8(ascii: "\n")), let value = try? JSONScanner.only(ArraySlice(data))
+    else { return nil }
+    var layout = PrettyJSON()
+    return layout.add(value, depth: 0) ? String(validating: layout.text, as: UTF8.self) : nil
   }
 
   /// True for a JSON object or array, on one line or several.
   static func isObjectOrArray(_ data: Data) -> Bool {
-    // A newline within a string would be wrong, but then a text without newlines reads differently as well.
-    var layout = PrettyJSON(bytes: data.map { $0 == UInt8(ascii: "\n") ? 0x20 : $0 })
-    layout.skipBlanks()
-    guard layout.next == UInt8(ascii: "{") || layout.next == UInt8(ascii: "["), layout.value(depth: 0) else {
-      return false
-    }
-    layout.skipBlanks()
-    return layout.position == layout.bytes.count
-  }
-
-  private init(bytes: [UInt8]) { self.bytes = bytes }
-
-  private var next: UInt8? { position < bytes.count ? bytes[position] : nil }
-
-  private mutating func skipBlanks() {
-    while let byte = next, byte == 0x20 || byte == 0x09 || byte == 0x0d { position += 1 }
-  }
-
-  /// Each of these returns false if the text isn't JSON.
-  private mutating func value(depth: Int) -> Bool {
-    skipBlanks()
-    guard depth < Self.deepest, let first = next else { return false }
-    switch first {
-    case UInt8(ascii: "{"): return list(closedBy: UInt8(ascii: "}"), isObject: true, depth)
-    case UInt8(ascii: "["): return list(closedBy: UInt8(ascii: "]"), isObject: false, depth)
-    case UInt8(ascii: "\""): return string()
-    default: return literal()
+    switch try? JSONScanner.only(ArraySlice(data)) {
+    case .object?, .array?: true
+    default: false
     }
   }
 
-  private mutating func list(closedBy end: UInt8, isObject: Bool, _ depth: Int) -> Bool {
-    text.append(bytes[position])
-    position += 1
-    skipBlanks()
-    if next == end { return take() }
-    while true {
-      newLine(depth + 1)
-      if isObject {
-        skipBlanks()
-        guard next == UInt8(ascii: "\""), string() else { return false }
-        skipBlanks()
-        guard next == UInt8(ascii: ":"), take() else { return false }
-        text.append(0x20)
-      }
-      guard value(depth: depth + 1) else { return false }
-      skipBlanks()
-      if next == UInt8(ascii: ",") {
-        _ = take()
-        continue
-      }
-      newLine(depth)
-      return next == end && take()
+  /// Returns false if the value is nested so deeply that its lines would be mostly blanks.
+  private mutating func add(_ value: JSONValue, depth: Int) -> Bool {
+    switch value {
+    case .null: text += "null".utf8
+    case .bool(let truth): text += String(truth).utf8
+    case .number(let digits): text += digits
+    case .string(let escaped): add(quoting: escaped)
+    case .array(let elements): return add(elements.map { (nil, $0) }, between: "[", and: "]", depth: depth)
+    case .object(let members): return add(members.map { ($0.name, $0.value) }, between: "{", and: "}", depth: depth)
     }
-  }
-
-  private mutating func string() -> Bool {
-    _ = take()
-    while let byte = next {
-      _ = take()
-      if byte == UInt8(ascii: "\"") { return true }
-      if byte == UInt8(ascii: "\\"), !take() { return false }
-      if byte < 0x20 { return false }
-    }
-    return false
-  }
-
-  /// Reads a number or a name, up to a character that can end one.
-  private mutating func literal() -> Bool {
-    let start = position
-    while let byte = next, !",]} \t\r:{[\"".utf8.contains(byte) { _ = take() }
-    let word = String(decoding: bytes[start..<position], as: UTF8.self)
-    return ["true", "false", "null"].contains(word) || Double(word)?.isFinite == true
-  }
-
-  private mutating func take() -> Bool {
-    guard let byte = next else { return false }
-    text.append(byte)
-    position += 1
     return true
+  }
+
+  private mutating func add(
+    _ items: [(name: ArraySlice<UInt8>?, value: JSONValue)], between opening: String, and closing: String, depth: Int
+  ) -> Bool {
+    text += opening.utf8
+    for (index, item) in items.enumerated() {
+      if index > 0 { text.append(UInt8(ascii: ",")) }
+      newLine(depth + 1)
+      if let name = item.name {
+        add(quoting: name)
+        text += ": ".utf8
+      }
+      guard depth < 100, add(item.value, depth: depth + 1) else { return false }
+    }
+    if !items.isEmpty { newLine(depth) }
+    text += closing.utf8
+    return true
+  }
+
+  private mutating func add(quoting escaped: ArraySlice<UInt8>) {
+    text.append(UInt8(ascii: "\""))
+    text += escaped
+    text.append(UInt8(ascii: "\""))
   }
 
   private mutating func newLine(_ depth: Int) {

@@ -9,6 +9,8 @@ package struct JSONScanner {
   /// The index of the next byte; after an error, of the one that caused it.
   package private(set) var position: Int
   private let endOfInput: JSONError
+  /// See ``resemblesJSON(_:)``.
+  private var isLenient = false
   /// The deepest nesting. Go allows 10,000, but no valid message of etcd is nested deeper than its transactions may be.
   private static let deepest = 1000
 
@@ -29,6 +31,14 @@ package struct JSONScanner {
     let value = try scanner.value(depth: 0)
     if let byte = scanner.peekPastSpace() { throw Self.unexpected(byte, "after top-level value") }
     return value
+  }
+
+  /// True for one value, even if it has slips that leave its end clear: a comma after the last element, a number such as
+  /// `10.0.0.1`, or a string with a tab or an unknown escape.
+  package static func resemblesJSON(_ bytes: ArraySlice<UInt8>) -> Bool {
+    var scanner = JSONScanner(bytes)
+    scanner.isLenient = true
+    return (try? scanner.value(depth: 0)) != nil && scanner.peekPastSpace() == nil
   }
 
   /// The next value; nil at the end.
@@ -57,7 +67,7 @@ package struct JSONScanner {
     var members: [JSONValue.Member] = []
     while true {
       guard let byte = peekPastSpace() else { throw endOfInput }
-      if byte == UInt8(ascii: "}") && members.isEmpty { break }
+      if byte == UInt8(ascii: "}") && (members.isEmpty || isLenient) { break }
       if byte != UInt8(ascii: "\"") { throw Self.unexpected(byte, "looking for beginning of object key string") }
       let name = try string()
       try expect(":", "after object key")
@@ -75,7 +85,7 @@ package struct JSONScanner {
     var elements: [JSONValue] = []
     while true {
       guard let byte = peekPastSpace() else { throw endOfInput }
-      if byte == UInt8(ascii: "]") && elements.isEmpty { break }
+      if byte == UInt8(ascii: "]") && (elements.isEmpty || isLenient) { break }
       elements.append(try value(depth: depth + 1))
       guard let byte = peekPastSpace() else { throw endOfInput }
       if byte == UInt8(ascii: "]") { break }
@@ -96,7 +106,7 @@ package struct JSONScanner {
       case UInt8(ascii: "\\"):
         position += 1
         try escape()
-      case ..<0x20: throw Self.unexpected(byte, "in string literal")
+      case ..<0x20 where !isLenient: throw Self.unexpected(byte, "in string literal")
       default: position += 1
       }
     }
@@ -105,9 +115,9 @@ package struct JSONScanner {
 
   private mutating func escape() throws(JSONError) {
     guard let byte = peek() else { throw endOfInput }
-    guard "\"\\/bfnrtu".utf8.contains(byte) else { throw Self.unexpected(byte, "in string escape code") }
+    guard isLenient || "\"\\/bfnrtu".utf8.contains(byte) else { throw Self.unexpected(byte, "in string escape code") }
     position += 1
-    if byte != UInt8(ascii: "u") { return }
+    if isLenient || byte != UInt8(ascii: "u") { return }
     for _ in 0..<4 {
       guard let digit = peek() else { throw endOfInput }
       guard digit.hexValue != nil else { throw Self.unexpected(digit, "in \\u hexadecimal character escape") }
@@ -117,6 +127,10 @@ package struct JSONScanner {
 
   private mutating func number() throws(JSONError) -> ArraySlice<UInt8> {
     let begin = position
+    if isLenient {
+      while let byte = peek(), byte.isDigit || "+-.eE".utf8.contains(byte) { position += 1 }
+      return bytes[begin..<position]
+    }
     if peek() == UInt8(ascii: "-") { position += 1 }
     if peek() == UInt8(ascii: "0") {
       position += 1

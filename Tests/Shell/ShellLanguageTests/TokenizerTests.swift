@@ -225,6 +225,13 @@ struct TokenizerTests {
     #expect(try Self.words(line) == [["put", text]])
   }
 
+  @Test(
+    "JSON with a slip that leaves its end clear stays as it was typed",
+    arguments: [#"{"a": 10.0.0.1}"#, #"{"a": "\d+"}"#, #"{"a": 1,}"#, #"["a", ]"#, "{\"a\": \"x\ty\"}"])
+  func slips(_ text: String) throws {
+    #expect(try Self.words("put k " + text) == [["put", "k", text]])
+  }
+
   @Test func bytesThatAreNoTextAreQuotedToo() throws {
     let bytes: [UInt8] = [0xFF, 0x27, 0x5C, 0x00, 0x41]
     #expect(try Self.statements(Array(Quoting.quoted(bytes).utf8))[0].words[0].bytes == bytes)

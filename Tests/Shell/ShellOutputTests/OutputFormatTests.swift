@@ -368,7 +368,9 @@ import Testing
         }
         """)
     #expect(PrettyJSON.layOut(Data(#"{"short":true}"#.utf8)) == nil)
-    for broken in ["{", "}", "{\"a\"}", "{\"a\":}", "[1,]", "[1 2]", "[tru]", "[\"a]", "{1:2}", "[1]]", "[nan]"] {
+    for broken in [
+      "{", "}", "{\"a\"}", "{\"a\":}", "[1,]", "[1 2]", "[tru]", "[\"a]", "{1:2}", "[1]]", "[nan]", "[+1]",
+    ] {
       let padded = String(broken.dropLast()) + String(repeating: " ", count: 90) + broken.suffix(1)
       #expect(PrettyJSON.layOut(Data(padded.utf8)) == nil, "\(broken)")
     }

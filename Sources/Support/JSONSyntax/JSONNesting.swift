@@ -1,0 +1,27 @@
+/// Follows the brackets and quotes of JSON that arrives in pieces, to find its end. ``JSONScanner`` then judges the whole.
+package struct JSONNesting {
+  /// The number of objects and arrays that are open.
+  package private(set) var depth = 0
+  package private(set) var isInString = false
+  private var isEscaped = false
+
+  package init() {}
+
+  package mutating func add(_ byte: UInt8) {
+    if isEscaped {
+      isEscaped = false
+    } else if byte == UInt8(ascii: "\"") {
+      isInString.toggle()
+    } else if isInString {
+      isEscaped = byte == UInt8(ascii: "\\")
+    } else if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") {
+      depth += 1
+    } else if byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") {
+      depth -= 1
+    }
+  }
+
+  package mutating func add(_ text: ArraySlice<UInt8>) {
+    for byte in text { add(byte) }
+  }
+}
