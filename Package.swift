@@ -59,7 +59,7 @@ let package = Package(
       .target(name: "EtcdAPI", dependencies: ["Essentials", "GoText", "ProtobufWire", protobuf], exclude: ["Protos"]),
       .target(
         name: "GRPCWire",
-        dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, protobuf]),
+        dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, asn1, protobuf]),
       .target(
         name: "CCertificateUsage", dependencies: [nioSSL],
         linkerSettings: [
@@ -69,7 +69,7 @@ let package = Package(
       .target(
         name: "TransportSecurity",
         dependencies: [
-          "Essentials", "Platform", "GRPCWire", "EtcdAPI", "DiskIO", nioCore, nioPosix, nioSSL, crypto, logging,
+          "Essentials", "Platform", "GRPCWire", "EtcdAPI", "DiskIO", nioCore, nioPosix, nioSSL, asn1, crypto, logging,
         ])
     ),
     wing(

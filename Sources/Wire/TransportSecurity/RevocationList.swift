@@ -1,5 +1,6 @@
 import Essentials
 import GRPCWire
+import SwiftASN1
 
 /// The serial numbers of revoked certificates (RFC 5280). Like etcd, it doesn't check the signature and dates of the list,
 /// and ignores which authority issued a certificate.
@@ -26,41 +27,29 @@ struct RevocationList: Sendable {
   func contains(serial: [UInt8]) -> Bool { serials.contains(Self.trimmed(serial[...])) }
 
   private static func serials(in der: [UInt8]) -> [[UInt8]]? {
-    typealias Tag = DERReader.Tag
-    var outer = DERReader(der[...])
-    guard let list = outer.next(), list.tag == Tag.sequence else { return nil }
-    var parts = list.children
-    guard let body = parts.next(), body.tag == Tag.sequence else { return nil }
-    var fields = body.children
-    guard var field = fields.next() else { return nil }
-    if field.tag == Tag.integer {
-      guard let algorithm = fields.next() else { return nil }
-      field = algorithm
+    let fields = ASN1Node.signedFields(of: der).drop { $0.identifier == .integer }
+    let rest = fields.dropFirst(2)
+    guard fields.prefix(2).allSatisfy({ $0.identifier == .sequence }), rest.first.map(isTime) == true else {
+      return nil
     }
-    guard field.tag == Tag.sequence, let issuer = fields.next(), issuer.tag == Tag.sequence,
-      let updated = fields.next(), isTime(updated)
-    else { return nil }
-    var next = fields.next()
-    if let nextUpdate = next, isTime(nextUpdate) { next = fields.next() }
-    guard let revoked = next, revoked.tag == Tag.sequence else { return [] }
+    guard let revoked = rest.drop(while: isTime).first, revoked.identifier == .sequence else { return [] }
     var serials: [[UInt8]] = []
-    var entries = revoked.children
-    while let entry = entries.next() {
-      var parts = entry.children
-      guard let serial = parts.next(), serial.tag == Tag.integer else { return nil }
-      serials.append(trimmed(serial.content))
+    for entry in revoked.children {
+      guard let serial = entry.children.first, serial.identifier == .integer else { return nil }
+      serials.append(trimmed(serial.bytes))
     }
     return serials
   }
 
-  private static func isTime(_ element: DERReader.Element) -> Bool {
-    element.tag == DERReader.Tag.utcTime || element.tag == DERReader.Tag.generalizedTime
+  private static func isTime(_ node: ASN1Node) -> Bool {
+    node.identifier == .utcTime || node.identifier == .generalizedTime
   }
 
   private static func trimmed(_ number: ArraySlice<UInt8>) -> [UInt8] { Array(number.drop { $0 == 0 }) }
 
   // MARK: PEM
 
+  // `PEMDocument` refuses lines that are indented or not 64 characters long, which Go accepts.
   private static func isPEM(_ bytes: [UInt8]) -> Bool {
     bytes.prefix(1024).contains(UInt8(ascii: "-")) && String(decoding: bytes, as: UTF8.self).contains("-----BEGIN ")
   }

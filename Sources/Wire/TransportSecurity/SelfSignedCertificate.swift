@@ -2,10 +2,9 @@ import Crypto
 import Essentials
 import GRPCWire
 import Platform
+import SwiftASN1
 
 /// A self-signed certificate and its key, both in PEM.
-///
-/// Only one form of certificate is needed, and a page of DER writes it. A library would make every build slower.
 struct SelfSignedCertificate {
   let certificate: String
   let key: String
@@ -14,81 +13,58 @@ struct SelfSignedCertificate {
   init(for hosts: [String], from start: time_t, until end: time_t) throws {
     // etcd generates P-521 keys, which gRPC clients in C++ and Python refuse.
     let key = P256.Signing.PrivateKey()
-    let body = Self.body(for: hosts, from: start, until: end, key.publicKey)
-    let signature = try key.signature(for: body).derRepresentation
-    let whole = DER.sequence(body, Self.algorithm, DER.element(DER.bitString, [0] + signature))
-    certificate = """
-      -----BEGIN CERTIFICATE-----
-      \(Data(whole).base64EncodedString(options: [.lineLength64Characters, .endLineWithLineFeed]))
-      -----END CERTIFICATE-----
-
-      """
+    let ecdsaWithSHA256 = ASN1Group([[1, 2, 840, 10045, 4, 3, 2] as ASN1ObjectIdentifier])
+    let organization = ASN1Group([ASN1ObjectIdentifier.NameAttributes.organizationName, ASN1UTF8String("etcd")])
+    let name = ASN1Group([ASN1Group([organization], as: .set)])
+    let serial: ArraySlice<UInt8> = [1] + (0..<15).map { _ in UInt8.random(in: 0...255) }
+    // TBSCertificate in RFC 5280. Version 3 has the number 2.
+    let body = try ASN1Group([
+      ASN1Group([2], as: Self.tag(0)), serial, ecdsaWithSHA256, name, ASN1Group([Self.time(start), Self.time(end)]),
+      name, ASN1Any(derEncoded: Array(key.publicKey.derRepresentation)),
+      ASN1Group([Self.extensions(for: hosts)], as: Self.tag(3)),
+    ])
+    let signature = try key.signature(for: body.derBytes()).derRepresentation
+    let whole = ASN1Group([body, ecdsaWithSHA256, ASN1BitString(bytes: ArraySlice(signature))])
+    certificate = try PEMDocument(type: "CERTIFICATE", derBytes: whole.derBytes()).pemString + "\n"
     self.key = key.pemRepresentation + "\n"
   }
 
-  /// ecdsa-with-SHA256
-  private static let algorithm = DER.sequence(DER.identifier(0x2a, 0x86, 0x48, 0xce, 0x3d, 4, 3, 2))
-
-  /// The signed part of the certificate, TBSCertificate in RFC 5280.
-  private static func body(
-    for hosts: [String], from start: time_t, until end: time_t, _ key: P256.Signing.PublicKey
-  ) -> [UInt8] {
-    // O=etcd
-    let name = DER.sequence(
-      DER.element(DER.set, DER.sequence(DER.identifier(0x55, 4, 10), DER.element(DER.utf8String, Array("etcd".utf8)))))
-    let hosts = hosts.map { host in
-      NetworkAddress.bytes(ofIP: host).map { DER.element(0x87, $0) } ?? DER.element(0x82, Array(host.utf8))
+  private static func extensions(for hosts: [String]) throws -> ASN1Group {
+    func item(_ id: ASN1ObjectIdentifier, isCritical: Bool = false, _ value: some DERSerializable) throws -> ASN1Group {
+      let content = ASN1OctetString(contentBytes: try value.derBytes()[...])
+      return ASN1Group(isCritical ? [id, true, content] : [id, content])
     }
-    // Mark it as an authority, so that clients accept it as --cacert. They refuse etcd's, which aren't.
-    let extensions = DER.sequence(
+    let names = try hosts.map { host in
+      let address = NetworkAddress.bytes(ofIP: host)
+      let content = ASN1OctetString(contentBytes: ArraySlice(address ?? Array(host.utf8)))
+      return try ASN1Any(erasing: content, withIdentifier: tag(address == nil ? 2 : 7))
+    }
+    return try ASN1Group([
       // keyUsage: digitalSignature and keyCertSign.
-      makeExtension(15, isCritical: true, DER.element(DER.bitString, [2, 0b1000_0100])),
-      // basicConstraints: CA.
-      makeExtension(19, isCritical: true, DER.sequence(DER.yes)),
-      // extKeyUsage: serverAuth.
-      makeExtension(37, DER.sequence(DER.identifier(0x2b, 6, 1, 5, 5, 7, 3, 1))),
+      item("2.5.29.15", isCritical: true, ASN1BitString(bytes: [0b1000_0100], paddingBits: 2)),
+      // basicConstraints: an authority, so that clients accept it as --cacert. They refuse etcd's, which aren't.
+      item("2.5.29.19", isCritical: true, ASN1Group([true])),
+      // extKeyUsage.
+      item("2.5.29.37", ASN1Group([CertificateUsage.serverAuth.identifier])),
       // subjectAltName.
-      makeExtension(17, DER.sequence(hosts.flatMap { $0 })))
-    return DER.sequence(
-      DER.element(0xa0, DER.element(DER.integer, [2])),
-      DER.element(DER.integer, [1] + (0..<15).map { _ in UInt8.random(in: 0...255) }), algorithm, name,
-      DER.sequence(time(start), time(end)), name, Array(key.derRepresentation), DER.element(0xa3, extensions))
+      item("2.5.29.17", ASN1Group(names)),
+    ])
   }
 
-  /// - Parameter number: the last part of the extension's identifier, 2.5.29.number.
-  private static func makeExtension(_ number: UInt8, isCritical: Bool = false, _ value: [UInt8]) -> [UInt8] {
-    DER.sequence(
-      DER.identifier(0x55, 0x1d, number), isCritical ? DER.yes : [], DER.element(DER.octetString, value))
+  private static func tag(_ number: UInt) -> ASN1Identifier {
+    ASN1Identifier(tagWithNumber: number, tagClass: .contextSpecific)
   }
 
-  /// Encodes a time. From 2050 on, the year has four digits.
-  private static func time(_ time: time_t) -> [UInt8] {
+  /// From 2050 on, the year has four digits.
+  private static func time(_ time: time_t) throws -> any DERSerializable {
     var (time, parts) = (time, tm())
     gmtime_r(&time, &parts)
-    let isLong = parts.tm_year >= 150
-    var text = [CChar](repeating: 0, count: 20)
-    let count = strftime(&text, text.count, isLong ? "%Y%m%d%H%M%SZ" : "%y%m%d%H%M%SZ", &parts)
-    return DER.element(isLong ? DER.generalizedTime : DER.utcTime, text.prefix(count).map(UInt8.init))
+    let (year, month, day) = (Int(parts.tm_year) + 1900, Int(parts.tm_mon) + 1, Int(parts.tm_mday))
+    let (hours, minutes, seconds) = (Int(parts.tm_hour), Int(parts.tm_min), Int(parts.tm_sec))
+    if year < 2050 {
+      return try UTCTime(year: year, month: month, day: day, hours: hours, minutes: minutes, seconds: seconds)
+    }
+    return try GeneralizedTime(
+      year: year, month: month, day: day, hours: hours, minutes: minutes, seconds: seconds, fractionalSeconds: 0)
   }
-}
-
-/// Writes elements of DER, the counterpart of ``DERReader``.
-private enum DER {
-  static let (integer, bitString, octetString, utf8String): (UInt8, UInt8, UInt8, UInt8) = (0x02, 0x03, 0x04, 0x0c)
-  static let (utcTime, generalizedTime, set): (UInt8, UInt8, UInt8) = (0x17, 0x18, 0x31)
-  static let yes = element(0x01, [0xff])
-
-  static func element(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
-    let count = content.count
-    let length: [UInt8] =
-      switch count {
-      case ..<0x80: [UInt8(count)]
-      case ..<0x100: [0x81, UInt8(count)]
-      default: [0x82, UInt8(count >> 8), UInt8(count & 0xff)]
-      }
-    return [tag] + length + content
-  }
-
-  static func sequence(_ parts: [UInt8]...) -> [UInt8] { element(0x30, parts.flatMap { $0 }) }
-  static func identifier(_ bytes: UInt8...) -> [UInt8] { element(0x06, bytes) }
 }

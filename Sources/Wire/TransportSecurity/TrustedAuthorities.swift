@@ -4,6 +4,7 @@ import EtcdAPI
 import GRPCWire
 import NIOSSL
 import Platform
+import SwiftASN1
 
 extension PEMFile {
   /// The certificates as authorities to trust.
@@ -18,17 +19,9 @@ extension NIOSSLCertificate {
   ///
   ///     certificate, SEQUENCE { SEQUENCE { serverAuth, clientAuth } }
   fileprivate var trusted: NIOSSLCertificate {
-    guard let certificate = try? toDERBytes() else { return self }
-    let serverAuth: [UInt8] = [0x06, 8, 0x2b, 6, 1, 5, 5, 7, 3, 1]
-    let clientAuth: [UInt8] = [0x06, 8, 0x2b, 6, 1, 5, 5, 7, 3, 2]
-    let uses = serverAuth + clientAuth
-    let mark = [0x30, UInt8(uses.count + 2), 0x30, UInt8(uses.count)] + uses
-    let text = """
-      -----BEGIN TRUSTED CERTIFICATE-----
-      \(Data(certificate + mark).base64EncodedString(options: [.lineLength64Characters, .endLineWithLineFeed]))
-      -----END TRUSTED CERTIFICATE-----
-
-      """
+    let uses = ASN1Group([CertificateUsage.serverAuth.identifier, CertificateUsage.clientAuth.identifier])
+    guard let bytes = try? toDERBytes() + ASN1Group([uses]).derBytes() else { return self }
+    let text = PEMDocument(type: "TRUSTED CERTIFICATE", derBytes: bytes).pemString + "\n"
     return (try? NIOSSLCertificate.fromPEMBytes(Array(text.utf8)))?.first ?? self
   }
 }

@@ -1,3 +1,5 @@
+import SwiftASN1
+
 /// The subject or the issuer of a certificate.
 struct DistinguishedName {
   /// The last common name, if there are several, as in Go.
@@ -12,28 +14,16 @@ struct DistinguishedName {
   ///     Certificate = { { [0] version, serial, algorithm, issuer, validity, subject, … }, … }   each { } a SEQUENCE
   ///     issuer, subject = { ( { OID, text } )… }                                                each ( ) a SET
   static func read(certificate: [UInt8]) -> (issuer: DistinguishedName, subject: DistinguishedName)? {
-    var outer = DERReader(certificate[...])
-    guard var body = outer.next()?.children, var fields = body.next()?.children, let first = fields.next() else {
-      return nil
-    }
     // Certificates of version 1 have no version field.
-    if first.tag == 0xa0 { _ = fields.next() }
-    let algorithm = fields.next()
-    let issuer = fields.next()
-    let validity = fields.next()
-    guard algorithm != nil, let issuer, validity != nil, let subject = fields.next() else { return nil }
-    return (DistinguishedName(issuer), DistinguishedName(subject))
+    let fields = ASN1Node.signedFields(of: certificate).filter { $0.identifier.tagClass == .universal }
+    return fields.count > 4 ? (DistinguishedName(fields[2]), DistinguishedName(fields[4])) : nil
   }
 
-  private init(_ element: DERReader.Element) {
-    var sets = element.children
-    while var pairs = sets.next()?.children {
-      while var parts = pairs.next()?.children {
-        guard let key = parts.next(), let value = parts.next() else { continue }
-        let text = String(decoding: value.content, as: UTF8.self)
-        if key.content.elementsEqual([0x55, 0x04, 0x03]) { commonName = text }
-        values.append(text)
-      }
+  private init(_ name: ASN1Node) {
+    for pair in name.children.flatMap(\.children).map(\.children) where pair.count == 2 {
+      let text = String(decoding: pair[1].bytes, as: UTF8.self)
+      if (try? ASN1ObjectIdentifier(derEncoded: pair[0])) == .NameAttributes.commonName { commonName = text }
+      values.append(text)
     }
   }
 }
