@@ -12,6 +12,7 @@ let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
 let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
 let cryptoExtras = Target.Dependency.product(name: "CryptoExtras", package: "swift-crypto")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
+let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
 let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 
@@ -28,6 +29,8 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-crypto", from: "4.5.0"),
     // Also needed by swift-crypto.
     .package(url: "https://github.com/apple/swift-asn1.git", from: "1.2.0"),
+    // Also needed by swift-nio.
+    .package(url: "https://github.com/apple/swift-collections.git", from: "1.1.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.13.0"),
     // Only patches are taken, because `Documents` uses the C module of this package, which isn't a product.
     .package(url: "https://github.com/jpsim/Yams", .upToNextMinor(from: "6.2.2")),
@@ -78,7 +81,7 @@ let package = Package(
       .target(name: "AccessControl", dependencies: ["Essentials", "EtcdAPI"]),
       .target(
         name: "EtcdState",
-        dependencies: ["Essentials", "MVCC", "AccessControl", "EtcdAPI", "Varints", "ProtobufWire"])
+        dependencies: ["Essentials", "MVCC", "AccessControl", "EtcdAPI", "Varints", "ProtobufWire", heap])
     ),
     wing(
       "Consensus",

@@ -1,3 +1,5 @@
+import HeapModule
+
 /// The deadlines of leases, which only the primary lessor tracks. The caller passes in the time, from a monotonic
 /// clock.
 ///
@@ -8,13 +10,15 @@ public struct ExpiryQueue: Sendable {
   static let retryInterval = Duration.seconds(3)
 
   private var deadlines: [Int64: Duration] = [:]
-  private var heap: [Entry] = []
+  private var heap = Heap<Entry>()
   /// The time left of the leases whose clocks stand still.
   private var paused: [Int64: Duration] = [:]
 
-  private struct Entry: Sendable {
+  private struct Entry: Comparable, Sendable {
     var time: Duration
     var id: Int64
+
+    static func < (one: Entry, other: Entry) -> Bool { (one.time, one.id) < (other.time, other.id) }
   }
 
   public init() {}
@@ -22,10 +26,10 @@ public struct ExpiryQueue: Sendable {
   public mutating func set(_ id: Int64, deadline: Duration) {
     deadlines[id] = deadline
     paused[id] = nil
-    push(Entry(time: deadline, id: id))
+    heap.insert(Entry(time: deadline, id: id))
     // Each renewal leaves an outdated entry. Drop them before they outnumber the leases.
     if heap.count > 64 + 2 * deadlines.count {
-      heap = deadlines.map { Entry(time: $0.value, id: $0.key) }.sorted { $0.time < $1.time }
+      heap = Heap(deadlines.map { Entry(time: $0.value, id: $0.key) })
     }
   }
 
@@ -43,45 +47,19 @@ public struct ExpiryQueue: Sendable {
   }
 
   /// The next time to call `takeExpired`; nil if there are no leases.
-  public var nextDeadline: Duration? { heap.first?.time }
+  public var nextDeadline: Duration? { heap.min?.time }
 
   /// Returns expired leases, at most `limit`. Each is returned again after ``retryInterval`` until it is removed or
   /// renewed.
   public mutating func takeExpired(now: Duration, limit: Int) -> [Int64] {
     var expired: [Int64] = []
-    while expired.count < limit, let first = heap.first, first.time <= now {
-      pop()
+    while expired.count < limit, let first = heap.min, first.time <= now {
+      heap.removeMin()
       guard let deadline = deadlines[first.id] else { continue }
       if deadline > now { continue }
       expired.append(first.id)
-      push(Entry(time: now + Self.retryInterval, id: first.id))
+      heap.insert(Entry(time: now + Self.retryInterval, id: first.id))
     }
     return expired
-  }
-
-  // MARK: Heap
-
-  private mutating func push(_ entry: Entry) {
-    heap.append(entry)
-    var index = heap.count - 1
-    while index > 0, heap[index].time < heap[(index - 1) / 2].time {
-      heap.swapAt(index, (index - 1) / 2)
-      index = (index - 1) / 2
-    }
-  }
-
-  private mutating func pop() {
-    heap.swapAt(0, heap.count - 1)
-    heap.removeLast()
-    var index = 0
-    while true {
-      var least = index
-      for child in [2 * index + 1, 2 * index + 2] where child < heap.count {
-        if heap[child].time < heap[least].time { least = child }
-      }
-      if least == index { return }
-      heap.swapAt(index, least)
-      index = least
-    }
   }
 }
