@@ -137,10 +137,12 @@ let package = Package(
       "Shell",
       .systemLibrary(name: "CEditline"),
       .systemLibrary(name: "CSpawn"),
-      .target(name: "LineEditing", dependencies: ["Platform", "CEditline"]),
+      .systemLibrary(name: "CWidth"),
+      .target(name: "CharacterWidth", dependencies: ["CWidth"]),
+      .target(name: "LineEditing", dependencies: ["Platform", "CEditline", "CharacterWidth"]),
       .target(name: "ManualPages"),
       .target(
-        name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI"]),
+        name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "CharacterWidth"]),
       .target(
         name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
@@ -301,7 +303,7 @@ let package = Package(
         name: "LineEditingTests",
         dependencies: ["Platform", "LineEditing", "LineEditingDemo", "CEditline", "TestSupport"]),
       .testTarget(
-        name: "ShellLanguageTests", dependencies: ["ShellLanguage", "GoText", "TestSupport"]),
+        name: "ShellLanguageTests", dependencies: ["ShellLanguage", "CharacterWidth", "GoText", "TestSupport"]),
       .testTarget(
         name: "ShellOutputTests",
         dependencies: ["ShellOutput", "StoredValues", "Documents", "ShellLanguage", "GoText", "EtcdAPI", "TestSupport"]),
