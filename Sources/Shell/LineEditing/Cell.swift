@@ -1,4 +1,4 @@
-import CEditline
+import CharacterWidth
 
 /// A character on the screen: its text with combining marks, its width in columns, and its style.
 struct Cell: Equatable {
@@ -16,14 +16,6 @@ struct Cell: Equatable {
 }
 
 extension Cell {
-  /// The width of a character in columns: 0 for a combining mark, 2 for most East Asian characters, nil for control
-  /// characters and others without a glyph.
-  static func width(of scalar: Unicode.Scalar) -> Int? {
-    if scalar.isASCII { return (0x20..<0x7f).contains(scalar.value) ? 1 : nil }
-    let width = wcwidth(wchar_t(bitPattern: scalar.value))
-    return width < 0 ? nil : Int(width)
-  }
-
   /// The visible form of a character without a glyph: `^A` for a control character, `\u{200e}` for others.
   static func visible(_ scalar: Unicode.Scalar) -> String {
     switch scalar.value {
@@ -49,7 +41,7 @@ extension Cell {
           let joined = style == .plain ? String(parameters) : style.parameters + ";" + String(parameters)
           style = isReset ? base : Style(joined)
         }
-      } else if let width = width(of: scalar) {
+      } else if let width = scalar.columnCount {
         cells.append(scalar, width: width, style: style)
       }
     }
@@ -60,7 +52,7 @@ extension Cell {
   static func cells(plain text: some Sequence<Unicode.Scalar>, style: Style = .plain) -> [Cell] {
     var cells: [Cell] = []
     for scalar in text {
-      if let width = width(of: scalar) {
+      if let width = scalar.columnCount {
         cells.append(scalar, width: width, style: style)
       } else {
         for part in visible(scalar).unicodeScalars { cells.append(part, width: 1, style: style) }

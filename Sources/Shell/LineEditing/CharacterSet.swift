@@ -1,6 +1,6 @@
 import Platform
 
-/// Sets the C library's character encoding, which libedit and `wcwidth` use, to UTF-8 if it is another.
+/// Sets the C library's character encoding, which libedit uses, to UTF-8 if it is another.
 enum CharacterSet {
   private static let prepared: Void = {
     setlocale(LC_CTYPE, "")

@@ -1,5 +1,6 @@
 import Platform
 import CEditline
+import CharacterWidth
 
 // The return values that libedit expects from a command.
 private let refresh = UInt8(CC_REFRESH)
@@ -160,7 +161,7 @@ extension EditLoop {
       text = String(String.UnicodeScalarView(text.unicodeScalars.map { $0 == "\r" ? "\n" : $0 }))
     }
     while text.unicodeScalars.last == "\n" { text.unicodeScalars.removeLast() }
-    let shown = text.unicodeScalars.filter { Cell.width(of: $0) != nil || $0 == "\n" || $0 == "\t" || $0.value >= 0xa0 }
+    let shown = text.unicodeScalars.filter { $0.columnCount != nil || $0 == "\n" || $0 == "\t" || $0.value >= 0xa0 }
     el_winsertstr(line, wide(String(String.UnicodeScalarView(shown))))
   }
 

@@ -1,3 +1,5 @@
+import CharacterWidth
+
 /// Arranges the prompt, the line being edited, hints and candidates in the rows of the screen.
 ///
 ///     etch> put /a 1█--lease ID          node 1
@@ -69,7 +71,7 @@ struct Layout: Equatable {
         if index == content.cursor { placeCursor(before: 1) }
         if column == columns { newRow() }
         for _ in column..<min((column / 8 + 1) * 8, columns) { add(Cell(text: " ", width: 1, style: .plain)) }
-      } else if let width = Cell.width(of: scalar) {
+      } else if let width = scalar.columnCount {
         if index == content.cursor { placeCursor(before: width) }
         add(Cell(text: String(scalar), width: width, style: style(index)))
       } else {
