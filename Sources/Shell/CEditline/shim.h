@@ -3,6 +3,27 @@
 #include <stdio.h>
 #include <wchar.h>
 
+// macOS has a libedit of 2012, which lacks this macro and the two functions.
+#ifndef EL_ALIAS_TEXT
+// That libedit needs only the input to be a terminal, but looks at the output once, when it starts.
+static inline EditLine *el_init_fd(
+    const char *program, FILE *input, FILE *output, FILE *errors, int terminal, int outputFD, int errorFD) {
+  // Never closed, because the descriptor is the caller's.
+  FILE *stream = fdopen(terminal, "r");
+  EditLine *line = stream ? el_init(program, stream, stream, errors) : NULL;
+  if (line) el_wset(line, EL_SETFP, 1, output);
+  return line;
+}
+static inline int el_cursor(EditLine *line, int distance) {
+  // This is libedit's own state, not a copy.
+  LineInfoW *info = (LineInfoW *)el_wline(line);
+  info->cursor += distance;
+  if (info->cursor < info->buffer) info->cursor = info->buffer;
+  if (info->cursor > info->lastchar) info->cursor = info->lastchar;
+  return (int)(info->cursor - info->buffer);
+}
+#endif
+
 // Swift can't import libedit's variadic setters, so there is a function for each use.
 
 typedef unsigned char (*editline_function)(EditLine *, wint_t);
@@ -18,7 +39,7 @@ static inline void *editline_client_data(EditLine *line) {
 static inline int editline_set_prompt(EditLine *line, wchar_t *(*prompt)(EditLine *)) {
   return el_wset(line, EL_PROMPT, prompt);
 }
-static inline int editline_set_reader(EditLine *line, el_rfunc_t reader) {
+static inline int editline_set_reader(EditLine *line, int (*reader)(EditLine *, wchar_t *)) {
   return el_wset(line, EL_GETCFN, reader);
 }
 static inline int editline_set_signals(EditLine *line, int handled) {
@@ -86,6 +107,3 @@ static inline const wchar_t *editline_history_entry(HistoryW *history, int age) 
   for (; found >= 0 && age > 0; age--) found = history_w(history, &event, H_NEXT);
   return found >= 0 ? event.str : NULL;
 }
-
-// The width of a character in columns. The C library's header hides it by default.
-extern int wcwidth(wchar_t character);
