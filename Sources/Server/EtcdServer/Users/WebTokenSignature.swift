@@ -102,7 +102,12 @@ struct WebTokenSignature: Sendable {
   func sign(_ bytes: Data) throws(EtcdError) -> Data {
     do {
       switch key {
-      case .hmac(let key): return code(of: bytes, key)
+      case .hmac(let key):
+        switch digest {
+        case .sha256: return Data(HMAC<SHA256>.authenticationCode(for: bytes, using: key))
+        case .sha384: return Data(HMAC<SHA384>.authenticationCode(for: bytes, using: key))
+        case .sha512: return Data(HMAC<SHA512>.authenticationCode(for: bytes, using: key))
+        }
       case .rsa(let key?, _):
         switch digest {
         case .sha256: return try key.signature(for: SHA256.hash(data: bytes), padding: padding).rawRepresentation
@@ -125,9 +130,11 @@ struct WebTokenSignature: Sendable {
   func verify(_ signature: Data, of bytes: Data) -> Bool {
     switch key {
     case .hmac(let key):
-      // In constant time, so that an attacker can't find out where the two differ.
-      let expected = code(of: bytes, key)
-      return expected.count == signature.count && zip(expected, signature).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
+      switch digest {
+      case .sha256: return HMAC<SHA256>.isValidAuthenticationCode(signature, authenticating: bytes, using: key)
+      case .sha384: return HMAC<SHA384>.isValidAuthenticationCode(signature, authenticating: bytes, using: key)
+      case .sha512: return HMAC<SHA512>.isValidAuthenticationCode(signature, authenticating: bytes, using: key)
+      }
     case .rsa(_, let key):
       let signature = _RSA.Signing.RSASignature(rawRepresentation: signature)
       switch digest {
@@ -178,14 +185,6 @@ struct WebTokenSignature: Sendable {
     switch method {
     case .ps256, .ps384, .ps512: .PSS
     default: .insecurePKCS1v1_5
-    }
-  }
-
-  private func code(of bytes: Data, _ key: SymmetricKey) -> Data {
-    switch digest {
-    case .sha256: Data(HMAC<SHA256>.authenticationCode(for: bytes, using: key))
-    case .sha384: Data(HMAC<SHA384>.authenticationCode(for: bytes, using: key))
-    case .sha512: Data(HMAC<SHA512>.authenticationCode(for: bytes, using: key))
     }
   }
 }
