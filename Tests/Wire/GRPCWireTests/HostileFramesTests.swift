@@ -157,9 +157,34 @@ import Testing
     ]
   }
 
+  private static func announcing(_ lengths: String...) -> [(String, String)] {
+    requestFields + lengths.map { ("content-length", $0) }
+  }
+
+  @Test("Content of the announced length is accepted, in several frames and with padding")
+  func contentLength() {
+    var test = CodecUnderTest(.server)
+    test.feed(.request(3, Self.announcing("11")), .message(3, [1]))
+    test.feed(TestFrame(.data, flags: 0x9, stream: 3, [2] + [0, 0, 0, 0, 0] + [0, 0]))
+    #expect(test.reset(3) == nil)
+    #expect(test.codec.streams[3]?.receiving == .ended)
+  }
+
   static let toServer: [Row] = [
     Row(.server, "a request for one more stream", .ignored, .request(3)),
-    Row(.server, "a request on an earlier stream", .stream(.streamClosed), .request(5), .request(3)),
+    Row(.server, "a request on an earlier stream", .connection(.protocolError), .request(5), .request(3)),
+    Row(
+      .server, "trailers for a closed stream", .stream(.streamClosed),
+      .request(3), TestFrame(.reset, stream: 3, bigEndian(8)), .request(3, end: true, [("a", "b")])),
+    Row(.server, "no content, despite its length", .stream(.protocolError), .request(3, end: true, announcing("1"))),
+    Row(.server, "too much content", .stream(.protocolError), .request(3, announcing("5")), .message(3, [1])),
+    Row(
+      .server, "too little content", .stream(.protocolError), .request(3, announcing("7")), .message(3, end: true, [1])),
+    Row(
+      .server, "too little content before trailers", .stream(.protocolError),
+      .request(3, announcing("7")), .message(3, [1]), .request(3, end: true, [("a", "b")])),
+    Row(.server, "a negative content-length", .stream(.protocolError), .request(3, announcing("-1"))),
+    Row(.server, "two content-lengths that differ", .stream(.protocolError), .request(3, announcing("1", "2"))),
     Row(.server, "DATA after the end", .stream(.streamClosed), .message(1, end: true, []), .message(1, [1])),
     Row(.server, "HEADERS after the end", .stream(.streamClosed), .message(1, end: true, []), .request(1, end: true)),
     Row(

@@ -177,6 +177,10 @@ extension ConnectionCodec {
         if let problem { return try failStream(id, problem, now: now) }
         return try receiveRequest(id, section!, endStream: endStream, now: now)
       }
+      // Trailers may cross the end of their stream, but a request needs a new one (RFC 9113, 5.1.1).
+      if streams[id] == nil, section?.method != nil, !recentlyReset.contains(id) {
+        throw HTTP2Error(.protocolError, "a request on stream \(id), after one on stream \(lastPeerStream)")
+      }
     } else if isIdle(id) {
       throw HTTP2Error(.protocolError, "HEADERS on stream \(id), which was never opened")
     }
@@ -196,6 +200,7 @@ extension ConnectionCodec {
   private mutating func receiveTrailers(_ id: UInt32, _ section: FieldSection, endStream: Bool) throws(StreamError) {
     guard endStream else { throw StreamError(.protocolError, "a second header block that doesn't end the stream") }
     try section.checkTrailers()
+    try streams[id]?.countContent(0, isLast: true)
     switch role {
     case .client: receiveStatus(id, section)
     case .server: receiveRequestEnd(id)
@@ -227,7 +232,7 @@ extension ConnectionCodec {
       switch stream.receiving {
       case .awaitingHeaders: throw StreamError(.protocolError, "DATA before HEADERS")
       case .ended: throw StreamError(.streamClosed, "DATA after the end")
-      case .messages: break
+      case .messages: try stream.countContent(content.readableBytes, isLast: endStream)
       }
     } catch {
       return try failStream(id, error, now: now)

@@ -12,8 +12,13 @@ extension ConnectionCodec {
     }
     let opening: ConnectionEvent
     let isGRPC = section.isGRPC
+    let stream = Stream(
+      id: id, isGRPC: isGRPC, receiving: endStream ? .ended : .messages, sendWindow: peerSettings.initialWindowSize,
+      receiveWindow: ReceiveWindow(capacity: limits.streamWindow))
+    stream.missingContent = section.contentLength
     do throws(StreamError) {
       try section.checkRequest()
+      try stream.countContent(0, isLast: endStream)
       guard section.listSize <= limits.maxHeaderListSize else {
         throw StreamError(.enhanceYourCalm, "a header list of \(section.listSize) bytes")
       }
@@ -21,15 +26,13 @@ extension ConnectionCodec {
     } catch {
       return try failStream(id, error, now: now)
     }
-    streams[id] = Stream(
-      id: id, isGRPC: isGRPC, receiving: endStream ? .ended : .messages, sendWindow: peerSettings.initialWindowSize,
-      receiveWindow: ReceiveWindow(capacity: limits.streamWindow))
+    streams[id] = stream
     guard !isGRPC || section.method == "POST" else {
       return finishSending(id, trailers: HeaderList(fields: [.init(name: ":status", value: "405")]))
     }
     switch section.encoding {
     case nil, "identity": break
-    case "gzip": streams[id]!.deframer.acceptsGzip = true
+    case "gzip": stream.deframer.acceptsGzip = true
     case let encoding? where isGRPC:
       let text = "grpc: Decompressor is not installed for grpc-encoding \"\(encoding)\""
       return finish(id, GRPCStatus(.unimplemented, text), metadata: [("grpc-accept-encoding", "identity,gzip")])

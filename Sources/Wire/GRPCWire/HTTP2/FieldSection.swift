@@ -19,6 +19,7 @@ final class FieldSection {
   /// The values of `grpc-encoding` and `grpc-timeout`.
   private(set) var encoding: String?
   private(set) var timeout: String?
+  private(set) var contentLength: Int?
   /// Calculated as for SETTINGS_MAX_HEADER_LIST_SIZE.
   private(set) var listSize = 0
 
@@ -48,6 +49,12 @@ final class FieldSection {
       .map { HeaderList.Field(name: $0.name, value: $0.value) }
     isGRPC = self["content-type"].map(ContentType.isGRPC) ?? false
     (encoding, timeout) = (self["grpc-encoding"], self["grpc-timeout"])
+    for field in fields where field.name == "content-length" {
+      guard field.value.first?.isNumber == true, let length = Int(field.value), contentLength ?? length == length else {
+        throw StreamError(.protocolError, "content-length is '\(field.value)'")
+      }
+      contentLength = length
+    }
   }
 
   private func set(_ name: String, _ value: String) throws(StreamError) {

@@ -22,6 +22,8 @@ final class Stream {
   var receiving: Receiving
   var sendWindow: Int
   var receiveWindow: ReceiveWindow
+  /// The bytes that are missing from a request's `content-length`; nil if it has none.
+  var missingContent: Int?
   var deframer = MessageDeframer()
   /// Framed messages that wait for a send window.
   var backlog = Backlog()
@@ -44,4 +46,13 @@ final class Stream {
 
   /// Received bytes not yet consumed: complete messages and the beginning of the next one.
   var held: Int { deframer.held + receiveWindow.unconsumed }
+
+  /// Checks received content against `content-length` (RFC 9113, 8.1.1).
+  func countContent(_ count: Int, isLast: Bool) throws(StreamError) {
+    guard let missing = missingContent else { return }
+    guard isLast ? count == missing : count <= missing else {
+      throw StreamError(.protocolError, "the content is \(count > missing ? "longer" : "shorter") than content-length")
+    }
+    missingContent = missing - count
+  }
 }
