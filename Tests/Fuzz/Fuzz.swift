@@ -17,11 +17,14 @@ import NIOCore
 
 /// The readers of foreign data. Errors are expected; only a crash, a hang or too much memory is a bug.
 private enum Reader: String, CaseIterable {
-  case frames, peers, log, backend, buckets, gateway, words, yaml
+  case frames, gzip, peers, log, backend, buckets, gateway, words, yaml
 
   func read(_ bytes: [UInt8]) throws {
     switch self {
     case .frames: try Self.readFrames(bytes)
+    case .gzip:
+      let header: [UInt8] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0]
+      for input in [bytes, header + bytes] { _ = try? Gzip.decompress(ByteBuffer(bytes: input), limit: 1 << 16) }
     case .peers:
       for kind in [StreamKind.message, .append] {
         var decoder = StreamDecoder(kind, from: 1, to: 2)

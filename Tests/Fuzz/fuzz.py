@@ -3,9 +3,9 @@
 
     swift build && Tests/Fuzz/fuzz.py SECONDS [READER…]
 
-The readers share the time: frames, peers, log, backend, buckets, gateway, words, yaml; all if none is named. Their modules
-are compiled again with coverage and the address sanitizer; everything else is linked from .build/debug. Inputs are kept in
-.build/fuzz/READER for the next run. ETCH_TEST_SEED sets the seed. Linux only.
+The readers share the time: frames, gzip, peers, log, backend, buckets, gateway, words, yaml; all if none is named. Their
+modules are compiled again with coverage and the address sanitizer; everything else is linked from .build/debug. Inputs are kept
+in .build/fuzz/READER for the next run. ETCH_TEST_SEED sets the seed. Linux only.
 """
 
 import concurrent.futures
@@ -20,9 +20,9 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD, OUT = ROOT / ".build/debug", ROOT / ".build/fuzz"
-READERS = ["frames", "peers", "log", "backend", "buckets", "gateway", "words", "yaml"]
+READERS = ["frames", "gzip", "peers", "log", "backend", "buckets", "gateway", "words", "yaml"]
 MODULES = ["GRPCWire", "PeerTransport", "WAL", "BoltFile", "MVCC", "EtcdServer", "EtcdServices", "ShellLanguage",
-           "JSONSyntax", "Documents"]
+           "JSONSyntax", "ProtobufWire", "Documents"]
 SANITIZERS = ["-sanitize=fuzzer,address"]
 
 

@@ -63,6 +63,36 @@ import Testing
     }
   }
 
+  @Test("zlib and the reader agree on every kind of stream, whole and damaged", .needsPython("zlib"))
+  func zlib() async throws {
+    // Prints lines of compressed bytes and their content, or - if zlib refuses them.
+    let script = """
+      import base64, random, sys, zlib
+      random.seed(sys.argv[1])
+      for case in range(400):
+          words = [random.randbytes(random.randint(1, 9)) for _ in range(random.randint(1, 40))]
+          content = b"".join(random.choices(words, k=random.randint(0, 300)))
+          writer = zlib.compressobj(case % 10, zlib.DEFLATED, 16 + random.randint(9, 15), random.randint(1, 9), case // 10 % 5)
+          flush = random.choice([zlib.Z_NO_FLUSH, zlib.Z_SYNC_FLUSH, zlib.Z_FULL_FLUSH])
+          packed = bytearray(writer.compress(content[:50]) + writer.flush(flush) + writer.compress(content[50:]) + writer.flush())
+          if random.random() < 0.5:
+              packed[random.randrange(10, len(packed))] ^= 1 << random.randrange(8)
+          try:
+              answer = base64.b64encode(zlib.decompress(packed, 31)).decode()
+          except zlib.error:
+              answer = "-"
+          print(base64.b64encode(packed).decode(), answer)
+      """
+    let output = try await Program.run("python3", ["-c", script, "\(TestSeed.make())"]).stdout
+    let lines = String(decoding: output, as: UTF8.self).split(separator: "\n")
+    #expect(lines.count == 400)
+    for line in lines {
+      let parts = line.split(separator: " ", omittingEmptySubsequences: false).map(String.init)
+      let content = try? Gzip.decompress(ByteBuffer(bytes: Data(base64Encoded: parts[0])!), limit: 1 << 20)
+      #expect(content.map { Data($0.readableBytesView).base64EncodedString() } ?? "-" == parts[1], "\(parts[0])")
+    }
+  }
+
   @discardableResult
   private static func decompress(_ base64: String, limit: Int = 1000) throws -> String {
     String(buffer: try Gzip.decompress(ByteBuffer(bytes: Data(base64Encoded: base64)!), limit: limit))
