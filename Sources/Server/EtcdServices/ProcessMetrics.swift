@@ -70,10 +70,11 @@ public enum ProcessMetrics {
       return fields.count > field - 3 ? Double(fields[field - 3]) ?? 0 : 0
     }
 
-    /// The time when the machine was started, in seconds since 1970.
+    /// The time when the machine was started, in seconds since 1970. /proc/stat has it too, but systemd may hide that file.
     private static func bootTime() -> Double {
-      let line = read("/proc/stat").split(separator: "\n").first { $0.hasPrefix("btime ") }
-      return line.flatMap { Double($0.dropFirst("btime ".count)) } ?? 0
+      var uptime = timespec()
+      clock_gettime(CLOCK_BOOTTIME, &uptime)
+      return Date().timeIntervalSince1970 - Double(uptime.tv_sec) - Double(uptime.tv_nsec) / 1e9
     }
 
     private static func openDescriptors() -> Int {
