@@ -1,0 +1,48 @@
+// Linked only into the static program, so that it needs nothing from the machine on which it runs.
+#define _GNU_SOURCE
+#include <nss.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+// MARK: Names
+
+// glibc would load the modules that /etc/nsswitch.conf names, such as mdns or systemd. Those belong to the machine's own glibc,
+// and can crash another. `files` and `dns` are built in.
+__attribute__((constructor)) static void useBuiltInLookups(void) {
+  __nss_configure_lookup("hosts", "files dns");
+  __nss_configure_lookup("passwd", "files");
+  __nss_configure_lookup("group", "files");
+  __nss_configure_lookup("services", "files");
+}
+
+// MARK: UTF-8
+
+// glibc reads the classes and widths of characters from this file, which Alpine and most containers lack. Without it, libedit
+// takes é for a Meta key.
+#define CHARACTERS_FILE "/usr/lib/locale/C.utf8/LC_CTYPE"
+
+static const unsigned char characters[] = {
+#embed CHARACTERS_FILE
+};
+
+int __real___open_nocancel(const char *path, int flags, int mode);
+
+int __wrap___open_nocancel(const char *path, int flags, int mode) {
+  int copy = strcmp(path, CHARACTERS_FILE) == 0 ? memfd_create("LC_CTYPE", MFD_CLOEXEC) : -1;
+  if (copy >= 0 && pwrite(copy, characters, sizeof characters, 0) == sizeof characters) return copy;
+  if (copy >= 0) close(copy);
+  return __real___open_nocancel(path, flags, mode);
+}
+
+// MARK: Without /proc
+
+// Swift's runtime would find no arguments.
+void _swift_stdlib_overrideUnsafeArgvArgc(char **arguments, int count);
+
+__attribute__((constructor)) static void passArguments(int count, char **arguments) {
+  _swift_stdlib_overrideUnsafeArgvArgc(arguments, count);
+}
+
+// It would also abort while looking for its helper for backtraces, which the archive doesn't have.
+char *__wrap_swift_copyAuxiliaryExecutablePath(const char *name) { return NULL; }
