@@ -1,4 +1,4 @@
-// Linked only into the static program, so that it needs nothing from the machine on which it runs.
+// Linked only into the static program, so that it needs no files from the machine on which it runs.
 #define _GNU_SOURCE
 #include <nss.h>
 #include <string.h>
@@ -35,14 +35,8 @@ int __wrap___open_nocancel(const char *path, int flags, int mode) {
   return __real___open_nocancel(path, flags, mode);
 }
 
-// MARK: Without /proc
+// MARK: Backtraces
 
-// Swift's runtime would find no arguments.
-void _swift_stdlib_overrideUnsafeArgvArgc(char **arguments, int count);
-
-__attribute__((constructor)) static void passArguments(int count, char **arguments) {
-  _swift_stdlib_overrideUnsafeArgvArgc(arguments, count);
-}
-
-// It would also abort while looking for its helper for backtraces, which the archive doesn't have.
+// At every start, Swift's runtime looks for a helper that the archive doesn't have. Without /proc, it would abort before etch
+// can say what is missing.
 char *__wrap_swift_copyAuxiliaryExecutablePath(const char *name) { return NULL; }
