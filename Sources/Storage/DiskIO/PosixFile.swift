@@ -85,17 +85,7 @@ final class PosixFile: DiskFile {
   }
 
   func lock() throws(DiskError) {
-    #if os(Linux)
-      // etcd locks its log with fcntl, not flock, and the two don't exclude each other.
-      var range = Glibc.flock()
-      range.l_type = Int16(F_WRLCK)
-      range.l_whence = Int16(SEEK_SET)
-      let setOpenFileLock: Int32 = 37
-      let result = retrying { fcntl(open, setOpenFileLock, &range) }
-    #else
-      let result = retrying { flock(open, LOCK_EX | LOCK_NB) }
-    #endif
-    guard result != 0 else { return }
+    guard Self.setLock(true, on: open) != 0 else { return }
     var error = DiskError(.lock, path, errno: errno)
     if case .locked = error.reason { error.reason = .locked(processID: holder()) }
     throw error
@@ -103,8 +93,24 @@ final class PosixFile: DiskFile {
 
   func close() {
     let last = descriptor.exchange(-1, ordering: .relaxed)
+    guard last >= 0 else { return }
+    // A program that is just being started has a copy of the descriptor, which would keep the lock for a moment.
+    _ = Self.setLock(false, on: last)
     // Everything important was synced before, so an error here doesn't matter.
-    if last >= 0 { _ = systemClose(last) }
+    _ = systemClose(last)
+  }
+
+  private static func setLock(_ isLocked: Bool, on descriptor: Int32) -> Int32 {
+    #if os(Linux)
+      // etcd locks its log with fcntl, not flock, and the two don't exclude each other.
+      var range = Glibc.flock()
+      range.l_type = Int16(isLocked ? F_WRLCK : F_UNLCK)
+      range.l_whence = Int16(SEEK_SET)
+      let setOpenFileLock: Int32 = 37
+      return retrying { fcntl(descriptor, setOpenFileLock, &range) }
+    #else
+      return retrying { flock(descriptor, isLocked ? LOCK_EX | LOCK_NB : LOCK_UN) }
+    #endif
   }
 
   /// Finds another process that has this file open, since the kernel doesn't report the lock's owner.

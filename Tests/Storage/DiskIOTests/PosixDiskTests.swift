@@ -1,7 +1,8 @@
-import DiskIO
 import Foundation
 import TestSupport
 import Testing
+
+@testable import DiskIO
 
 @Suite struct PosixDiskTests {
   let folder = TemporaryFolder()
@@ -63,6 +64,17 @@ import Testing
     #endif
     first.close()
     try second.lock()
+  }
+
+  @Test("Closing a file ends its lock, although a program that is being started has a copy of the descriptor")
+  func copiedDescriptor() throws {
+    let descriptor = open(folder.file("a"), O_RDWR | O_CREAT, 0o600)
+    let copy = dup(descriptor)
+    defer { close(copy) }
+    let first = PosixFile(path: folder.file("a"), descriptor: descriptor)
+    try first.lock()
+    first.close()
+    try disk.open(folder.file("a"), .update).lock()
   }
 
   @Test("Errors contain the operation, the path and the system's message")

@@ -21,7 +21,12 @@ final class BackendLock: Sendable {
     }
   }
 
-  deinit { if descriptor >= 0 { close(descriptor) } }
+  deinit {
+    if descriptor < 0 { return }
+    // A program that is just being started has a copy of the descriptor, which would keep the lock for a moment.
+    flock(descriptor, LOCK_UN)
+    close(descriptor)
+  }
 }
 
 /// How long etcdutl waits for a running etcd to end.
