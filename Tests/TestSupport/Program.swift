@@ -1,5 +1,4 @@
 import Foundation
-import Synchronization
 
 #if canImport(Glibc)
   import Glibc
@@ -67,61 +66,6 @@ public enum Program {
     return try conversation.end()
   }
 
-  /// Starts a program with the given standard descriptors. It inherits no others.
-  public static func spawn(
-    _ program: String, _ arguments: [String], environment: [String: String]? = nil,
-    stdio: (input: Int32, output: Int32, error: Int32)
-  ) throws -> pid_t {
-    #if canImport(Darwin)
-      var actions: posix_spawn_file_actions_t?
-    #else
-      var actions = posix_spawn_file_actions_t()
-    #endif
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_adddup2(&actions, stdio.input, 0)
-    posix_spawn_file_actions_adddup2(&actions, stdio.output, 1)
-    posix_spawn_file_actions_adddup2(&actions, stdio.error, 2)
-    let variables = environment ?? Self.environment
-    var argv = ([program] + arguments).map { strdup($0) } + [nil]
-    var envp = variables.map { strdup("\($0.key)=\($0.value)") } + [nil]
-    defer { for pointer in argv + envp { free(pointer) } }
-    var pid = pid_t()
-    let failure = withFreshSignals { attributes in
-      spawning.withLock { _ in posix_spawnp(&pid, program, &actions, attributes, &argv, &envp) }
-    }
-    guard failure == 0 else { throw Failure("cannot run \(program): \(String(cString: strerror(failure)))") }
-    return pid
-  }
-
-  #if canImport(Darwin)
-    typealias SpawnAttributes = posix_spawnattr_t?
-  #else
-    typealias SpawnAttributes = posix_spawnattr_t
-  #endif
-
-  /// Attributes that give a program the default signal handling, as in a shell. Test threads block some signals, which
-  /// a child would inherit.
-  static func withFreshSignals<Result>(
-    flags: Int32 = 0, _ body: (UnsafePointer<SpawnAttributes>) throws -> Result
-  ) rethrows -> Result {
-    #if canImport(Darwin)
-      var attributes: SpawnAttributes = nil
-    #else
-      var attributes = SpawnAttributes()
-    #endif
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    var signals = sigset_t()
-    sigfillset(&signals)
-    posix_spawnattr_setsigdefault(&attributes, &signals)
-    sigemptyset(&signals)
-    posix_spawnattr_setsigmask(&attributes, &signals)
-    posix_spawnattr_setflags(
-      &attributes, Int16(flags) | Int16(POSIX_SPAWN_SETSIGDEF) | Int16(POSIX_SPAWN_SETSIGMASK))
-    return try withUnsafePointer(to: &attributes) { try body($0) }
-  }
-
   /// Waits for a child and returns its exit status, or 128 + the signal's number if a signal ended it.
   @discardableResult
   public static func waitForEnd(of pid: pid_t) -> Int32 {
@@ -138,20 +82,11 @@ public enum Program {
 
   public static func isInstalled(_ name: String) -> Bool { !directories(holding: name).isEmpty }
 
-  /// Creates a pipe whose ends close on exec, so that no other child keeps it open.
   static func pipe() throws -> (read: Int32, write: Int32) {
     var ends: [Int32] = [0, 0]
-    // A child started between these two calls would inherit the ends, so spawn() takes the same lock.
-    try spawning.withLock { _ in
-      guard systemPipe(&ends) == 0 else {
-        throw Failure("cannot make a pipe: \(String(cString: strerror(errno)))")
-      }
-      for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-    }
+    guard systemPipe(&ends) == 0 else { throw Failure("cannot make a pipe: \(String(cString: strerror(errno)))") }
     return (ends[0], ends[1])
   }
-
-  static let spawning = Mutex(())
 
   static let ignoreBrokenPipes: Void = { _ = signal(SIGPIPE, SIG_IGN) }()
 }

@@ -42,51 +42,26 @@ public final class PseudoTerminal: Sendable {
     var slave: Int32 = 0
     var size = winsize(ws_row: UInt16(rows), ws_col: UInt16(columns), ws_xpixel: 0, ws_ypixel: 0)
     var nameBytes = [CChar](repeating: 0, count: 1024)
-    try Program.spawning.withLock { _ in
-      guard openpty(&master, &slave, &nameBytes, nil, &size) == 0 else {
-        throw Failure(description: "openpty: \(String(cString: strerror(errno)))")
-      }
-      for descriptor in [master, slave] { _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC) }
+    guard openpty(&master, &slave, &nameBytes, nil, &size) == 0 else {
+      throw Failure(description: "openpty: \(String(cString: strerror(errno)))")
     }
-
-    #if canImport(Darwin)
-      var actions: posix_spawn_file_actions_t?
-    #else
-      var actions = posix_spawn_file_actions_t()
-    #endif
-    posix_spawn_file_actions_init(&actions)
-    defer {
-      posix_spawn_file_actions_destroy(&actions)
-      close(slave)
-    }
-    // A session leader without a terminal gets the first one it opens as its controlling terminal.
-    posix_spawn_file_actions_addopen(&actions, 0, nameBytes, O_RDWR, 0)
-    posix_spawn_file_actions_adddup2(&actions, 0, 1)
-    posix_spawn_file_actions_adddup2(&actions, 0, 2)
+    defer { close(slave) }
     var variables = Program.environment
     variables["TERM"] = "xterm-256color"
     for (name, value) in environment { variables[name] = value }
-    let words = ([program] + arguments).map { strdup($0) } + [nil]
-    let settings = variables.map { strdup("\($0.key)=\($0.value)") } + [nil]
-    defer { (words + settings).forEach { free($0) } }
-    var processID: pid_t = 0
-    let result = Program.withFreshSignals(flags: setsidFlag) { attributes in
-      Program.spawning.withLock { _ in
-        posix_spawn(&processID, program, &actions, attributes, words, settings)
+    do {
+      let processID = try Program.spawn(program, arguments, environment: variables, inNewSession: true) { actions in
+        // A session leader without a terminal gets the first one it opens as its controlling terminal.
+        posix_spawn_file_actions_addopen(actions, 0, nameBytes, O_RDWR, 0)
+        posix_spawn_file_actions_adddup2(actions, 0, 1)
+        posix_spawn_file_actions_adddup2(actions, 0, 2)
       }
-    }
-    guard result == 0 else {
+      return PseudoTerminal(processID: processID, master: master, screen: Screen(columns: columns, rows: rows))
+    } catch {
       close(master)
-      throw Failure(description: "\(program): \(String(cString: strerror(result)))")
+      throw error
     }
-    return PseudoTerminal(processID: processID, master: master, screen: Screen(columns: columns, rows: rows))
   }
-
-  #if canImport(Darwin)
-    private static let setsidFlag = Int32(POSIX_SPAWN_SETSID)
-  #else
-    private static let setsidFlag: Int32 = 0x80  // POSIX_SPAWN_SETSID, which Glibc's module leaves out
-  #endif
 
   private init(processID: pid_t, master: Int32, screen: Screen) {
     state = Mutex(State(screen: screen))
