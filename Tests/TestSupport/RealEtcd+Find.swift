@@ -24,6 +24,9 @@ extension RealEtcd {
   /// The release to compare etch's server with.
   public static let newest: Release = folder(of: .newest) != nil ? .newest : .v35
 
+  /// Whether ``Release/newest`` is known to be unobtainable, which an empty folder name says. Only then may CI do without.
+  public static let hasNoNewest = ProcessInfo.processInfo.environment[Release.newest.folderVariable] == ""
+
   /// The path of a release's program: `etcd`, `etcdctl`, and for 3.5 `etcdutl`.
   public static func program(_ name: String, _ release: Release = .v35) -> String? {
     folder(of: release).map { "\($0)/\(name)" }
@@ -33,7 +36,7 @@ extension RealEtcd {
     switch release {
     case .v34: folder34
     case .v35: folder35
-    case .newest: ProcessInfo.processInfo.environment[release.folderVariable]
+    case .newest: hasNoNewest ? nil : ProcessInfo.processInfo.environment[release.folderVariable]
     case .etch: folderEtch.path
     }
   }

@@ -37,7 +37,10 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
 
   /// Runs the story with the programs of a release, or skips it if it needs something that is missing.
   func tell(with release: RealEtcd.Release) async throws {
-    for need in needs where !Self.isThere(need) { try Test.cancel("\(name) needs \(need)") }
+    for need in needs where !Self.isThere(need) {
+      if need == "mounts" || need == "etcd-newest" && RealEtcd.hasNoNewest { try Test.cancel("\(name) needs \(need)") }
+      try Peers.need(false, orElse: "\(name) needs \(need)")
+    }
     let folders = RealEtcd.installed.map { ($0.folderVariable, RealEtcd.folder(of: $0)!) }
     let environment = RealEtcd.environment.merging(folders + [("RELEASE", pastRelease ?? "")]) { $1 }
     let arguments = [Self.folder.appending(path: "tell").path, path, RealEtcd.folder(of: release)!]
