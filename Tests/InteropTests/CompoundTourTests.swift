@@ -6,7 +6,7 @@ import Testing
 
 /// The commands that make many requests, against real etcd. Each way to reach it must give the same results, which the test
 /// computes from its own keys.
-@Suite("A tour of the compound commands", .serialized, .timeLimit(.minutes(10)))
+@Suite("A tour of the compound commands", .timeLimit(.minutes(10)))
 struct CompoundTourTests {
   enum Way: CaseIterable {
     case direct, slowLink, nginx, lowLimits, restricted, noSpace

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Exchanges snapshots and data folders between etcd and etch.
-@Suite(.serialized, .needsEtcd35, .timeLimit(.minutes(5))) struct FileExchangeTests {
+@Suite(.needsEtcd35, .timeLimit(.minutes(5))) struct FileExchangeTests {
   private func start(_ release: RealEtcd.Release, on folder: String, _ flags: [String] = []) async throws -> RealEtcd {
     try await .startTwin(release, ["--data-dir", folder] + flags)
   }

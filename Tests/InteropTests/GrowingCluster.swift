@@ -9,18 +9,21 @@ final class GrowingCluster {
   private var processes: [String: ServedProcess] = [:]
   /// The variables with which each member was first started.
   private var variables: [String: [String: String]] = [:]
+  private let ports: (client: UInt16, peer: UInt16)
+
+  init(ports: (client: UInt16, peer: UInt16) = (FreePort.pick(), FreePort.pick())) { self.ports = ports }
 
   static func address(_ letter: String) -> String { "127.0.10.\(11 + letters.firstIndex(of: letter)!)" }
-  static func clientURL(_ letter: String) -> String { "http://\(address(letter)):2379" }
-  static func peerURL(_ letter: String) -> String { "http://\(address(letter)):2380" }
+  func clientURL(_ letter: String) -> String { "http://\(Self.address(letter)):\(ports.client)" }
+  func peerURL(_ letter: String) -> String { "http://\(Self.address(letter)):\(ports.peer)" }
 
   var running: [String] { processes.keys.sorted() }
-  var endpoints: String { running.map { Self.clientURL($0) }.joined(separator: ",") }
+  var endpoints: String { running.map { clientURL($0) }.joined(separator: ",") }
 
   /// Starts a member. A joining one gets the variables that `member add` printed.
   func start(_ letter: String, _ printed: [String: String]? = nil) async throws {
     if let printed { variables[letter] = printed }
-    let (client, peer) = (Self.clientURL(letter), Self.peerURL(letter))
+    let (client, peer) = (clientURL(letter), peerURL(letter))
     let name = variables[letter]?["ETCD_NAME"] == nil ? ["--name", "node-\(letter)"] : []
     processes[letter] = try await ServedProcess.start(
       name + [

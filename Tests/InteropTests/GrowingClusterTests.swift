@@ -5,13 +5,14 @@ import TestSupport
 import Testing
 
 /// Grows a cluster of `etch serve` processes from one member to five.
-@Suite(.serialized, .timeLimit(.minutes(10))) struct GrowingClusterTests {
+@Suite(.timeLimit(.minutes(10))) struct GrowingClusterTests {
   @Test("A second member joins, and cluster-health reports it as missing until it starts")
   func firstTwo() async throws {
-    let cluster = GrowingCluster()
+    // The member's ID depends on its URL.
+    let cluster = GrowingCluster(ports: (2379, 2380))
     try await cluster.start("a")
     func run(_ line: String, on letter: String = "a") async throws -> Program.Output {
-      try await etch("--endpoints", GrowingCluster.clientURL(letter), "-c", line)
+      try await etch("--endpoints", cluster.clientURL(letter), "-c", line)
     }
     let healthy = "member 108cf8128161508e is healthy: got healthy result from http://127.0.10.11:2379\n"
     #expect(try await run("cluster-health").text == healthy + "cluster is healthy\n")
@@ -43,10 +44,10 @@ import Testing
   @Test("The first member has the same ID as in etcd")
   func firstID() async throws {
     let folder = TemporaryFolder("etch-cluster")
-    let client = "http://127.0.10.16:2379"
+    let client = "http://127.0.0.1:\(FreePort.pick())"
     let server = try await ServedProcess.start([
       "--name", "node-a", "--data-dir", folder.path, "--listen-client-urls", client, "--advertise-client-urls", client,
-      "--listen-peer-urls", "http://127.0.10.16:2380", "--initial-advertise-peer-urls", "http://10.10.10.11:2380",
+      "--initial-advertise-peer-urls", "http://10.10.10.11:2380",
     ])
     let list = try await etch("--endpoints", client, "member", "list")
     #expect(list.text.hasPrefix("ffcf00e267752181, started, node-a, http://10.10.10.11:2380, "), "\(list)")
@@ -62,9 +63,8 @@ import Testing
 
     var program: String? { self == .etch ? Program.etch : RealEtcd.program("etcdctl", .v34) }
 
-    func addition(of letter: String) -> [String] {
-      let url = GrowingCluster.peerURL(letter)
-      return ["member", "add", "node-\(letter)"] + (self == .etch ? [url] : ["--peer-urls=\(url)"])
+    func addition(of letter: String, at url: String) -> [String] {
+      ["member", "add", "node-\(letter)"] + (self == .etch ? [url] : ["--peer-urls=\(url)"])
     }
   }
 
@@ -87,7 +87,7 @@ import Testing
 
     try await cluster.start("a")
     for letter in GrowingCluster.letters.dropFirst() {
-      let printed = try await insist(client.addition(of: letter))
+      let printed = try await insist(client.addition(of: letter, at: cluster.peerURL(letter)))
       try await cluster.start(letter, GrowingCluster.variables(in: printed.text))
       _ = try await insist(["endpoint", "health"])
     }
@@ -122,7 +122,7 @@ import Testing
     #expect(try await run(["get", "pair", "--consistency=s", "--print-value-only"]).text == "de\n")
     for letter in ["a", "c", "e"] { try await cluster.start(letter) }
     _ = try await insist(["put", "pair", "all"])
-    try await expectEqualData(at: cluster.running.map { GrowingCluster.clientURL($0) })
+    try await expectEqualData(at: cluster.running.map { cluster.clientURL($0) })
   }
 }
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.serialized, .timeLimit(.minutes(5))) struct ImportInteropTests {
+@Suite(.timeLimit(.minutes(5))) struct ImportInteropTests {
   @Test("An import into etcd that is killed and repeated is complete", .needsEtcd35)
   func killed() async throws {
     var random = SeededGenerator(seed: TestSeed.make())

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Takes the same locks with etch and with etcdctl.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct LockInteropTests {
+@Suite(.timeLimit(.minutes(5))) struct LockInteropTests {
   @Test("etch and etcdctl never hold a lock at the same time", .needsEtcd35)
   func exclusion() async throws {
     let etcd = try await RealEtcd.start(.v35)

@@ -3,21 +3,22 @@ import TestSupport
 import Testing
 
 /// Runs clusters with members of etch and etcd.
-@Suite(.serialized, .needsEtcd35, .timeLimit(.minutes(5))) struct MixedClusterTests {
+@Suite(.needsEtcd35, .timeLimit(.minutes(5))) struct MixedClusterTests {
   /// A member with its own address, run by etch or a release of etcd.
   private struct Site {
     var name: String
     var address: String
     var folder: TemporaryFolder
     var program: RealEtcd.Release
+    let ports = (client: FreePort.pick(), peer: FreePort.pick())
 
     init(_ name: String, _ address: String, _ program: RealEtcd.Release) {
       (self.name, self.address, self.program) = (name, address, program)
       folder = TemporaryFolder("etch-mixed")
     }
 
-    var client: String { "http://\(address):2379" }
-    var peer: String { "http://\(address):2380" }
+    var client: String { "http://\(address):\(ports.client)" }
+    var peer: String { "http://\(address):\(ports.peer)" }
 
     func start(_ variables: [String: String] = [:], _ flags: [String] = []) async throws -> ServedProcess {
       try await ServedProcess.start(

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Gets keys out of the backups and folders of real etcd.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct RecoveryTests {
+@Suite(.timeLimit(.minutes(5))) struct RecoveryTests {
   private let folder = TemporaryFolder()
 
   /// Runs a line of `sh` in the test's folder, with `$0` for etch.

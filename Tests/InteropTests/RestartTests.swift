@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Restarts members that have checkpoints in their folders. They must find the others by the URLs on disk, in any order.
-@Suite(.serialized, .timeLimit(.minutes(3))) struct RestartTests {
+@Suite(.timeLimit(.minutes(3))) struct RestartTests {
   private static let options = RealEtcd.Options(arguments: [
     "--snapshot-count", "10", "--experimental-initial-corrupt-check",
   ])

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Restores snapshots with etch and etcdutl, and compares the data.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct RestoreTests {
+@Suite(.timeLimit(.minutes(5))) struct RestoreTests {
   /// Saves a snapshot of etcd with history, leases and users. Returns its path and hash.
   private func saved(in folder: TemporaryFolder, users: Bool = true) async throws -> (path: String, hash: String) {
     let etcd = try await RealEtcd.start(.v35)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Saves snapshots of etcd, and compares their status with etcdutl's.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct SnapshotInteropTests {
+@Suite(.timeLimit(.minutes(5))) struct SnapshotInteropTests {
   /// Saves a snapshot of a server with some history. Returns its path.
   private func saved(_ release: RealEtcd.Release, in folder: TemporaryFolder) async throws -> String {
     let etcd = try await RealEtcd.start(release)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Compares watches in a session and as one-shot commands with etcdctl's.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct WatchInteropTests {
+@Suite(.timeLimit(.minutes(5))) struct WatchInteropTests {
   private static let puts = """
     put w/a 1
     put w/b 2

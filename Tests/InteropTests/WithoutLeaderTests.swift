@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Runs etch as etcdctl against members without a quorum, and against followers.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct WithoutLeaderTests {
+@Suite(.timeLimit(.minutes(5))) struct WithoutLeaderTests {
   @Test("Without a quorum, members and their status are still printed")
   func members() async throws {
     let cluster = try await RealEtcd.startCluster(of: 3, .etch)

@@ -12,17 +12,25 @@ import Synchronization
 public enum FreePort {
   private static let handedOut = Mutex<Set<UInt16>>([])
 
-  /// Returns a port that this process hasn't used before. Ports below 32768 aren't used for outgoing connections, so a
-  /// server can restart on its port.
-  public static func pick() -> UInt16 {
+  /// Returns a port that this process hasn't used before, or the first of several in a row. Ports below 32768 aren't used
+  /// for outgoing connections, so a server can restart on its port.
+  public static func pick(count: UInt16 = 1) -> UInt16 {
     while true {
-      let port = UInt16.random(in: 12_000..<32_000)
-      guard handedOut.withLock({ $0.insert(port).inserted }) else { continue }
-      if let socket = SilentListener.bind(port) {
-        close(socket)
-        return port
+      let first = UInt16.random(in: 12_000..<32_000)
+      let ports = first..<first + count
+      let isNew = handedOut.withLock { handedOut in
+        guard handedOut.isDisjoint(with: ports) else { return false }
+        handedOut.formUnion(ports)
+        return true
       }
+      if isNew, ports.allSatisfy(isFree) { return first }
     }
+  }
+
+  private static func isFree(_ port: UInt16) -> Bool {
+    guard let socket = SilentListener.bind(port) else { return false }
+    close(socket)
+    return true
   }
 
   static func isListening(_ port: UInt16) -> Bool {
@@ -55,6 +63,9 @@ public final class SilentListener: Sendable {
     #else
       let descriptor = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     #endif
+    // A program that another test is just starting has a copy of this socket, which must not keep a server off the port.
+    var isReusable: Int32 = 1
+    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isReusable, socklen_t(MemoryLayout<Int32>.size))
     var address = loopback(port)
     let result = withUnsafePointer(to: &address) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { pointer in

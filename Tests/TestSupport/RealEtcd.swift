@@ -59,10 +59,8 @@ public final class RealEtcd: Sendable {
     let initialCluster = zip(names, ports).map { "\($0)=http://127.0.0.1:\($1.peer)" }.joined(separator: ",")
     let members = zip(names, ports).map { RealEtcd(release, $0, $1, options, initialCluster) }
     for member in members { try await prepare(member) }
-    try await Starting.inTurn {
-      for member in members { try member.spawn() }
-      for member in members { try await member.waitUntilServing() }
-    }
+    for member in members { try member.spawn() }
+    for member in members { try await member.waitUntilServing() }
     return members
   }
 
@@ -105,10 +103,8 @@ public final class RealEtcd: Sendable {
   /// clients.
   public func restart() async throws {
     end(with: SIGTERM)
-    try await Starting.inTurn {
-      try spawn()
-      try await waitUntilServing()
-    }
+    try spawn()
+    try await waitUntilServing()
   }
 
   /// Like ``restart()``, but without waiting. A member without a quorum never serves clients.
@@ -154,39 +150,4 @@ public final class RealEtcd: Sendable {
     variables["ETCDCTL_API"] = "3"
     return variables
   }()
-}
-
-/// Limits the number of servers that start at the same time. Parallel tests would otherwise start dozens, which then
-/// miss their own deadlines.
-private enum Starting {
-  private static let placesAtOnce = 3
-  private static let state = Mutex<(taken: Int, waiting: [CheckedContinuation<Void, Never>])>((0, []))
-
-  static func inTurn(_ body: () async throws -> Void) async throws {
-    await withCheckedContinuation { continuation in
-      let isFree = state.withLock { state in
-        if state.taken < placesAtOnce {
-          state.taken += 1
-          return true
-        }
-        state.waiting.append(continuation)
-        return false
-      }
-      if isFree { continuation.resume() }
-    }
-    defer { leave() }
-    try await body()
-  }
-
-  /// Lets the next waiting server start.
-  private static func leave() {
-    let next = state.withLock { state in
-      if state.waiting.isEmpty {
-        state.taken -= 1
-        return nil as CheckedContinuation<Void, Never>?
-      }
-      return state.waiting.removeFirst()
-    }
-    next?.resume()
-  }
 }

@@ -42,7 +42,8 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
       try Peers.need(false, orElse: "\(name) needs \(need)")
     }
     let folders = RealEtcd.installed.map { ($0.folderVariable, RealEtcd.folder(of: $0)!) }
-    let environment = RealEtcd.environment.merging(folders + [("RELEASE", pastRelease ?? "")]) { $1 }
+    let settings = [("RELEASE", pastRelease ?? ""), ("GUIDE_FIRST_PORT", "\(FreePort.pick(count: 21))")]
+    let environment = RealEtcd.environment.merging(folders + settings) { $1 }
     let arguments = [Self.folder.appending(path: "tell").path, path, RealEtcd.folder(of: release)!]
     try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in
       let thread = Thread {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Runs the procedures of etcd's guides with real processes. README.md describes their format.
-@Suite(.serialized, .timeLimit(.minutes(20))) struct GuideStoryTests {
+@Suite(.timeLimit(.minutes(20))) struct GuideStoryTests {
   /// With ETCH_GUIDES=all in the environment, all stories run, with etch and with etcd.
   private static let tellsAll = ProcessInfo.processInfo.environment["ETCH_GUIDES"] == "all"
   /// The stories that always run with etcd, too, to test `tell` itself.

@@ -30,9 +30,10 @@ signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 
 
 def free_port():
-    """Ports below 32768 aren't used for outgoing connections, so a server can restart on its port."""
+    """Ports below 32768 aren't used for outgoing connections, so a server can restart on its port. Those from 12000 on
+    belong to the Swift tests, which run meanwhile."""
     while True:
-        port = random.SystemRandom().randrange(12000, 32000)
+        port = random.SystemRandom().randrange(3000, 12000)
         with socket.socket() as probe:
             if port not in taken_ports and probe.connect_ex(("127.0.0.1", port)) != 0:
                 taken_ports.add(port)

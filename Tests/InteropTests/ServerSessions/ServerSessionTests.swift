@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Runs sessions with etcdctl against etcd and etch, and compares the output.
-@Suite(.serialized, .needsEtcd35, .timeLimit(.minutes(5))) struct ServerSessionTests {
+@Suite(.needsEtcd35, .timeLimit(.minutes(5))) struct ServerSessionTests {
   @Test("The sessions run etcdctl more than 250 times") func size() {
     #expect(TerminalSession.all.reduce(0) { $0 + $1.invocations } > 250)
   }

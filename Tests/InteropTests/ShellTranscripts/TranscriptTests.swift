@@ -7,7 +7,7 @@ import Testing
 @testable import ShellCore
 
 /// Compares the output of the same sessions between nodes, and between etch and etcdctl.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct TranscriptTests {
+@Suite(.timeLimit(.minutes(5))) struct TranscriptTests {
   static let withEtcdctl = Transcript.all(in: "etcdctl")
   static let ours = Transcript.all(in: "ours")
   /// Transcripts for any node. Output about members differs between releases, and the embedded node cannot add any, so

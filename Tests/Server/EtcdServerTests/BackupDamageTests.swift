@@ -8,7 +8,7 @@ import Testing
 @testable import EtcdServer
 
 /// Damages one file of a backup, and reads it with and without salvaging. ETCH_SALVAGE_CASES sets the number of cases.
-@Suite(.serialized, .timeLimit(.minutes(60))) struct BackupDamageTests {
+@Suite(.timeLimit(.minutes(60))) struct BackupDamageTests {
   private static let count = ProcessInfo.processInfo.environment["ETCH_SALVAGE_CASES"].flatMap(Int.init) ?? 60
 
   private enum Damage: CaseIterable { case flip, zero, noise, move, zeroPage, cut }

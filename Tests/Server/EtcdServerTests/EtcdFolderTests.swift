@@ -8,7 +8,7 @@ import Testing
 @testable import EtcdServer
 
 /// Exchanges data folders and snapshots between the embedded node and etcd.
-@Suite(.serialized, .needsEtcd, .timeLimit(.minutes(5))) struct EtcdFolderTests {
+@Suite(.needsEtcd, .timeLimit(.minutes(5))) struct EtcdFolderTests {
   /// Returns a stopped etcd with an empty folder. After `restart()`, it serves the files that a test put there.
   func emptyFolder(_ release: RealEtcd.Release = .v35) async throws -> RealEtcd {
     let etcd = try await RealEtcd.start(release)

@@ -8,7 +8,7 @@ import Testing
 @testable import EtcdServer
 
 /// Exchanges users and roles between the node and etcd.
-@Suite(.serialized, .needsEtcd, .timeLimit(.minutes(5))) struct EtcdUsersTests {
+@Suite(.needsEtcd, .timeLimit(.minutes(5))) struct EtcdUsersTests {
   private func boot(_ folder: String, checkpointLogSize: Int) throws -> EtcdNode {
     var configuration = NodeConfiguration(.folder(folder))
     configuration.bcryptCost = 4

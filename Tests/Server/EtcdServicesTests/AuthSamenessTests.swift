@@ -11,7 +11,7 @@ import Testing
 /// nested transactions, leases and previous values in transactions, requests for leases, ranges that end before they
 /// start, and lists and status without a user. It also leaves out requests that need no token, because old releases refuse
 /// an old token even while authentication is disabled.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct AuthSamenessTests {
+@Suite(.timeLimit(.minutes(5))) struct AuthSamenessTests {
   @Test(
     "Random requests of several users have the same results on etcd and on the node", .needsEtcd35)
   func random() async throws {

@@ -7,7 +7,7 @@ import Testing
 
 @testable import PeerTransport
 
-@Suite("etcd in a cluster with a simulated member", .serialized, .timeLimit(.minutes(3)))
+@Suite("etcd in a cluster with a simulated member", .timeLimit(.minutes(3)))
 struct RealPeerTests {
   private static let complaints = [
     "mismatch", "failed to", "rejected", "unhealthy", "dropped", "incompatib", "panic", "ignored",

@@ -4,7 +4,7 @@ import Testing
 
 @testable import EtcdShell
 
-@Suite("browse at a terminal", .serialized, .timeLimit(.minutes(2)))
+@Suite("browse at a terminal", .timeLimit(.minutes(2)))
 struct BrowseTerminalTests {
   @Test("browse fills the screen, gives it back, and suggests a line for the selected key", .needsTmux)
   func wholeScreen() async throws {

@@ -9,7 +9,7 @@ import Testing
 @testable import ShellLanguage
 @testable import ShellTerminal
 
-@Suite("The prompt reports changes of a real cluster", .serialized, .timeLimit(.minutes(5)))
+@Suite("The prompt reports changes of a real cluster", .timeLimit(.minutes(5)))
 struct ClusterMonitorTests {
   /// A session with a monitor, and the notices that it printed.
   private final class Watched: Sendable {

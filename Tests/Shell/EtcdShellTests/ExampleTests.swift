@@ -52,7 +52,6 @@ import Testing
     "A command's examples run in order on a fresh node",
     arguments: CommandTable.standard.commands.filter { !elsewhere.contains($0.name) && $0.place != .lab }.map(\.name))
   func run(name: String) async throws {
-    setenv("VISUAL", "sed -i s/8080/8081/", 1)
     let command = try #require(CommandTable.standard[name])
     let folder = TemporaryFolder()
     let script =

@@ -5,7 +5,7 @@ import Testing
 @testable import ShellCore
 
 /// Input of ten times the size takes about ten times as long.
-@Suite(.serialized, .timeLimit(.minutes(1))) struct GrowthTests {
+@Suite(.timeLimit(.minutes(1))) struct GrowthTests {
   private let pieceSize = 2000
 
   /// A file that is read in pieces.

@@ -53,7 +53,6 @@ struct GuardTests {
     "The table knows which lines write, and no guard lets one through",
     arguments: CommandTable.standard.commands.map(\.name))
   func cross(name: String) async throws {
-    setenv("VISUAL", "sed -i s/8080/8081/", 1)
     let (etcd, folder) = (try EtcdNode.boot(), TemporaryFolder())
     _ = try await etcd.put(PutRequest("/app/port", "8080"))
     for line in try examples(of: name, in: folder) {

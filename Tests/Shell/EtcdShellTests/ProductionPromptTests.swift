@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("The prompt on a cluster that matters", .serialized, .timeLimit(.minutes(5)))
+@Suite("The prompt on a cluster that matters", .timeLimit(.minutes(5)))
 struct ProductionPromptTests {
   /// A prompt without colours, whose lines can be awaited as they are.
   private func prompt(_ arguments: [String], home: TemporaryFolder) throws -> PseudoTerminal {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import EtcdShell
 
-@Suite("The prompt at a terminal", .serialized, .timeLimit(.minutes(5)))
+@Suite("The prompt at a terminal", .timeLimit(.minutes(5)))
 struct PromptTests {
   /// Starts a prompt with a separate home folder.
   static func start(

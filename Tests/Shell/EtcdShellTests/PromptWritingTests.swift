@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("Writing at the prompt", .serialized, .timeLimit(.minutes(5)))
+@Suite("Writing at the prompt", .timeLimit(.minutes(5)))
 struct PromptWritingTests {
   @Test(
     "Deleting several keys lists them and asks, but not with -y or in a script",

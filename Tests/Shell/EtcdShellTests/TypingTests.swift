@@ -4,7 +4,7 @@ import Testing
 
 @testable import EtcdShell
 
-@Suite("Typing at the prompt", .serialized, .timeLimit(.minutes(2)))
+@Suite("Typing at the prompt", .timeLimit(.minutes(2)))
 struct TypingTests {
   @Test("A line has its colours at any size of the screen", .needsTmux, arguments: [(80, 24), (160, 50)])
   func colours(columns: Int, rows: Int) async throws {
