@@ -26,8 +26,7 @@ package struct KeyChanges {
   private let etcd: any Etcd
   private var old: Side
   private var new: Side
-  /// The number of changes whose values are read at once. It follows their size.
-  private var changesMax = 64
+  private var batch = ValueBatch()
 
   /// - Parameters:
   ///   - oldRevision: 0 for the newest; the same goes for `newRevision`.
@@ -47,7 +46,7 @@ package struct KeyChanges {
   package mutating func next() async throws(EtcdError) -> [KeyChange]? {
     while true {
       var changes: [KeyChange] = []
-      while changes.count < changesMax {
+      while changes.count < batch.count {
         let (before, after) = (try await old.first(), try await new.first())
         guard let key = Data.first(of: before?.key, after?.key) else { break }
         if before?.key == key { old.page.removeFirst() }
@@ -71,8 +70,7 @@ package struct KeyChanges {
     let values = try await askAll(orFail: sides) { side async throws(EtcdError) in
       try await etcd.pairs(of: side.0, at: side.1)
     }
-    let size = values.reduce(1) { $0 + $1.values.reduce(0) { $0 + $1.value.count } }
-    changesMax = max(16, min(changes.count * (1 << 20) / size, changesMax * 4, 4096))
+    batch.learn(from: values.flatMap(\.values))
     return changes.compactMap { change in
       let change = KeyChange(key: change.key, old: values[0][change.key], new: values[1][change.key])
       return change.isNone ? nil : change

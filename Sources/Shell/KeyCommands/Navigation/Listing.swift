@@ -41,12 +41,13 @@ struct Listing {
   private func longRecords() async throws -> Records {
     let ages = invocation.knownAges
     var long = Records(["size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + records.names)
-    // Values may be large, so only a few are read at a time.
-    let step = 16
-    for start in stride(from: 0, to: records.rows.count, by: step) {
-      let rows = records.rows[start..<min(start + step, records.rows.count)]
+    var (rest, batch) = (records.rows[...], ValueBatch())
+    while !rest.isEmpty {
+      let rows = rest.prefix(batch.count)
+      rest = rest.dropFirst(rows.count)
       let keys = rows.compactMap { if case .key(let key) = $0[0] { key } else { nil } }
       let found = try await invocation.etcd.readablePairs(of: keys, at: invocation.viewpoint.revision)
+      batch.learn(from: found.values)
       for key in keys {
         // A directory is no key.
         let kv = found[key]

@@ -45,6 +45,7 @@ struct TableForm {
 /// Breaks a text at its spaces into lines of at most `limit` columns, or as wide as its longest word. Minimizes the sum
 /// of the squares of the free columns in all lines but the last.
 package func wrapped(_ text: String, at limit: Int) -> [String] {
+  if text.utf8.count <= limit || !text.utf8.contains(UInt8(ascii: " ")) { return [text] }
   let words = text.split(separator: " ", omittingEmptySubsequences: false).map(String.init)
   let limit = words.reduce(limit) { max($0, $1.columnCount) }
   // best[i]: the lowest cost of the words from i on, and the end of the line that starts with word i.
