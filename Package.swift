@@ -165,7 +165,7 @@ let package = Package(
         name: "KeyCommands",
         dependencies: [
           "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
-          "Platform", "ShellCore", "Documents", "StoredValues",
+          "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues",
         ]),
       .target(
         name: "ClusterCommands",

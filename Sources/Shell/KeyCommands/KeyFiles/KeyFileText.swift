@@ -2,6 +2,7 @@ import Documents
 import Essentials
 import EtcdAPI
 import GoText
+import JSONSyntax
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -80,7 +81,7 @@ struct KeyFileText {
             "is not JSON", cause: "/#".utf8.contains(first) ? "JSON has no comments" : "it should begin with { or [")
         }
       }
-      nesting.add(next.bytes)
+      nesting.add(next.bytes[...])
       text += next.bytes
       if nesting.isInString {
         throw flaw("ends within a string", cause: "a quote is missing, or the file was cut short", line: next.number)
@@ -129,29 +130,5 @@ struct KeyFileText {
   mutating func warn(_ what: String, kind: String, line: Int? = nil) {
     guard warnings.insert(kind).inserted else { return }
     warn("line \(line ?? self.line) of \(name) \(what)".escapingControls)
-  }
-}
-
-/// Finds the end of a JSON value that may take several lines.
-private struct JSONNesting {
-  /// The number of objects and arrays that are open.
-  private(set) var depth = 0
-  private(set) var isInString = false
-  private var isEscaped = false
-
-  mutating func add(_ text: [UInt8]) {
-    for byte in text {
-      if isEscaped {
-        isEscaped = false
-      } else if byte == UInt8(ascii: "\"") {
-        isInString.toggle()
-      } else if isInString {
-        isEscaped = byte == UInt8(ascii: "\\")
-      } else if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") {
-        depth += 1
-      } else if byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") {
-        depth -= 1
-      }
-    }
   }
 }
