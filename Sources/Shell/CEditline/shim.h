@@ -1,6 +1,7 @@
 #pragma once
 #include <histedit.h>
 #include <stdio.h>
+#include <termios.h>
 #include <wchar.h>
 
 // macOS has a libedit of 2012, which lacks this macro and the two functions.
@@ -69,10 +70,24 @@ static inline int editline_bind_alternative(EditLine *line, const wchar_t *key, 
 static inline int editline_change_edit_mode(EditLine *line, const wchar_t *change) {
   return el_wset(line, EL_SETTY, L"-d", change, NULL);
 }
+// macOS's libedit ignores those changes after its start.
+static inline void editline_enforce_edit_mode(EditLine *line) {
+#ifndef EL_ALIAS_TEXT
+  FILE *terminal;
+  struct termios modes;
+  if (el_wget(line, EL_GETFP, 0, &terminal) != 0 || tcgetattr(fileno(terminal), &modes) != 0) return;
+  modes.c_lflag &= ~ISIG;
+  modes.c_iflag &= ~(ICRNL | INLCR);
+  tcsetattr(fileno(terminal), TCSANOW, &modes);
+#endif
+}
 static inline int editline_set_edit_mode(EditLine *line, int editing) {
-  return el_wset(line, EL_PREP_TERM, editing);
+  int result = el_wset(line, EL_PREP_TERM, editing);
+  if (editing) editline_enforce_edit_mode(line);
+  return result;
 }
 static inline int editline_refresh(EditLine *line) {
+  editline_enforce_edit_mode(line);
   return el_wset(line, EL_REFRESH);
 }
 static inline int editline_use_history(EditLine *line, HistoryW *history) {
