@@ -203,12 +203,6 @@ let package = Package(
       .target(name: "DiskSimulation", dependencies: ["DiskIO"], path: "Tests/DiskSimulation"),
       .target(
         name: "TestSupport", dependencies: ["EtcdAPI", "DiskIO", "DiskSimulation", logging], path: "Tests/TestSupport"),
-      .executableTarget(
-        name: "ShellBench",
-        dependencies: ["EtcdShell", "ShellCore", "ShellTerminal", "ShellLanguage", "EtcdServer", "EtcdAPI"],
-        path: "Tests/Benchmarks/ShellBench"),
-      .executableTarget(
-        name: "WireBench", dependencies: ["GRPCWire", nioCore, nioPosix], path: "Tests/Benchmarks/WireBench"),
       .executableTarget(name: "LoadBench", dependencies: ["Platform"], path: "Tests/Benchmarks/LoadBench"),
       .executableTarget(
         name: "Simulation", dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", "DiskSimulation"],
