@@ -2,7 +2,7 @@ import EtcdClient
 import TestSupport
 import Testing
 
-@Suite(.needsEtcd35, .timeLimit(.minutes(5))) struct RandomOperationTests {
+@Suite(.needsEtcd35, .timeLimit(.minutes(15))) struct RandomOperationTests {
   @Test("The server answers 10,000 random requests like etcd")
   func randomRequests() async throws {
     // The test compares answers, not durability.

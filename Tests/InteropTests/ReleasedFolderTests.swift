@@ -84,7 +84,7 @@ import Testing
       ])
       let stranger = try await etch("--endpoints", url, "get", "/app/port")
       #expect(stranger.status != 0 && stranger.text == "", "\(stranger)")
-      let output = try await etch("--endpoints", url, "--user", "root:secret", input: script)
+      let output = try await etch("--endpoints", url, "--user", "root:secret", "--command-timeout=50s", input: script)
       #expect(await server.end(by: SIGTERM) == 0)
       return output
     }

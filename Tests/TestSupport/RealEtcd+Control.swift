@@ -26,7 +26,7 @@ extension RealEtcd {
       ["user", "add", "root:\(rootPassword)"], ["role", "add", "root"], ["user", "grant-role", "root", "root"],
       ["auth", "enable"],
     ] {
-      let output = try await etcdctl(arguments)
+      let output = try await etcdctl(arguments + [timeoutForPasswords])
       // Since 3.5 the role must exist first; before, adding it is harmless.
       guard output.status == 0 || output.errorText.contains("already exists") else {
         throw Program.Failure("etcdctl \(arguments.joined(separator: " ")): \(output)")
@@ -36,15 +36,18 @@ extension RealEtcd {
 
   /// Adds a user who may read and write the keys with a prefix. Call it after enabling authentication.
   public func addUser(_ name: String, password: String, prefix: String, rootPassword: String) async throws {
-    let root = ["--user", "root:\(rootPassword)"]
+    let root = ["--user", "root:\(rootPassword)", "--dial-timeout=50s"]
     for arguments in [
       ["user", "add", "\(name):\(password)"], ["role", "add", name],
       ["role", "grant-permission", "--prefix=true", name, "readwrite", prefix], ["user", "grant-role", name, name],
     ] {
-      let output = try await etcdctl(root + arguments)
+      let output = try await etcdctl(root + arguments + [timeoutForPasswords])
       guard output.status == 0 else {
         throw Program.Failure("etcdctl \(arguments.joined(separator: " ")): \(output)")
       }
     }
   }
 }
+
+/// Hashing a password takes seconds on a busy machine.
+private let timeoutForPasswords = "--command-timeout=50s"

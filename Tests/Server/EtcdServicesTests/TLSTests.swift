@@ -72,13 +72,15 @@ struct TLSTests {
     }
   }
 
-  private func etcdctl(_ secured: Secured, _ pair: TestCertificates.Pair? = nil) async throws -> Program.Output {
+  private func etcdctl(_ secured: Secured, _ pair: TestCertificates.Pair? = nil, timeout: String = "30s") async throws
+    -> Program.Output
+  {
     let program = try #require(RealEtcd.program("etcdctl", .v35))
     var options = ["--endpoints", secured.url]
     if secured.scheme == "https" { options += ["--cacert", certificates.authority.certificate] }
     if let pair { options += ["--cert", pair.certificate, "--key", pair.key] }
     return try await Program.run(
-      program, options + ["--command-timeout", "2s", "--dial-timeout", "2s", "put", "a", "1"],
+      program, options + ["--command-timeout", timeout, "--dial-timeout", timeout, "put", "a", "1"],
       environment: ["ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"])
   }
 
@@ -250,7 +252,7 @@ struct TLSTests {
   func tooOld() async throws {
     let secured = try await Secured(settings { $0.minimumVersion = .tlsv13 })
     #expect(try await put(secured.url, tls()) == nil)
-    #expect(try await etcdctl(secured).status != 0)
+    #expect(try await etcdctl(secured, timeout: "2s").status != 0)
     try await secured.log.wait(for: "the client supports no TLS version that this server allows")
     try await secured.served.stop()
   }

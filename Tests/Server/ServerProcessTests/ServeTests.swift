@@ -239,7 +239,9 @@ struct ServeTests {
   @Test("A folder in use by another process is refused")
   func lockedFolder() async throws {
     let etch = try await RealEtcd.start(.etch)
-    let output = try await serve("--data-dir", etch.dataFolder, "--listen-peer-urls", "http://127.0.0.1:0")
+    let output = try await serve(
+      "--data-dir", etch.dataFolder, "--listen-peer-urls", "http://127.0.0.1:0", "--listen-client-urls",
+      "http://127.0.0.1:0", "--advertise-client-urls", "http://127.0.0.1:0")
     #expect(output.status == 1)
     let last = try #require(try lines(output.errorText).last)
     #expect(last["level"] as? String == "fatal")
@@ -336,7 +338,8 @@ struct ServeTests {
   func withoutEffect() async throws {
     let output = try await serve(
       "--max-wals", "3", "--max-snapshots", "5", "--raft-read-timeout", "5000ms", "--initial-cluster",
-      "nobody=http://localhost:2380", "--data-dir", "/nowhere")
+      "nobody=http://localhost:2380", "--data-dir", "/nowhere", "--listen-peer-urls", "http://127.0.0.1:0",
+      "--listen-client-urls", "http://127.0.0.1:0", "--advertise-client-urls", "http://127.0.0.1:0")
     let warnings = try lines(output.errorText).filter { $0["msg"] as? String == "flag has no effect here" }
     #expect(warnings.map { $0["flag"] as? String } == ["--max-wals"])
     #expect(warnings.map { $0["level"] as? String } == ["warn"])

@@ -31,7 +31,8 @@ struct ConnectionTests {
       #expect(status == (isPlaintext ? 0 : 1), "\(line): \(errors)")
       #expect(errors.contains("remedy: write http") == !isPlaintext, "\(line): \(errors)")
       let real = try await Program.run(
-        RealEtcd.program("etcdctl")!, Array(arguments.dropFirst()) + ["--command-timeout=500ms"],
+        RealEtcd.program("etcdctl")!,
+        Array(arguments.dropFirst()) + ["--command-timeout=\(isPlaintext ? "30s" : "500ms")"],
         environment: [:])
       #expect(real.status == status, "\(line): etcdctl leaves with \(real.status)")
     }

@@ -3,6 +3,8 @@
 
 start n1 n2 n3 --bcrypt-cost 4
 write_steadily
+# A debug build takes seconds to check a password on a busy machine.
+export ETCDCTL_COMMAND_TIMEOUT=60s
 printf 'rootpw\nrootpw\n' | etcdctl user add root
 echo 'writerpw' | etcdctl user add writer --interactive=false
 etcdctl role add writer

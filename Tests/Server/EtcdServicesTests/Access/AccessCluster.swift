@@ -63,6 +63,18 @@ struct AccessCluster: Sendable {
 
   /// - Parameter program: the path of etcd; nil for etch.
   static func start(_ program: String?) async throws -> AccessCluster {
+    while true {
+      let cluster = try await startOnce(program)
+      guard program != nil else { return cluster }
+      // etcd's gateway calls one of the client ports, chosen by chance. At the one with TLS, a caller without a token
+      // becomes the user in the server's certificate.
+      let anonymous = try await HTTPClient.request(
+        "POST", "/v3/kv/range", body: #"{"key":"YQ=="}"#, to: cluster.leader.ports.plain)
+      if !anonymous.body.contains("permission denied") { return cluster }
+    }
+  }
+
+  private static func startOnce(_ program: String?) async throws -> AccessCluster {
     let folder = TemporaryFolder("etch-access")
     try folder.write(secret, to: "secret")
     func start(_ name: String, in cluster: [String: Ports], state: String = "new") async throws -> Member {

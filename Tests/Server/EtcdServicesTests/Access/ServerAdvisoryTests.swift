@@ -95,7 +95,7 @@ import Testing
       [
         "serve", "--data-dir", folder.file("data"), "--listen-client-urls", "https://127.0.0.1:0",
         "--advertise-client-urls", "https://127.0.0.1:0", "--cert-file", pair.certificate, "--key-file", pair.key,
-        "--cipher-suites", suite,
+        "--listen-peer-urls", "http://127.0.0.1:0", "--cipher-suites", suite,
       ], environment: RealEtcd.environment)
     #expect(output.status == 1)
     #expect(output.errorText.contains("unexpected TLS cipher suite"), "\(output)")
