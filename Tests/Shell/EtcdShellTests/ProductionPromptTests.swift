@@ -44,7 +44,7 @@ struct ProductionPromptTests {
     "A user who may read only a directory is told so, and finds it, and times work there",
     arguments: [RealEtcd.newest, .etch])
   func restricted(release: RealEtcd.Release) async throws {
-    let (etcd, home) = (try await RealEtcd.start(release), TemporaryFolder())
+    let (etcd, home) = (try await RealEtcd.start(release, .init(arguments: ["--bcrypt-cost", "4"])), TemporaryFolder())
     func root(_ script: String) async throws {
       let output = try await Program.run(
         Program.etch, ["--endpoints", etcd.clientURL, "--user", "root:secret"], input: Array(script.utf8))

@@ -209,7 +209,7 @@ struct TimeTravelTests {
     "A user with limited permissions can read older revisions, and a script's watches show all their events",
     arguments: [RealEtcd.Release.v34, .v35, .etch])
   func permitted(release: RealEtcd.Release) async throws {
-    let etcd = try await RealEtcd.start(release)
+    let etcd = try await RealEtcd.start(release, .init(arguments: ["--bcrypt-cost", "4"]))
     try await etcd.enableAuthentication(rootPassword: "secret")
     try await etcd.addUser("joe", password: "secret", prefix: "/app/", rootPassword: "secret")
     let script = """
