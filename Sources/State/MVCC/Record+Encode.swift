@@ -18,15 +18,9 @@ extension Record {
     }
   }
 
-  /// Appends the record's value in the backend file: a `mvccpb.KeyValue`. A tombstone's contains only the key, and
+  /// Writes the record's value in the backend file: a `mvccpb.KeyValue`. A tombstone's contains only the key, and
   /// that of a revision bump nothing.
-  public func encodeKeyValue(into bytes: inout [UInt8]) {
-    let start = bytes.count
-    bytes.append(contentsOf: repeatElement(0, count: keyValueByteCount))
-    bytes.withUnsafeMutableBytes { encodeKeyValue(into: UnsafeMutableRawBufferPointer(rebasing: $0[start...])) }
-  }
-
-  /// - Parameter room: has ``keyValueByteCount`` bytes.
+  /// - Parameter room: has at least ``keyValueByteCount`` bytes.
   public func encodeKeyValue(into room: UnsafeMutableRawBufferPointer) {
     var writer = RoomWriter(room: room)
     writeFields(withValue: true, to: &writer)

@@ -18,16 +18,19 @@ extension Store {
     let skipped = Set(
       (hasKeys(at: revision) ? garbage(at: revision) : needsSweep ? garbage(at: compactedRevision) : [])
         .map(\.revision))
-    var pair: [UInt8] = []
+    var room: [UInt8] = []
     forEachRecord { record in
       if record.modRevision > revision { return false }
       // Whether this tombstone was kept depends on the member's version, so it never counts.
       if record.isTombstone && record.modRevision == compactedRevision { return true }
       if record.modRevision <= compactedRevision && skipped.contains(record.revision) { return true }
-      pair.removeAll(keepingCapacity: true)
-      record.encodeRevision(into: &pair)
-      record.encodeKeyValue(into: &pair)
-      crc.update(pair)
+      record.withEncodedRevision { crc.update($0) }
+      let count = record.keyValueByteCount
+      if room.count < count { room = [UInt8](repeating: 0, count: 2 * count) }
+      room.withUnsafeMutableBytes { room in
+        record.encodeKeyValue(into: room)
+        crc.update(UnsafeRawBufferPointer(rebasing: room[..<count]))
+      }
       return true
     }
     return crc.value

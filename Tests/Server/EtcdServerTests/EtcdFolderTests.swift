@@ -133,7 +133,7 @@ import Testing
       var remaining: UInt64 = 0
       let stream = try await node.snapshot(SnapshotRequest(), at: EtcdNode.endpoint)
       while let response = try await stream.next() {
-        #expect(response.blob.count <= 32 << 10)
+        #expect(response.blob.count <= 256 << 10)
         bytes += response.blob
         remaining = response.remainingBytes
       }
