@@ -19,8 +19,9 @@ ETCD_CPU, SHELL_CPU = "etcd's CPU, s", "The shell's CPU, s"
 GENERATOR = "LoadBench's share of a core"
 
 COMMANDS = """```sh
-for product in etch LoadBench; do .ci/build-release --product $product; done
-Tests/Benchmarks/figures.py --etcd "$(.ci/newest-etcd)"
+.ci/package && tar -xzf .build/packages/etch-*.tar.gz -C .build/packages --strip-components=1
+.ci/build-release --product LoadBench
+Tests/Benchmarks/figures.py --etch .build/packages/bin/etch --etcd "$(.ci/newest-etcd)"
 ```"""
 
 METHOD = """\
