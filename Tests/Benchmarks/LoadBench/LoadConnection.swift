@@ -22,6 +22,7 @@ final class LoadConnection {
   /// The number of bytes that the server accepts, and the messages that wait for it to accept more.
   private var connectionWindow = 65_535
   private var streamWindow = 65_535
+  private var initialWindow = 65_535
   private var waiting: [(stream: UInt32, message: [UInt8], isLast: Bool)] = []
   /// Bytes received since the last WINDOW_UPDATE.
   private var received = 0
@@ -178,7 +179,13 @@ final class LoadConnection {
       endedCalls += 1
     // Go's server sends NO_ERROR if it had the answer before it had seen the end of the request.
     case .reset where payload.number(at: 0) != 0: fail("the server reset stream \(stream)")
-    case .settings where flags & Self.acknowledgement == 0: append(Self.frameHeader(0, .settings, Self.acknowledgement))
+    case .settings where flags & Self.acknowledgement == 0:
+      // A server with a large initial window (setting 4) sends no WINDOW_UPDATE before much of that is used.
+      for start in stride(from: 0, to: payload.count, by: 6) where payload[start] == 0 && payload[start + 1] == 4 {
+        streamWindow += Int(payload.number(at: start + 2)) - initialWindow
+        initialWindow = Int(payload.number(at: start + 2))
+      }
+      append(Self.frameHeader(0, .settings, Self.acknowledgement))
     case .ping where flags & Self.acknowledgement == 0:
       append(Self.frameHeader(8, .ping, Self.acknowledgement) + Array(payload))
     case .goAway: fail("the server refuses more calls")
