@@ -20,6 +20,9 @@ struct Dialer {
   private static let plainContext = Result {
     var configuration = TLSConfiguration.makeClientConfiguration()
     configuration.acceptKeysAsGoDoes()
+    // On a machine without authorities, the handshake then names the certificate that nobody vouches for.
+    configuration.trustRoots = .certificates([])
+    try? configuration.trustSystemAuthorities(orGive: "--peer-trusted-ca-file")
     return try NIOSSLContext(configuration: configuration)
   }
 
