@@ -36,7 +36,7 @@ def compiler_arguments(module):
 
 def compile(module, sources):
     target = OUT / f"{module}.o"
-    arguments = compiler_arguments("ServerProcess")
+    arguments = compiler_arguments("etch")
     kept = [argument for option in zip(arguments, arguments[1:]) if option[0] in ("-Xcc", "-package-name")
             for argument in option]
     subprocess.run(
