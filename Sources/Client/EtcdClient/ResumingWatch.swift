@@ -131,8 +131,9 @@ final class ResumingWatch: Sendable {
         return state.wantsProgress ? nil : state.stream
       })
     else { return }
-    // If this fails, the stream is broken, and next() opens another.
-    try? await stream.send(Self.progressRequest)
+    // If this fails, the stream is broken, and next() opens another. In a task of its own, because a send that is cancelled
+    // ends the stream, and the caller may only have lost interest in the answer.
+    await Task { try? await stream.send(Self.progressRequest) }.value
   }
 
   /// Asks at intervals how far the server has come. Servers report it by themselves only every ten minutes, and a

@@ -35,6 +35,20 @@ struct WatchTests {
     #expect(try await watch.responses.next() == nil)
   }
 
+  @Test("A watch outlives a cancelled task that asks for its progress", arguments: RealEtcd.installed)
+  func cancelledQuestion(release: RealEtcd.Release) async throws {
+    let server = try await RealEtcd.start(release)
+    let etcd = try RemoteEtcd(server.clientURL)
+    let watch = try await etcd.watch(WatchCreateRequest(prefix: "/", from: 2))
+    #expect(try await watch.responses.next()?.created == true)
+    try await Task {
+      withUnsafeCurrentTask { $0?.cancel() }
+      try await watch.requestProgress()
+    }.value
+    _ = try await etcd.put(PutRequest("/a", "1"))
+    #expect(try await values(of: watch, until: "1") == ["1"])
+  }
+
   @Test(
     "A watch misses and repeats no event while its server is restarted during writes",
     arguments: RealEtcd.installed)
