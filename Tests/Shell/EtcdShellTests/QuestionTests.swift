@@ -94,7 +94,9 @@ struct QuestionTests {
     _ = try await cluster.put(PutRequest("/a", "1"))
     let leader = try #require(cluster.quorum.leader)
     let follower = try #require(cluster.members.map(\.name).first { $0 != leader })
-    try await eventually { try await cluster.status(StatusRequest(), at: follower).leader != 0 }
+    for member in cluster.members {
+      try await eventually { try await cluster.status(StatusRequest(), at: member.name).leader != 0 }
+    }
     try await run("member remove \(follower)", in: captured.session)
     #expect(
       person.questions == [
