@@ -73,6 +73,20 @@ struct ManyKeysTests {
     }
   }
 
+  @Test("Keys out of order, or outside the range that was asked for, crash no scan")
+  func unexpectedPages() {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let keys = ["/a", "/a/", "/a/1", "/a/10", "/a/19/x/1", "/a/19/x/2", "/a/2"].map { KeyValue($0.data, Data()) }
+    for _ in 0..<300 {
+      var ranges = PageRanges(KeyRange(prefix: "/a".data))
+      for _ in 0..<10 where !ranges.isAtEnd {
+        let page = Array(keys.shuffled(using: &random).prefix(.random(in: 0...2, using: &random)))
+        ranges.move(past: .with { ($0.kvs, $0.count, $0.more) = (page, 99, .random(using: &random)) }, reach: 2)
+        #expect(!"/b".data.lexicographicallyPrecedes(ranges.next.end))
+      }
+    }
+  }
+
   @Test("A line that is taken for an exported one has the same key for the reader of all records")
   func exportedLines() throws {
     var random = SeededGenerator(seed: TestSeed.make())

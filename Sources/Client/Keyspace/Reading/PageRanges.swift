@@ -49,7 +49,7 @@ struct PageRanges {
     guess?.keyCount += response.kvs.count
     guard response.more else { return passEnd(reach: reach) }
     start = Data(last + [0])
-    guard first != last, Int(response.count) - response.kvs.count > 2 * reach else { return }
+    guard first.lexicographicallyPrecedes(last), Int(response.count) - response.kvs.count > 2 * reach else { return }
     let span = Int(last[fork]) - (fork < first.count ? Int(first[fork]) : 0)
     let closer = makeGuess(at: fork, from: Int(last[fork]) + 1, step: span * reach / response.kvs.count)
     if let closer, next.contains(closer.end) { guess = closer }
@@ -63,7 +63,7 @@ struct PageRanges {
       guess = makeGuess(at: passed.position, from: Int(byte), step: step)
     }
     while let present = guess, !start.lexicographicallyPrecedes(present.end) {
-      if let fork = forks.filter({ $0 < present.position }).max() {
+      if let fork = forks.filter({ $0 < min(present.position, lastKey.count) }).max() {
         guess = makeGuess(at: fork, from: Int(lastKey[fork]) + 1, step: 1)
       } else {
         guess = makeGuess(at: max(0, present.position - climb), from: 0, step: 256)
@@ -74,7 +74,7 @@ struct PageRanges {
 
   /// Nil if that is no closer than the end of the whole range.
   private func makeGuess(at position: Int, from byte: Int, step: Int) -> Guess? {
-    let (prefix, step) = (Data(lastKey[..<position]), max(1, step))
+    let (prefix, step) = (Data(lastKey.prefix(position)), max(1, step))
     let end = UInt8(exactly: byte + step).map { prefix + [$0] } ?? KeyRange.end(ofPrefix: prefix)
     return end != KeyRange.all.end && whole.contains(end) ? Guess(end: end, position: position, step: step) : nil
   }
