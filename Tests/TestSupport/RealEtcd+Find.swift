@@ -24,7 +24,7 @@ extension RealEtcd {
   /// The release to compare etch's server with.
   public static let newest: Release = folder(of: .newest) != nil ? .newest : .v35
 
-  /// Whether ``Release/newest`` is known to be unobtainable, which an empty folder name says. Only then may CI do without.
+  /// True if no package offers ``Release/newest``. CI then sets its folder to an empty name, and may skip its tests.
   public static let hasNoNewest = ProcessInfo.processInfo.environment[Release.newest.folderVariable] == ""
 
   /// The path of a release's program: `etcd`, `etcdctl`, and for 3.5 `etcdutl`.

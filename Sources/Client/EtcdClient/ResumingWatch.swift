@@ -131,8 +131,8 @@ final class ResumingWatch: Sendable {
         return state.wantsProgress ? nil : state.stream
       })
     else { return }
-    // If this fails, the stream is broken, and next() opens another. In a task of its own, because a send that is cancelled
-    // ends the stream, and the caller may only have lost interest in the answer.
+    // Cancelling a send ends the stream, so the send runs in its own task, which the caller can't cancel. If it fails, the
+    // stream is broken, and next() opens another.
     await Task { try? await stream.send(Self.progressRequest) }.value
   }
 

@@ -2,7 +2,7 @@ import Essentials
 import Platform
 
 // The standard library's functions of these names go through `Data` byte by byte, which takes most of the time of
-// comparing many keys. The compiler prefers these where both sides are `Data`.
+// comparing many keys. The compiler chooses these overloads if both sides are `Data`.
 extension Data {
   package func lexicographicallyPrecedes(_ other: Data) -> Bool {
     let order = compareSharedLength(with: other)

@@ -20,7 +20,7 @@ struct Dialer {
   private static let plainContext = Result {
     var configuration = TLSConfiguration.makeClientConfiguration()
     configuration.acceptKeysAsGoDoes()
-    // On a machine without authorities, the handshake then names the certificate that nobody vouches for.
+    // If the machine has no authorities, trust none. The handshake then fails with the name of the member's certificate.
     configuration.trustRoots = .certificates([])
     try? configuration.trustSystemAuthorities(orGive: "--peer-trusted-ca-file")
     return try NIOSSLContext(configuration: configuration)

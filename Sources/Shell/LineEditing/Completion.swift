@@ -3,7 +3,7 @@ public struct Completion: Sendable, Equatable {
   /// The part of the line to replace, as UTF-8 offsets. Usually the word before the cursor.
   public var replacing: Range<Int>
   public var candidates: [Candidate]
-  /// Whether the search continues. The editor then asks again at once.
+  /// True if the search is still running. The editor keeps asking until it has ended.
   public var isPartial: Bool
   /// Why the search ended before it had found all candidates.
   public var failure: String?

@@ -5,7 +5,7 @@ struct PageStream {
   let keepsBytes: Bool
   private var nextPage = UInt64(PageChecksums.firstPage)
   private var checksums = PageChecksums()
-  /// The pages that nobody has taken yet.
+  /// Finished pages. The caller removes them after writing or sending them.
   var bytes: [UInt8] = []
 
   init(keepsBytes: Bool) { self.keepsBytes = keepsBytes }

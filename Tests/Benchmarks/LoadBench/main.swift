@@ -29,7 +29,7 @@ func scatteredKey(_ call: Int, of keys: Int) -> [UInt8] { Load.key((offset + cal
 
 let (begun, cpuBefore) = (now(), now(CLOCK_PROCESS_CPUTIME_ID))
 var times: [UInt64] = []
-/// What is counted, unless it is what is timed.
+/// The count to report; nil for the number of `times`.
 var count: Int?
 switch (command, numbers.count) {
 case ("fill", 2), ("fill-flat", 2):

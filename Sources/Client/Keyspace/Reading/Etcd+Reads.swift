@@ -56,8 +56,8 @@ extension Etcd {
     return found
   }
 
-  /// Ranges that contain these keys, as far as they exist. They contain others only if the keys ascend, and then at most as
-  /// many.
+  /// Ranges that contain these keys, as far as they exist. If the keys ascend, the ranges may also contain other keys,
+  /// but no more than were asked for.
   private func runs(
     of keys: [Data], at revision: Int64
   ) async throws(EtcdError) -> (ranges: [KeyRange], mayHaveOthers: Bool) {

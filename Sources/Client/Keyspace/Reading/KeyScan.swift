@@ -3,7 +3,7 @@ import EtcdAPI
 
 /// Reads every key of a range in order, one page at a time, all at the same revision. It returns all of them, or throws.
 ///
-/// The size of a page follows the keys and the link. ``PageRanges`` keeps etcd from counting all the rest for each.
+/// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends.
 package struct KeyScan {
   private static let limitMax = 10_000
 

@@ -4,21 +4,21 @@ import EtcdAPI
 /// Chooses the range to ask for each page of a scan. etcd counts all keys in the range of a call, whatever its limit. So the
 /// range should end soon after the page, at a place that is guessed from the keys so far:
 ///
-///     keys read             the next range ends at
-///     /a/130 … /a/149       /a/16      this page has taken the byte after /a/1 one step further, so the next may, too
-///     /a/150 … /a/159       /a/18      that was only half a page: a larger step
+///     keys read          next end   why
+///     /a/130 … /a/149    /a/16      the byte after /a/1 grew by 1 in this page, so allow it to grow by 1 again
+///     /a/150 … /a/159    /a/18      that was half a page, so double the step
 ///     …
-///     none before /a/1<     /a/2       nothing more begins with /a/1
-///     none                  /a/3       keys were seen to differ after /a/, so try the next byte there
+///     none               /a/2       the guess was empty, so take the rest of /a/1
+///     none               /a/3       earlier keys differed after /a/, so step that byte
 ///
 /// A wrong guess only costs a call. Together, the ranges always cover the whole one.
 struct PageRanges {
   /// An end before that of the whole range.
   private struct Guess {
     var end: Data
-    /// Up to this position, all keys before `end` are like the last one.
+    /// The position of the byte that is stepped. The keys before `end` share all bytes before it.
     var position: Int
-    /// The number of values that the byte at that position may go on by.
+    /// The amount by which that byte is increased.
     var step = 1
     /// The keys that were read since the guess.
     var keyCount = 0
@@ -30,7 +30,7 @@ struct PageRanges {
   private var lastKey: [UInt8] = []
   /// The positions at which keys were seen to differ.
   private var forks: Set<Int> = []
-  /// The number of positions to go up by where no fork is known. It doubles while no keys are found.
+  /// How many bytes to drop from the prefix if no fork is known. It doubles while no keys are found.
   private var climb = 1
   private(set) var isAtEnd = false
 

@@ -17,7 +17,7 @@ extension Command {
     guard let file = invocation.session.historyFile else {
       throw ShellError(
         invocation.session.mode == .prompt
-          ? "no history is saved: that needs a file in ETCH_HISTORY, or HOME without that variable, and a terminal that can edit lines"
+          ? "no history is saved: ETCH_HISTORY is empty, HOME is not set, or this terminal cannot edit lines"
           : "there is no history: lines are kept only when they are typed at the prompt")
     }
     let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))

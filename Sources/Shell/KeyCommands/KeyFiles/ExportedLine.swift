@@ -4,8 +4,8 @@ import EtcdAPI
 import Platform
 import ShellLanguage
 
-/// Recognises a line exactly as `export` writes it, without building a tree of it. Large files are of this kind. Any other
-/// line, and so every mistake, is left to ``KeyRecords``.
+/// Recognises a line exactly as `export` writes it, without building a tree of it. Most large files are exports.
+/// ``KeyRecords`` reads every other line, and reports all mistakes.
 ///
 ///     {"key":"/a","value":"1","create_revision":2,"mod_revision":7,"version":3,"lease":"694d77aa9e38260f"}
 struct ExportedLine {
