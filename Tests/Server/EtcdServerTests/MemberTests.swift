@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdState
 import Foundation
 import TestSupport
 import Testing
@@ -43,17 +44,32 @@ import Testing
     await again.close()
   }
 
-  @Test("A member that is forced to be alone after a crash keeps the last write before a pause")
+  @Test("A follower that is forced to be alone after a crash keeps the last write before a pause")
   func forcedAfterCrash() async throws {
-    let (disk, runtime) = (SimulatedDisk(), SteppedRuntime())
+    let disk = SimulatedDisk()
     var configuration = NodeConfiguration(.folder("/data"))
-    let node = try EtcdNode.boot(configuration, in: NodeEnvironment(runtime: runtime, disk: disk))
-    for key in ["a", "b"] { _ = try await node.put(PutRequest(key, "1")) }
+    configuration.bootstrap = .together([
+      InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
+      InitialMember(name: "leader", peerURLs: ["http://leader:2380"]),
+    ])
+    let node = try EtcdNode.boot(
+      configuration, in: NodeEnvironment(runtime: SteppedRuntime(), disk: disk, connect: { _, _ in RecordingLinks() }))
+    let leader = try #require(node.stateMachine.membership.members.first { $0.id != node.memberID })
+
+    // The log begins with one entry for each member. The commit index comes after the write, with a heartbeat.
+    var put = try LogCommand.put(PutRequest("last", "1")).entry(id: 1, by: .anonymous, mayHaveEtcd34: false)
+    (put.index, put.term) = (3, 2)
+    var append = RaftMessage.with { ($0.from, $0.to, $0.term) = (leader.id, node.memberID, 2) }
+    var heartbeat = append
+    (append.type, append.index, append.logTerm, append.entries) = (.msgApp, 2, 1, [put])
+    (heartbeat.type, heartbeat.commit) = (.msgHeartbeat, 3)
+    for message in [append, heartbeat] { node.receive([message]) }
     for _ in 0..<2 { node.replicator?.tick() }
+
     disk.killProcess()
     configuration.forcesNewCluster = true
     let forced = try EtcdNode.boot(configuration, in: NodeEnvironment(runtime: SteppedRuntime(), disk: disk))
-    #expect(try await keys(of: forced) == ["a", "b"])
+    #expect(try await keys(of: forced) == ["last"])
   }
 
   @Test("A new name and new client URLs replace the stored ones only if the node publishes them")
