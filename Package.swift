@@ -54,7 +54,7 @@ let package = Package(
     wing(
       "Storage",
       .target(name: "DiskIO", dependencies: ["Platform"]),
-      .target(name: "WAL", dependencies: ["DiskIO", "Checksums", "Varints"]),
+      .target(name: "WAL", dependencies: ["Platform", "DiskIO", "Checksums", "Varints"]),
       .target(name: "BoltFile", dependencies: ["DiskIO", "Checksums", crypto])
     ),
     wing(
@@ -126,8 +126,8 @@ let package = Package(
       .target(
         name: "EtcdClient",
         dependencies: [
-          "CResolver", "Essentials", "Platform", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore, nioPosix, nioSSL,
-          protobuf,
+          "CResolver", "Essentials", "Platform", "Varints", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore,
+          nioPosix, nioSSL, protobuf,
         ]),
       .target(
         name: "Diagnosis",
@@ -305,9 +305,8 @@ let package = Package(
         name: "EtcdShellTests",
         dependencies: [
           "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
-          "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "Diagnosis",
-          "LineEditing",
-          "GoText", "TestSupport", protobuf,
+          "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
+          "LineEditing", "GoText", "TestSupport", protobuf,
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Released.txt",
