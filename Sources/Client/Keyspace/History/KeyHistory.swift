@@ -10,7 +10,7 @@ import EtcdAPI
 /// Only a watch reports deleted keys, and it doesn't mark where the past ends; see ``Replay``.
 package struct KeyHistory {
   /// A value of a key, or its deletion.
-  package struct Entry {
+  package struct Entry: Sendable {
     package var type = Event.EventType.put
     package var kv: KeyValue
     /// The first revision at which this state can be read. Later than the change itself if that was compacted.

@@ -6,8 +6,15 @@ import EtcdAPI
 /// - an event of the last revision, or of a later one
 /// - the answer to a progress request, from etcd 3.4.31 and 3.5.13 on; before, it could overtake the events
 /// - from older releases, a response with fewer revisions than etcd sends at once
+///
+/// For each response, etcd reads all revisions from the watch's position to the newest, and writes wait meanwhile. One such
+/// pass serves all watches. So after the first response, a long history is read in slices, with a watch for each:
+///
+///     pass 1    [ 1000 ]
+///     pass 2            [ 1000 ][ 1000 ][ 1000 ] … [ 1000 ]
+///     pass 3                                               [ 1000 ][ 1000 ] …
 package struct Replay: Sendable {
-  package enum End: Equatable {
+  package enum End: Equatable, Sendable {
     case complete
     /// The server went quiet, and has no way to say that it is done.
     case unconfirmed
@@ -20,6 +27,31 @@ package struct Replay: Sendable {
   private static let watchID: Int64 = 7
   /// etcd sends past events at this interval.
   private static let tick = Duration.milliseconds(100)
+
+  /// The responses of one pass wait in memory for their turn.
+  private static let slicesMax = (count: 32, bytes: 64 << 20)
+
+  /// A response, as a measure for those to come.
+  private struct Batch {
+    let revisions: ClosedRange<Int64>
+    let isFull: Bool
+    let size: Int
+
+    init?(_ events: [Event], after seen: Int64) {
+      guard let newest = events.last?.kv.modRevision else { return nil }
+      revisions = min(seen + 1, newest)...newest
+      isFull = Set(events.lazy.map(\.kv.modRevision)).count >= batchSize
+      size = events.reduce(0) { $0 + $1.kv.key.count + $1.kv.value.count + 32 }
+    }
+
+    /// Fewer revisions than it took to fill this one, since a slice that needs a second response costs a pass.
+    var stride: Int64 { max(Int64(batchSize), Int64(revisions.count) / 4 * 3) }
+  }
+
+  private enum Progress {
+    case ended(End)
+    case paused(after: Batch)
+  }
 
   let range: KeyRange
   let etcd: any Etcd
@@ -35,6 +67,57 @@ package struct Replay: Sendable {
     // A store begins empty at revision 1.
     if last <= 1 { return .complete }
     let server = known == last ? Server() : try await Server(of: etcd)
+    var (start, previous) = (first, Batch?.none)
+    while true {
+      let progress: Progress
+      if let previous, sliceCount(after: previous) > 1 {
+        progress = try await followSlices(after: previous, on: server, show)
+      } else {
+        progress = try await follow(from: start, through: last, on: server, until: { sliceCount(after: $0) > 1 }, show)
+      }
+      switch progress {
+      case .ended(let end): return end
+      case .paused(let batch): (start, previous) = (batch.revisions.upperBound + 1, batch)
+      }
+    }
+  }
+
+  private func sliceCount(after batch: Batch) -> Int {
+    guard batch.isFull else { return 1 }
+    let needed = (last - batch.revisions.upperBound + batch.stride - 1) / batch.stride
+    return min(Int(needed), Self.slicesMax.count, Self.slicesMax.bytes / batch.size)
+  }
+
+  /// One pass. Its last slice has no end of its own, so that it can cover a long history with few events.
+  private func followSlices(
+    after batch: Batch, on server: Server, _ show: (KeyHistory.Entry) async throws -> Void
+  ) async throws -> Progress {
+    let starts = (0..<sliceCount(after: batch)).map { batch.revisions.upperBound + 1 + Int64($0) * batch.stride }
+    let slices = await askAll(starts) { start -> Result<([KeyHistory.Entry], Progress), any Error> in
+      let isLast = start == starts.last
+      var entries: [KeyHistory.Entry] = []
+      do {
+        let progress = try await follow(
+          from: start, through: isLast ? last : start + batch.stride - 1, on: server, until: { _ in isLast }
+        ) { entries.append($0) }
+        return .success((entries, progress))
+      } catch {
+        return .failure(error)
+      }
+    }
+    for slice in slices {
+      let (entries, progress) = try slice.get()
+      for entry in entries { try await show(entry) }
+      guard case .ended(.complete) = progress else { return progress }
+    }
+    return .ended(.complete)
+  }
+
+  /// Reads with one watch.
+  private func follow(
+    from first: Int64, through last: Int64, on server: Server, until pauses: (Batch) -> Bool,
+    _ show: (KeyHistory.Entry) async throws -> Void
+  ) async throws -> Progress {
     let stream = try await etcd.watch(
       .with { ($0.key, $0.rangeEnd, $0.startRevision, $0.watchID) = (range.key, range.end, first, Self.watchID) })
     var waiting: Task<Void, any Error>?
@@ -48,19 +131,24 @@ package struct Replay: Sendable {
         waiting?.cancel()
         if response.canceled {
           guard response.compactRevision > 0 else { throw EtcdError(.cancelled, response.cancelReason) }
-          return .compacted(response.compactRevision)
+          return .ended(.compacted(response.compactRevision))
         }
+        let batch = Batch(response.events, after: seen)
+        seen = batch?.revisions.upperBound ?? seen
+        if response.created { isProxied = response.watchID != Self.watchID }
+        let confirms = server.reportsProgress && !isProxied
+        // Otherwise nothing would end a slice without events.
+        let isPaused = (confirms || known >= last) && seen < last && batch.map(pauses) == true
+        // Before etcd makes another pass for this watch.
+        if isPaused { stream.cancel() }
         for event in response.events where event.kv.modRevision <= last {
           try await show(KeyHistory.Entry(type: event.type, kv: event.kv, revision: event.kv.modRevision))
         }
-        seen = response.events.last?.kv.modRevision ?? seen
-        if response.created { isProxied = response.watchID != Self.watchID }
-        if seen >= last { return .complete }
-        let confirms = server.reportsProgress && !isProxied
+        if isPaused, let batch { return .paused(after: batch) }
+        if seen >= last { return .ended(.complete) }
         if !response.created, seen >= known, response.header.revision >= last {
-          if response.events.isEmpty { return confirms ? .complete : .unconfirmed }
-          let isShort = Set(response.events.map(\.kv.modRevision)).count < Self.batchSize
-          if isShort, server.sendsFullBatches, !confirms { return .complete }
+          guard let batch else { return .ended(confirms ? .complete : .unconfirmed) }
+          if !batch.isFull, server.sendsFullBatches, !confirms { return .ended(.complete) }
         }
         waiting = Task { [seen, isProxied] in
           do {
@@ -74,7 +162,7 @@ package struct Replay: Sendable {
       try Task.checkCancellation()
       waiting?.cancel()
       if case .failure(let error as EtcdError)? = await waiting?.result { throw error }
-      return .unconfirmed
+      return .ended(.unconfirmed)
     } onCancel: {
       stream.cancel()
     }

@@ -67,27 +67,15 @@ struct RecentChanges {
 
   /// - Returns: the oldest revision that is left, if the first one was compacted.
   private mutating func replay(from etcd: any Etcd) async throws -> Int64? {
-    let (first, last) = (first, last)
-    let stream = try await etcd.watch(
-      .with {
-        $0.key = KeyRange.all.key
-        $0.rangeEnd = KeyRange.all.end
-        $0.startRevision = first
-      })
-    defer { stream.cancel() }
-    return try await withTaskCancellationHandler {
-      while let response = try await stream.responses.next() {
-        if response.compactRevision > 0 { return response.compactRevision }
-        if response.canceled { throw ShellError(response.cancelReason) }
-        for event in response.events where event.kv.modRevision <= last {
-          changes[Array(event.kv.key), default: (0, 0)].count += 1
-          changes[Array(event.kv.key), default: (0, 0)].size += event.kv.value.count
-        }
-        if let newest = response.events.last?.kv.modRevision, newest >= last { return nil }
-      }
-      throw CancellationError()
-    } onCancel: {
-      stream.cancel()
+    let end = try await Replay(range: .all, etcd: etcd, known: last, last: last).run(from: first) { entry in
+      let key = Array(entry.kv.key)
+      changes[key, default: (0, 0)].count += 1
+      changes[key]!.size += entry.kv.value.count
+    }
+    switch end {
+    case .complete: return nil
+    case .compacted(let revision): return revision
+    case .unconfirmed: throw ShellError("the server ended the watch before revision \(last)", remedy: "run it again")
     }
   }
 }

@@ -1,0 +1,80 @@
+import EtcdAPI
+import EtcdClient
+import EtcdServer
+import Foundation
+import SwiftProtobuf
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Keyspace
+
+@Suite("A long history is read in slices", .timeLimit(.minutes(5)))
+struct LongHistoryTests {
+  @Test("Every change comes once and in order")
+  func embedded() async throws {
+    let node = try EtcdNode.boot()
+    try await check(on: node, isSliced: true)
+    await node.close()
+  }
+
+  @Test(
+    "The same holds on etcd, whose older releases get no slices", .needsEtcd,
+    arguments: RealEtcd.installed + [RealEtcd.newest].filter { $0 == .newest })
+  func real(release: RealEtcd.Release) async throws {
+    let server = try await RealEtcd.start(release)
+    var configuration = RemoteEtcd.Configuration(endpoints: [server.clientURL])
+    (configuration.commandTimeout, configuration.dialTimeout) = (.seconds(60), .seconds(30))
+    let etcd = try RemoteEtcd(configuration)
+    let version = try await etcd.call(RPCs.status, StatusRequest()).version.split(separator: ".").compactMap { Int($0) }
+    try await check(on: etcd, isSliced: !version.lexicographicallyPrecedes(version[1] == 4 ? [3, 4, 31] : [3, 5, 13]))
+    await etcd.close()
+  }
+
+  /// The changes are dense, then sparse, and then there are none. So slices end in each of the possible ways.
+  private func check(on etcd: any Etcd, isSliced: Bool) async throws {
+    let keys = (0..<5500).map { $0 < 2300 || $0 < 3400 && $0 % 50 == 0 ? "/a/\($0 % 7)" : "/b" }
+    var expected: [Int64] = []
+    for some in keys.chunks(of: 100) {
+      let answers = try await askAll(orFail: some) { key async throws(EtcdError) in
+        try await etcd.put(PutRequest(key, "v"))
+      }
+      expected += zip(some, answers).filter { $0.0 != "/b" }.map(\.1.header.revision).sorted()
+    }
+
+    let counting = CountingWatches(etcd)
+    var found: [Int64] = []
+    let extent = try await KeyHistory(range: KeyRange(prefix: "/a/".data), etcd: counting).read {
+      found.append($0.revision)
+    }
+    #expect(found.elementsEqual(expected))
+    #expect(extent.isCertain)
+    #expect(counting.starts.withLock { $0.count } == (isSliced ? 6 : 1))
+
+    // The last revision has an event, so that every release gets slices.
+    found = []
+    let end = try await Replay(range: .all, etcd: counting, known: 5501, last: 5501).run(from: 2) {
+      found.append($0.revision)
+    }
+    #expect(end == .complete)
+    #expect(found.elementsEqual(2...5501))
+    #expect(counting.starts.withLock { $0.count } == (isSliced ? 6 : 1) + 6)
+  }
+}
+
+private final class CountingWatches: EtcdWrapper {
+  let base: any Etcd
+  /// Of the watches that read history.
+  let starts = Mutex<[Int64]>([])
+
+  init(_ base: any Etcd) { self.base = base }
+
+  func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response { try await base.call(rpc, request, at: endpoint) }
+
+  func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
+    if request.startRevision > 0 { starts.withLock { $0.append(request.startRevision) } }
+    return try await base.watch(request)
+  }
+}
