@@ -84,4 +84,13 @@ import Testing
     #expect(etcd.asked.keys == 10_000)
     #expect(etcd.asked.requests == 3)
   }
+
+  @Test("In a very wide directory, etcd need not count the rest for each page", arguments: [0, 4999])
+  func veryWide(directoryEvery step: Int) async throws {
+    let entries = (100_000..<180_000).map { step > 0 && $0 > 130_000 && $0 % step == 0 ? "/k\($0)/" : "/k\($0)" }
+    let etcd = StubEtcd(keys: entries.flatMap { $0.hasSuffix("/") ? [$0 + "a", $0 + "b"] : [$0] })
+    #expect(try await list(etcd, "/").elementsEqual(entries))
+    // Each page up to the end of the directory would make it over 6 times.
+    #expect(etcd.countedKeys < 4 * entries.count)
+  }
 }

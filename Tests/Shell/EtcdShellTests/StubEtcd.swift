@@ -14,7 +14,7 @@ import Synchronization
 final class StubEtcd: Etcd {
   let keys: [[UInt8]]
   let members: [Member]
-  private let counts = Mutex((requests: 0, keys: 0))
+  private let counts = Mutex((requests: 0, keys: 0, counted: 0))
   let delay: Duration
   private let renewals: Mutex<[Result<Int64, EtcdError>]>
 
@@ -30,7 +30,9 @@ final class StubEtcd: Etcd {
     self.delay = delay
   }
 
-  var asked: (requests: Int, keys: Int) { counts.withLock { $0 } }
+  var asked: (requests: Int, keys: Int) { counts.withLock { ($0.requests, $0.keys) } }
+  /// The keys in the ranges of all requests, whatever their limits.
+  var countedKeys: Int { counts.withLock { $0.counted } }
 
   /// The number of times that listing a prefix waits for the reads that it has sent together.
   func roundTrips(toList prefix: String) async throws -> Int {
@@ -66,6 +68,7 @@ final class StubEtcd: Etcd {
     counts.withLock {
       $0.requests += 1
       $0.keys += response.kvs.count
+      $0.counted += Int(response.count)
     }
     return response
   }

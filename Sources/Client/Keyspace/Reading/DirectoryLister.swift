@@ -12,7 +12,7 @@ import EtcdAPI
 /// letter or digit that may follow at the position where the directory's name differs from the previous entry, or in the
 /// number at its end. Many gaps are read at once, so that the cost depends on the number of entries, not on the keys
 /// below them: twenty directories take four or five round trips. (etcd counts all keys of each range that it reads; small
-/// gaps keep that short as well.)
+/// gaps keep that short as well, and in a long run of plain keys ``PageRanges`` does.)
 package struct DirectoryLister {
   /// The knowledge about a part of the level.
   private enum Part {
@@ -22,16 +22,22 @@ package struct DirectoryLister {
 
   /// A range of keys that hasn't been read yet.
   private struct Gap {
-    var from: Data
+    var ranges: PageRanges
     var end: Data
     /// The number of keys to request.
     var limit: Int64
     /// The entry before the gap.
     var previous: Data?
+
+    init(from: Data, end: Data, limit: Int64, previous: Data? = nil) {
+      ranges = PageRanges(KeyRange(key: from, end: end))
+      (self.end, self.limit, self.previous) = (end, limit, previous)
+    }
   }
 
   /// Enough for most levels, and cheap to read.
   private static let firstLimit: Int64 = 100
+  private static let limitMax: Int64 = 10_000
   /// Less than the 128 calls that nginx allows at once on a connection.
   private static let gapsMax = 100
   /// The number of digits at the end of a name that are expected to count up.
@@ -43,7 +49,7 @@ package struct DirectoryLister {
   /// Reads the newest keys each time, not all at the revision of the first read.
   private let isLive: Bool
   /// The largest number of keys to request at once.
-  private var limitMax: Int64 = 10_000
+  private var limitMax = Self.limitMax
   /// In key order; entries before `position` have been returned.
   private var parts: [Part]
   private var position = 0
@@ -90,7 +96,7 @@ package struct DirectoryLister {
 
   /// The position up to which every entry has been found; nil if all have.
   package var frontier: Data? {
-    for case .gap(let gap) in parts { return gap.from }
+    for case .gap(let gap) in parts { return gap.ranges.next.key }
     return nil
   }
 
@@ -114,8 +120,7 @@ package struct DirectoryLister {
   private mutating func read(_ gaps: [Gap]) async throws(EtcdError) -> [RangeResponse] {
     let requests = gaps.map { gap in
       RangeRequest.with {
-        $0.key = gap.from
-        $0.rangeEnd = gap.end
+        ($0.key, $0.rangeEnd) = (gap.ranges.next.key, gap.ranges.next.end)
         $0.limit = min(gap.limit, limitMax)
         $0.keysOnly = true
         $0.revision = isLive ? 0 : revision
@@ -142,12 +147,15 @@ package struct DirectoryLister {
       if entry != entries.last { entries.append(entry) }
     }
     let known = entries.map(Part.entry)
-    guard response.more, let last = response.kvs.last?.key else { return known }
+    var gap = gap
+    gap.ranges.move(past: response, reach: Int(Self.limitMax))
+    if gap.ranges.isAtEnd { return known }
+    guard let last = response.kvs.last?.key else { return [.gap(gap)] }
     let (entry, isDirectory) = DirectoryPath.entry(of: last, below: prefix)
     guard isDirectory else {
       // Keys without anything below them tend to come in runs, which longer reads list fastest.
-      let limit = min(gap.limit * 10, limitMax)
-      return known + [.gap(Gap(from: last + [0], end: gap.end, limit: limit, previous: entry))]
+      (gap.limit, gap.previous) = (min(gap.limit * 10, limitMax), entry)
+      return known + [.gap(gap)]
     }
     return known + rest(of: gap, after: entry, previous: entries.dropLast().last ?? gap.previous).map(Part.gap)
   }
