@@ -20,18 +20,25 @@ package struct KeyChange: Sendable {
 extension KeyChange {
   package enum Kind: String, CaseIterable, Sendable { case create, overwrite, delete }
 
-  package var kind: Kind { new == nil ? .delete : old == nil ? .create : .overwrite }
+  package var kind: Kind {
+    if case nil = new { .delete } else if case nil = old { .create } else { .overwrite }
+  }
 
   /// Holds if the key is unchanged since its old side was read.
   package var condition: Compare { WriteCondition.modified(old?.modRevision ?? 0).compare(key) }
 
   package var operation: RequestOp {
     guard let new else { return .with { $0.requestDeleteRange = .with { $0.key = key } } }
-    return .with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (key, new.value, new.lease) } }
+    var (operation, put) = (RequestOp(), PutRequest())
+    (put.key, put.value, put.lease) = (key, new.value, new.lease)
+    operation.request = .requestPut(put)
+    return operation
   }
 }
 
 extension KeyValue {
+  package func hasSameContent(as other: KeyValue) -> Bool { lease == other.lease && value == other.value }
+
   package init(_ key: Data, _ value: Data, lease: Int64 = 0) {
     self.init()
     (self.key, self.value, self.lease) = (key, value, lease)

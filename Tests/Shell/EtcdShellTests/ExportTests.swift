@@ -94,6 +94,21 @@ struct ExportTests {
     await etcd.close()
   }
 
+  @Test("The last value also counts if the store has it already", arguments: [("/d/a", ""), ("a", " --into /d")])
+  func repeatedAsStored(key: String, flags: String) async throws {
+    let folder = TemporaryFolder()
+    // With --into, the names ascend, and yet two are the same key.
+    let lines = [(flags.isEmpty ? "/d/0" : "/0", "x"), (flags.isEmpty ? "/d/a" : "/a", "other"), (key, "stored")].map {
+      #"{"key":"\#($0)","value":"\#($1)","create_revision":2,"mod_revision":2,"version":1}"# + "\n"
+    }
+    try Data(lines.joined().utf8).write(to: URL(filePath: folder.file("keys")))
+    let etcd = try EtcdNode.boot()
+    #expect(
+      try await run("put /d/a stored\nimport \(folder.file("keys"))\(flags)\nget /d/a", on: etcd).output
+        .hasSuffix("/d/a\nstored\n"))
+    await etcd.close()
+  }
+
   @Test("A pipe can be imported, even after its writer has exited")
   func pipes() async throws {
     let folder = TemporaryFolder()

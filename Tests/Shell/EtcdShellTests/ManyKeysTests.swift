@@ -92,16 +92,17 @@ struct ManyKeysTests {
     var random = SeededGenerator(seed: TestSeed.make())
     let lines = [
       #"{"key":"/a","value":"1","create_revision":2,"mod_revision":70,"version":3}"#,
+      #"{"key":"/a/longer/key","value":"eight by eight by eight","create_revision":2,"mod_revision":2,"version":1}"#,
       #"{"key":"é\"","value":"\u003c\\","create_revision":2,"mod_revision":7,"version":3,"lease":"00000000000012ab"}"#,
     ].map { Array($0.utf8) }
-    for line in lines { #expect(line.withUnsafeBytes(ExportedLine.pair) != nil) }
+    for line in lines { #expect(line.withUnsafeBytes({ ExportedLine($0)?.pair }) != nil) }
     let signs = Array(#""\{},:0u- "#.utf8) + [0x09, 0xc3, 0xff]
     for _ in 0..<3000 {
       var line = lines.randomElement(using: &random)!
       let start = Int.random(in: 0..<line.count, using: &random)
       let end = min(line.count, start + .random(in: 0...2, using: &random))
       line.replaceSubrange(start..<end, with: signs.shuffled(using: &random).prefix(.random(in: 0...1, using: &random)))
-      guard let quick = line.withUnsafeBytes(ExportedLine.pair) else { continue }
+      guard let quick = line.withUnsafeBytes({ ExportedLine($0)?.pair }) else { continue }
       var text = KeyFileText(ScriptReader(name: "a test", text: []), named: "a test") { Issue.record("warns: \($0)") }
       var records = KeyRecords()
       #expect(try records.keys(in: Document(json: line), &text) == [quick], "\(String(decoding: line, as: UTF8.self))")
@@ -115,6 +116,37 @@ struct ManyKeysTests {
     var file = KeyFile(ScriptReader(name: "f", text: text), named: "f", as: nil, below: Data()) { _ in }
     let error = await #expect(throws: ShellError.self) { try await file.next() }
     #expect(error?.message == "line 41 of f has no value")
+  }
+
+  @Test("grep finds the lines that its regular expression matches, although it tries it only on some")
+  func grep() throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    func text(of parts: [String], _ count: ClosedRange<Int>) -> String {
+      (0..<Int.random(in: count, using: &random)).map { _ in parts.randomElement(using: &random)! }.joined()
+    }
+    let letters = ["a", "a", "b", "b", "A", "k", "ab"]
+    let signs = #"? * + | . ^ $ {0} {1,2} [ab] [|a] (a|b) (?i) (?#a) \b \| \x61 \Q\E é"#.split(separator: " ")
+    for _ in 0..<400 {
+      let (pattern, ignoresCase) = (
+        text(of: letters + letters + signs.map(String.init), 1...5), Bool.random(using: &random)
+      )
+      guard let expression = try? Regex(pattern).ignoresCase(ignoresCase) else { continue }
+      // The Kelvin sign is a k, if case is ignored.
+      let lines = (0..<12).map { _ in text(of: letters + ["B", "|", "\u{212a}"], 1...4) }
+      let found = try LinePattern(Word(pattern), ignoresCase: ignoresCase)
+        .lines(in: lines.joined(separator: "\n").data, decodes: false)
+      #expect(found == lines.filter { $0.contains(expression) }.map(\.data), "\(pattern) in \(lines)")
+    }
+  }
+
+  @Test("A name without wildcards selects what a pattern for it does")
+  func literalNames() {
+    let keys = ["a", "/a", "/a/", "/a/b", "/ab", "/a//", "/a/b/c", "/a/bc", "/b"]
+    for name in keys {
+      let pattern = name.replacing("a", with: "[a]").replacing("b", with: "[b]")
+      let (quick, slow) = (KeySelection([Array(name.utf8)]), KeySelection([Array(pattern.utf8)]))
+      #expect(keys.filter { quick.contains($0.data) } == keys.filter { slow.contains($0.data) }, "\(name)")
+    }
   }
 
   @Test("Keys compare as their bytes do")

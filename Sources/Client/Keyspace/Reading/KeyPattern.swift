@@ -25,6 +25,8 @@ package struct KeyPattern: Sendable {
     return Data(literal.compactMap { if case .byte(let byte) = $0 { byte } else { nil } })
   }
 
+  var hasWildcards: Bool { parts.contains { if case .byte = $0 { false } else { true } } }
+
   /// False if no key in a directory can match.
   package func canMatch(below directory: Data) -> Bool {
     if segments != nil || head.starts(with: directory) { return true }

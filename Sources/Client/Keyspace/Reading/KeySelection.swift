@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 
 /// The keys that some names select, as `tar` selects files: a name stands for a key and all below it, and may be a
 /// ``KeyPattern``.
@@ -8,12 +9,15 @@ import Essentials
 ///     /registry/*/shop/     /registry/pods/shop/web            not /registry/namespaces/shop
 package struct KeySelection: Sendable {
   private let patterns: [KeyPattern]
+  /// For each pattern without wildcards, its bytes. Comparing them takes a tenth of the time.
+  private let literals: [Data?]
   /// Ascending, and none begins with another.
   private let prefixes: [Data]
 
   /// - Parameter names: none selects every key.
   package init(_ names: [[UInt8]]) {
     patterns = names.map { KeyPattern(wholeKey: $0) }
+    literals = patterns.map { $0.hasWildcards ? nil : $0.head }
     var prefixes: [Data] = []
     for head in patterns.map(\.head).sorted(by: { $0.lexicographicallyPrecedes($1) })
     where prefixes.last.map({ !head.starts(with: $0) }) ?? true {
@@ -23,10 +27,15 @@ package struct KeySelection: Sendable {
   }
 
   /// Every key that begins with these bytes.
-  package init(prefix: Data) { (patterns, prefixes) = ([], [prefix]) }
+  package init(prefix: Data) { (patterns, literals, prefixes) = ([], [], [prefix]) }
 
   /// Ascending ranges that contain all selected keys.
   package var ranges: [KeyRange] { prefixes.map { KeyRange(prefix: $0) } }
+
+  package func keys(in page: [KeyValue]) -> [KeyValue] {
+    // Most pages are selected whole, and need no copy.
+    page.indices.allSatisfy { contains(page[$0].key) } ? page : page.filter { contains($0.key) }
+  }
 
   package func contains(_ key: Data) -> Bool {
     patterns.isEmpty ? key.starts(with: prefixes[0]) : patterns.indices.contains { selects(key, byName: $0) }
@@ -35,6 +44,11 @@ package struct KeySelection: Sendable {
   /// Whether the name at this position selects the key.
   package func selects(_ key: Data, byName index: Int) -> Bool {
     let pattern = patterns[index]
+    if let name = literals[index] {
+      return key.starts(with: name)
+        && (key.count == name.count || name.last == DirectoryPath.separator
+          || key[key.startIndex + name.count] == DirectoryPath.separator)
+    }
     return pattern.matches(key)
       || key.indices.contains { end in
         key[end] == DirectoryPath.separator && (pattern.matches(key[..<end]) || pattern.matches(key[...end]))

@@ -25,7 +25,7 @@ package struct ChangeWriter: Sendable {
   private var bytesMax = 1 << 20
   private var pace = Pace()
   private var pending = Batch()
-  private var pendingKeys: Set<Data> = []
+  private var pendingKeys = KeySet()
 
   private struct Batch {
     var steps: [ChangeSet.Step] = []
@@ -43,7 +43,13 @@ package struct ChangeWriter: Sendable {
     }
 
     var request: TxnRequest {
-      .with { ($0.compare, $0.success) = (steps.flatMap(\.conditions), steps.flatMap { $0.changes.map(\.operation) }) }
+      var request = TxnRequest()
+      request.success.reserveCapacity(operationCount)
+      for step in steps {
+        request.compare += step.conditions
+        for change in step.changes { request.success.append(change.operation) }
+      }
+      return request
     }
   }
 
@@ -72,7 +78,7 @@ package struct ChangeWriter: Sendable {
   /// Writes all steps that were added.
   package mutating func flush() async throws {
     let whole = pending
-    (pending, pendingKeys) = (Batch(), [])
+    (pending, pendingKeys) = (Batch(), KeySet())
     var rest = whole.steps[...]
     if !rest.isEmpty, whole.size <= bytesMax, whole.operationCount <= operationsMax {
       rest = try await send([whole])[...]
@@ -133,5 +139,24 @@ package struct ChangeWriter: Sendable {
     writtenCount += batch.steps.count
     revisions = min(revisions?.lowerBound ?? revision, revision)...max(revisions?.upperBound ?? revision, revision)
     didWrite(batch.steps, revision)
+  }
+}
+
+/// Hashes its keys only when they cease to ascend, which those of a store or an export never do.
+private struct KeySet {
+  private var hashed: Set<Data> = []
+  private var unhashed: [Data] = []
+  private var greatest = Data()
+
+  mutating func insert(_ key: Data) {
+    unhashed.append(key)
+    if greatest.lexicographicallyPrecedes(key) { greatest = key }
+  }
+
+  mutating func contains(_ key: Data) -> Bool {
+    if greatest.lexicographicallyPrecedes(key) { return false }
+    hashed.formUnion(unhashed)
+    unhashed.removeAll(keepingCapacity: true)
+    return hashed.contains(key)
   }
 }

@@ -9,24 +9,51 @@ import ShellLanguage
 ///
 ///     {"key":"/a","value":"1","create_revision":2,"mod_revision":7,"version":3,"lease":"694d77aa9e38260f"}
 struct ExportedLine {
-  private let line: UnsafeRawBufferPointer
-  private var position = 0
+  /// A string. Most need no decoding, and are valid as long as the line.
+  enum Text {
+    case plain(UnsafeRawBufferPointer)
+    case decoded([UInt8])
 
-  static func pair(in line: UnsafeRawBufferPointer) -> KeyValue? {
-    var line = ExportedLine(line: line)
-    guard line.skip("{\"key\":"), let key = line.string(), !key.isEmpty, line.skip(",\"value\":"),
+    func withBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+      switch self {
+      case .plain(let bytes): body(bytes)
+      case .decoded(let bytes): bytes.withUnsafeBytes(body)
+      }
+    }
+  }
+
+  let key: Text
+  private let value: Text
+  private var lease: Int64 = 0
+
+  init?(_ bytes: UnsafeRawBufferPointer) {
+    var line = Scanner(line: bytes)
+    guard line.skip("{\"key\":"), let key = line.string(), key.withBytes({ !$0.isEmpty }), line.skip(",\"value\":"),
       let value = line.string(), line.skipNumber(after: ",\"create_revision\":"),
       line.skipNumber(after: ",\"mod_revision\":"), line.skipNumber(after: ",\"version\":")
     else { return nil }
-    var lease: Int64 = 0
+    (self.key, self.value) = (key, value)
     if line.skip(",\"lease\":") {
-      guard let text = line.string(), let id = Numbers.lease(String(decoding: text, as: UTF8.self)) else { return nil }
+      guard let id = line.string()?.withBytes({ Numbers.lease(String(decoding: $0, as: UTF8.self)) }) else {
+        return nil
+      }
       lease = id
     }
-    return line.skip("}") && line.position == line.line.count ? KeyValue(key, value, lease: lease) : nil
+    guard line.skip("}"), line.position == bytes.count else { return nil }
   }
 
-  private mutating func skip(_ text: StaticString) -> Bool {
+  var pair: KeyValue {
+    var kv = KeyValue()
+    (kv.key, kv.value, kv.lease) = (key.withBytes { Data($0) }, value.withBytes { Data($0) }, lease)
+    return kv
+  }
+}
+
+private struct Scanner {
+  let line: UnsafeRawBufferPointer
+  var position = 0
+
+  mutating func skip(_ text: StaticString) -> Bool {
     let count = text.utf8CodeUnitCount
     guard line.count - position >= count, memcmp(line.baseAddress! + position, text.utf8Start, count) == 0 else {
       return false
@@ -35,17 +62,18 @@ struct ExportedLine {
     return true
   }
 
-  private mutating func skipNumber(after name: StaticString) -> Bool {
+  mutating func skipNumber(after name: StaticString) -> Bool {
     guard skip(name) else { return false }
     let start = position
     while position < line.count, line[position] &- UInt8(ascii: "0") < 10 { position += 1 }
     return position > start && line[start] != UInt8(ascii: "0")
   }
 
-  private mutating func string() -> Data? {
+  mutating func string() -> ExportedLine.Text? {
     guard skip("\"") else { return nil }
     let start = position
     var (end, isPlain) = (start, true)
+    while end + 8 <= line.count, Self.isPlain(line.loadUnaligned(fromByteOffset: end, as: UInt64.self)) { end += 8 }
     while end < line.count, line[end] != UInt8(ascii: "\"") {
       let isEscape = line[end] == UInt8(ascii: "\\")
       if isEscape || Int8(bitPattern: line[end]) < 0x20 { isPlain = false }
@@ -53,7 +81,15 @@ struct ExportedLine {
     }
     guard end < line.count else { return nil }
     position = end + 1
-    if isPlain { return Data(bytes: line.baseAddress! + start, count: end - start) }
-    return (try? Document(json: Array(line[start - 1...end])))?.bytes.map { Data($0) }
+    if isPlain { return .plain(UnsafeRawBufferPointer(rebasing: line[start..<end])) }
+    return (try? Document(json: Array(line[start - 1...end])))?.bytes.map { .decoded($0) }
+  }
+
+  /// Whether eight bytes are printable ASCII, without quotes and backslashes. A subtraction sets the top bit of each byte
+  /// that was too small for it.
+  private static func isPlain(_ bytes: UInt64) -> Bool {
+    let ones: UInt64 = 0x0101_0101_0101_0101
+    let (quotes, backslashes) = (bytes ^ (ones * 0x22), bytes ^ (ones * 0x5c))
+    return (bytes | (bytes &- ones * 0x20) | (quotes &- ones) | (backslashes &- ones)) & (ones * 0x80) == 0
   }
 }

@@ -22,7 +22,9 @@ extension Invocation {
   func checkedKeyFile(_ file: PeekedFile) async throws -> KeyFile {
     var first = keyFile(ScriptReader.file(file), named: file.path)
     guard file.size != nil else { return first }
-    while try await first.next() != nil { try Task.checkCancellation() }
-    return keyFile(try ScriptReader.file(file.path), named: file.path, isSilent: true)
+    let hasDistinctKeys = try await first.check()
+    var second = keyFile(try ScriptReader.file(file.path), named: file.path, isSilent: true)
+    second.hasDistinctKeys = hasDistinctKeys
+    return second
   }
 }

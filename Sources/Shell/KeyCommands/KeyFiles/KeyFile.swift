@@ -15,6 +15,8 @@ struct KeyFile {
   /// Read, but not returned yet.
   private var pending: ArraySlice<KeyValue> = []
 
+  var hasDistinctKeys = false
+
   /// The time to live of each lease that has been read, in seconds.
   var lives: [Int64: Int64] { records.lives }
 
@@ -35,21 +37,45 @@ struct KeyFile {
     var page: [KeyValue] = []
     var size = 0
     while page.count < 1024, size < 1 << 20 {
-      while pending.isEmpty, let more = try await read() { pending = more[...] }
-      guard var kv = pending.popFirst() else { break }
-      if !prefix.isEmpty { kv.key = joined(prefix, kv.key) }
-      size += kv.key.count + kv.value.count
-      page.append(kv)
+      if var kv = pending.popFirst() {
+        if !prefix.isEmpty { kv.key = joined(prefix, kv.key) }
+        size += kv.key.count + kv.value.count
+        page.append(kv)
+      } else {
+        var exported: [KeyValue] = []
+        guard let more = takeExportedLines({ exported.append($0.pair) }) ? exported : try await read() else { break }
+        pending = more[...]
+      }
     }
     return page.isEmpty ? nil : page
   }
 
+  /// Reads to the end, to find mistakes.
+  ///
+  /// - Returns: true if it is certain that no key comes twice.
+  mutating func check() async throws -> Bool {
+    var (last, isAscending) = ([UInt8](), true)
+    func note(_ key: UnsafeRawBufferPointer) {
+      guard isAscending else { return }
+      isAscending = last.lexicographicallyPrecedes(key)
+      last.replaceSubrange(last.indices, with: key)
+    }
+    while true {
+      try Task.checkCancellation()
+      if takeExportedLines({ $0.key.withBytes(note) }) { continue }
+      // Below a prefix, `a` and `/a` are the same key.
+      guard let keys = try await read() else { return isAscending && prefix.isEmpty }
+      for kv in keys { kv.key.withUnsafeBytes(note) }
+    }
+  }
+
+  private func takeExportedLines(_ take: (ExportedLine) -> Void) -> Bool {
+    isStarted && !records.isBase64 && text.takeExportedLines(take)
+  }
+
   /// Returns any number of keys; nil at the end.
   private mutating func read() async throws -> [KeyValue]? {
-    if isStarted {
-      let exported = records.isBase64 ? [] : text.exportedKeys()
-      return exported.isEmpty ? try await text.nextJSON().map { try records.keys(in: $0, &text) } : exported
-    }
+    if isStarted { return try await text.nextJSON().map { try records.keys(in: $0, &text) } }
     isStarted = true
     guard let head = try await text.head() else { return nil }
     guard let format = requested ?? KeyFileFormat(name: text.name, head: head) else {

@@ -56,16 +56,19 @@ struct KeyFileText {
     return text
   }
 
-  /// The keys of the next lines, as far as those have arrived and are as `export` writes them.
-  mutating func exportedKeys() -> [KeyValue] {
-    guard ahead.isEmpty else { return [] }
-    var keys: [KeyValue] = []
-    input.takeLinesAtHand { line in
-      guard let kv = ExportedLine.pair(in: line) else { return false }
-      keys.append(kv)
+  /// Passes on the next lines, as far as those have arrived and are as `export` writes them.
+  ///
+  /// - Returns: false if there was none.
+  func takeExportedLines(_ take: (ExportedLine) -> Void) -> Bool {
+    guard ahead.isEmpty else { return false }
+    var hasTaken = false
+    input.takeLinesAtHand { bytes in
+      guard let line = ExportedLine(bytes) else { return false }
+      take(line)
+      hasTaken = true
       return true
     }
-    return keys
+    return hasTaken
   }
 
   /// Returns the next JSON object or array, which may take several lines; nil at the end.

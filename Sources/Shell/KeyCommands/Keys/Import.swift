@@ -43,12 +43,11 @@ extension Command {
     let changes = ChangeSet(isRepeatable: false) { take in
       try await invocation.withKeySource(file) { source in
         var keys = source.pages(of: selection)
-        var importing = Import(on: invocation.etcd, isGuarded: isGuarded)
+        var importing = Import(on: invocation.etcd, isGuarded: isGuarded, hasDistinctKeys: keys.hasDistinctKeys)
         var unused = Array(names.enumerated())
         while let page = try await keys.next() {
           unused.removeAll { name in page.contains { selection.selects($0.key, byName: name.offset) } }
-          let stored = try await invocation.etcd.pairs(of: page.map(\.key))
-          for kv in page { try await take(try await importing.step(to: kv, from: stored[kv.key], lives: keys.lives)) }
+          for step in try await importing.steps(to: page, lives: keys.lives) { try await take(step) }
         }
         try invocation.checkUnused(unused.map(\.element), of: names, in: file)
       }
@@ -64,37 +63,48 @@ extension Command {
 private struct Import {
   private let isGuarded: Bool
   private var leases: LeaseCache
-  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written.
-  private var planned: [Int: Int] = [:]
+  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written. Nil if
+  /// it doesn't.
+  private var planned: [Int: Int]?
 
   /// - Parameter isGuarded: false overwrites keys as `put` does.
-  init(on etcd: any Etcd, isGuarded: Bool) {
+  init(on etcd: any Etcd, isGuarded: Bool, hasDistinctKeys: Bool) {
     self.isGuarded = isGuarded
     leases = LeaseCache(etcd: etcd)
+    planned = hasDistinctKeys ? nil : [:]
   }
 
   /// - Parameter lives: the time to live of leases, to grant them again if they have ended.
-  mutating func step(to kv: KeyValue, from stored: KeyValue?, lives: [Int64: Int64]) async throws -> ChangeSet.Step {
-    var (kv, step) = (kv, ChangeSet.Step())
-    if try await !leases.contains(kv.lease) {
-      if let life = lives[kv.lease] {
-        step.lease = .with { ($0.id, $0.ttl) = (kv.lease, life) }
-        leases.add(kv.lease)
-      } else {
-        (kv.lease, step.remark) = (0, .withoutLease(kv.key))
+  mutating func steps(to page: [KeyValue], lives: [Int64: Int64]) async throws -> [ChangeSet.Step] {
+    let stored = try await leases.etcd.pairs(of: page.map(\.key))
+    var steps: [ChangeSet.Step] = []
+    steps.reserveCapacity(page.count)
+    for var kv in page {
+      var step = ChangeSet.Step()
+      if kv.lease != 0, try await !leases.contains(kv.lease) {
+        if let life = lives[kv.lease] {
+          step.lease = .with { ($0.id, $0.ttl) = (kv.lease, life) }
+          leases.add(kv.lease)
+        } else {
+          (kv.lease, step.remark) = (0, .withoutLease(kv.key))
+        }
       }
+      add(kv, replacing: stored[kv.key], to: &step)
+      steps.append(step)
     }
-    var change = KeyChange(key: kv.key, old: stored, new: kv)
-    let (name, content) = (kv.key.fingerprint(), kv.value.fingerprint(with: kv.lease))
-    if let earlier = planned[name] {
-      if earlier == content { return step }
-      change.old = stored ?? KeyValue()
+    return steps
+  }
+
+  private mutating func add(_ kv: KeyValue, replacing stored: KeyValue?, to step: inout ChangeSet.Step) {
+    let marks = planned.map { _ in (key: kv.key.fingerprint(), content: kv.value.fingerprint(with: kv.lease)) }
+    if let marks, let earlier = planned?[marks.key] {
+      if earlier == marks.content { return }
+      step.changes = [KeyChange(key: kv.key, old: stored ?? KeyValue(), new: kv)]
     } else {
-      if change.isNone { return step }
-      if isGuarded { step.conditions = [change.condition] }
+      if stored?.hasSameContent(as: kv) == true { return }
+      step.changes = [KeyChange(key: kv.key, old: stored, new: kv)]
+      if isGuarded { step.conditions = step.changes.map(\.condition) }
     }
-    planned[name] = content
-    step.changes = [change]
-    return step
+    if let marks { planned?[marks.key] = marks.content }
   }
 }

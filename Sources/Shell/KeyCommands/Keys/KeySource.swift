@@ -8,6 +8,8 @@ import ShellLanguage
 protocol KeyPages {
   /// The time to live of the leases that have been met, in seconds.
   var lives: [Int64: Int64] { get }
+  /// True if it is certain that no key comes twice.
+  var hasDistinctKeys: Bool { get }
 
   /// Returns the next keys; nil at the end.
   mutating func next() async throws -> [KeyValue]?
@@ -93,6 +95,7 @@ struct StoredKeys: KeyPages {
   private var scan: KeyScan?
   private var leases: Set<Int64> = [0]
   private(set) var lives: [Int64: Int64] = [:]
+  let hasDistinctKeys = true
   /// Known after the first page.
   private(set) var revision: Int64
 
@@ -115,7 +118,7 @@ struct StoredKeys: KeyPages {
     while true {
       let page = try await scan?.next()
       revision = scan?.revision ?? revision
-      guard let selected = page?.filter({ selection.contains($0.key) }) else {
+      guard let selected = page.map(selection.keys) else {
         guard let range = ranges.popFirst() else { return nil }
         scan = KeyScan(range, on: etcd, at: revision)
         continue
@@ -138,10 +141,11 @@ private struct SelectedKeys: KeyPages {
   var base: any KeyPages
 
   var lives: [Int64: Int64] { base.lives }
+  var hasDistinctKeys: Bool { base.hasDistinctKeys }
 
   mutating func next() async throws -> [KeyValue]? {
     while let page = try await base.next() {
-      let selected = page.filter { selection.contains($0.key) }
+      let selected = selection.keys(in: page)
       if !selected.isEmpty { return selected }
     }
     return nil

@@ -46,53 +46,16 @@ extension Command {
 
 extension Invocation {
   fileprivate func showLine(_ line: Data, of key: Data) {
-    guard console.isTerminal, !isHex else { return showLine(written(key) + [UInt8(ascii: ":")] + written(line)) }
-    let name = terminalStyle.paint(Quoting.quoted(nameHere(key)), TerminalStyle.key)
-    console.writeRaw("\(name):\(Quoting.pastable(line))\n")
-  }
-}
-
-/// Searches for plain bytes if the pattern has no special characters, which is fast and works with any value; otherwise
-/// for a regular expression in the line's text.
-private struct LinePattern {
-  private let literal: [UInt8]
-  private let expression: Regex<AnyRegexOutput>?
-
-  init(_ word: Word, ignoresCase: Bool) throws(ShellError) {
-    literal = word.bytes
-    guard ignoresCase || word.bytes.contains(where: { Self.special.contains($0) }) else {
-      expression = nil
-      return
-    }
-    do {
-      expression = try Regex(word.text).ignoresCase(ignoresCase)
-    } catch {
-      throw ShellError(
-        "\(word.shown) is not a regular expression", cause: "\(error)",
-        remedy: "put \\ before characters to match literally",
-        at: word)
-    }
-  }
-
-  private static let special = Set("\\^$.|?*+()[]{}".utf8)
-
-  /// The lines of a value that match.
-  func lines(in value: Data, decodes: Bool) -> [Data] {
-    func lines(in text: Data) -> [Data] { text.split(separator: UInt8(ascii: "\n")).filter(matches) }
-    guard decodes, let object = KubernetesObject(value) else { return lines(in: value) }
-    let found = lines(in: Data(object.yaml()))
-    // kubectl leaves out the managed fields, and prints secrets in Base64.
-    return found.isEmpty && !lines(in: value).isEmpty ? [Data("(matches only as it is stored)".utf8)] : found
-  }
-
-  private func matches(_ line: Data) -> Bool {
-    if let expression { return String(decoding: line, as: UTF8.self).contains(expression) }
-    guard let first = literal.first else { return true }
-    return line.withUnsafeBytes { line in
-      guard line.count >= literal.count else { return false }
-      return (0...(line.count - literal.count)).contains { start in
-        line[start] == first && line[start..<(start + literal.count)].elementsEqual(literal)
+    guard console.isTerminal, !isHex else {
+      let (key, line) = (written(key), written(line))
+      return console.write { output in
+        key.withUnsafeBytes { output += $0 }
+        output.append(UInt8(ascii: ":"))
+        line.withUnsafeBytes { output += $0 }
+        output.append(UInt8(ascii: "\n"))
       }
     }
+    let name = terminalStyle.paint(Quoting.quoted(nameHere(key)), TerminalStyle.key)
+    console.writeRaw("\(name):\(Quoting.pastable(line))\n")
   }
 }

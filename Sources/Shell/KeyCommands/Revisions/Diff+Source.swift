@@ -22,8 +22,8 @@ extension Invocation {
         if new.page.isEmpty { try await new.fill() }
         guard let key = Data.first(of: old.page.first?.key, new.page.first?.key) else { break }
         isEmpty = false
+        if old.skipKeys(sameIn: &new) { continue }
         let change = KeyChange(key: key, old: old.take(key), new: new.take(key))
-        if change.isNone { continue }
         if keysOnly {
           showKey(of: change)
         } else {
@@ -53,6 +53,18 @@ private struct Cursor {
     }
   }
 
+  /// Moves both past the keys that they have next with the same content.
+  ///
+  /// - Returns: false if there was none.
+  mutating func skipKeys(sameIn other: inout Cursor) -> Bool {
+    let count = zip(page.indices, other.page.indices).prefix { [page, others = other.page] in
+      page[$0].key == others[$1].key && page[$0].hasSameContent(as: others[$1])
+    }.count
+    page.removeFirst(count)
+    other.page.removeFirst(count)
+    return count > 0
+  }
+
   /// Moves on if this is the next key.
   mutating func take(_ key: Data) -> KeyValue? { page.first?.key == key ? page.removeFirst() : nil }
 }
@@ -62,19 +74,23 @@ extension KeySource {
   fileprivate func sortedPages(of selection: KeySelection) async throws -> any KeyPages {
     var pages = pages(of: selection)
     guard case .file = self else { return pages }
-    var keys: [KeyValue] = []
-    while let page = try await pages.next() { keys += page }
-    if zip(keys, keys.dropFirst()).allSatisfy({ $0.key.lexicographicallyPrecedes($1.key) }) {
-      return SinglePage(page: keys)
+    var (all, last, isAscending) = ([[KeyValue]](), Data(), true)
+    while let page = try await pages.next() {
+      all.append(page)
+      for index in page.indices where isAscending {
+        (isAscending, last) = (last.lexicographicallyPrecedes(page[index].key), page[index].key)
+      }
     }
-    let last = Dictionary(keys.lazy.map { ($0.key, $0) }) { $1 }
-    return SinglePage(page: last.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+    if isAscending { return KeptPages(pages: all[...]) }
+    let latest = Dictionary(all.joined().lazy.map { ($0.key, $0) }) { $1 }
+    return KeptPages(pages: [latest.values.sorted { $0.key.lexicographicallyPrecedes($1.key) }])
   }
 }
 
-private struct SinglePage: KeyPages {
-  var page: [KeyValue]?
+private struct KeptPages: KeyPages {
+  var pages: ArraySlice<[KeyValue]>
   let lives: [Int64: Int64] = [:]
+  let hasDistinctKeys = true
 
-  mutating func next() -> [KeyValue]? { page.take() }
+  mutating func next() -> [KeyValue]? { pages.popFirst() }
 }
