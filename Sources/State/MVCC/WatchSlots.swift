@@ -12,11 +12,12 @@ public struct WatchSlots<Value: Sendable>: Sendable {
 
   @inlinable
   public subscript(id: WatchTable.ID) -> Value? {
-    _read {
+    // Otherwise each access allocates a frame.
+    @inline(__always) _read {
       let slot = id & 0xffff_ffff
       if slot < ids.count, ids[slot] == id { yield slots[slot] } else { yield nil }
     }
-    _modify {
+    @inline(__always) _modify {
       let slot = id & 0xffff_ffff
       if slot < ids.count, ids[slot] == id {
         yield &slots[slot]

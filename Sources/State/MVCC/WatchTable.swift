@@ -102,9 +102,9 @@ public struct WatchTable: Sendable {
       self.wantsPrevious = wantsPrevious
     }
 
-    func matches(_ record: Record) -> Bool {
-      (record.isTombstone ? wantsDeletes : wantsPuts) && record.withKey { range.contains($0) }
-    }
+    func wantsKind(of record: Record) -> Bool { record.isTombstone ? wantsDeletes : wantsPuts }
+
+    func matches(_ record: Record) -> Bool { wantsKind(of: record) && record.withKey { range.contains($0) } }
   }
 
   private struct Watcher: Sendable {
@@ -123,7 +123,10 @@ public struct WatchTable: Sendable {
       isSynced = false
     }
 
-    func wants(_ record: Record, at revision: Int64) -> Bool { revision >= nextRevision && interest.matches(record) }
+    /// - Parameter record: one in the watch's range.
+    func wants(_ record: Record, at revision: Int64) -> Bool {
+      revision >= nextRevision && interest.wantsKind(of: record)
+    }
 
     /// Queues a revision's events. If the queue is full, returns false, and the events are to be read from the store.
     mutating func enqueue(_ batch: EventBatch, at revision: Int64) -> Bool {

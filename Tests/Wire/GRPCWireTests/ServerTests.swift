@@ -155,8 +155,8 @@ import Testing
     #expect(refused.value > 0)
   }
 
-  @Test("A server that shuts down completes open calls")
-  func shutDown() async throws {
+  @Test("A server that shuts down completes open calls", arguments: [4, 3_000_000])
+  func shutDown(answerSize: Int) async throws {
     let answers = Mailbox<ServerCallBox>()
     let server = try await ServerUnderTest.start(calls: [
       "/test.Service/Late": .unary { call, _ in answers.put(ServerCallBox(call)) }
@@ -171,10 +171,10 @@ import Testing
       return
     }
     call.run {
-      $0.send(ByteBuffer(string: "late"))
+      $0.send(ByteBuffer(repeating: 7, count: answerSize))
       $0.finish()
     }
-    #expect(try await late.value == ByteBuffer(string: "late"))
+    #expect(try await late.value.readableBytes == answerSize)
     await shutDown.value
   }
 

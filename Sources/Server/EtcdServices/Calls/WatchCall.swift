@@ -27,10 +27,13 @@ final class WatchCall: CallReceiver {
   private let awoken = AwokenWatches()
   private var isProgressWanted = false
   private var isSending = false
+  private let turns: WatchTurns
+  private var isAwaitingTurn = false
 
   init(_ router: ServiceRouter, _ call: ServerCall) {
     self.router = router
     self.call = call
+    turns = .of(call.eventLoop)
     router.node.metrics.watchStreams.add(1)
     call.respond()
   }
@@ -132,6 +135,7 @@ final class WatchCall: CallReceiver {
       if !control.isEmpty {
         call.send(control.removeFirst())
       } else if !ready.isEmpty {
+        guard turns.admitResponse() else { return awaitTurn() }
         sendNext(of: ready.removeFirst())
       } else if isProgressWanted, let revision = router.node.revisionTold(to: watches.values) {
         isProgressWanted = false
@@ -143,6 +147,15 @@ final class WatchCall: CallReceiver {
       } else {
         return
       }
+    }
+  }
+
+  private func awaitTurn() {
+    guard !isAwaitingTurn else { return }
+    isAwaitingTurn = true
+    turns.wait { [self] in
+      isAwaitingTurn = false
+      send()
     }
   }
 

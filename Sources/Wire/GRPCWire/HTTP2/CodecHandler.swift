@@ -35,6 +35,7 @@ struct CodecTurn {
   fileprivate var isReading = false
   fileprivate var isFlushScheduled = false
   fileprivate var isFlushing = false
+  fileprivate var isPausing = false
   fileprivate var isReadDeferred = false
   fileprivate var unflushedResponses = 0
 }
@@ -78,7 +79,13 @@ extension CodecHandler {
     defer { turn.isFlushing = false }
     let channel = context.channel
     codec.transportChanged(isWritable: channel.isWritable)
+    var writtenCount = 0
     while codec.output.readableBytes > 0, codec.isTransportWritable {
+      if writtenCount >= maxWrittenAtOnce {
+        flushAfterPause()
+        break
+      }
+      writtenCount += codec.output.readableBytes
       context.writeAndFlush(wrapOutboundOut(codec.output), promise: nil)
       codec.outputWritten()
       codec.transportChanged(isWritable: channel.isWritable)
@@ -86,6 +93,16 @@ extension CodecHandler {
     if turn.isReadDeferred, codec.output.readableBytes < maxUnwritten {
       turn.isReadDeferred = false
       context.read()
+    }
+  }
+
+  private func flushAfterPause() {
+    guard !turn.isPausing else { return }
+    turn.isPausing = true
+    loop.pause { [self] in
+      turn.isPausing = false
+      flush()
+      handleEvents()
     }
   }
 
@@ -132,6 +149,9 @@ extension GRPCStatus {
 /// The number of unwritten bytes at which reading stops, so that a client can't fill the memory with responses that it
 /// doesn't read.
 private let maxUnwritten = 1 << 20
+
+/// Without this limit, a client that reads large responses quickly would hold up all other calls of the event loop.
+private let maxWrittenAtOnce = 1 << 20
 
 /// A write costs as much as about three responses.
 private let maxUnflushedResponses = 32

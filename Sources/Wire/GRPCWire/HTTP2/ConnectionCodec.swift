@@ -125,7 +125,8 @@ struct ConnectionCodec {
 
   /// Reports that the handler has written `output`.
   mutating func outputWritten() {
-    if output.storageCapacity > Self.keptOutput { output = ByteBuffer() } else { output.clear() }
+    let isNeededAgain = !blocked.isEmpty && sendWindow > 0
+    if output.storageCapacity > Self.keptOutput, !isNeededAgain { output = ByteBuffer() } else { output.clear() }
     sendBlocked()
   }
 

@@ -73,8 +73,9 @@ extension ServerHandler {
     case .ready:
       handshakeTimer?.cancel()
       startKeepAliveTimer()
-    case .drained, .failed:
-      if case .failed(let error) = event { service.report(.protocolViolated(error), peer) }
+    case .drained: closeAfterOutput()
+    case .failed(let error):
+      service.report(.protocolViolated(error), peer)
       flush()
       context?.close(promise: nil)
     case .pingAnswered: startKeepAliveTimer()

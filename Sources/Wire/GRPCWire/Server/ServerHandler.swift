@@ -1,4 +1,5 @@
 import NIOCore
+import Platform
 
 /// The server's side of a connection. Passes requests to the routers, and runs the timers for deadlines and keep-alive.
 final class ServerHandler: CodecHandler {
@@ -33,6 +34,9 @@ final class ServerHandler: CodecHandler {
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
+    // By default the kernel takes megabytes of a large response, and the events of a watch have to wait behind them. Sockets
+    // in the file system lack this option.
+    try? context.channel.syncOptions?.setOption(.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: 128 << 10)
     startHandshakeTimer()
     if context.channel.isActive { flush() }
   }
@@ -60,6 +64,20 @@ final class ServerHandler: CodecHandler {
       bound.value.codec.refuseLaterStreams()
       bound.value.flush()
       bound.value.handleEvents()
+    }
+  }
+
+  /// Closing at once would lose the end of the last response: what waits for the socket is dropped, and so is what waits in
+  /// the kernel, as soon as the client acknowledges a frame. So the client gets a second to close first.
+  func closeAfterOutput() {
+    guard let context else { return }
+    let rest = codec.output
+    codec.outputWritten()
+    context.writeAndFlush(wrapOutboundOut(rest)).assumeIsolated().whenComplete { [self] _ in
+      guard let channel = self.context?.channel, channel.isActive else { return }
+      shutdownTimer?.cancel()
+      shutdownTimer = loop.scheduleTask(in: .seconds(1)) { channel.close(promise: nil) }
+      channel.close(mode: .output, promise: nil)
     }
   }
 
