@@ -12,6 +12,8 @@ import NIOHTTP1
 /// The file is measured first, because etcd closes a connection that is silent for 5 s.
 final class SnapshotUpload {
   private static let chunkSize = 256 << 10
+  /// The next chunks are made while one is sent.
+  private static let chunksAtOnce = 3
   /// The time that the other side may take for a chunk, and later for installing the snapshot.
   private static let timeout = (chunk: TimeAmount.seconds(30), answer: TimeAmount.minutes(10))
 
@@ -25,6 +27,8 @@ final class SnapshotUpload {
   private var connection: HTTPConnection?
   private var status: HTTPResponseStatus?
   private var reason = ByteBuffer()
+  private var requestedSize = 0
+  private var sentSize = 0
   private var hasEnded = false
 
   init(_ snapshot: SnapshotMessage, to remote: RemoteMember, _ context: PeerContext) {
@@ -73,22 +77,25 @@ final class SnapshotUpload {
     let headers = [("Content-Type", "application/octet-stream"), ("Content-Length", "\(size)")]
     connection.begin(.POST, "/raft/snapshot", context.identity.headers() + headers, receiver: self)
     wait(Self.timeout.chunk)
-    connection.write(head) { [self] in sendChunk(of: file, at: 0) }
+    connection.write(head) { [self] in
+      for _ in 0..<Self.chunksAtOnce { sendChunk(of: file) }
+    }
   }
 
-  private func sendChunk(of file: StreamedCheckpoint, at offset: Int) {
-    guard !hasEnded, let connection else { return }
-    if offset == file.size {
-      wait(Self.timeout.answer)
-      return connection.endRequest()
-    }
+  private func sendChunk(of file: StreamedCheckpoint) {
+    guard !hasEnded, let connection, requestedSize < file.size else { return }
+    requestedSize += Self.chunkSize
     work.run {
       file.read(Self.chunkSize) { ByteBuffer(bytes: $0) }
     } then: { [self] chunk in
+      guard !hasEnded else { return }
       wait(Self.timeout.chunk)
       connection.write(chunk) { [self] in
         remote.posted(size: chunk.readableBytes)
-        sendChunk(of: file, at: offset + chunk.readableBytes)
+        sentSize += chunk.readableBytes
+        guard sentSize == file.size, !hasEnded else { return sendChunk(of: file) }
+        wait(Self.timeout.answer)
+        connection.endRequest()
       }
     }
   }

@@ -4,7 +4,7 @@
 ///     load/000 | 000007      load/000 | 000012      load/001 | …
 extension ContiguousArray<Record> {
   /// The indices of the records in order of key. Those of one key stay in their order.
-  func indicesByKey() -> some Collection<Int> {
+  func indicesByKey() -> [Int] {
     var pieces = indices.map { KeyPiece(of: self[$0], at: 0, index: $0) }
     pieces.withUnsafeMutableBufferPointer { pieces in
       // Not by recursion: two revisions of a key of 1 MiB would take it 131,072 levels deep.
@@ -31,7 +31,7 @@ extension ContiguousArray<Record> {
         }
       }
     }
-    return pieces.lazy.map(\.index)
+    return pieces.map(\.index)
   }
 }
 

@@ -1,3 +1,5 @@
+import Platform
+
 /// An ordered set of records with value semantics. Copying it costs one reference count; the next write to either copy
 /// duplicates only the nodes on its path, a few dozen references each.
 ///
@@ -54,6 +56,17 @@ final class RecordNode: @unchecked Sendable {
     count = 0
     live = 0
     recount()
+  }
+
+  /// Each record is elsewhere in memory, and counting a reference to one keeps the processor from loading the next.
+  func prefetchRecords() {
+    firsts.withUnsafeBytes { records in
+      for address in records.assumingMemoryBound(to: UnsafeRawPointer.self) {
+        // Its numbers fill the first line of the cache, and its key begins in the second.
+        Heap.prefetch(address)
+        Heap.prefetch(address + 64)
+      }
+    }
   }
 
   func recount() {
@@ -172,6 +185,7 @@ extension RecordTree {
     if onlyLive && node.live == 0 { return true }
     if node.isLeaf {
       var index = if let position { lowerBound(node, position).index } else { 0 }
+      if position == nil { node.prefetchRecords() }
       while index < node.firsts.count {
         let record = node.firsts[index]
         if !(onlyLive && record.isTombstone), try !body(record) { return false }

@@ -1,3 +1,6 @@
+import Dispatch
+import Synchronization
+
 extension Store {
   /// Creates a store from the records of a checkpoint. Sorting them by key once takes a fraction of the time of inserting
   /// them one by one.
@@ -15,26 +18,42 @@ extension Store {
     self.compactedRevision = compactedRevision
     self.sweptRevision = min(sweptRevision ?? compactedRevision, compactedRevision)
     self.revision = max(1, compactedRevision, revision ?? 1, records.last?.modRevision ?? 1)
-    byteCount = records.reduce(0) { $0 + $1.fileByteCount }
-    log = RecordTree(sorted: records)
+    let store = Mutex(self)
+    let steps: [@Sendable () -> Void] = [
+      {
+        let (log, byteCount) = (RecordTree<ByRevision>(sorted: records), records.reduce(0) { $0 + $1.fileByteCount })
+        store.withLock { ($0.log, $0.byteCount) = (log, byteCount) }
+      },
+      {
+        let (newest, older) = Self.sortByKey(records)
+        store.withLock { store in
+          for record in newest where record.lease != 0 {
+            record.withKey { key in _ = store.leased.update((record.lease, key)) { _ in record } }
+          }
+          (store.heads, store.history) = (RecordTree(sorted: newest), RecordTree(sorted: older))
+        }
+      },
+    ]
+    if records.count < 50_000 {
+      for step in steps { step() }
+    } else {
+      DispatchQueue.concurrentPerform(iterations: steps.count) { steps[$0]() }
+    }
+    self = store.withLock { $0 }
+  }
 
-    var newest: ContiguousArray<Record> = []
-    var older: ContiguousArray<Record> = []
-    newest.reserveCapacity(records.count)
-    for index in records.indicesByKey() {
-      let record = records[index]
-      if let last = newest.last, last.hasSameKey(as: record) {
-        if !last.isTombstone { older.append(last) }
-        newest[newest.count - 1] = record
-      } else {
-        newest.append(record)
-      }
-      if record.isTombstone { older.append(record) }
+  /// - Returns: the newest record of each key, and the older ones with all tombstones.
+  private static func sortByKey(
+    _ records: ContiguousArray<Record>
+  ) -> (newest: ContiguousArray<Record>, older: ContiguousArray<Record>) {
+    var (newest, older) = (ContiguousArray<Record>(), ContiguousArray<Record>())
+    let order = records.indicesByKey()
+    for position in order.indices {
+      let record = records[order[position]]
+      let isNewest = position + 1 == order.count || !record.hasSameKey(as: records[order[position + 1]])
+      if isNewest { newest.append(record) }
+      if !isNewest || record.isTombstone { older.append(record) }
     }
-    for record in newest where record.lease != 0 {
-      record.withKey { key in _ = leased.update((record.lease, key)) { _ in record } }
-    }
-    heads = RecordTree(sorted: newest)
-    history = RecordTree(sorted: older)
+    return (newest, older)
   }
 }

@@ -5,7 +5,7 @@ import DiskIO
 ///
 /// Checks page numbers, positions and the order of keys. In an unchanged file from ``BoltWriter``, it also verifies the
 /// checksum of every page.
-public struct BoltReader {
+public struct BoltReader: Sendable {
   private let file: any DiskFile
   private let meta: Meta
   private let checksums: PageChecksums?
@@ -50,7 +50,7 @@ public struct BoltReader {
 
   mutating func readBuckets() throws(BoltError) {
     var buckets: [(name: [UInt8], value: [UInt8], page: UInt64)] = []
-    try walk(.page(meta.root)) { key, value, flags, page throws(BoltError) in
+    try walk([.page(meta.root)]) { key, value, flags, page throws(BoltError) in
       guard flags & Page.bucketFlag != 0, value.count >= Page.bucketHeaderSize else {
         throw damaged(page, "a bucket was expected")
       }
@@ -74,10 +74,40 @@ public struct BoltReader {
   public func forEach(
     in bucket: String, _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> Void
   ) throws {
-    guard let root = roots[Array(bucket.utf8)] else { return }
+    for part in try parts(of: bucket, count: 1) { try forEach(in: part, body) }
+  }
+
+  /// Neighbouring pairs of a bucket.
+  public struct Part: Sendable {
+    fileprivate var roots: ArraySlice<Root>
+  }
+
+  /// Divides a bucket into at most `count` parts of similar size, which threads can read at once. Whether the keys ascend
+  /// from one part to the next is for the caller to check.
+  public func parts(of bucket: String, count: Int) throws(BoltError) -> [Part] {
+    guard var level = roots[Array(bucket.utf8)].map({ [$0] }) else { return [] }
+    // A root may have two children of very different size. Two levels further down there are enough.
+    for _ in 0..<3 where count > 1 && level.count < 4 * count {
+      var below: [Root] = []
+      for root in level {
+        guard case .page(let id) = root, let children = try children(of: try page(id), id) else {
+          below.append(root)
+          continue
+        }
+        below += children.map(Root.page)
+      }
+      level = below
+    }
+    let size = max(1, (level.count + count - 1) / count)
+    return stride(from: 0, to: level.count, by: size).map { Part(roots: level[$0...].prefix(size)) }
+  }
+
+  public func forEach(
+    in part: Part, _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> Void
+  ) throws {
     // Errors thrown by `body` are passed on unchanged.
     var failure: (any Error)?
-    try walk(root) { key, value, flags, page throws(BoltError) in
+    try walk(part.roots) { key, value, flags, page throws(BoltError) in
       guard failure == nil else { return }
       guard flags & Page.bucketFlag == 0 else { throw damaged(page, "a pair was expected, not a bucket") }
       do { try body(key, value) } catch { failure = error }
@@ -108,13 +138,15 @@ public struct BoltReader {
     _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ flags: UInt32, _ page: UInt64
   ) throws(BoltError) -> Void
 
-  private func walk(_ root: Root, _ visit: Visit) throws(BoltError) {
+  private func walk(_ roots: ArraySlice<Root>, _ visit: Visit) throws(BoltError) {
     var lastKey: [UInt8] = []
     // A damaged file may have cycles. A valid tree visits each page at most once.
     var pagesLeft = meta.pageCount
-    switch root {
-    case .page(let id): try walk(page: id, depth: 0, &lastKey, &pagesLeft, visit)
-    case .inline(let bytes, let id): try walkLeaf(bytes, id, &lastKey, visit)
+    for root in roots {
+      switch root {
+      case .page(let id): try walk(page: id, depth: 0, &lastKey, &pagesLeft, visit)
+      case .inline(let bytes, let id): try walkLeaf(bytes, id, &lastKey, visit)
+      }
     }
   }
 
@@ -125,20 +157,20 @@ public struct BoltReader {
     guard pagesLeft > 0, depth < 64 else { throw damaged(id, "the tree contains a cycle") }
     pagesLeft -= 1
     let bytes = try page(id)
+    guard let children = try children(of: bytes, id) else { return try walkLeaf(bytes, id, &lastKey, visit) }
+    for child in children { try walk(page: child, depth: depth + 1, &lastKey, &pagesLeft, visit) }
+  }
+
+  /// The pages that a branch names; nil for a leaf.
+  private func children(of bytes: [UInt8], _ id: UInt64) throws(BoltError) -> [UInt64]? {
     let (kind, count) = bytes.withUnsafeBytes { ($0.number(at: 8, UInt16.self), Int($0.number(at: 10, UInt16.self))) }
-    switch kind {
-    case Page.Kind.leaf: try walkLeaf(bytes, id, &lastKey, visit)
-    case Page.Kind.branch:
-      guard Page.headerSize + count * Page.elementSize <= bytes.count else {
-        throw damaged(id, "its \(count) elements don't fit on it")
-      }
-      for index in 0..<count {
-        let child = bytes.withUnsafeBytes {
-          $0.number(at: Page.headerSize + index * Page.elementSize + 8, UInt64.self)
-        }
-        try walk(page: child, depth: depth + 1, &lastKey, &pagesLeft, visit)
-      }
-    default: throw damaged(id, "it is neither branch nor leaf (\(kind))")
+    if kind == Page.Kind.leaf { return nil }
+    guard kind == Page.Kind.branch else { throw damaged(id, "it is neither branch nor leaf (\(kind))") }
+    guard Page.headerSize + count * Page.elementSize <= bytes.count else {
+      throw damaged(id, "its \(count) elements don't fit on it")
+    }
+    return bytes.withUnsafeBytes { page in
+      (0..<count).map { page.number(at: Page.headerSize + $0 * Page.elementSize + 8, UInt64.self) }
     }
   }
 

@@ -1,5 +1,6 @@
 import Checksums
 import DiskIO
+import Platform
 
 /// Tells a torn tail from damage.
 ///
@@ -16,6 +17,7 @@ import DiskIO
 /// the rule is etcd's own: a record with a sector of zeros is torn.
 extension SegmentReader {
   static let sectorSize = 512
+  private static let blockSize = 8 * sectorSize
 
   /// The contents after the last complete record of the last segment.
   enum Tail {
@@ -56,7 +58,7 @@ extension SegmentReader {
     var start = range.lowerBound
     while start < range.upperBound {
       let end = min(range.upperBound, (start / Self.sectorSize + 1) * Self.sectorSize)
-      if try bytes(start..<end).allSatisfy({ $0 == 0 }) { return true }
+      if try isZero(start..<end) { return true }
       start = end
     }
     return false
@@ -76,6 +78,10 @@ extension SegmentReader {
         if position % Self.sectorSize == 0 {
           guard let written = try file.nextWritten(from: position) else { break }
           position = max(position, written & ~7)
+          // A copy of a segment has its zeros written out.
+          while position + Self.blockSize <= size, try isZero(position..<position + Self.blockSize) {
+            position += Self.blockSize
+          }
         }
         continue
       }
@@ -84,6 +90,14 @@ extension SegmentReader {
       position += Frame.lengthSize
     }
     return found
+  }
+
+  private mutating func isZero(_ range: Range<Int>) throws(DiskError) -> Bool {
+    try bytes(range).withUnsafeBytes { bytes in
+      guard let start = bytes.baseAddress, let first = bytes.first else { return true }
+      // Each byte equals the next.
+      return first == 0 && memcmp(start, start + 1, bytes.count - 1) == 0
+    }
   }
 
   private mutating func beginsBatch(at position: Int, _ field: UInt64) throws(DiskError) -> Bool {

@@ -1,7 +1,11 @@
 import CMalloc
 
-/// Decides when freed memory goes back to the system. Only glibc's malloc needs to be told.
+/// Tunes the use of memory. Only glibc's malloc needs to be told when freed memory goes back to the system.
 public enum Heap {
+  /// Begins to load memory into the processor's cache, without waiting for it.
+  @inlinable
+  public static func prefetch(_ address: UnsafeRawPointer) { etch_prefetch(address) }
+
   /// Keeps some freed memory. Otherwise every large response needs new pages, which costs more than filling them.
   public static func keepFreedBuffers() {
     #if canImport(Glibc)

@@ -62,6 +62,24 @@ import Testing
     #expect(try keys(in: Checkpoint(file)).count == 2 * keyCount)
   }
 
+  @Test("A file that is large enough for several threads gives the same store")
+  func large() throws {
+    var state = ClusterState()
+    for number in 0..<400 {
+      _ = state.apply(
+        .put(PutRequest("k\(number % 70)", String(repeating: "\(number % 10)", count: 30_000))), by: .root)
+    }
+    let file = MemoryFile("a checkpoint")
+    #expect(try Checkpoint(state: state, position: LogPosition(index: 7, term: 2)).write(to: file) > 12 << 20)
+    let restored = try Checkpoint(file).state
+    for revision in stride(from: Int64(2), through: 401, by: 57) {
+      var request = RangeRequest("\0", "\0")
+      request.revision = revision
+      let isSame = try restored.range(request) == state.range(request)
+      #expect(isSame, "revision \(revision)")
+    }
+  }
+
   @Test("A shutdown on a full disk loses no acknowledged write")
   func fullAtStop() async throws {
     let disk = SimulatedDisk()

@@ -67,6 +67,20 @@ import Testing
     }
   }
 
+  @Test("The parts of a bucket have all its pairs, and are of similar size", arguments: [0, 3, 5000])
+  func parts(pairCount: Int) throws {
+    let keys = (0..<pairCount).map { [UInt8($0 >> 8), UInt8($0 & 0xff)] }
+    _ = try write([("key", keys.map { ($0, [UInt8](repeating: 1, count: 700)) })])
+    let reader = try BoltReader(try disk.open("/db", .read))
+    let parts = try reader.parts(of: "key", count: 4).map { part in
+      var found: [[UInt8]] = []
+      try reader.forEach(in: part) { key, _ in found.append(Array(key)) }
+      return found
+    }
+    #expect(parts.joined().elementsEqual(keys))
+    #expect(parts.allSatisfy { $0.count <= max(3, pairCount / 3) })
+  }
+
   @Test("A flipped bit in the tree is reported with its page; one in a meta page is harmless")
   func flippedBits() throws {
     var generator = SeededGenerator(seed: TestSeed.make())

@@ -1,5 +1,6 @@
 import BoltFile
 import DiskIO
+import Essentials
 import EtcdAPI
 import EtcdState
 import MVCC
@@ -159,9 +160,9 @@ extension EtcdNode {
     }
   }
 
-  /// Reads the next part of a snapshot on another thread; nil after the last.
-  public func readNext(of sender: SnapshotSender, then: @escaping @Sendable (SnapshotResponse?) -> Void) {
-    runtime.run(on: .reads) { then(sender.next()) }
+  /// Reads the next chunk of a snapshot on another thread; it is empty after the last.
+  public func readChunk(of sender: SnapshotSender, then: @escaping @Sendable (Data) -> Void) {
+    runtime.run(on: .reads) { then(sender.nextChunk()) }
   }
 }
 

@@ -38,11 +38,18 @@ public final class SnapshotSender: Sendable {
   public func cancel() { progress.withLock { $0.isDone = true } }
 
   /// The next response, nil after the last.
-  public func next() -> SnapshotResponse? {
+  public func next() -> SnapshotResponse? { response(with: nextChunk()) }
+
+  /// The first half of ``next()``; empty after the file. Another thread can do the second half meanwhile, which takes as
+  /// long.
+  func nextChunk() -> Data { file.read(Self.chunkSize) { Data($0) } }
+
+  /// The second half of ``next()``, for each chunk in order.
+  public func response(with chunk: Data) -> SnapshotResponse? {
     progress.withLock { progress in
       if progress.isDone { return nil }
       var response = SnapshotResponse()
-      if progress.offset == size {
+      if chunk.isEmpty {
         progress.isDone = true
         let took = begun.duration(to: .now)
         time.observe(took)
@@ -52,9 +59,9 @@ public final class SnapshotSender: Sendable {
         response.blob = Data(progress.hash.finalize())
         return response
       }
-      response.blob = file.read(Self.chunkSize) { Data($0) }
-      progress.hash.update(data: response.blob)
-      progress.offset += response.blob.count
+      response.blob = chunk
+      progress.hash.update(data: chunk)
+      progress.offset += chunk.count
       response.remainingBytes = UInt64(size - progress.offset)
       return response
     }

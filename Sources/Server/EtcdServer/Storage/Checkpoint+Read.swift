@@ -1,10 +1,12 @@
 import AccessControl
 import BoltFile
 import DiskIO
+import Dispatch
 import Essentials
 import EtcdAPI
 import EtcdState
 import MVCC
+import Synchronization
 
 /// The pairs of a backend file, or those that are left of a damaged one.
 protocol BucketReader {
@@ -37,16 +39,39 @@ extension Checkpoint {
   private struct Malformed: Error {
     var what: String
 
-    init(_ bucket: Bucket, _ key: UnsafeRawBufferPointer) {
+    init(_ bucket: Bucket, _ key: some Sequence<UInt8>) {
       let hexadecimal = key.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
       what = "in bucket \(bucket.rawValue) the pair with key \(hexadecimal) (hexadecimal) is not one of etcd's"
     }
   }
 
+  /// A large file is read by several threads.
   private static func records(_ reader: BoltReader) throws -> ContiguousArray<Record> {
+    let parts = try reader.parts(of: Bucket.key.rawValue, count: min(8, 1 + reader.size / (4 << 20)))
+    guard parts.count > 1 else { return try parts.first.map { try Self.records(in: $0, of: reader) } ?? [] }
+    let results = Mutex([Result<ContiguousArray<Record>, any Error>](repeating: .success([]), count: parts.count))
+    DispatchQueue.concurrentPerform(iterations: parts.count) { index in
+      let result = Result { try Self.records(in: parts[index], of: reader) }
+      results.withLock { $0[index] = result }
+    }
+    let runs = try results.withLock { $0 }.map { try $0.get() }
+    var records: ContiguousArray<Record> = []
+    records.reserveCapacity(runs.reduce(0) { $0 + $1.count })
+    for run in runs {
+      if let last = records.last, let next = run.first, next.revision <= last.revision {
+        var key: [UInt8] = []
+        next.withEncodedRevision { key += $0 }
+        throw Malformed(.key, key)
+      }
+      records += run
+    }
+    return records
+  }
+
+  private static func records(in part: BoltReader.Part, of reader: BoltReader) throws -> ContiguousArray<Record> {
     var records: ContiguousArray<Record> = []
     var last = Revision(main: 0, sub: 0)
-    try reader.forEach(in: Bucket.key.rawValue) { key, value in
+    try reader.forEach(in: part) { key, value in
       guard let record = Record(encodedRevision: key, keyValue: value), record.revision > last else {
         throw Malformed(.key, key)
       }

@@ -1,15 +1,18 @@
+import Essentials
 import EtcdAPI
 import EtcdServer
 import GRPCWire
 import NIOCore
 
-/// Sends the backend file. Each chunk is read when the client has received the previous ones.
+/// Sends the backend file. Each chunk is made while the previous one is hashed and sent.
 final class SnapshotCall: OneRequestCall {
   private let router: ServiceRouter
   let call: ServerCall
   private var sender: SnapshotSender?
   var hasRequest = false
   private var isReading = false
+  /// Waits until the client has received the previous chunks.
+  private var ready: Data?
 
   init(_ router: ServiceRouter, _ call: ServerCall) {
     self.router = router
@@ -44,19 +47,24 @@ final class SnapshotCall: OneRequestCall {
   }
 
   private func sendNext() {
-    guard let sender, !isReading, call.isWritable, !call.hasEnded else { return }
-    isReading = true
-    let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    router.node.readNext(of: sender) { response in bound.run { $0.send(response) } }
+    guard let sender, !call.hasEnded else { return }
+    let due = call.isWritable ? ready.take() : nil
+    if ready == nil, !isReading, due?.isEmpty != true {
+      isReading = true
+      let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
+      router.node.readChunk(of: sender) { chunk in bound.run { $0.take(chunk) } }
+    }
+    guard let due, let response = sender.response(with: due) else { return }
+    call.send(response)
+    if due.isEmpty {
+      self.sender = nil
+      call.finish()
+    }
   }
 
-  private func send(_ response: SnapshotResponse?) {
-    isReading = false
-    guard let response else {
-      sender = nil
-      return call.finish()
-    }
-    call.send(response)
-    sendNext()
+  private func take(_ chunk: Data) {
+    (ready, isReading) = (chunk, false)
+    // The next chunk is always ready sooner, so the loop would never get to its other calls.
+    call.eventLoop.pause(then: sendNext)
   }
 }
