@@ -4,7 +4,8 @@
     Tests/Benchmarks/scaling.py --etcd "$(.ci/newest-etcd)" [--sizes 10000,100000] [PATTERN]
 
 Prints the seconds of CPU of the shell and of etcd at each size, and their growth from one size to the next; `!` marks a growth
-that is too large. The runs are single ones, so repeat a command that is just over. The status is 1 after a mark or a failure.
+that is too large. The largest size runs once, so repeat a command that is just over; the others are medians of 3. The status
+is 1 after a mark or a failure of etch.
 """
 
 import base64
@@ -14,6 +15,7 @@ import pathlib
 import re
 import shlex
 import shutil
+import statistics
 import sys
 import tempfile
 from collections.abc import Callable
@@ -52,9 +54,12 @@ class Case:
     store: Store = Store.SHARED
     # A prefix that has all the keys afterwards.
     fills: str = ""
+    # etcdctl's commands are not judged. They show how etcd's own cost grows for the plainest request.
+    program: str = "etch"
 
 
 CASES = [
+    Case("get --prefix /load/", repeats=VALUE, program="etcdctl"),
     *(Case(f"get --prefix /load/ -w {form}", repeats=VALUE) for form in ("simple", "fields", "protobuf", "ndjson", "yaml")),
     Case("get --prefix /load/ -w json", repeats=base64.b64encode(VALUE.encode()).decode()),
     Case("get --prefix /load/ -w table", repeats=PREFIX),
@@ -76,7 +81,7 @@ CASES = [
     Case("diff --prefix /load/ 1", repeats=VALUE),
     *(Case(f"diff /load/ --with FILE.{form}", says="LAST") for form in ("ndjson", "json", "yaml", "csv")),
     Case("log --prefix /load/", repeats=VALUE),
-    Case("watch --prefix /load/ --rev 1", repeats=VALUE),
+    *(Case("watch --prefix /load/ --rev 1", repeats=VALUE, program=program) for program in ("etcdctl", "etch")),
     Case("await --prefix /load/ --rev 1 --count KEYS", repeats=VALUE),
     Case("del --prefix /load/ --dry-run", repeats=PREFIX),
     Case("snapshot save NEW", says="Snapshot saved"),
@@ -89,14 +94,15 @@ CASES = [
     Case("cp --prefix /load/ /copy/", store=Store.FULL, fills="/copy/"),
     Case("mv --prefix /load/ /copy/", store=Store.FULL, fills="/copy/"),
     Case("make-mirror ENDPOINT --prefix /load/ --dest-prefix /copy/", store=Store.FULL, fills="/copy/"),
-    Case("del --prefix /load/", says="KEYS\n", store=Store.FULL),
+    *(Case("del --prefix /load/", says="KEYS\n", store=Store.FULL, program=program) for program in ("etcdctl", "etch")),
     Case("revert --prefix /load/ --rev -1", store=Store.DELETED, fills=PREFIX),
     Case("-c 'del --prefix /load/' -c undo", says="took back", store=Store.FULL, fills=PREFIX),
 ]
 
 
 def title(case: Case) -> str:
-    return re.sub(r" /(load|copy)/?", "", case.command) + (", one directory" if case.store is Store.FLAT else "")
+    command = re.sub(r" /(load|copy)/?", "", case.command)
+    return f"{case.program} {command}".removeprefix("etch ") + (", one directory" if case.store is Store.FLAT else "")
 
 
 class Size:
@@ -145,7 +151,7 @@ class Size:
 
             if case.store is Store.DELETED:
                 member.call("kv/deleterange", prefix_range(PREFIX))
-            command = [*self.programs.client("etch", member.endpoint), *map(expanded, shlex.split(case.command))]
+            command = [*self.programs.client(case.program, member.endpoint), *map(expanded, shlex.split(case.command))]
             cluster.settle()
             before = cluster.cpu_seconds()
             done = run(command, timeout=timeout, until=self.ending(case, member))
@@ -187,12 +193,14 @@ def main() -> None:
             costs, problem = [], ""
             try:
                 for size in sizes:
-                    costs.append(size.measure(case, options.timeout))
+                    # The short runs vary most.
+                    runs = [size.measure(case, options.timeout) for _ in range(1 if size is sizes[-1] else 3)]
+                    costs.append([statistics.median(side) for side in zip(*runs, strict=True)])
             except (Failure, Refused, OSError) as failure:
                 problem = f"\n    FAILED with {options.sizes[len(costs)]:,} keys: {failure}"
             shell, etcd = (columns(options.sizes, [cost[side] for cost in costs]) for side in (0, 1))
             print(f"{title(case)[:43]:<44}{shell[0]} |{etcd[0]}".rstrip() + problem, flush=True)
-            is_sound &= shell[1] and etcd[1] and not problem
+            is_sound &= case.program != "etch" or (shell[1] and etcd[1] and not problem)
     sys.exit(0 if is_sound else 1)
 
 
