@@ -131,6 +131,23 @@ import Testing
     }
   }
 
+  @Test("A long run of zeros before a later batch is damage, not the end of the log", arguments: [4100, 5000, 9000])
+  func zeroedBatch(size: Int) throws {
+    let disk = SimulatedDisk()
+    try disk.createDirectory("/d")
+    let log = try LogWriter.create(
+      "/d/wal", on: disk, [LogRecord(.metadata, Self.metadata)], segmentSize: Self.segmentSize)
+    func end() throws -> Int { (try disk.read(disk.paths[0]).lastIndex { $0 != 0 }! + 8) & ~7 }
+    let start = try end()
+    try log.append([LogRecord(.entry, [UInt8](repeating: 5, count: size))], nextIndex: 1)
+    let zeros = [UInt8](repeating: 0, count: try end() - start)
+    try log.append([LogRecord(.entry, [6])], nextIndex: 2)
+    log.close()
+    try zeros.withUnsafeBytes { try disk.open(disk.paths[0], .update).write($0, at: start) }
+    let error = #expect(throws: LogError.self) { try payloads(disk) }
+    #expect("\(String(describing: error))".contains("a later batch follows"))
+  }
+
   @Test("A bit flipped in the last batch is reported, unless the batch has a missing sector")
   func flippedBitInLastBatch() throws {
     let disk = SimulatedDisk()

@@ -62,6 +62,8 @@ final class RawClient: Sendable {
     try await channel.close()
   }
 
+  func stopReading() async throws { try await channel.setOption(.autoRead, value: false).get() }
+
   func readOn() {
     channel.setOption(.autoRead, value: true).whenComplete { _ in }
   }

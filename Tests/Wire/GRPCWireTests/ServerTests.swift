@@ -155,8 +155,8 @@ import Testing
     #expect(refused.value > 0)
   }
 
-  @Test("A server that shuts down completes open calls", arguments: [4, 3_000_000])
-  func shutDown(answerSize: Int) async throws {
+  @Test("A server that shuts down completes open calls")
+  func shutDown() async throws {
     let answers = Mailbox<ServerCallBox>()
     let server = try await ServerUnderTest.start(calls: [
       "/test.Service/Late": .unary { call, _ in answers.put(ServerCallBox(call)) }
@@ -171,10 +171,37 @@ import Testing
       return
     }
     call.run {
-      $0.send(ByteBuffer(repeating: 7, count: answerSize))
+      $0.send(ByteBuffer(string: "late"))
       $0.finish()
     }
-    #expect(try await late.value.readableBytes == answerSize)
+    #expect(try await late.value == ByteBuffer(string: "late"))
+    await shutDown.value
+  }
+
+  @Test("The last response of a server that shuts down reaches a slow reader whole")
+  func shutDownWithSlowReader() async throws {
+    let (answers, sent) = (Mailbox<ServerCallBox>(), Mailbox<Bool>())
+    let server = try await ServerUnderTest.start(calls: [
+      "/test.Service/Late": .unary { call, _ in answers.put(ServerCallBox(call)) }
+    ])
+    let raw = try await RawClient.connect(to: server.port)
+    raw.send(preface + TestFrame(.settings, [0, 4] + bigEndian(1 << 20)).bytes)
+    raw.send(TestFrame(.window, bigEndian(1 << 20)))
+    raw.send(.request(1, callFields("/test.Service/Late")), .message(1, end: true, []))
+    let call = try await answers.next()
+    let shutDown = Task { await server.listener.shutDown(within: .seconds(60)) }
+    await raw.wait { $0.count { $0.kind == .goAway } == 2 }
+    try await raw.stopReading()
+    call.run { call in
+      // More than the sockets take.
+      call.send(ByteBuffer(repeating: 7, count: 480_000))
+      call.finish()
+      call.eventLoop.pause { sent.put(true) }
+    }
+    _ = try await sent.next()
+    raw.readOn()
+    await raw.waitForEnd()
+    #expect(raw.frames.filter { $0.kind == .data }.reduce(0) { $0 + $1.payload.count } == 480_005)
     await shutDown.value
   }
 
