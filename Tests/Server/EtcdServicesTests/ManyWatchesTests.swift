@@ -9,17 +9,17 @@ import Testing
     let peer = try await RawPeer.connect(served.address)
     let streams = [try await RawStream.open(RPCs.watch, on: peer), try await RawStream.open(RPCs.watch, on: peer)]
     for stream in streams {
-      for _ in 0..<300 { try await stream.send(.with { $0.createRequest = WatchCreateRequest(prefix: "/") }) }
-      for _ in 0..<300 { try #require(try await stream.next()?.created == true) }
+      for _ in 0..<800 { try await stream.send(.with { $0.createRequest = WatchCreateRequest(prefix: "/") }) }
+      for _ in 0..<800 { try #require(try await stream.next()?.created == true) }
     }
     _ = try await served.node.put(PutRequest("/a", "1"))
     for stream in streams {
       var informed: Set<Int64> = []
-      for _ in 0..<300 {
+      for _ in 0..<800 {
         let response = try #require(try await stream.next())
         if response.events.count == 1 { informed.insert(response.watchID) }
       }
-      #expect(informed.count == 300)
+      #expect(informed.count == 800)
     }
     try await served.stop()
   }

@@ -7,10 +7,14 @@ import NIOPosix
 final class WatchTurns {
   /// About a quarter of a millisecond.
   private static let responsesPerTurn = 256
+  /// After a quiet time the next write is probably far off, and pauses would only delay the events.
+  private static let quiet = (time: TimeAmount.milliseconds(10), responses: 1024)
   nonisolated(unsafe) private static let current = ThreadSpecificVariable<WatchTurns>()
 
   private let loop: any EventLoop
-  private var sentCount = 0
+  /// The responses left in this turn, and the time at which there were none for the last time.
+  private var room = responsesPerTurn
+  private var lastFull = NIODeadline.distantPast
   private var waiting = CircularBuffer<() -> Void>()
   private var isPausing = false
 
@@ -25,8 +29,13 @@ final class WatchTurns {
 
   /// Counts a response. Returns false if it has to wait for the next turn.
   func admitResponse() -> Bool {
-    guard sentCount < Self.responsesPerTurn else { return false }
-    sentCount += 1
+    if room == 0, !isPausing {
+      let now = NIODeadline.now()
+      if now > lastFull + Self.quiet.time { room = Self.quiet.responses }
+      lastFull = now
+    }
+    guard room > 0 else { return false }
+    room -= 1
     return true
   }
 
@@ -42,8 +51,8 @@ final class WatchTurns {
   }
 
   private func beginTurn() {
-    (sentCount, isPausing) = (0, false)
-    while sentCount < Self.responsesPerTurn, let resume = waiting.popFirst() { resume() }
+    (room, isPausing) = (Self.responsesPerTurn, false)
+    while room > 0, let resume = waiting.popFirst() { resume() }
     if !waiting.isEmpty { pause() }
   }
 }
