@@ -41,7 +41,8 @@ TABLES = {
     LARGE_JOBS: "",
     SHELL: "",
     MANY_KEYS: "The server is etcd. `Tests/Benchmarks/scaling.py` checks for every command that reads or writes many keys "
-               "whether ten times the keys cost at most twelve times the CPU.",
+               "whether ten times the keys cost at most twelve times the CPU. Not all pass. etcd's cost often grows a "
+               "little faster, with etcdctl too, and [far faster for history](time-travel.md#limits).",
     HEALTH: "The cluster is three members of etcd, and its CPU includes what it needs when idle. Five of the seconds of "
             "`health` are its time of watching.",
     INSTRUCTIONS: "valgrind counts them once, without those of the kernel. `Tests/Benchmarks/instructions.py` fails if a count "
