@@ -66,7 +66,9 @@ struct ExportTests {
 
     let rest = expected.count - done
     let tally = "\(expected.count) keys: \(rest) new, 0 changed, \(done) the same already\n"
-    #expect(try await run("import \(file) --dry-run", on: destination).output.hasSuffix("\n" + tally))
+    let preview = try await run("import \(file) --dry-run", on: destination).output
+    // By bytes, because a carriage return at the end of the last key forms one character with the line feed.
+    #expect(preview.utf8.suffix(tally.utf8.count + 1).elementsEqual("\n\(tally)".utf8))
     #expect(try await Self.contents(destination).count == done)
     #expect(try await run("import \(file)", on: destination).output == tally)
     #expect(try await Self.contents(destination) == expected)
