@@ -38,7 +38,7 @@ extension TxnResponse {
     }
   }
 
-  /// What is neither a number nor a run of bytes is left to SwiftProtobuf, with all that follows.
+  /// For a malformed or fixed-width field, returns the size of the whole message, so that SwiftProtobuf decodes the rest.
   private static func firstField(of message: UnsafeRawBufferPointer) -> (tag: UInt64?, size: Int) {
     var rest = message[...]
     guard let tag = rest.popVarint(), let number = rest.popVarint() else { return (nil, message.count) }

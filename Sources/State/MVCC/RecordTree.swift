@@ -58,7 +58,7 @@ final class RecordNode: @unchecked Sendable {
     recount()
   }
 
-  /// Each record is elsewhere in memory, and counting a reference to one keeps the processor from loading the next.
+  /// Records are scattered in memory, and the atomic retain of one keeps the processor from loading the next ahead.
   func prefetchRecords() {
     firsts.withUnsafeBytes { records in
       for address in records.assumingMemoryBound(to: UnsafeRawPointer.self) {

@@ -86,7 +86,7 @@ public struct BoltReader: Sendable {
   /// from one part to the next is for the caller to check.
   public func parts(of bucket: String, count: Int) throws(BoltError) -> [Part] {
     guard var level = roots[Array(bucket.utf8)].map({ [$0] }) else { return [] }
-    // A root may have two children of very different size. Two levels further down there are enough.
+    // The root's children may be few and differ greatly in size, so descend until there are enough to divide evenly.
     for _ in 0..<3 where count > 1 && level.count < 4 * count {
       var below: [Root] = []
       for root in level {

@@ -78,7 +78,7 @@ extension SegmentReader {
         if position % Self.sectorSize == 0 {
           guard let written = try file.nextWritten(from: position) else { break }
           position = max(position, written & ~7)
-          // A copy of a segment has its zeros written out.
+          // In a copied segment, the unused space is real zeros and not a hole.
           while position + Self.blockSize <= size, try isZero(position..<position + Self.blockSize) {
             position += Self.blockSize
           }

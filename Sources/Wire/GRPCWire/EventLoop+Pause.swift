@@ -5,8 +5,7 @@ extension EventLoop {
   /// loop.
   public func pause(then resume: @escaping () -> Void) {
     let loop = assumeIsolated()
-    // The time counts from the end of the waiting tasks. It is too short for the thread to fall asleep, which would take
-    // far longer.
+    // The timer starts after the tasks that are already queued. It is short, so that the thread polls without sleeping.
     loop.execute { loop.scheduleTask(in: .microseconds(3), resume) }
   }
 }

@@ -31,7 +31,7 @@ package struct Replay: Sendable {
   /// The responses of one pass wait in memory for their turn.
   private static let slicesMax = (count: 32, bytes: 64 << 20)
 
-  /// A response, as a measure for those to come.
+  /// A summary of a response, from which the next slices are planned.
   private struct Batch {
     let revisions: ClosedRange<Int64>
     let isFull: Bool
@@ -44,7 +44,7 @@ package struct Replay: Sendable {
       size = events.reduce(0) { $0 + $1.kv.key.count + $1.kv.value.count + 32 }
     }
 
-    /// Fewer revisions than it took to fill this one, since a slice that needs a second response costs a pass.
+    /// The revisions in a slice. It leaves a margin, because a slice that needs a second response costs another pass.
     var stride: Int64 { max(Int64(batchSize), Int64(revisions.count) / 4 * 3) }
   }
 
@@ -137,9 +137,9 @@ package struct Replay: Sendable {
         seen = batch?.revisions.upperBound ?? seen
         if response.created { isProxied = response.watchID != Self.watchID }
         let confirms = server.reportsProgress && !isProxied
-        // Otherwise nothing would end a slice without events.
+        // A slice without events can end only by a progress answer or by a later event.
         let isPaused = (confirms || known >= last) && seen < last && batch.map(pauses) == true
-        // Before etcd makes another pass for this watch.
+        // Cancel now, before etcd makes another pass for this watch.
         if isPaused { stream.cancel() }
         for event in response.events where event.kv.modRevision <= last {
           try await show(KeyHistory.Entry(type: event.type, kv: event.kv, revision: event.kv.modRevision))

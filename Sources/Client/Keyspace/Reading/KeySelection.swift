@@ -9,7 +9,7 @@ import EtcdAPI
 ///     /registry/*/shop/     /registry/pods/shop/web            not /registry/namespaces/shop
 package struct KeySelection: Sendable {
   private let patterns: [KeyPattern]
-  /// For each pattern without wildcards, its bytes. Comparing them takes a tenth of the time.
+  /// For each pattern without wildcards, its bytes. Comparing them is much faster than matching the pattern.
   private let literals: [Data?]
   /// Ascending, and none begins with another.
   private let prefixes: [Data]

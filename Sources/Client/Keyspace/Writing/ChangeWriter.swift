@@ -142,7 +142,7 @@ package struct ChangeWriter: Sendable {
   }
 }
 
-/// Hashes its keys only when they cease to ascend, which those of a store or an export never do.
+/// A set that hashes nothing while its keys arrive in ascending order, as those of a store or an export do.
 private struct KeySet {
   private var hashed: Set<Data> = []
   private var unhashed: [Data] = []

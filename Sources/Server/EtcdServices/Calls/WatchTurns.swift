@@ -12,7 +12,7 @@ final class WatchTurns {
   nonisolated(unsafe) private static let current = ThreadSpecificVariable<WatchTurns>()
 
   private let loop: any EventLoop
-  /// The responses left in this turn, and the time at which there were none for the last time.
+  /// The responses left in this turn, and when a turn was last used up.
   private var room = responsesPerTurn
   private var lastFull = NIODeadline.distantPast
   private var waiting = CircularBuffer<() -> Void>()

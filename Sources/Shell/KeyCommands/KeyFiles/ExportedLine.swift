@@ -85,8 +85,8 @@ private struct Scanner {
     return (try? Document(json: Array(line[start - 1...end])))?.bytes.map { .decoded($0) }
   }
 
-  /// Whether eight bytes are printable ASCII, without quotes and backslashes. A subtraction sets the top bit of each byte
-  /// that was too small for it.
+  /// True if all eight bytes are ASCII, and none is below 0x20, a quote or a backslash. Each check is a subtraction that
+  /// underflows for such a byte, which sets its top bit.
   private static func isPlain(_ bytes: UInt64) -> Bool {
     let ones: UInt64 = 0x0101_0101_0101_0101
     let (quotes, backslashes) = (bytes ^ (ones * 0x22), bytes ^ (ones * 0x5c))

@@ -53,7 +53,7 @@ private struct Cursor {
     }
   }
 
-  /// Moves both past the keys that they have next with the same content.
+  /// Skips the leading keys that are equal in both cursors.
   ///
   /// - Returns: false if there was none.
   mutating func skipKeys(sameIn other: inout Cursor) -> Bool {
