@@ -8,6 +8,8 @@ extension RealEtcd {
     case v35 = "3.5"
     /// A server only, newer than ``v35``. `.ci/newest-etcd` downloads one.
     case newest = "newest"
+    /// No package has it, so tests use it only if ``folderVariable`` is set.
+    case v37 = "3.7"
     /// etch under the names of etcd's programs, with etcd's flags.
     case etch
 
@@ -19,10 +21,14 @@ extension RealEtcd {
   public static let is34Installed = folder34 != nil
   public static let is35Installed = folder35 != nil
   /// The installed releases, for parameterised tests.
-  public static let installed: [Release] = [.v34, .v35].filter { Peers.areRequired || folder(of: $0) != nil }
+  public static let installed: [Release] =
+    [.v34, .v35].filter { Peers.areRequired || folder(of: $0) != nil } + [.v37].filter { folder(of: $0) != nil }
 
   /// The release to compare etch's server with.
   public static let newest: Release = folder(of: .newest) != nil ? .newest : .v35
+
+  /// The latest release at hand: the judge of tests that make their own cases.
+  public static let latest: Release = folder(of: .v37) != nil ? .v37 : newest
 
   /// True if no package offers ``Release/newest``. CI then sets its folder to an empty name, and may skip its tests.
   public static let hasNoNewest = ProcessInfo.processInfo.environment[Release.newest.folderVariable] == ""
@@ -37,6 +43,7 @@ extension RealEtcd {
     case .v34: folder34
     case .v35: folder35
     case .newest: hasNoNewest ? nil : ProcessInfo.processInfo.environment[release.folderVariable]
+    case .v37: ProcessInfo.processInfo.environment[release.folderVariable]
     case .etch: folderEtch.path
     }
   }
