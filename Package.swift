@@ -12,6 +12,7 @@ let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
 let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
 let cryptoExtras = Target.Dependency.product(name: "CryptoExtras", package: "swift-crypto")
 let asn1 = Target.Dependency.product(name: "SwiftASN1", package: "swift-asn1")
+let x509 = Target.Dependency.product(name: "X509", package: "swift-certificates")
 let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
 let yams = Target.Dependency.product(name: "Yams", package: "Yams")
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
@@ -23,10 +24,12 @@ let package = Package(
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
     .package(url: "https://github.com/apple/swift-nio-http2", from: "1.46.0"),
-    .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.0"),
+    // Only patches are taken, because `CBoringSSL` uses its BoringSSL, which isn't a product.
+    .package(url: "https://github.com/apple/swift-nio-ssl", .upToNextMinor(from: "2.37.2")),
     // Without its default traits, the package needs only FoundationEssentials, which makes the program start faster.
     .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
     .package(url: "https://github.com/apple/swift-crypto", from: "4.5.0"),
+    .package(url: "https://github.com/apple/swift-certificates", from: "1.21.0"),
     // Also needed by swift-crypto.
     .package(url: "https://github.com/apple/swift-asn1.git", from: "1.2.0"),
     // Also needed by swift-nio.
@@ -62,17 +65,20 @@ let package = Package(
       .target(name: "EtcdAPI", dependencies: ["Essentials", "GoText", "ProtobufWire", protobuf], exclude: ["Protos"]),
       .target(
         name: "GRPCWire",
-        dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, asn1, protobuf]),
+        dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, protobuf]),
       .target(
-        name: "CCertificateUsage", dependencies: [nioSSL],
+        name: "CBoringSSL", dependencies: [nioSSL],
         linkerSettings: [
-          "CNIOBoringSSL_X509_check_purpose",
-          "_ZN4bssl13CNIOBoringSSL24ssl_cert_check_key_usageEPK6cbs_stNS0_15ssl_key_usage_tE",
-        ].map { .unsafeFlags(["-Xlinker", "--wrap=\($0)"], .when(platforms: [.linux])) }),
+          .unsafeFlags(
+            ["-Xlinker", "--wrap=_ZN4bssl13CNIOBoringSSL24ssl_cert_check_key_usageEPK6cbs_stNS0_15ssl_key_usage_tE"],
+            .when(platforms: [.linux]))
+        ]),
       .target(
         name: "TransportSecurity",
         dependencies: [
-          "Essentials", "Platform", "GRPCWire", "EtcdAPI", "DiskIO", nioCore, nioPosix, nioSSL, asn1, crypto, logging,
+          "Essentials", "Platform", "CBoringSSL", "GRPCWire", "EtcdAPI", "DiskIO", nioCore, nioPosix, nioSSL, asn1,
+          x509, crypto,
+          cryptoExtras, logging,
         ])
     ),
     wing(
@@ -131,7 +137,7 @@ let package = Package(
         ]),
       .target(
         name: "Diagnosis",
-        dependencies: ["Essentials", "Platform", "GoText", "EtcdAPI", "GRPCWire", "Keyspace", "EtcdClient"])
+        dependencies: ["Essentials", "Platform", "GoText", "EtcdAPI", "TransportSecurity", "Keyspace", "EtcdClient"])
     ),
     wing(
       "Shell",
@@ -193,7 +199,7 @@ let package = Package(
         name: "etch",
         dependencies: [
           "Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices",
-          "EtcdServer", "EtcdAPI", "DiskIO", "CCertificateUsage",
+          "EtcdServer", "EtcdAPI", "DiskIO",
         ],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
         linkerSettings: [
@@ -212,8 +218,8 @@ let package = Package(
       .testTarget(
         name: "InteropTests",
         dependencies: [
-          "etch", "EtcdShell", "ShellCore", "EtcdClient", "EtcdAPI", "Documents", "TestSupport", nioCore, nioPosix,
-          protobuf,
+          "etch", "EtcdShell", "ShellCore", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity", "TestSupport",
+          nioCore, nioPosix, nioSSL, x509, protobuf,
         ],
         exclude: [
           "Kubernetes/objects.yaml",

@@ -52,6 +52,8 @@ def build():
     left_out = {f"{module}.build" for module in [*MODULES, "etch"]}
     objects = [object for object in objects if pathlib.Path(object).parent.name not in left_out
                and not any(f"/{name}/" in object for name in left_out)]
+    # It needs the linker's --wrap, and no reader makes a handshake.
+    objects = [object for object in objects if not object.endswith("/KeyUsage.c.o")]
     sources = {module: shlex.split((BUILD / f"{module}.build/sources").read_text()) for module in MODULES}
     sources["Fuzz"] = [ROOT / "Tests/Fuzz/Fuzz.swift"]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:

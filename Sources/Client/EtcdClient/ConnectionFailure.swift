@@ -1,6 +1,6 @@
 import EtcdAPI
 import GRPCWire
-import NIOSSL
+import TransportSecurity
 
 /// Why an endpoint can't be used, and how to resolve it.
 struct ConnectionFailure: Error, Equatable, Sendable {
@@ -69,10 +69,14 @@ extension ConnectionFailure {
         cause: Self.muteServer,
         remedy: "it may have no quorum, or be frozen: check its log; "
           + "if it is another service, give etcd's client URL")
-    case .tlsFailed(let error, let certificate):
-      self.init(tlsError: error, certificate, endpoint, tls)
+    case .tlsFailed(let refusal as CertificateRefusal, _):
+      self.init(cause: refusal.cause, remedy: refusal.remedy)
+    case .tlsFailed(let error, peerCertificate: .some) where "\(error)".contains("ALERT"):
+      self.init(refusedWith: tls)
+    case .tlsFailed(let error, _):
+      self.init(tlsError: "\(error)")
     case .closedDuringHandshake where tls.isUsed(for: endpoint):
-      self.init(closedAfterTLS: tls.ownCertificate.map(CertificateSummary.init))
+      self.init(closedAfterTLS: tls.ownCertificate)
     case .closedDuringHandshake:
       self.init(cause: "it closed the connection immediately: this isn't an etcd client port", remedy: Remedy.clientURL)
     case .notHTTP2(let firstBytes):
@@ -87,44 +91,8 @@ extension ConnectionFailure {
     }
   }
 
-  private init(
-    tlsError error: any Error, _ certificate: NIOSSLCertificate?, _ endpoint: Endpoint, _ tls: TLSSetup
-  ) {
-    let text = "\(error)"
-    guard let certificate else {
-      self.init(beforeCertificate: text)
-      return
-    }
-    let server = CertificateSummary(certificate)
-    // The server's reason, in a TLS alert. Go before 1.21 reports every failure as a bad certificate.
-    if text.contains("ALERT") {
-      self.init(refused: tls.ownCertificate.map(CertificateSummary.init), tls.problemOfChangedFiles)
-    } else if let problem = server.validityProblem() {
-      self.init(
-        cause: "the server's certificate '\(server.subject)' \(problem)",
-        remedy: "renew the server's certificate, or correct this machine's clock")
-    } else if text.contains("VERIFY_FAILED"), let problem = server.usageProblem(for: .serverAuth) {
-      self.init(
-        cause: "the server's certificate '\(server.subject)' \(problem)",
-        remedy: "renew the server's certificate with that usage")
-    } else if text.contains("VERIFY_FAILED") {
-      self.init(
-        cause: "the server's certificate '\(server.subject)' \(server.signerProblem)",
-        remedy: "give that authority's certificate with --cacert")
-    } else if error is NIOSSLExtraError {
-      let names = server.names.isEmpty ? "nothing" : server.names.joined(separator: ", ")
-      self.init(
-        cause: "the server's certificate '\(server.subject)' is valid for \(names), not for "
-          + "'\(tls.serverName ?? endpoint.authority)'",
-        remedy: "use one of these names in the endpoint or with --server-name, or renew the server's "
-          + "certificate with this name")
-    } else {
-      self.init(cause: "the TLS handshake failed: \(TLSFailure.reason(in: text))", remedy: Remedy.clientURL)
-    }
-  }
-
-  /// Explains a handshake that ended before the server sent its certificate.
-  private init(beforeCertificate text: String) {
+  /// Explains a handshake in which neither side refused a certificate.
+  private init(tlsError text: String) {
     if ["PROTOCOL_VERSION", "UNSUPPORTED_PROTOCOL"].contains(where: text.contains) {
       self.init(
         cause: "the server and this client have no TLS version in common; this client supports 1.2 and 1.3",
@@ -140,7 +108,7 @@ extension ConnectionFailure {
 
   /// Explains a connection that was closed right after the handshake. etcd does this if it rejects the client
   /// certificate.
-  private init(closedAfterTLS own: CertificateSummary?) {
+  private init(closedAfterTLS own: ParsedCertificate?) {
     guard let own else {
       self.init(
         cause: "it closed the connection right after the TLS handshake",
@@ -153,23 +121,32 @@ extension ConnectionFailure {
       remedy: "check its log, or give another certificate with --cert and --key")
   }
 
-  /// - Parameters:
-  ///   - own: this client's certificate.
-  ///   - problem: why a newer one can't be used.
-  private init(refused own: CertificateSummary?, _ problem: EtcdError?) {
-    guard let own else {
+  /// Explains the server's alert. Alerts are too vague to go by, so this client verifies its own certificate.
+  private init(refusedWith tls: TLSSetup) {
+    guard let own = tls.ownCertificate else {
       self.init(
         cause: "the server requires a client certificate, but none was given",
         remedy: "give one signed by the server's authority, with --cert and --key")
       return
     }
-    let usageProblem = own.usageProblem(for: .clientAuth)
-    self.init(
-      cause: "the server refused the client certificate '\(own.subject)': it "
-        + (own.validityProblem() ?? usageProblem ?? "is signed by '\(own.issuer)'")
-        + (problem.map { "; its files have changed since, but \($0.message): \($0.cause ?? "")" } ?? ""),
-      remedy:
-        "give one \(usageProblem == nil ? "signed by the server's authority" : "for clients"), with --cert and --key")
+    let changed =
+      tls.problemOfChangedFiles.map { "; its files have changed since, but \($0.message): \($0.cause ?? "")" } ?? ""
+    let refused = "the server refused the client certificate '\(own.subject)'"
+    switch tls.refusalOfOwnCertificate {
+    case nil:
+      self.init(
+        cause: "\(refused): it may be revoked, have a name that the server doesn't allow, or be signed by an authority "
+          + "('\(own.issuer)') that the server doesn't trust" + changed,
+        remedy: "read the cause in the server's log, or give another certificate with --cert and --key")
+    case let refusal? where refusal.isUntrusted:
+      self.init(
+        cause: "\(refused): it is signed by '\(own.issuer)'" + changed,
+        remedy:
+          "give one signed by the server's authority, with --cert and --key; the file of --cert must also hold any "
+          + "intermediate authorities. The server's log names the cause")
+    case let refusal?:
+      self.init(cause: "the server refused this client: " + refusal.cause + changed, remedy: refusal.remedy)
+    }
   }
 
   private static func quoted(_ bytes: [UInt8]) -> String {

@@ -1,7 +1,6 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
-import NIOSSL
 
 /// Connects to endpoints with the configured TLS and timeout, and finds out why a connection failed.
 struct Dialer: Sendable {
@@ -27,26 +26,13 @@ struct Dialer: Sendable {
       throw ConnectionFailure(cause: error.cause ?? error.message, remedy: error.remedy ?? "")
     }
     do throws(GRPCConnectionError) {
-      return try await connect(to: target, of: endpoint, whenDialled)
-    } catch {
-      guard case .tlsFailed(_, let certificate?) = error,
-        let pinned = tls.target(for: endpoint, pinning: certificate)
-      else { throw await explain(error, endpoint) }
-      do throws(GRPCConnectionError) {
-        return try await connect(to: pinned, of: endpoint, whenDialled)
-      } catch {
-        throw await explain(error, endpoint)
+      return try await GRPCConnection.connect(
+        to: target, on: loop, dialTimeout: timeout, timeout: max(timeout, Self.greetingTimeout), keepAlive: keepAlive
+      ) {
+        whenDialled(ConnectionFailure(.timedOut(isConnected: true), endpoint, tls))
       }
-    }
-  }
-
-  private func connect(
-    to target: GRPCTarget, of endpoint: Endpoint, _ whenDialled: @escaping @Sendable (ConnectionFailure) -> Void
-  ) async throws(GRPCConnectionError) -> GRPCConnection {
-    try await GRPCConnection.connect(
-      to: target, on: loop, dialTimeout: timeout, timeout: max(timeout, Self.greetingTimeout), keepAlive: keepAlive
-    ) {
-      whenDialled(ConnectionFailure(.timedOut(isConnected: true), endpoint, tls))
+    } catch {
+      throw await explain(error, endpoint)
     }
   }
 
@@ -68,7 +54,7 @@ struct Dialer: Sendable {
       connection.close(graceful: false)
       return true
     } catch {
-      // A server that requires a client certificate sends its own before it aborts the handshake.
+      // A probe ends once the server has shown its certificate.
       if case .tlsFailed(_, peerCertificate: .some) = error { return true }
       return false
     }

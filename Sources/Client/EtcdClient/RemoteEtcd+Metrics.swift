@@ -1,7 +1,6 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
-import NIOSSL
 
 extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
@@ -25,23 +24,14 @@ private struct MetricsRequest {
   let endpoint: Endpoint
 
   func answer() async throws -> String {
-    do {
-      return try await answer(from: dialer.tls.target(for: endpoint, over: .one))
-    } catch GRPCConnectionError.tlsFailed(let error, let certificate?) {
-      guard let pinned = dialer.tls.target(for: endpoint, over: .one, pinning: certificate) else { throw error }
-      return try await answer(from: pinned)
-    }
-  }
-
-  private func answer(from target: GRPCTarget) async throws -> String {
+    let target = try dialer.tls.target(for: endpoint, over: .one)
     let connected = target.dial(on: dialer.loop, timeout: dialer.timeout)
     let request = "GET /metrics HTTP/1.0\r\nHost: \(endpoint.authority)\r\nAccept: text/plain\r\n\r\n"
     let response = try await connected.flatMap { channel in
       let body = channel.eventLoop.makePromise(of: ByteBuffer.self)
       return channel.eventLoop.submit {
-        let tls = try target.tls.map { try NIOSSLClientHandler(context: $0, serverHostname: target.serverHostname) }
-        if let tls { try channel.pipeline.syncOperations.addHandler(tls) }
-        try channel.pipeline.syncOperations.addHandler(Collector(body, behind: tls, accepting: target.accepts))
+        let tls = try target.tls?.clientHandlers(serverName: target.serverHostname) ?? []
+        try channel.pipeline.syncOperations.addHandlers(tls + [Collector(body)])
       }.flatMap {
         channel.writeAndFlush(ByteBuffer(string: request), promise: nil)
         // If the server doesn't respond, the result is empty.
@@ -72,22 +62,10 @@ private struct MetricsRequest {
 
     private let promise: EventLoopPromise<ByteBuffer>
     private var received = ByteBuffer()
-    private let tls: NIOSSLClientHandler?
-    private let accepts: ((NIOSSLCertificate) -> Bool)?
 
-    init(
-      _ promise: EventLoopPromise<ByteBuffer>, behind tls: NIOSSLClientHandler?,
-      accepting accepts: ((NIOSSLCertificate) -> Bool)?
-    ) {
-      self.promise = promise
-      self.tls = tls
-      self.accepts = accepts
-    }
+    init(_ promise: EventLoopPromise<ByteBuffer>) { self.promise = promise }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-      if received.readableBytes == 0, let accepts, tls?.peerCertificate.map(accepts) != true {
-        return errorCaught(context: context, error: NIOSSLExtraError.failedToValidateHostname)
-      }
       var bytes = unwrapInboundIn(data)
       received.writeBuffer(&bytes)
     }
@@ -95,7 +73,7 @@ private struct MetricsRequest {
     func channelInactive(context: ChannelHandlerContext) { promise.succeed(received) }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-      promise.fail(tls?.peerCertificate.map { GRPCConnectionError.tlsFailed(error, peerCertificate: $0) } ?? error)
+      promise.fail(error)
       context.close(promise: nil)
     }
   }

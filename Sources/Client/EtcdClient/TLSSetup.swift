@@ -10,10 +10,10 @@ final class TLSSetup: Sendable {
   private struct Contents: Sendable {
     var configuration: TLSConfiguration
     var context: NIOSSLContext
-    /// The certificates in the file of authorities.
-    var authorities: [NIOSSLCertificate]
-    /// This client's certificate, for error messages.
-    var ownCertificate: NIOSSLCertificate?
+    /// Nil only if servers aren't verified.
+    var authorities: TrustedAuthorities?
+    /// This client's certificate and its intermediates, for error messages.
+    var ownChain: [NIOSSLCertificate]
   }
 
   private struct State: Sendable {
@@ -40,8 +40,24 @@ final class TLSSetup: Sendable {
   }
 
   var serverName: String? { options?.serverName }
-  var ownCertificate: NIOSSLCertificate? { state.withLock { $0.contents?.ownCertificate } }
-  var authorities: [NIOSSLCertificate] { state.withLock { $0.contents?.authorities ?? [] } }
+  var ownCertificate: ParsedCertificate? {
+    state.withLock { $0.contents?.ownChain.first }.flatMap(ParsedCertificate.init)
+  }
+  var authorities: [ParsedCertificate] { state.withLock { $0.contents?.authorities?.given ?? [] } }
+
+  /// Why a server that trusts the same authorities as this client would refuse its certificate; nil if it wouldn't.
+  var refusalOfOwnCertificate: CertificateRefusal? {
+    guard let contents = state.withLock({ $0.contents }) else { return nil }
+    let trusted = contents.authorities ?? TrustedAuthorities(systemOr: "--cacert")
+    let shown = contents.ownChain.compactMap { try? $0.toDERBytes() }
+    do {
+      try CertificateVerifier(of: "the client", for: .clientAuth, trusting: trusted).verify(shown)
+      return nil
+    } catch {
+      return error
+    }
+  }
+
   /// Why the files can't be used since they were changed; nil if they can.
   var problemOfChangedFiles: EtcdError? { state.withLock { $0.problem } }
 
@@ -70,44 +86,24 @@ final class TLSSetup: Sendable {
     let contents = try current()
     var configuration = contents.configuration
     configuration.applicationProtocols = [http.rawValue]
-    target.tls = http == .two ? contents.context : TLSSetup.made(configuration)
-    target.serverHostname = nameToVerify(of: endpoint)
-    let isCheckedByNIOSSL = target.proxy == nil && target.serverHostname?.utf8.allSatisfy(isInDNS) != false
-    if !isCheckedByNIOSSL, options?.skipsVerification != true, let name = expectedName(of: endpoint) {
-      configuration.certificateVerification = .noHostnameVerification
-      target.tls = TLSSetup.made(configuration)
-      let expected = AllowedName(name)
-      target.accepts = { expected.isIn($0) }
+    var verifier: CertificateVerifier?
+    if options?.skipsVerification != true, let trusted = contents.authorities {
+      verifier = CertificateVerifier(of: "the server", for: .serverAuth, trusting: trusted)
+      verifier?.host = expectedName(of: endpoint)
+      verifier?.remedyForHost = "use one of these names in the endpoint or with --server-name"
     }
+    target.tls = TLSSide(http == .two ? contents.context : TLSSetup.made(configuration), verifier: verifier)
+    target.serverHostname = nameToSend(to: endpoint)
     return target
   }
 
-  /// Like ``target(for:over:)``, after a server's certificate was refused. Returns nil unless the user named that very
-  /// certificate as an authority, which Go accepts and BoringSSL doesn't.
-  func target(
-    for endpoint: Endpoint, over http: HTTPVersion = .two, pinning certificate: NIOSSLCertificate
-  ) -> GRPCTarget? {
-    guard let contents = state.withLock({ $0.contents }), let bytes = try? certificate.toDERBytes(),
-      contents.authorities.contains(where: { (try? $0.toDERBytes()) == bytes }),
-      CertificateSummary(certificate).validityProblem() == nil,
-      let name = expectedName(of: endpoint), var target = try? plainTarget(for: endpoint)
-    else { return nil }
-    var configuration = contents.configuration
-    configuration.applicationProtocols = [http.rawValue]
-    configuration.certificateVerification = .none
-    target.tls = TLSSetup.made(configuration)
-    target.serverHostname = nameToVerify(of: endpoint)
-    let expected = AllowedName(name)
-    target.accepts = { (try? $0.toDERBytes()) == bytes && expected.isIn($0) }
-    return target
-  }
-
-  /// Like ``target(for:over:)``, but only to find out whether a server uses TLS. Accepts any certificate.
+  /// Like ``target(for:over:)``, but only to find out whether a server uses TLS, and with which certificate. The handshake
+  /// ends when the server has shown it.
   func probe(of endpoint: Endpoint, usingTLS: Bool) throws(EtcdError) -> GRPCTarget {
     var target = try plainTarget(for: endpoint)
     if usingTLS {
-      target.tls = TLSSetup.probingContext
-      target.serverHostname = nameToVerify(of: endpoint)
+      target.tls = TLSSetup.probingSide
+      target.serverHostname = nameToSend(to: endpoint)
     }
     return target
   }
@@ -118,24 +114,26 @@ final class TLSSetup: Sendable {
     return target
   }
 
-  /// The name to expect in the server's certificate; nil means the IP address.
-  private func nameToVerify(of endpoint: Endpoint) -> String? {
-    expectedName(of: endpoint).flatMap { NetworkAddress.isIP($0) ? nil : $0 }
+  /// The name to send as SNI; nil for an IP address.
+  private func nameToSend(to endpoint: Endpoint) -> String? {
+    let name = expectedName(of: endpoint)
+    return NetworkAddress.isIP(name) ? nil : name
   }
 
   /// The name or IP address to expect in the server's certificate.
-  private func expectedName(of endpoint: Endpoint) -> String? {
+  private func expectedName(of endpoint: Endpoint) -> String {
+    if let serverName { return serverName }
     switch endpoint.address {
-    case _ where serverName != nil: serverName
-    case .host(let host, _): host
-    case .unix(let path): path.split(separator: "/").last.map(String.init)
+    case .host(let host, _): return host
+    case .unix(let path): return String(path.split(separator: "/").last?.prefix { $0 != ":" } ?? "")
     }
   }
 
-  private static let probingContext = {
+  /// Refuses after the handshake, so that the server doesn't log an alert.
+  private static let probingSide = {
     var configuration = plainConfiguration()
     configuration.certificateVerification = .none
-    return made(configuration)
+    return TLSSide(made(configuration)) { _, _ in throw CancellationError() }
   }()
 
   /// Can't fail: the configuration either has no files, or they were used successfully before.
@@ -144,10 +142,8 @@ final class TLSSetup: Sendable {
   }
 
   private static func plainConfiguration() -> TLSConfiguration {
-    var configuration = TLSConfiguration.makeClientConfiguration()
-    configuration.minimumTLSVersion = .tlsv12
+    var configuration = TLSConfiguration.client()
     configuration.applicationProtocols = [HTTPVersion.two.rawValue]
-    configuration.acceptKeysAsGoDoes()
     return configuration
   }
 
@@ -174,36 +170,27 @@ final class TLSSetup: Sendable {
 
   private static func read(_ options: RemoteEtcd.TLS) throws(EtcdError) -> Contents {
     var configuration = plainConfiguration()
-    var ownCertificate: NIOSSLCertificate?
-    var authorities: [NIOSSLCertificate] = []
-    if let file = options.authorityFile {
-      authorities = try PEMFile.read(file, from: "--cacert") { contents throws(PEMFile.Problem) in
-        try contents.authorities()
-      }
-      configuration.trustRoots = .certificates(authorities)
-    } else if !options.skipsVerification {
-      try configuration.trustSystemAuthorities(orGive: "--cacert")
-    }
+    var ownChain: [NIOSSLCertificate] = []
+    let needsAuthorities = options.authorityFile != nil || !options.skipsVerification
+    let authorities = needsAuthorities ? try TrustedAuthorities.read(options.authorityFile, from: "--cacert") : nil
     switch (options.certificateFile, options.keyFile) {
     case (let certificateFile?, let keyFile?):
-      let chain = try PEMFile.read(certificateFile, from: "--cert") { contents throws(PEMFile.Problem) in
+      ownChain = try PEMFile.read(certificateFile, from: "--cert") { contents throws(PEMFile.Problem) in
         try contents.certificates()
       }
       let key = try PEMFile.read(keyFile, from: "--key") { contents throws(PEMFile.Problem) in
         try contents.privateKey()
       }
-      ownCertificate = chain.first
-      configuration.certificateChain = chain.map { .certificate($0) }
+      configuration.certificateChain = ownChain.map { .certificate($0) }
       configuration.privateKey = .privateKey(key)
     case (nil, nil): break
     case (_?, nil): throw incomplete("a certificate was given without its key", "give --key as well")
     case (nil, _?): throw incomplete("a key was given without its certificate", "give --cert as well")
     }
-    if options.skipsVerification { configuration.certificateVerification = .none }
     do {
       let context = try NIOSSLContext(configuration: configuration)
       return Contents(
-        configuration: configuration, context: context, authorities: authorities, ownCertificate: ownCertificate)
+        configuration: configuration, context: context, authorities: authorities, ownChain: ownChain)
     } catch {
       throw incomplete(
         "\(options.keyFile ?? "the key") does not belong to \(options.certificateFile ?? "the certificate"): \(error)",
@@ -213,16 +200,5 @@ final class TLSSetup: Sendable {
 
   private static func incomplete(_ cause: String, _ remedy: String) -> EtcdError {
     EtcdError(.invalidArgument, "the TLS options are inconsistent", cause: cause, remedy: remedy)
-  }
-}
-
-/// Returns whether NIOSSL accepts this character in a server's name. Go also accepts others, such as the underscore in many
-/// containers' names.
-private func isInDNS(_ character: UInt8) -> Bool {
-  switch character {
-  case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-    UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."):
-    true
-  default: false
   }
 }

@@ -15,16 +15,10 @@ struct Dialer {
   /// The time to connect, as in etcd with its standard election timeout.
   private static let timeout = TimeAmount.seconds(2)
 
-  /// For members that don't ask for a certificate. Loading the system's certificate authorities is slow, so it is done
-  /// once.
-  private static let plainContext = Result {
-    var configuration = TLSConfiguration.makeClientConfiguration()
-    configuration.acceptKeysAsGoDoes()
-    // If the machine has no authorities, trust none. The handshake then fails with the name of the member's certificate.
-    configuration.trustRoots = .certificates([])
-    try? configuration.trustSystemAuthorities(orGive: "--peer-trusted-ca-file")
-    return try NIOSSLContext(configuration: configuration)
-  }
+  /// For a member without certificates of its own. The system's authorities are read only once.
+  private static let plainContext = Result { try NIOSSLContext(configuration: .client()) }
+  private static let systemVerifier = CertificateVerifier(
+    of: "the peer", for: .serverAuth, trusting: TrustedAuthorities(systemOr: "--peer-trusted-ca-file"))
 
   /// - Parameter then: called once, on the event loop.
   func connect(to url: EtcdURL, then: @escaping (Result<HTTPConnection, PeerFailure>) -> Void) {
@@ -49,18 +43,15 @@ struct Dialer {
     _ channel: any Channel, _ url: EtcdURL, _ then: @escaping (Result<HTTPConnection, PeerFailure>) -> Void
   ) throws {
     let pipeline = channel.pipeline.syncOperations
-    var check: ((NIOSSLCertificate?) throws -> Void)?
-    if url.scheme.isTLS {
-      if let tls {
-        try pipeline.addHandler(tls.makeClientHandler(serverName: url.serverName))
-        check = { try tls.check($0) }
-      } else {
-        try pipeline.addHandler(
-          NIOSSLClientHandler(context: Self.plainContext.get(), serverHostname: url.serverName))
-        check = { _ in }
-      }
-    }
+    if url.scheme.isTLS { try pipeline.addHandlers(side(for: url).clientHandlers(serverName: url.serverName)) }
     try pipeline.addHTTPClientHandlers()
-    try pipeline.addHandler(HTTPConnection(url, check: check, timeout: Self.timeout, whenReady: then))
+    try pipeline.addHandler(HTTPConnection(url, timeout: Self.timeout, whenReady: then))
+  }
+
+  private func side(for url: EtcdURL) throws -> TLSSide {
+    if let tls { return tls.clientSide(for: url.certifiedHost) }
+    var verifier = Self.systemVerifier
+    verifier.host = url.certifiedHost
+    return TLSSide(try Self.plainContext.get(), verifier: verifier)
   }
 }

@@ -28,7 +28,7 @@ final class HTTPConnection: ChannelInboundHandler {
 
   private enum State {
     /// The TLS handshake is running.
-    case securing(check: (NIOSSLCertificate?) throws -> Void)
+    case securing
     case idle
     case asking(any ResponseReceiver)
     case closed
@@ -47,17 +47,12 @@ final class HTTPConnection: ChannelInboundHandler {
   /// Called when the connection closes between requests.
   var whenClosedIdle: (() -> Void)?
 
-  /// - Parameters:
-  ///   - check: checks the other side's certificate; nil without TLS.
-  ///   - timeout: the time for the TLS handshake.
-  init(
-    _ url: EtcdURL, check: ((NIOSSLCertificate?) throws -> Void)?, timeout: TimeAmount,
-    whenReady: @escaping (Result<HTTPConnection, PeerFailure>) -> Void
-  ) {
+  /// - Parameter timeout: the time for the TLS handshake.
+  init(_ url: EtcdURL, timeout: TimeAmount, whenReady: @escaping (Result<HTTPConnection, PeerFailure>) -> Void) {
     self.url = url
     self.timeout = timeout
     self.whenReady = whenReady
-    state = check.map { .securing(check: $0) } ?? .idle
+    state = url.scheme.isTLS ? .securing : .idle
   }
 
   var isIdle: Bool { if case .idle = state { true } else { false } }
@@ -130,23 +125,16 @@ final class HTTPConnection: ChannelInboundHandler {
   func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case .securing(let check) = state, case TLSUserEvent.handshakeCompleted = event {
+    if case .securing = state, case TLSUserEvent.handshakeCompleted = event {
       timer?.cancel()
-      do {
-        try check(shownCertificate)
-        state = .idle
-        logReadiness(.success(self))
-      } catch {
-        fail(PeerFailure("\(error)"))
-      }
+      state = .idle
+      logReadiness(.success(self))
     }
     context.fireUserInboundEventTriggered(event)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    if case .securing = state {
-      fail(PeerFailure(tls: error, shownCertificate))
-    } else if case NIOSSLError.uncleanShutdown = error {
+    if case NIOSSLError.uncleanShutdown = error, whenReady == nil {
       // Go closes connections without a TLS shutdown. HTTP shows if anything is missing.
     } else {
       fail(PeerFailure(error))
@@ -176,9 +164,5 @@ final class HTTPConnection: ChannelInboundHandler {
     let tell = whenReady
     whenReady = nil
     tell?(result)
-  }
-
-  private var shownCertificate: NIOSSLCertificate? {
-    (try? context?.pipeline.syncOperations.handler(type: NIOSSLClientHandler.self))?.peerCertificate
   }
 }

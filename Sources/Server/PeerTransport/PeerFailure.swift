@@ -3,6 +3,7 @@ import GRPCWire
 import NIOCore
 import NIOPosix
 import NIOSSL
+import TransportSecurity
 
 /// The reason why another member couldn't be reached or didn't answer.
 struct PeerFailure: Error, Equatable, CustomStringConvertible {
@@ -31,22 +32,19 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
       let text = String(cString: strerror(error.errnoCode)).lowercased()
       self.init(text, isRefusal: error.errnoCode == ECONNREFUSED)
     case ChannelError.connectTimeout: self.init("no answer to the connection in time")
+    case let refusal as CertificateRefusal: self.init("\(refusal.cause); \(refusal.remedy)")
+    case is NIOSSLError, is BoringSSLError: self.init(tlsError: "\(error)")
     default: self.init("\(error)")
     }
   }
 
-  /// Describes a TLS error together with the certificate that the other side showed.
-  init(tls error: any Error, _ certificate: NIOSSLCertificate?) {
-    let text = "\(error)"
-    let summary = certificate.map(CertificateSummary.init)
+  private init(tlsError text: String) {
     if text.contains("WRONG_VERSION_NUMBER") || text.contains("HTTP_REQUEST") {
       self.init("it doesn't use TLS: write http:// in its URL")
-    } else if let summary, error is NIOSSLExtraError {
-      self.init("its certificate '\(summary.subject)' is for \(summary.names.joined(separator: ", ")), not for its URL")
-    } else if let summary, text.contains("CERTIFICATE_VERIFY_FAILED") {
-      self.init("its certificate '\(summary.subject)' \(summary.validityProblem() ?? summary.signerProblem)")
+    } else if text.contains("ALERT") {
+      self.init("it ended the TLS handshake (\(TLSFailure.reason(in: text))); its log names the cause")
     } else {
-      self.init("TLS failed: \(text)")
+      self.init("TLS failed: \(TLSFailure.reason(in: text))")
     }
   }
 }

@@ -10,7 +10,7 @@ extension ServerSettings {
   func clientTLS(_ logger: Logger) throws(EtcdError) -> TLSSettings? {
     guard var settings = try pair("", for: .clients, logger) else { return nil }
     settings.revocationFile = given("client-crl-file")
-    settings.allowedHostname = given("client-cert-allowed-hostname")
+    settings.allowedHostnames = values.names("client-cert-allowed-hostname")
     return settings
   }
 
@@ -19,8 +19,8 @@ extension ServerSettings {
     guard var settings = try pair("peer-", for: .peers, logger) else { return nil }
     settings.checksPeerAddresses = !values.bool("experimental-peer-skip-client-san-verification")
     settings.revocationFile = given("peer-crl-file")
-    settings.allowedHostname = given("peer-cert-allowed-hostname")
-    settings.allowedCommonName = given("peer-cert-allowed-cn")
+    settings.allowedHostnames = values.names("peer-cert-allowed-hostname")
+    settings.allowedCommonNames = values.names("peer-cert-allowed-cn")
     if let certificate = given("peer-client-cert-file"), let key = given("peer-client-key-file") {
       settings.clientPair = (certificate, key)
     }

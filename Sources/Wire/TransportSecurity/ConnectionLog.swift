@@ -13,9 +13,12 @@ public struct ConnectionLog: Sendable {
 
   /// Logs the problem of a connection. Listeners call it.
   public func report(_ problem: ConnectionProblem, _ peer: Peer) {
-    let metadata: Logger.Metadata = ["remote-addr": "\(peer.addressText)", "error": "\(problem)"]
+    var metadata: Logger.Metadata = ["remote-addr": "\(peer.addressText)", "error": "\(problem)"]
     switch problem {
-    case .tlsFailed:
+    case .tlsFailed(let failure):
+      if let refusal = (failure as? TLSFailure)?.error as? CertificateRefusal {
+        metadata["remedy"] = "\(refusal.remedy)"
+      }
       logger.warning("rejected connection on \(ports == .clients ? "client" : "peer") endpoint", metadata: metadata)
     default: logger.debug("closed connection", metadata: metadata)
     }

@@ -1,7 +1,7 @@
 import Platform
 
 /// The identity and modification time of a file. Different stamps mean that its contents may have changed.
-public struct FileStamp: Equatable, Sendable {
+public struct FileStamp: Hashable, Sendable {
   private let inode: UInt64
   private let size: Int64
   private let seconds: Int

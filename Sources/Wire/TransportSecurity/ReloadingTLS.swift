@@ -1,4 +1,3 @@
-import Platform
 import EtcdAPI
 import GRPCWire
 import Logging
@@ -6,107 +5,100 @@ import NIOCore
 import NIOSSL
 import Synchronization
 
-/// TLS whose certificates are read again when their files have changed.
+/// The TLS of a server's ports, whose files each new connection checks for changes.
 ///
-/// Each new connection checks the files. If the changed files can't be used, it logs a warning and continues with the
-/// previous certificates. etcd would refuse connections until both a new certificate and its key are written.
+/// The own certificates, the authorities and the revocations are read separately, so that a renewal that is half done doesn't
+/// hold back a revocation.
 public final class ReloadingTLS: Sendable {
   private let settings: TLSSettings
-  private let allowedName: AllowedName?
-  private let logger: Logger
-  private let state: Mutex<State>
-
-  private struct State {
-    var material: TLSMaterial
-    /// The state of the files when they were last read, whether they could be used or not.
-    var stamps: [FileStamp?]
-  }
+  private let material: Reloading<TLSMaterial>
+  /// Nil if no certificate is verified.
+  private let authorities: Reloading<TrustedAuthorities>?
+  private let revocations: Reloading<RevocationList?>
+  /// The intermediate authorities of accepted clients. A resumed session keeps only the client's own certificate, and needs
+  /// them to be verified again.
+  private let intermediates = Mutex(CertificatePool())
 
   /// - Throws: an error that names the file that can't be used.
   public init(_ settings: TLSSettings, logger: Logger) throws(EtcdError) {
     self.settings = settings
-    self.logger = logger
-    allowedName = settings.allowedHostname.map(AllowedName.init)
-    let stamps = settings.files.map(FileStamp.init)
-    let material = try TLSMaterial(settings)
-    state = Mutex(State(material: material, stamps: stamps))
-    if let warning = material.warning { logger.warning("\(warning)") }
+    let own = [
+      settings.certificateFile, settings.keyFile, settings.clientPair?.certificateFile, settings.clientPair?.keyFile,
+    ]
+    material = try Reloading("cert-file", own, logger) { () throws(EtcdError) in
+      let material = try TLSMaterial(settings)
+      if let warning = material.warning { logger.warning("\(warning)") }
+      return material
+    }
+    if settings.verifiesClients || settings.ports == .peers && settings.verifiesServers {
+      authorities = try Reloading("trusted-ca-file", [settings.trustedAuthorityFile], logger) { () throws(EtcdError) in
+        try .read(settings.trustedAuthorityFile, from: settings.flag("trusted-ca-file"))
+      }
+    } else {
+      authorities = nil
+    }
+    revocations = try Reloading("crl-file", [settings.revocationFile], logger) { () throws(EtcdError) in
+      try settings.revocationFile.map { file throws(EtcdError) in
+        try RevocationList(file: file, from: settings.flagOfClients("crl-file"))
+      }
+    }
   }
 
   /// The settings for a listener.
   public var serverTLS: ServerTLS {
     ServerTLS(
-      makeHandler: { [self] _ in NIOSSLServerHandler(context: current().context) },
-      check: { [self] certificate, address, loop in
-        do { try check(certificate) } catch { return loop.makeFailedFuture(error) }
-        guard settings.checksPeerAddresses, let certificate, let address = address.flatMap(PeerAddress.init) else {
-          return loop.makeSucceededVoidFuture()
+      makeSide: { [self] in
+        guard settings.verifiesClients, let verifier = verifier(for: .clientAuth) else {
+          return TLSSide(material.current().context)
         }
-        return address.check(certificate, on: loop)
+        return TLSSide(material.current().context) { shown, isResumed in
+          let chain = try verifier.chain(for: shown, remembered: isResumed ? self.intermediates.withLock { $0 } : nil)
+          self.intermediates.withLock { for authority in chain.dropFirst().dropLast() { $0.insert(authority) } }
+        }
+      },
+      identify: { [settings] certificate, address, loop in
+        guard let certificate = ParsedCertificate(certificate) else {
+          return loop.makeFailedFuture(NIOSSLError.failedToLoadCertificate)
+        }
+        let identity = Peer.Certificate(commonName: certificate.subjectName.commonName ?? "")
+        guard settings.checksPeerAddresses, let address = address.flatMap(PeerAddress.init) else {
+          return loop.makeSucceededFuture(identity)
+        }
+        return address.check(certificate, on: loop).map { identity }
       })
   }
 
-  /// Makes the handler for a connection to another member. The caller must also pass the other's certificate to
-  /// ``check(_:)``.
+  /// The settings for a connection to another member.
   ///
-  /// - Parameter serverName: the name that the certificate must contain; nil for the address of the connection.
-  public func makeClientHandler(serverName: String?) throws -> NIOSSLClientHandler {
-    guard let context = current().clientContext else {
+  /// - Parameter host: the name or address in its URL.
+  public func clientSide(for host: String) -> TLSSide {
+    guard let context = material.current().clientContext else {
       preconditionFailure("the settings of client ports can't open connections")
     }
-    return try NIOSSLClientHandler(context: context, serverHostname: serverName)
+    var verifier = verifier(for: .serverAuth)
+    verifier?.host = host
+    return TLSSide(context, verifier: verifier)
   }
 
-  private func current() -> TLSMaterial {
-    let stamps = settings.files.map(FileStamp.init)
-    return state.withLock { state in
-      if stamps == state.stamps { return state.material }
-      state.stamps = stamps
-      do throws(EtcdError) {
-        state.material = try TLSMaterial(settings)
-        logger.info("reloaded TLS files", metadata: ["cert-file": "\(settings.certificateFile)"])
-        if let warning = state.material.warning { logger.warning("\(warning)") }
-      } catch {
-        logger.warning(
-          "failed to reload TLS files; still using the previous ones",
-          metadata: ["error": "\(error.message): \(error.cause ?? "")"])
-      }
-      return state.material
-    }
-  }
-
-  /// Checks revocation, host name and common name of a certificate that a trusted authority has signed.
-  public func check(_ certificate: NIOSSLCertificate?) throws {
-    guard let certificate else { return }
-    let client = CertificateSummary(certificate)
-    let whose = settings.ports == .clients ? "the client's certificate" : "the peer's certificate"
-    if let revocations = state.withLock({ $0.material.revocations }),
-      revocations.contains(serial: certificate.serialNumber)
-    {
-      let serial = certificate.serialNumber.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-      throw CertificateRefusal("\(whose) '\(client.subject)' is revoked (serial \(serial))")
-    }
-    if let allowedName, !allowedName.isIn(certificate) {
-      let names = client.names.isEmpty ? "no host" : client.names.joined(separator: ", ")
-      throw CertificateRefusal("\(whose) '\(client.subject)' is valid for \(names), not for '\(allowedName.text)'")
-    }
-    if let allowed = settings.allowedCommonName, Peer.Certificate(certificate).commonName != allowed {
-      throw CertificateRefusal("\(whose) has the name '\(client.subject)', not '\(allowed)'")
-    }
+  private func verifier(for usage: CertificateUsage) -> CertificateVerifier? {
+    guard let trusted = authorities?.current() else { return nil }
+    var verifier = CertificateVerifier(
+      of: settings.ports == .clients ? "the client" : "the peer", for: usage, trusting: trusted)
+    verifier.revocations = revocations.current()
+    verifier.allowedHostnames = .init(
+      names: settings.allowedHostnames, flag: settings.flagOfClients("cert-allowed-hostname"))
+    verifier.allowedCommonNames = .init(
+      names: settings.allowedCommonNames, flag: settings.flagOfClients("cert-allowed-cn"))
+    return verifier
   }
 }
 
-/// The reason why a certificate is refused although a trusted authority has signed it.
-struct CertificateRefusal: Error, CustomStringConvertible {
-  let description: String
-
-  init(_ description: String) { self.description = description }
-}
-
-extension TLSSettings {
-  /// The files whose changes matter.
-  fileprivate var files: [String] {
-    [certificateFile, keyFile]
-      + [trustedAuthorityFile, revocationFile, clientPair?.certificateFile, clientPair?.keyFile].compactMap { $0 }
+extension TLSSide {
+  /// The side of a client.
+  ///
+  /// - Parameter verifier: nil to accept any server.
+  public init(_ context: NIOSSLContext, verifier: CertificateVerifier?) {
+    self.init(
+      context, verify: verifier.map { verifier in { @Sendable shown, _ in try verifier.verify(shown) } } ?? { _, _ in })
   }
 }

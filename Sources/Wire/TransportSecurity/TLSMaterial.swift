@@ -1,14 +1,12 @@
-import DiskIO
 import EtcdAPI
 import GRPCWire
 import NIOSSL
 
-/// The certificates, keys and revocations that were read from the files of ``TLSSettings``.
+/// A server's own certificates and keys, read from the files of ``TLSSettings``.
 struct TLSMaterial: Sendable {
   let context: NIOSSLContext
   /// The context for connections to other members; nil for client ports.
   let clientContext: NIOSSLContext?
-  let revocations: RevocationList?
   /// A problem that doesn't prevent the start, such as an expired certificate.
   let warning: String?
 
@@ -17,13 +15,8 @@ struct TLSMaterial: Sendable {
     let (certificateFile, keyFile) = (settings.certificateFile, settings.keyFile)
     let chain = try Self.certificates(in: certificateFile, settings.flag("cert-file"))
     let key = try Self.key(in: keyFile, settings.flag("key-file"))
-    warning = CertificateSummary(chain[0]).validityProblem().map {
+    warning = ParsedCertificate(chain[0])?.validityProblem().map {
       "\(certificateFile): the server's certificate \($0)"
-    }
-    let authorities = try settings.trustedAuthorityFile.map { file throws(EtcdError) in
-      try PEMFile.read(file, from: settings.flag("trusted-ca-file")) { contents throws(PEMFile.Problem) in
-        try contents.authorities()
-      }
     }
     if !settings.verifiesClients, let flag = settings.flagOnClientCertificates {
       throw Self.unfit(
@@ -34,14 +27,12 @@ struct TLSMaterial: Sendable {
       throw Self.unfit("--tls-max-version is older than --tls-min-version", "leave --tls-max-version out")
     }
 
-    var configuration = TLSConfiguration.makeServerConfiguration(
-      certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
+    var configuration = TLSConfiguration.server(chain: chain, key: key, verifiesClients: settings.verifiesClients)
     configuration.applicationProtocols = ServerTLS.applicationProtocols
-    if settings.verifiesClients { configuration.certificateVerification = .noHostnameVerification }
-    context = try Self.context(configuration, settings, authorities, certificateFile, keyFile)
+    context = try Self.context(configuration, settings, certificateFile, keyFile)
 
     if settings.ports == .peers {
-      var configuration = TLSConfiguration.makeClientConfiguration()
+      var configuration = TLSConfiguration.client()
       let own = settings.clientPair
       let shown = try own.map { own throws(EtcdError) in
         (
@@ -49,38 +40,23 @@ struct TLSMaterial: Sendable {
           try Self.key(in: own.keyFile, settings.flag("client-key-file"))
         )
       }
-      if !settings.verifiesServers { configuration.certificateVerification = .none }
       configuration.certificateChain = (shown?.0 ?? chain).map { .certificate($0) }
       configuration.privateKey = .privateKey(shown?.1 ?? key)
       clientContext = try Self.context(
-        configuration, settings, authorities, own?.certificateFile ?? certificateFile, own?.keyFile ?? keyFile)
+        configuration, settings, own?.certificateFile ?? certificateFile, own?.keyFile ?? keyFile)
     } else {
       clientContext = nil
-    }
-    revocations = try settings.revocationFile.map { file throws(EtcdError) in
-      let flag = settings.flagOfClients("crl-file")
-      guard let list = RevocationList(try Self.read(file, flag)) else {
-        throw Self.unusable(file, "it contains no revocation list in PEM or DER form", flag)
-      }
-      return list
     }
   }
 
   /// Makes a context with the settings that servers and clients share.
   private static func context(
-    _ configuration: TLSConfiguration, _ settings: TLSSettings, _ authorities: [NIOSSLCertificate]?,
-    _ certificateFile: String, _ keyFile: String
+    _ configuration: TLSConfiguration, _ settings: TLSSettings, _ certificateFile: String, _ keyFile: String
   ) throws(EtcdError) -> NIOSSLContext {
     var configuration = configuration
     configuration.minimumTLSVersion = settings.minimumVersion
     configuration.maximumTLSVersion = settings.maximumVersion
-    configuration.acceptKeysAsGoDoes()
     if !settings.cipherSuites.isEmpty { configuration.cipherSuiteValues = try suites(settings.cipherSuites) }
-    if let authorities {
-      configuration.trustRoots = .certificates(authorities)
-    } else if configuration.certificateVerification != .none {
-      try configuration.trustSystemAuthorities(orGive: settings.flag("trusted-ca-file"))
-    }
     do {
       return try NIOSSLContext(configuration: configuration)
     } catch {
@@ -98,12 +74,6 @@ struct TLSMaterial: Sendable {
 
   private static func key(in file: String, _ flag: String) throws(EtcdError) -> NIOSSLPrivateKey {
     try PEMFile.read(file, from: flag) { contents throws(PEMFile.Problem) in try contents.privateKey() }
-  }
-
-  private static func read(_ file: String, _ flag: String) throws(EtcdError) -> [UInt8] {
-    do throws(DiskError) { return try PosixDisk().read(file) } catch {
-      throw unusable(file, error.systemText, flag)
-    }
   }
 
   // MARK: Options
@@ -127,11 +97,6 @@ struct TLSMaterial: Sendable {
     case .tlsv12: 2
     case .tlsv13: 3
     }
-  }
-
-  private static func unusable(_ file: String, _ cause: String, _ flag: String) -> EtcdError {
-    EtcdError(
-      .invalidArgument, "cannot use '\(file)'", cause: cause, remedy: "give \(flag) a file that this user may read")
   }
 
   private static func unfit(_ cause: String, _ remedy: String) -> EtcdError {

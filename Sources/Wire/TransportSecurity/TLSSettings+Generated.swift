@@ -1,5 +1,5 @@
-import Platform
 import DiskIO
+import Essentials
 import EtcdAPI
 import Logging
 
@@ -25,8 +25,9 @@ extension TLSSettings {
       }
       logger.warning(
         "automatically generate certificates", metadata: ["path": "\(folder)", "valid-years": "\(years)"])
-      let now = time(nil)
-      let generated = try SelfSignedCertificate(for: hosts, from: now, until: now + time_t(years) * 365 * 24 * 3600)
+      // The library rounds to whole seconds, and the certificate must be valid at once.
+      let now = Date() - 1
+      let generated = try SelfSignedCertificate(for: hosts, from: now, until: now + Double(years) * 365 * 24 * 3600)
       try disk.createDirectory(folder)
       try disk.replace(settings.keyFile, with: Array(generated.key.utf8))
       try disk.replace(settings.certificateFile, with: Array(generated.certificate.utf8))

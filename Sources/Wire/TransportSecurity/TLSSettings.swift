@@ -21,10 +21,10 @@ public struct TLSSettings: Sendable {
   public var requiresClientCertificate = false
   /// The list of revoked client certificates, in PEM or DER.
   public var revocationFile: String?
-  /// A host name or address that a client's certificate must contain.
-  public var allowedHostname: String?
-  /// The common name that a client's certificate must have.
-  public var allowedCommonName: String?
+  /// Host names or addresses, of which a client's certificate must contain one; empty for no such limit.
+  public var allowedHostnames: [String] = []
+  /// Common names, of which a client's certificate must have one; empty for no such limit.
+  public var allowedCommonNames: [String] = []
   /// Whether a peer's certificate must be valid for the address from which the peer connects.
   public var checksPeerAddresses: Bool
   /// Whether to verify the certificates of the members that this one connects to. Generated certificates have no common
@@ -52,8 +52,8 @@ public struct TLSSettings: Sendable {
 
   /// A flag that was set and has no effect without client certificates.
   var flagOnClientCertificates: String? {
-    if allowedHostname != nil { return flagOfClients("cert-allowed-hostname") }
-    if allowedCommonName != nil { return flagOfClients("cert-allowed-cn") }
+    if !allowedHostnames.isEmpty { return flagOfClients("cert-allowed-hostname") }
+    if !allowedCommonNames.isEmpty { return flagOfClients("cert-allowed-cn") }
     return revocationFile == nil ? nil : flagOfClients("crl-file")
   }
 

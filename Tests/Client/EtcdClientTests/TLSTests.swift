@@ -60,7 +60,7 @@ struct TLSTests {
       try client(server.clientURL) { $0.authorityFile = certificates.otherAuthority.certificate })
     #expect(
       error?.cause == "the server's certificate 'server' is signed by 'etch test authority', which is not trusted here")
-    #expect(error?.remedy == "give that authority's certificate with --cacert")
+    #expect(error?.remedy?.contains("give its certificate with --cacert") == true)
     #expect(await put(try RemoteEtcd(server.clientURL))?.cause == error?.cause)
   }
 
@@ -135,7 +135,7 @@ struct TLSTests {
       $0.certificateFile = folder.file("own.pem")
       $0.keyFile = folder.file("own.key")
     }
-    #expect(await put(etcd)?.cause?.hasSuffix("it expired on 2021-01-01") == true)
+    #expect(await put(etcd)?.cause?.hasSuffix("'expiredclient' expired on 2021-01-01") == true)
     try folder.write("", to: "own.pem")
     #expect(await put(etcd)?.cause?.hasSuffix("own.pem': it is empty") == true)
     try install(certificates.client)
@@ -167,9 +167,9 @@ struct TLSTests {
     #expect(
       byAddress?.cause
         == "the server's certificate 'wrongname' is valid for elsewhere.example, 127.9.9.9, "
-        + "not for '127.0.0.1:\(server.clientPort)'")
+        + "not for '127.0.0.1'")
     let byName = await put(try client("https://localhost:\(server.clientPort)"))
-    #expect(byName?.cause?.contains("not for 'localhost:\(server.clientPort)'") == true)
+    #expect(byName?.cause?.contains("not for 'localhost'") == true)
     #expect(await put(try client(server.clientURL) { $0.serverName = "elsewhere.example" }) == nil)
   }
 

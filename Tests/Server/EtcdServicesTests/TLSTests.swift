@@ -110,7 +110,7 @@ struct TLSTests {
       try await both.served.stop()
     }
     for name in ["client.example", "CLIENT.example", "a.clients.example", "127.0.0.1"] {
-      let named = try await Secured(mutual { $0.allowedHostname = name })
+      let named = try await Secured(mutual { $0.allowedHostnames = ["other.example", name] })
       #expect(try await put(named.url, tls(certificates.namedClient)) == nil)
       #expect(try await etcdctl(named, certificates.namedClient).text == "OK\n")
       try await named.served.stop()
@@ -151,7 +151,7 @@ struct TLSTests {
   ) async throws {
     let secured = try await Secured(settings)
     let cause = try await put("\(scheme ?? secured.scheme)://\(secured.served.address)", tls)
-    #expect(cause == error.replacing("ADDRESS", with: secured.served.address), sourceLocation: location)
+    #expect(cause == error, sourceLocation: location)
     if let logged {
       try await secured.log.wait(for: logged)
       let line = secured.log.lines.first { $0.contains(logged) }
@@ -177,22 +177,25 @@ struct TLSTests {
     try await refused(
       settings(), tls(authority: certificates.otherAuthority),
       error: "the server's certificate 'server' is signed by 'etch test authority', which is not trusted here",
-      logged: "the client does not trust this server's certificate (unknown ca)")
+      logged: "the client does not trust this server's certificate (certificate unknown)")
     let expired = try await Secured(settings(certificates.expired))
     #expect(expired.log.lines.count == 1)
     #expect(expired.log.lines[0].hasSuffix("the server's certificate expired on 2021-01-01"))
     #expect(try await put(expired.url, tls()) == "the server's certificate 'expired' expired on 2021-01-01")
-    try await expired.log.wait(for: "the client does not trust this server's certificate (certificate expired)")
+    try await expired.log.wait(for: "the client does not trust this server's certificate (certificate unknown)")
     try await expired.served.stop()
-    // The client compares the name after the handshake, so the server doesn't notice.
     try await refused(
       settings(certificates.wrongName), tls(),
-      error: "the server's certificate 'wrongname' is valid for elsewhere.example, 127.9.9.9, not for 'ADDRESS'",
-      logged: nil)
+      error: "the server's certificate 'wrongname' is valid for elsewhere.example, 127.9.9.9, not for '127.0.0.1'",
+      logged: "the client does not trust this server's certificate")
   }
 
   @Test("Reports a client certificate that is missing, expired, untrusted, revoked, or for another name")
   func clientCertificates() async throws {
+    func refusedThoughValid(_ name: String) -> String {
+      "the server refused the client certificate '\(name)': it may be revoked, have a name that the server doesn't allow, "
+        + "or be signed by an authority ('etch test authority') that the server doesn't trust"
+    }
     for version in [TLSVersion.tlsv12, .tlsv13] {
       func allowed(_ change: @escaping (inout TLSSettings) -> Void = { _ in }) -> TLSSettings {
         mutual {
@@ -205,7 +208,7 @@ struct TLSTests {
         logged: "the client sent no certificate")
       try await refused(
         allowed(), tls(certificates.expiredClient),
-        error: "the server refused the client certificate 'expiredclient': it expired on 2021-01-01",
+        error: "the server refused this client: the client's certificate 'expiredclient' expired on 2021-01-01",
         logged: "the client's certificate 'expiredclient' expired on 2021-01-01")
       try await refused(
         allowed(), tls(certificates.strangeClient),
@@ -214,8 +217,7 @@ struct TLSTests {
       for list in [certificates.revocationList, certificates.binaryRevocationList] {
         try await refused(
           allowed { $0.revocationFile = list }, tls(certificates.revokedClient),
-          error: "it closed the connection right after the TLS handshake: it may have rejected the client certificate "
-            + "'revokedclient', which may be revoked, or have a name that the server doesn't allow",
+          error: refusedThoughValid("revokedclient"),
           logged: "the client's certificate 'revokedclient' is revoked (serial ")
       }
       for (pair, names) in [
@@ -223,9 +225,8 @@ struct TLSTests {
       ] {
         let name = pair.certificate == certificates.client.certificate ? "client" : "namedclient"
         try await refused(
-          allowed { $0.allowedHostname = "other.example" }, tls(pair),
-          error: "it closed the connection right after the TLS handshake: it may have rejected the client certificate "
-            + "'\(name)', which may be revoked, or have a name that the server doesn't allow",
+          allowed { $0.allowedHostnames = ["other.example"] }, tls(pair),
+          error: refusedThoughValid(name),
           logged: "the client's certificate '\(name)' is valid for \(names), not for 'other.example'")
       }
     }
@@ -264,7 +265,9 @@ struct TLSTests {
     let folder = TemporaryFolder("etch-tls")
     let files = TestCertificates.Pair(certificate: folder.file("cert.pem"), key: folder.file("key.pem"))
     try files.replace(with: certificates.server)
-    try folder.write(String(contentsOfFile: certificates.revocationList, encoding: .utf8), to: "crl.pem")
+    // A list that revokes nothing.
+    let empty = [0x30, 8, 0x30, 6, 0x30, 0, 0x30, 0, 0x17, 0] as [UInt8]
+    try Data(empty).write(to: URL(filePath: folder.file("crl.pem")))
     let secured = try await Secured(
       settings(.init(certificate: folder.file("cert.pem"), key: folder.file("key.pem"))) {
         $0.trustedAuthorityFile = certificates.authority.certificate
@@ -289,7 +292,9 @@ struct TLSTests {
       secured.log.lines.last
         == "warning failed to reload TLS files; still using the previous ones error=cannot use "
         + "'\(folder.file("cert.pem"))': it contains no certificate in PEM form")
-    try files.replace(with: certificates.server)
+    // A revocation doesn't wait for the renewal.
+    #expect(try await put(secured.url, tls(certificates.revokedClient)) == nil)
+    try folder.write(String(contentsOfFile: certificates.revocationList, encoding: .utf8), to: "crl.pem")
     #expect(try await put(secured.url, tls(certificates.revokedClient))?.contains("may be revoked") == true)
     await lasting.close()
     try await secured.served.stop()
@@ -349,7 +354,7 @@ struct TLSTests {
       problem(mutual { $0.cipherSuites = ["TLS_NOPE"] })
         == "the TLS options are invalid: unexpected TLS cipher suite \"TLS_NOPE\"")
     #expect(
-      problem(settings { $0.allowedHostname = "a" }).contains(
+      problem(settings { $0.allowedHostnames = ["a"] }).contains(
         "--client-cert-allowed-hostname checks clients' certificates"))
     #expect(
       problem(

@@ -26,7 +26,7 @@ struct PeerTLSTests {
 
   @Test("Secures messages, snapshots and answers")
   func mutual() async throws {
-    let stations = try await Station.cluster(1, 2, tls: settings { $0.allowedCommonName = "server" })
+    let stations = try await Station.cluster(1, 2, tls: settings { $0.allowedCommonNames = ["other", "server"] })
     stations[0].send(.numbered(1, from: 1, to: 2))
     #expect(try await stations[1].node.nextMessage().index == 1)
     stations[0].links.send(SnapshotTransferTests.snapshot(to: 2, keys: 100, valueSize: 10_000))
@@ -57,8 +57,9 @@ struct PeerTLSTests {
     try await refuse(settings(certificates.strangeClient)) { _, log in
       try await log.wait(for: "rejected connection on peer endpoint", "which is not trusted here")
     }
-    try await refuse(settings { $0.allowedCommonName = "node" }) { log, _ in
-      try await log.wait(for: "cannot reach remote peer", "the peer's certificate has the name 'server', not 'node'")
+    try await refuse(settings { $0.allowedCommonNames = ["node"] }) { log, _ in
+      try await log.wait(
+        for: "cannot reach remote peer", "the peer's certificate 'server' lacks the common name 'node'")
     }
     try await refuse(nil) { _, log in
       try await log.wait(
@@ -73,7 +74,7 @@ struct PeerTLSTests {
     one.links.setMembers([other.member])
     one.send(.numbered(1, from: 1, to: 2))
     _ = try await one.node.next { if case .unreachable(2) = $0 { true } else { nil } }
-    try await one.log.wait(for: "cannot reach remote peer", "its certificate 'wrongname' is for elsewhere.example")
+    try await one.log.wait(for: "cannot reach remote peer", "certificate 'wrongname' is valid for elsewhere.example")
   }
 
   @Test("Refuses a member whose certificate isn't valid for its address")
@@ -83,7 +84,7 @@ struct PeerTLSTests {
       let certificate = try NIOSSLCertificate.fromPEMFile(pair.certificate)[0]
       let loop = MultiThreadedEventLoopGroup.singleton.next()
       do {
-        try await tls.check(certificate, SocketAddress(ipAddress: address, port: 1), loop).get()
+        _ = try await tls.identify?(certificate, SocketAddress(ipAddress: address, port: 1), loop).get()
         return "accepted"
       } catch {
         return "\(error)"
@@ -148,7 +149,7 @@ struct PeerTLSTests {
         settings {
           $0.trustedAuthorityFile = nil
           $0.requiresClientCertificate = false
-          $0.allowedCommonName = "x"
+          $0.allowedCommonNames = ["x"]
         }
       ).hasPrefix("--peer-cert-allowed-cn checks clients' certificates"))
     let plain = try PeerNetwork(PeerNetwork.Configuration(peerURLs: []))

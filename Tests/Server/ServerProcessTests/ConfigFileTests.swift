@@ -118,6 +118,21 @@ struct ConfigFileTests {
     #expect(values.unsigned("max-txn-ops") == 7)
   }
 
+  @Test("Allowed names are a list, and one of them may contain a comma")
+  func allowedNames() throws {
+    func names(_ value: String) throws -> [String] {
+      try read("peer-transport-security:\n  allowed-cn: \(value)").0.names("peer-cert-allowed-cn")
+    }
+    #expect(try names("[a, 'Example, Inc.']") == ["a", "Example, Inc."])
+    #expect(try names("Example, Inc.") == ["Example, Inc."])
+    // It would allow every name.
+    #expect(throws: EtcdError.self) { try names("['']") }
+
+    var flags = FlagValues()
+    flags.set(FlagTable.flag("peer-cert-allowed-cn")!, to: "a,b", from: .commandLine)
+    #expect(flags.names("peer-cert-allowed-cn") == ["a", "b", "a,b"])
+  }
+
   @Test("A list below its key may be indented or not")
   func blockLists() throws {
     for text in ["log-outputs:\n- stdout\n- a\nname: b", "log-outputs:\n  - stdout\n  - 'a'\nname: b\n"] {

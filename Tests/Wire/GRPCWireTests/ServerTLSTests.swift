@@ -26,6 +26,8 @@ import Testing
     return try NIOSSLContext(configuration: configuration)
   }
 
+  private func serving(_ context: NIOSSLContext) -> ServerTLS { ServerTLS(makeSide: { TLSSide(context) }) }
+
   private static func clientContext(
     _ pair: TestCertificates.Pair? = nil, applicationProtocols: [String] = ["h2"]
   ) throws -> NIOSSLContext {
@@ -41,7 +43,7 @@ import Testing
 
   @Test("gRPC works over TLS, with and without ALPN", arguments: [["h2"], []])
   func calls(applicationProtocols: [String]) async throws {
-    let server = try await ServerUnderTest.start(tls: ServerTLS(try Self.serverContext()))
+    let server = try await ServerUnderTest.start(tls: serving(try Self.serverContext()))
     let connection = try await connect(
       to: server.port, tls: Self.clientContext(applicationProtocols: applicationProtocols))
     let message = ByteBuffer(repeating: 3, count: 200_000)
@@ -52,7 +54,7 @@ import Testing
   func unfinishedHandshake() async throws {
     var limits = ServerLimits()
     limits.handshakeTimeout = .milliseconds(300)
-    let server = try await ServerUnderTest.start(tls: ServerTLS(try Self.serverContext()), limits: limits)
+    let server = try await ServerUnderTest.start(tls: serving(try Self.serverContext()), limits: limits)
     // Nothing, and the beginning of a ClientHello.
     for beginning in [[], [0x16, 0x03, 0x01, 0x02]] as [[UInt8]] {
       let raw = try await RawClient.connect(to: server.port)
@@ -70,7 +72,7 @@ import Testing
     "HTTP is served over TLS beside it", .needsProgram("curl"),
     arguments: [("--http1.1", "1.1"), ("--http2", "2")])
   func http(option: String, version: String) async throws {
-    let server = try await ServerUnderTest.start(tls: ServerTLS(try Self.serverContext()))
+    let server = try await ServerUnderTest.start(tls: serving(try Self.serverContext()))
     let output = try await Program.run(
       "curl",
       [
@@ -80,42 +82,21 @@ import Testing
     #expect(output.text == "hello\n\(version)", "\(output)")
   }
 
-  @Test("A call has the common name of its client's verified certificate")
+  @Test("A call has the name that was found in its client's certificate")
   func clientCertificate() async throws {
-    let tls = ServerTLS(try Self.serverContext(asking: .noHostnameVerification))
+    var tls = serving(try Self.serverContext(asking: .noHostnameVerification))
+    let own = try NIOSSLCertificate.fromPEMFile(TestCertificates.shared.client.certificate)[0]
+    tls.identify = { shown, _, loop in loop.makeSucceededFuture(.init(commonName: shown == own ? "client" : "other")) }
     let server = try await ServerUnderTest.start(tls: tls, calls: Self.calls)
     let connection = try await connect(to: server.port, tls: Self.clientContext(TestCertificates.shared.client))
     let answer = try await connection.unary(path: "/test.Service/WhoAmI", message: ByteBuffer())
     #expect(String(buffer: answer) == "client")
   }
 
-  @Test("The last common name of the subject is found in all kinds of certificates")
-  func commonNames() throws {
-    let folder = TemporaryFolder()
-    for (subject, expected) in [
-      ("/CN=first/O=etch/CN=läst", "läst"), ("/O=etch", nil),
-      ("/C=DE/O=etch/CN=\(String(repeating: "n", count: 60))", String(repeating: "n", count: 60)),
-    ] as [(String, String?)] {
-      let output = try Program.runBlocking(
-        "openssl",
-        [
-          "req", "-x509", "-utf8", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj",
-          subject, "-keyout",
-          folder.file("key"), "-out", folder.file("certificate"),
-        ])
-      #expect(output.status == 0, "\(output)")
-      let certificate = try NIOSSLCertificate.fromPEMFile(folder.file("certificate"))[0]
-      #expect(Peer.Certificate(certificate).commonName == expected ?? "")
-      #expect(CertificateSummary(certificate).subject == expected ?? "etch")
-    }
-    let der = try NIOSSLCertificate.fromPEMFile(TestCertificates.shared.client.certificate)[0].toDERBytes()
-    for length in 0..<der.count { _ = DistinguishedName.read(certificate: Array(der.prefix(length))) }
-  }
-
   @Test("Plain text to a TLS port, and a missing client certificate, end the connection and are reported")
   func failures() async throws {
     let server = try await ServerUnderTest.start(
-      tls: ServerTLS(try Self.serverContext(asking: .noHostnameVerification)))
+      tls: serving(try Self.serverContext(asking: .noHostnameVerification)))
     let raw = try await RawClient.connect(to: server.port)
     raw.send(Array("GET / HTTP/1.1\r\n\r\n".utf8))
     await raw.waitForEnd()
@@ -137,7 +118,7 @@ import Testing
     let count = Counter()
     let pairs = [TestCertificates.shared.server, TestCertificates.shared.wrongName]
     let server = try await ServerUnderTest.start(
-      tls: ServerTLS(makeHandler: { _ in NIOSSLServerHandler(context: try Self.serverContext(pairs[count.add(1) - 1])) }
+      tls: ServerTLS(makeSide: { TLSSide(try Self.serverContext(pairs[count.add(1) - 1])) }
       ))
     let connection = try await connect(to: server.port, tls: Self.clientContext())
     guard case .tlsFailed = await connectingError(server.port, tls: try Self.clientContext()) else {
@@ -152,9 +133,9 @@ import Testing
     struct NoFile: Error {}
     let count = Counter()
     let server = try await ServerUnderTest.start(
-      tls: ServerTLS(makeHandler: { _ in
+      tls: ServerTLS(makeSide: {
         guard count.add(1) > 1 else { throw NoFile() }
-        return NIOSSLServerHandler(context: try Self.serverContext())
+        return TLSSide(try Self.serverContext())
       }))
     let raw = try await RawClient.connect(to: server.port)
     await raw.waitForEnd()

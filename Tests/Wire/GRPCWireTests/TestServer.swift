@@ -116,7 +116,8 @@ func connect(
 ) async throws(GRPCConnectionError) -> GRPCConnection {
   try await GRPCConnection.connect(
     to: GRPCTarget(
-      .host("127.0.0.1", port: port), authority: "localhost", tls: tls, serverHostname: serverHostname),
+      .host("127.0.0.1", port: port), authority: "localhost", tls: tls.map { TLSSide($0) },
+      serverHostname: serverHostname),
     on: MultiThreadedEventLoopGroup.singleton.next(), timeout: timeout)
 }
 

@@ -1,7 +1,6 @@
-import Essentials
 import EtcdClient
-import GRPCWire
 import Keyspace
+import TransportSecurity
 
 extension Examiner {
   private var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
@@ -12,8 +11,8 @@ extension Examiner {
     guard let remote else { return [] }
     let ports = seen.tlsPorts(remote)
     let shown = await askAll(ports) { await remote.certificate(at: $0.url) }
-    var found = zip(ports, shown).compactMap { port, summary in
-      summary.map { Certificate($0, use: port.use, member: port.member) }
+    var found = zip(ports, shown).compactMap { port, certificate in
+      certificate.map { Certificate($0, use: port.use, member: port.member) }
     }
     guard !ports.isEmpty else { return [] }
     if let own = remote.ownCertificate { found.append(Certificate(own, use: .client)) }
@@ -52,8 +51,7 @@ extension Observation {
 }
 
 extension Certificate {
-  fileprivate init(_ summary: CertificateSummary, use: Use, member: String? = nil) {
-    self.init(
-      use: use, member: member, subject: summary.subject, end: Date(timeIntervalSince1970: Double(summary.notAfter)))
+  fileprivate init(_ certificate: ParsedCertificate, use: Use, member: String? = nil) {
+    self.init(use: use, member: member, subject: certificate.subject, end: certificate.notAfter)
   }
 }

@@ -137,21 +137,21 @@ enum ConfigFileReader {
     switch member.value.content {
     case .map: throw refusal(place, "\(member.name) takes one value, not keys")
     case .list(let items):
-      guard [.list, .urls, .origins].contains(flag.kind) else {
+      guard [.list, .names, .urls, .origins].contains(flag.kind) else {
         throw refusal(place, "\(member.name) takes one value, not a list")
       }
       var words: [String] = []
       for item in items {
-        guard item.meaning != .null, let word = item.string else {
+        guard item.meaning != .null, let word = item.string, flag.kind != .names || !word.isEmpty else {
           throw refusal(place, "\(member.name) takes a list of words")
         }
         words.append(word)
       }
-      return (words.joined(separator: ","), place)
+      return (words.joined(separator: flag.kind == .names ? "\n" : ","), place)
     case .plain, .text:
       let text = member.value.string ?? ""
       switch flag.kind {
-      case .text where text.contains(where: \.isNewline):
+      case .text where text.contains(where: \.isNewline), .names where text.contains(where: \.isNewline):
         throw refusal(
           place, "the value of \(member.name) has a line break; if it is the last one, write >- instead of > or |")
       case .bool: return (truthValues[text.lowercased()] ?? text, place)

@@ -51,6 +51,14 @@ struct FlagValues: Sendable, Equatable {
     self[name].split(separator: ",").map { String($0.trimmingBlanks()) }.filter { !$0.isEmpty }
   }
 
+  /// The values of a flag of the kind ``ServerFlag/Kind/names``. As in etcd, spaces are part of them.
+  func names(_ name: String) -> [String] {
+    let text = self[name]
+    if source(of: name) == .configFile { return text.split(separator: "\n").map(String.init) }
+    // Before etcd 3.5.15 and in etch 0.2.0, the whole text was one name, such as `Example, Inc.`.
+    return text.split(separator: ",").map(String.init) + (text.contains(",") ? [text] : [])
+  }
+
   private func flag(_ name: String) -> ServerFlag {
     guard let flag = FlagTable.flag(name) else { preconditionFailure("no flag is named \(name)") }
     return flag

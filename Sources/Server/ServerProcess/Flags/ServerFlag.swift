@@ -16,6 +16,8 @@ struct ServerFlag: Sendable {
     case origins
     /// Words separated by commas.
     case list
+    /// Names in certificates, separated by commas. A config file lists them, so there a name may contain a comma.
+    case names
     case oneOf([String])
     /// See ``FeatureGates``.
     case features
@@ -84,7 +86,7 @@ struct ServerFlag: Sendable {
   /// The error in a value, in the words of Go's flag package and of etcd; nil if it is valid.
   func problem(with text: String) -> String? {
     switch kind {
-    case .text, .list, .ignored: return nil
+    case .text, .list, .names, .ignored: return nil
     case .bool: return GoValue.bool(text) == nil ? "parse error" : nil
     case .unsigned: return GoValue.problem { () throws(GoValue.Problem) in _ = try GoValue.unsigned(text) }
     case .integer: return GoValue.problem { () throws(GoValue.Problem) in _ = try GoValue.integer(text) }

@@ -1,6 +1,5 @@
 import NIOCore
 import NIOSSL
-import NIOTLS
 
 /// The client's side of a connection. Maps calls to streams, and runs the timers for deadlines and keep-alive.
 final class ClientHandler: CodecHandler {
@@ -9,7 +8,6 @@ final class ClientHandler: CodecHandler {
   var context: ChannelHandlerContext?
   let loop: any EventLoop
   private let keepAlive: GRPCKeepAlive?
-  private let acceptsCertificate: (@Sendable (NIOSSLCertificate) -> Bool)?
   /// Called once: with nil after the HTTP/2 handshake, or with the error.
   private var whenReady: ((GRPCConnectionError?) -> Void)?
   private let whenClosed: (GRPCConnectionEnd) -> Void
@@ -35,7 +33,6 @@ final class ClientHandler: CodecHandler {
         scheme: target.tls == nil ? "http" : "https", authority: target.authority, userAgent: target.userAgent))
     self.loop = loop
     self.keepAlive = keepAlive
-    acceptsCertificate = target.accepts
     self.whenReady = whenReady
     self.whenUnusable = whenUnusable
     self.whenClosed = whenClosed
@@ -204,16 +201,6 @@ final class ClientHandler: CodecHandler {
     handshakeEnded(codec.unparsed.map { .notHTTP2(firstBytes: $0) } ?? .closedDuringHandshake)
     close(shutdownReason ?? .lost(nil))
     context.fireChannelInactive()
-  }
-
-  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if let acceptsCertificate, case TLSUserEvent.handshakeCompleted = event {
-      let sslHandler = try? context.pipeline.syncOperations.handler(type: NIOSSLClientHandler.self)
-      if sslHandler?.peerCertificate.map(acceptsCertificate) != true {
-        return errorCaught(context: context, error: NIOSSLExtraError.failedToValidateHostname)
-      }
-    }
-    context.fireUserInboundEventTriggered(event)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {

@@ -1,5 +1,4 @@
 import NIOCore
-import NIOSSL
 import Platform
 import Synchronization
 
@@ -210,8 +209,7 @@ extension GRPCConnection {
 
     private func setUp(_ channel: any Channel) throws {
       if let tls = target.tls {
-        let handler = try NIOSSLClientHandler(context: tls, serverHostname: target.serverHostname)
-        try channel.pipeline.syncOperations.addHandler(handler)
+        try channel.pipeline.syncOperations.addHandlers(tls.clientHandlers(serverName: target.serverHostname))
       }
       let closed = loop.makePromise(of: GRPCConnectionEnd.self)
       weak var connection: GRPCConnection?

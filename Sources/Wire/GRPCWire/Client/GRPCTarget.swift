@@ -8,21 +8,17 @@ public struct GRPCTarget: Sendable {
   /// The value of `:authority` in every request.
   public var authority: String
   /// Nil for plain text. The context should offer the application protocol `h2`.
-  public var tls: NIOSSLContext?
-  /// The name to check the server's certificate against, and to send as SNI. Nil means that the certificate must
-  /// contain the IP address. It can't be an IP address itself.
+  public var tls: TLSSide?
+  /// The name to send as SNI. It can't be an IP address.
   public var serverHostname: String?
-  /// A further check of the server's certificate, after TLS has verified it.
-  public var accepts: (@Sendable (NIOSSLCertificate) -> Bool)?
-  /// Nil for a direct connection. With a proxy, TLS takes the proxy's IP address for the server's, so check the
-  /// certificate's names in ``accepts``.
+  /// Nil for a direct connection.
   public var proxy: HTTPProxy?
   public var userAgent: String
   /// Looks up the addresses of a host name; nil for the system's resolver.
   var resolver: (any Resolver & Sendable)?
 
   public init(
-    _ address: NetworkAddress, authority: String, tls: NIOSSLContext? = nil, serverHostname: String? = nil,
+    _ address: NetworkAddress, authority: String, tls: TLSSide? = nil, serverHostname: String? = nil,
     userAgent: String = "etch"
   ) {
     self.address = address
@@ -58,8 +54,8 @@ public enum GRPCConnectionError: Error, Sendable {
   case nameNotResolved(host: String, any Error)
   /// There was no connection, or no HTTP/2 on it, within the time limit.
   case timedOut(isConnected: Bool)
-  /// TLS failed, detected by this side or by the server. The error is NIOSSL's. The certificate is set if the server
-  /// sent one.
+  /// TLS failed, detected by this side or by the server. The error is NIOSSL's, or that of ``TLSSide/Verify``. The
+  /// certificate is set if the server sent one.
   case tlsFailed(any Error, peerCertificate: NIOSSLCertificate?)
   /// The server closed the connection before it confirmed HTTP/2.
   case closedDuringHandshake

@@ -32,8 +32,7 @@ public final class Listener: Sendable {
     sharesPort: Bool = false, isReading: Bool = true, openConnections: OpenConnections = OpenConnections(),
     report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in }
   ) async throws -> Listener {
-    let service = Service(
-      limits: limits, calls: calls, http: http, check: tls?.check ?? ServerTLS.acceptAll, report: report)
+    let service = Service(limits: limits, calls: calls, http: http, identify: tls?.identify, report: report)
     let connections = Connections()
     var bootstrap = ServerBootstrap(group: group)
       .serverChannelOption(.backlog, value: 1024)
@@ -65,7 +64,7 @@ public final class Listener: Sendable {
     let peer = Peer(address: channel.remoteAddress, isSecure: tls != nil && !takesPlainText)
     if let tls, !takesPlainText {
       do {
-        try pipeline.addHandler(tls.makeHandler(peer.address))
+        try pipeline.addHandlers(tls.makeSide().serverHandlers())
       } catch {
         service.report(.tlsFailed(error), peer)
         throw error

@@ -1,5 +1,4 @@
 import NIOCore
-import NIOSSL
 
 /// The client of a connection that the server accepted.
 public struct Peer: Sendable {
@@ -19,10 +18,7 @@ public struct Peer: Sendable {
     /// The common name of the subject; empty if it has none.
     public let commonName: String
 
-    public init(_ certificate: NIOSSLCertificate) {
-      let names = (try? certificate.toDERBytes()).flatMap(DistinguishedName.read)
-      commonName = names?.subject.commonName ?? ""
-    }
+    public init(commonName: String) { self.commonName = commonName }
   }
 }
 

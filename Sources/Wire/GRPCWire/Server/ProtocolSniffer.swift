@@ -1,6 +1,5 @@
 import NIOCore
 import NIOHTTP1
-import NIOSSL
 import NIOTLS
 
 /// Detects HTTP/2 or HTTP/1.1 from a connection's first bytes, and replaces itself with that protocol's handler. If TLS
@@ -67,7 +66,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     peer.isSecure = true
     let pipeline = context.pipeline.syncOperations
     do {
-      try pipeline.addHandler(tls.makeHandler(peer.address), position: .before(self))
+      try pipeline.addHandlers(tls.makeSide().serverHandlers(), position: .before(self))
     } catch {
       return errorCaught(context: context, error: error)
     }
@@ -93,7 +92,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     switch event {
     case TLSUserEvent.handshakeCompleted:
-      check(shownCertificate(context), context)
+      identifyClient(context)
     case ListenerEvent.shuttingDown:
       context.close(promise: nil)
     default: break
@@ -101,29 +100,32 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     context.fireUserInboundEventTriggered(event)
   }
 
-  private func check(_ certificate: NIOSSLCertificate?, _ context: ChannelHandlerContext) {
-    service.check(certificate, peer.address, context.eventLoop).assumeIsolated().whenComplete { [self] result in
+  private func identifyClient(_ context: ChannelHandlerContext) {
+    guard let identify = service.identify, let certificate = context.pipeline.syncOperations.shownCertificate else {
+      return admit(context)
+    }
+    identify(certificate, peer.address, context.eventLoop).assumeIsolated().whenComplete { [self] result in
       guard context.channel.isActive else { return }
       switch result {
-      case .success:
-        isSecured = true
-        peer.certificate = certificate.map(Peer.Certificate.init)
-        if received.readableBytes > 0 { sniff(context) }
+      case .success(let identity):
+        peer.certificate = identity
+        admit(context)
       case .failure(let error): errorCaught(context: context, error: error)
       }
     }
+  }
+
+  private func admit(_ context: ChannelHandlerContext) {
+    isSecured = true
+    if received.readableBytes > 0 { sniff(context) }
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     if peer.isSecure, !isSecured, !hasFailed {
       // Later errors would only repeat this one.
       hasFailed = true
-      service.report(.tlsFailed(TLSFailure(error: error, certificate: shownCertificate(context))), peer)
+      service.report(.tlsFailed(TLSFailure(error: error)), peer)
     }
     context.close(promise: nil)
-  }
-
-  private func shownCertificate(_ context: ChannelHandlerContext) -> NIOSSLCertificate? {
-    (try? context.pipeline.syncOperations.handler(type: NIOSSLServerHandler.self))?.peerCertificate
   }
 }

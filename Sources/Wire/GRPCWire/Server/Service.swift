@@ -1,12 +1,9 @@
-import NIOSSL
-
 /// The settings shared by all connections of a listener.
 struct Service: Sendable {
   let limits: ServerLimits
   let calls: any CallRouter
   let http: any HTTPRouter
-  /// An additional check of the client's certificate after the TLS handshake.
-  let check: ServerTLS.Check
+  let identify: ServerTLS.Identify?
   /// Called for connections that ended with a problem.
   let report: @Sendable (ConnectionProblem, Peer) -> Void
 }

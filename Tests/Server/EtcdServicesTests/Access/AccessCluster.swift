@@ -193,7 +193,7 @@ extension RawPeer {
     tls.applicationProtocols = ["h2"]
     let port = Int(address.split(separator: ":").last!)!
     let target = GRPCTarget(
-      .host("127.0.0.1", port: port), authority: address, tls: try NIOSSLContext(configuration: tls))
+      .host("127.0.0.1", port: port), authority: address, tls: TLSSide(try NIOSSLContext(configuration: tls)))
     return RawPeer(
       connection: try await .connect(
         to: target, on: MultiThreadedEventLoopGroup.singleton.next(), timeout: .seconds(30)))

@@ -27,6 +27,20 @@ struct SystemAuthorityTests {
     #expect(unknown.errorText.contains("which is not trusted here"), "\(unknown)")
   }
 
+  @Test("An authority in the system's folder counts beside the bundle", .needsUserNamespaces)
+  func folder() async throws {
+    let server = try await RealEtcd.start(.v35, .init(server: certificates.server))
+    let script = #"""
+      mount -t tmpfs none /etc/ssl && mkdir /etc/ssl/certs && cp "$1" /etc/ssl/certs/ca-certificates.crt &&
+        cp "$2" /etc/ssl/certs/ours.pem && exec "$0" --endpoints "$3" put a 1
+      """#
+    let files = [certificates.otherAuthority.certificate, certificates.authority.certificate]
+    let output = try await Program.run(
+      "unshare", ["--map-root-user", "--mount", "sh", "-c", script, Program.etch] + files + [server.clientURL],
+      environment: RealEtcd.environment)
+    #expect(output.text == "OK\n", "\(output)")
+  }
+
   /// Runs the program on a machine without ca-certificates, like most containers.
   private func etchWithoutAuthorities(_ arguments: String...) async throws -> Program.Output {
     let script = #"""

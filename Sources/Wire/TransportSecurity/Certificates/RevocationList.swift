@@ -1,5 +1,5 @@
-import Essentials
-import GRPCWire
+import DiskIO
+import EtcdAPI
 import SwiftASN1
 
 /// The serial numbers of revoked certificates (RFC 5280). Like etcd, it doesn't check the signature and dates of the list,
@@ -10,24 +10,38 @@ struct RevocationList: Sendable {
   /// The serial numbers without leading zeros.
   private let serials: Set<[UInt8]>
 
+  /// - Throws: an error that names the file, if it can't be used.
+  init(file: String, from flag: String) throws(EtcdError) {
+    var cause = "it contains no revocation list in PEM or DER form"
+    do throws(DiskError) {
+      if let list = RevocationList(try PosixDisk().read(file)) {
+        self = list
+        return
+      }
+    } catch {
+      cause = error.systemText
+    }
+    throw EtcdError(
+      .invalidArgument, "cannot use '\(file)'", cause: cause, remedy: "give \(flag) a file that this user may read")
+  }
+
   /// Reads a list in DER, or one or more lists in PEM.
   ///
   /// - Returns: nil for other files.
   init?(_ bytes: [UInt8]) {
-    let lists = Self.isPEM(bytes) ? Self.bodies(of: bytes) : [bytes]
-    guard !lists.isEmpty else { return nil }
+    let blocks = PEMFile.blocks(labelled: "X509 CRL", in: bytes)
     var serials: Set<[UInt8]> = []
-    for list in lists {
+    for list in blocks.isEmpty ? [bytes] : blocks {
       guard let found = Self.serials(in: list) else { return nil }
       serials.formUnion(found)
     }
     self.serials = serials
   }
 
-  func contains(serial: [UInt8]) -> Bool { serials.contains(Self.trimmed(serial[...])) }
+  func contains(_ certificate: ParsedCertificate) -> Bool { serials.contains(Self.trimmed(certificate.serial)) }
 
   private static func serials(in der: [UInt8]) -> [[UInt8]]? {
-    let fields = ASN1Node.signedFields(of: der).drop { $0.identifier == .integer }
+    let fields = ((try? BER.parse(der))?.children.first?.children ?? []).drop { $0.identifier == .integer }
     let rest = fields.dropFirst(2)
     guard fields.prefix(2).allSatisfy({ $0.identifier == .sequence }), rest.first.map(isTime) == true else {
       return nil
@@ -46,26 +60,4 @@ struct RevocationList: Sendable {
   }
 
   private static func trimmed(_ number: ArraySlice<UInt8>) -> [UInt8] { Array(number.drop { $0 == 0 }) }
-
-  // MARK: PEM
-
-  // `PEMDocument` refuses lines that are indented or not 64 characters long, which Go accepts.
-  private static func isPEM(_ bytes: [UInt8]) -> Bool {
-    bytes.prefix(1024).contains(UInt8(ascii: "-")) && String(decoding: bytes, as: UTF8.self).contains("-----BEGIN ")
-  }
-
-  private static func bodies(of bytes: [UInt8]) -> [[UInt8]] {
-    var bodies: [[UInt8]] = []
-    var base64: String?
-    for line in String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline) {
-      switch line.drop(while: \.isWhitespace) {
-      case "-----BEGIN X509 CRL-----": base64 = ""
-      case "-----END X509 CRL-----":
-        if let text = base64, let data = Data(base64Encoded: text) { bodies.append(Array(data)) }
-        base64 = nil
-      case let text: base64? += text
-      }
-    }
-    return bodies
-  }
 }

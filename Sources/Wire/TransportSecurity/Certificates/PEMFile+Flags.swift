@@ -1,6 +1,5 @@
 import DiskIO
 import EtcdAPI
-import GRPCWire
 
 extension PEMFile {
   /// Reads what a file holds.

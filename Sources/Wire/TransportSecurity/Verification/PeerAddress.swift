@@ -2,7 +2,7 @@ import Platform
 import GRPCWire
 import NIOCore
 import NIOPosix
-import NIOSSL
+import X509
 
 /// The address that another member connects from. As in etcd, its certificate must be valid for it: a certificate that
 /// was copied from another machine is refused.
@@ -24,15 +24,13 @@ struct PeerAddress: Sendable {
     name = AllowedName(text)
   }
 
-  func check(_ certificate: NIOSSLCertificate, on loop: any EventLoop) -> EventLoopFuture<Void> {
-    let names = (certificate._subjectAlternativeNames()).compactMap { name in
-      name.nameType == .dnsName ? String(decoding: name.contents, as: UTF8.self) : nil
-    }
-    let summary = CertificateSummary(certificate)
-    if summary.names.isEmpty || name.isIn(certificate) { return loop.makeSucceededVoidFuture() }
-    let refusal = CertificateRefusal(
-      "the peer's certificate '\(summary.subject)' is valid for \(summary.names.joined(separator: ", ")), "
-        + "not for \(name.text), from which the peer connects")
+  func check(_ certificate: ParsedCertificate, on loop: any EventLoop) -> EventLoopFuture<Void> {
+    if certificate.hosts.isEmpty || name.isIn(certificate) { return loop.makeSucceededVoidFuture() }
+    let refusal = ChainProblem(
+      certificate, certificate.mismatch(with: "\(name.text), from which the peer connects"),
+      remedy: "if that is a member's address, replace '\(certificate.subject)' with a certificate that contains it"
+    ).refusal(of: certificate, shownBy: "the peer")
+    let names = certificate.hosts.compactMap { if case .dnsName(let name) = $0 { name } else { nil } }
     if names.isEmpty { return loop.makeFailedFuture(refusal) }
     // Don't block the event loop while the resolver works.
     return NIOThreadPool.singleton.runIfActive(eventLoop: loop) {
@@ -41,8 +39,14 @@ struct PeerAddress: Sendable {
   }
 
   private func hasName(among names: [String]) -> Bool {
-    if let own = reverseLookup(), names.contains(where: { AllowedName(own).matches($0) }) { return true }
-    return names.contains { !$0.hasPrefix("*") && Self.lookup($0).contains(name.text) }
+    // Here, etcd lets a wildcard stand for any number of labels.
+    if let own = reverseLookup(),
+      names.contains(where: { $0.hasPrefix("*.") ? own.hasSuffix($0.dropFirst()) : own == $0 })
+    {
+      return true
+    }
+    // The resolver would end a name at a zero byte.
+    return names.contains { !$0.hasPrefix("*") && $0.printable == $0 && Self.lookup($0).contains(name.text) }
   }
 
   /// The name that the resolver returns for the address.

@@ -1,3 +1,4 @@
+import Essentials
 import NIOSSL
 
 /// Reads the certificates or the private key from a PEM file. Errors describe what the file contains instead.
@@ -19,12 +20,16 @@ public struct PEMFile {
     throw problem(wanted: "certificate", "a certificate")
   }
 
-  /// The certificates without those that can't be read. A system's file may hold some that only other programs accept.
-  public var usableCertificates: [NIOSSLCertificate] {
-    if let all = try? certificates() { return all }
-    let end = "-----END CERTIFICATE-----"
-    return text.split(separator: end).flatMap { part in
-      (try? NIOSSLCertificate.fromPEMBytes(Array((part + end + "\n").utf8))) ?? []
+  /// The contents of the blocks with this label, without those that aren't Base64.
+  ///
+  /// `PEMDocument` refuses lines that are indented or not 64 characters long, which Go accepts.
+  static func blocks(labelled label: String, in bytes: [UInt8]) -> [[UInt8]] {
+    let (begin, end) = ("BEGIN \(label)".utf8, "END \(label)".utf8)
+    // Base64 has no dashes, so a block is three parts between them.
+    let parts = bytes.split(separator: UInt8(ascii: "-"))
+    return parts.indices.dropLast(2).compactMap { index in
+      guard parts[index].elementsEqual(begin), parts[index + 2].elementsEqual(end) else { return nil }
+      return Data(base64Encoded: Data(parts[index + 1].filter { $0 > UInt8(ascii: " ") })).map(Array.init)
     }
   }
 

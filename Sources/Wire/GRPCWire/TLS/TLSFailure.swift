@@ -2,13 +2,13 @@ import NIOSSL
 
 /// The reason why a TLS handshake with a client failed.
 public struct TLSFailure: Error, CustomStringConvertible {
-  /// The error of NIOSSL or of ``ServerTLS/check``.
+  /// The error of NIOSSL, or why the client's certificate was refused.
   public let error: any Error
-  /// The client's certificate, if it was received.
-  public let certificate: NIOSSLCertificate?
 
   public var description: String {
     let text = "\(error)"
+    // A refusal quotes names that the client chose.
+    guard error is NIOSSLError || error is BoringSSLError else { return text }
     func hasAny(of parts: String...) -> Bool { parts.contains(where: text.contains) }
     if hasAny(of: "PEER_DID_NOT_RETURN_A_CERTIFICATE") { return "the client sent no certificate" }
     if hasAny(of: "HTTP_REQUEST", "WRONG_VERSION_NUMBER", "HTTPS_PROXY_REQUEST") { return "the client doesn't use TLS" }
@@ -20,11 +20,6 @@ public struct TLSFailure: Error, CustomStringConvertible {
       return hasAny(of: "UNKNOWN_CA", "BAD_CERTIFICATE", "CERTIFICATE_EXPIRED", "CERTIFICATE_UNKNOWN")
         ? "the client does not trust this server's certificate (\(Self.alert(in: text)))"
         : "the client ended the handshake (\(Self.alert(in: text)))"
-    }
-    if hasAny(of: "CERTIFICATE_VERIFY_FAILED"), let certificate {
-      let client = CertificateSummary(certificate)
-      let problem = client.validityProblem() ?? client.usageProblem(for: .clientAuth) ?? client.signerProblem
-      return "the client's certificate '\(client.subject)' \(problem)"
     }
     return Self.reason(in: text)
   }

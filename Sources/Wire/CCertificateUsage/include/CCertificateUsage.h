@@ -1,1 +1,0 @@
-// The module has no interface: the linker puts its functions in place of two of BoringSSL's.

@@ -1,0 +1,104 @@
+import SwiftASN1
+import X509
+
+/// The side of a connection that a certificate is for.
+public enum CertificateUsage: Sendable {
+  case serverAuth, clientAuth
+
+  fileprivate var identifier: ASN1ObjectIdentifier { [1, 3, 6, 1, 5, 5, 7, 3, self == .serverAuth ? 1 : 2] }
+}
+
+/// The extensions of a certificate that decide Go's verdict.
+///
+/// Basic constraints and usages are read here, because swift-certificates refuses forms that authorities write and Go
+/// accepts: a default that is spelled out, a path length without `CA:TRUE`, unused bits, a usage that is listed twice.
+struct CertificateExtensions: Sendable {
+  /// `CA` in the basic constraints; nil without them.
+  private(set) var isAuthority: Bool?
+  /// The most intermediate authorities that may stand below this certificate.
+  private(set) var pathLength: Int?
+  /// False if there are key usages, and keyCertSign isn't among them.
+  private(set) var keyMaySignCertificates = true
+  /// Empty if there is no limit.
+  private var usages: [ASN1ObjectIdentifier] = []
+  private(set) var alternativeNames: [GeneralName] = []
+  private(set) var nameConstraints: NameConstraints?
+  private(set) var policies = CertificatePolicies()
+  /// An extension that is marked as critical, and that Go doesn't understand.
+  private(set) var unknownCritical: ASN1ObjectIdentifier?
+  /// Why Go doesn't read a certificate with these extensions; nil if it does.
+  private(set) var defect: String?
+
+  /// - Parameter nodes: each `{ OID, critical?, OCTET STRING }`.
+  init(_ nodes: [ASN1Node]) {
+    var seen: Set<ASN1ObjectIdentifier> = []
+    for node in nodes {
+      let parts = node.children
+      guard let oid = node.oid, let value = parts.last, value.identifier == .octetString else {
+        defect = "has an invalid extension"
+        return
+      }
+      let isCritical = parts.count > 2 && parts[1].bytes != [0]
+      do {
+        let isUnderstood = try read(Certificate.Extension(oid: oid, critical: isCritical, value: value.bytes))
+        if isCritical, !isUnderstood { unknownCritical = oid }
+        if !seen.insert(oid).inserted { defect = "has the extension \(oid) twice" }
+      } catch {
+        defect = "has an invalid extension \(oid)"
+      }
+    }
+  }
+
+  func allow(_ usage: CertificateUsage) -> Bool {
+    let anyUsage: ASN1ObjectIdentifier = [2, 5, 29, 37, 0]
+    return usages.isEmpty || usages.contains(anyUsage) || usages.contains(usage.identifier)
+  }
+
+  /// - Returns: whether Go understands all of the extension.
+  private mutating func read(_ item: Certificate.Extension) throws -> Bool {
+    switch item.oid {
+    case .X509ExtensionID.basicConstraints:
+      let parts = try item.sequence().children
+      isAuthority = try parts.first { $0.identifier == .boolean }.map(Bool.init(derEncoded:)) ?? false
+      pathLength = try parts.first { $0.identifier == .integer }.map { Int(clamping: try UInt(derEncoded: $0)) }
+    case .X509ExtensionID.keyUsage:
+      let bits = try ASN1BitString(derEncoded: item.value).bytes
+      keyMaySignCertificates = bits.allSatisfy { $0 == 0 } || bits[bits.startIndex] & 0b100 != 0
+    case .X509ExtensionID.extendedKeyUsage:
+      usages = try item.sequence().children.map(ASN1ObjectIdentifier.init(derEncoded:))
+    case .X509ExtensionID.subjectAlternativeName:
+      alternativeNames = try SubjectAlternativeNames(item).filter(\.isUnderstood)
+      try require(alternativeNames.allSatisfy(\.isValidName))
+      return !alternativeNames.isEmpty
+    case .X509ExtensionID.nameConstraints:
+      let constraints = try NameConstraints(item)
+      let all = constraints.permittedSubtrees + constraints.excludedSubtrees
+      try require(!all.isEmpty && all.allSatisfy(\.isValidConstraint))
+      nameConstraints = constraints
+      return all.allSatisfy(\.isUnderstood)
+    case .X509ExtensionID.subjectKeyIdentifier:
+      _ = try SubjectKeyIdentifier(item)
+      try require(!item.critical)
+    case .X509ExtensionID.authorityKeyIdentifier, .X509ExtensionID.authorityInformationAccess:
+      _ = try item.sequence()
+      try require(!item.critical)
+    // The places of revocation lists. etcd fetches none.
+    case [2, 5, 29, 31]: _ = try item.sequence()
+    default: return try policies.read(item)
+    }
+    return true
+  }
+
+  private func require(_ isValid: Bool) throws {
+    if !isValid { throw ASN1Error.invalidASN1Object(reason: "Go refuses it") }
+  }
+}
+
+extension Certificate.Extension {
+  /// - Throws: if the value isn't a sequence.
+  func sequence() throws -> ASN1Node {
+    let node = try DER.parse(value)
+    guard node.identifier == .sequence else { throw ASN1Error.unexpectedFieldType(node.identifier) }
+    return node
+  }
+}

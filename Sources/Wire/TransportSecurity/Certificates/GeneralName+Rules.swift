@@ -1,0 +1,126 @@
+import GRPCWire
+import SwiftASN1
+import X509
+
+/// Go's rules for alternative names, and for the constraints that an authority puts on them.
+extension GeneralName {
+  /// Go reads four kinds, and ignores the others.
+  var isUnderstood: Bool {
+    switch self {
+    case .dnsName, .ipAddress, .rfc822Name, .uniformResourceIdentifier: true
+    default: false
+    }
+  }
+
+  /// Whether Go reads a certificate that has this alternative name.
+  var isValidName: Bool {
+    switch self {
+    case .ipAddress(let address): [4, 16].contains(address.bytes.count)
+    case .uniformResourceIdentifier(let uri): uri.printable == uri && Self.isDomain(Self.host(of: uri))
+    default: true
+    }
+  }
+
+  /// Whether Go reads a certificate that has this name constraint.
+  var isValidConstraint: Bool {
+    func isDomain(_ text: String) -> Bool {
+      Self.isDomain(text.hasPrefix(".") && text != "." ? text.dropFirst() : text[...])
+    }
+    switch self {
+    case .dnsName(let domain): return isDomain(domain)
+    case .uniformResourceIdentifier(let domain): return isDomain(domain) && NetworkAddress.bytes(ofIP: domain) == nil
+    case .rfc822Name(let text): return text.contains("@") ? Self.mailbox(text) != nil : isDomain(text)
+    case .ipAddress(let range):
+      // An address, and a mask of ones followed by zeros.
+      let mask = range.bytes.suffix(range.bytes.count / 2).drop { $0 == 0xff }
+      let last = mask.first ?? 0
+      return [8, 32].contains(range.bytes.count) && last.nonzeroBitCount + last.trailingZeroBitCount == 8
+        && mask.dropFirst().allSatisfy { $0 == 0 }
+    default: return true
+    }
+  }
+
+  var text: String {
+    switch self {
+    case .dnsName(let text), .rfc822Name(let text), .uniformResourceIdentifier(let text): return text.printable
+    case .ipAddress(let address):
+      let bytes = Array(address.bytes)
+      guard bytes.count == 16 else { return bytes.map(String.init).joined(separator: ".") }
+      return stride(from: 0, to: 16, by: 2)
+        .map { String(UInt16(bytes[$0]) << 8 | UInt16(bytes[$0 + 1]), radix: 16) }.joined(separator: ":")
+    default: return description
+    }
+  }
+
+  /// Whether an authority with these constraints may sign for this name. A kind of name without constraints is free.
+  func isAllowed(by constraints: NameConstraints) -> Bool {
+    guard canBeConstrained else { return false }
+    let permitted = constraints.permittedSubtrees.compactMap { lies(in: $0, orOverlaps: false) }
+    return (permitted.isEmpty || permitted.contains(true))
+      && !constraints.excludedSubtrees.contains { lies(in: $0, orOverlaps: true) == true }
+  }
+
+  /// Below an authority with any constraints, Go refuses names that it couldn't compare with them.
+  private var canBeConstrained: Bool {
+    switch self {
+    case .dnsName(let name): return Self.isDomain(name[...])
+    case .rfc822Name(let address): return Self.mailbox(address) != nil
+    case .uniformResourceIdentifier(let uri):
+      let host = Self.host(of: uri)
+      return !host.isEmpty && !host.hasPrefix("[") && NetworkAddress.bytes(ofIP: String(host)) == nil
+    default: return true
+    }
+  }
+
+  /// - Parameter orOverlaps: whether a wildcard counts if some of its names lie in the constraint.
+  /// - Returns: nil if the constraint is for another kind of name.
+  private func lies(in constraint: GeneralName, orOverlaps: Bool) -> Bool? {
+    func lies(_ name: Substring, in domain: String) -> Bool {
+      let (name, domain) = (name.lowercased(), domain.lowercased())
+      // `.example.com` stands for the subdomains alone.
+      if domain.isEmpty || name == domain || name.hasSuffix(domain.hasPrefix(".") ? domain : "." + domain) {
+        return true
+      }
+      let parent = name.drop { $0 != "." }
+      return orOverlaps && name.hasPrefix("*") && !parent.isEmpty && parent == domain.drop { $0 != "." }
+    }
+    switch (self, constraint) {
+    case (.dnsName(let name), .dnsName(let domain)): return lies(name[...], in: domain)
+    case (.uniformResourceIdentifier(let uri), .uniformResourceIdentifier(let domain)):
+      return lies(Self.host(of: uri), in: domain)
+    case (.rfc822Name(let address), .rfc822Name(let allowed)):
+      guard let own = Self.mailbox(address) else { return false }
+      return Self.mailbox(allowed).map { $0 == own } ?? lies(own.domain[...], in: allowed)
+    case (.ipAddress(let address), .ipAddress(let range)):
+      let size = address.bytes.count
+      return range.bytes.count == 2 * size
+        && zip(zip(address.bytes, range.bytes), range.bytes.suffix(size)).allSatisfy { ($0.0 ^ $0.1) & $1 == 0 }
+    default: return nil
+    }
+  }
+
+  /// True for labels of visible ASCII between dots, and for the empty text.
+  private static func isDomain(_ text: Substring) -> Bool {
+    text.isEmpty
+      || text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).allSatisfy { label in
+        !label.isEmpty && label.allSatisfy { 33...126 ~= $0 }
+      }
+  }
+
+  /// The host in `scheme://user@host:port/path`; empty for other forms, such as `urn:a`.
+  private static func host(of uri: String) -> Substring {
+    let rest = uri.drop { !":/?#".contains($0) }.trimmingPrefix(":")
+    guard rest.hasPrefix("//") else { return "" }
+    let authority = rest.dropFirst(2).prefix { !"/?#".contains($0) }
+    return authority.split(separator: "@").last?.prefix { $0 != ":" } ?? ""
+  }
+
+  /// The parts of `local@domain`; nil if the address isn't valid, or has quotes.
+  private static func mailbox(_ address: String) -> (local: Substring, domain: String)? {
+    let parts = address.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
+    guard parts.count == 2, !parts[0].isEmpty, parts.allSatisfy(isDomain),
+      !parts[0].contains(where: "\"(),:;<>[\\]".contains)
+    else { return nil }
+    return (parts[0], parts[1].lowercased())
+  }
+}

@@ -1,0 +1,93 @@
+import Essentials
+import NIOSSL
+import Platform
+import SwiftASN1
+
+/// An X.509 certificate, read as Go reads it.
+///
+/// swift-certificates' own type can't hold some that etcd accepts, such as one signed with RSA-PSS.
+///
+///     Certificate = { { [0] version?, serial, algorithm, issuer, validity, subject, key, …, [3] extensions? },
+///                     algorithm, signature }
+public struct ParsedCertificate: Sendable, Equatable {
+  /// The part that the issuer has signed.
+  let signedBytes: ArraySlice<UInt8>
+  /// Earlier versions have no extensions.
+  let isVersion3: Bool
+  let serial: ArraySlice<UInt8>
+  let issuerName: CertificateName
+  let subjectName: CertificateName
+  let notBefore: Date
+  public let notAfter: Date
+  let key: CertificateKey
+  let signature: CertificateSignature
+  let extensions: CertificateExtensions
+  private let hasOneAlgorithm: Bool
+
+  /// The common name, or the whole distinguished name if it has none.
+  public var subject: String { subjectName.text }
+  public var issuer: String { issuerName.text }
+  var isSelfIssued: Bool { issuerName.encoded == subjectName.encoded }
+
+  /// - Returns: nil if the bytes aren't a certificate in DER.
+  init?(_ der: [UInt8]) {
+    guard let parts = try? DER.parse(der).children, parts.count == 3 else { return nil }
+    let fields = parts[0].children.filter { $0.identifier.tagClass == .universal }
+    guard fields.count == 6, fields[3].children.count == 2,
+      let version = try? parts[0][tag: 0]?.children.first.map({ try Int(derEncoded: $0) }) ?? 0, 0...2 ~= version,
+      let notBefore = Self.date(fields[3].children[0]), let notAfter = Self.date(fields[3].children[1])
+    else { return nil }
+    signedBytes = parts[0].encodedBytes
+    isVersion3 = version == 2
+    serial = fields[0].bytes
+    issuerName = CertificateName(fields[2])
+    subjectName = CertificateName(fields[4])
+    (self.notBefore, self.notAfter) = (notBefore, notAfter)
+    key = CertificateKey(fields[5])
+    signature = CertificateSignature(algorithm: parts[1], value: parts[2])
+    extensions = CertificateExtensions(isVersion3 ? parts[0][tag: 3]?.children.first?.children ?? [] : [])
+    hasOneAlgorithm = fields[1].encodedBytes == parts[1].encodedBytes
+  }
+
+  public init?(_ certificate: NIOSSLCertificate) {
+    guard let der = try? certificate.toDERBytes() else { return nil }
+    self.init(der)
+  }
+
+  public static func == (left: Self, right: Self) -> Bool {
+    left.signedBytes == right.signedBytes && left.signature.value.encodedBytes == right.signature.value.encodedBytes
+  }
+
+  /// Why Go doesn't read this certificate, such as `has a negative serial number`; nil if it does.
+  var defect: String? {
+    if serial.first ?? 0 >= 0x80 { return "has a negative serial number" }
+    if !hasOneAlgorithm { return "names two different algorithms for its signature" }
+    if !subjectName.isReadable || !issuerName.isReadable { return "has a subject or issuer that isn't valid text" }
+    return key.defect ?? extensions.defect
+  }
+
+  /// A text such as `expired on 2021-01-31` or `is valid only from 2031-01-31`; nil if the certificate is valid now.
+  func validityProblem(at now: Date = Date()) -> String? {
+    if now > notAfter { return "expired on \(Self.day(notAfter))" }
+    if now < notBefore { return "is valid only from \(Self.day(notBefore))" }
+    return nil
+  }
+
+  /// The date in UTC, such as `2021-01-31`.
+  private static func day(_ date: Date) -> String { date.formatted(.iso8601.year().month().day()) }
+
+  private static func date(_ node: ASN1Node) -> Date? {
+    let numbers: [Int]
+    if let time = try? UTCTime(derEncoded: node) {
+      numbers = [time.year, time.month, time.day, time.hours, time.minutes, time.seconds]
+    } else if let time = try? GeneralizedTime(derEncoded: node) {
+      numbers = [time.year, time.month, time.day, time.hours, time.minutes, time.seconds]
+    } else {
+      return nil
+    }
+    var parts = tm()
+    (parts.tm_year, parts.tm_mon, parts.tm_mday) = (Int32(numbers[0] - 1900), Int32(numbers[1] - 1), Int32(numbers[2]))
+    (parts.tm_hour, parts.tm_min, parts.tm_sec) = (Int32(numbers[3]), Int32(numbers[4]), Int32(numbers[5]))
+    return Date(timeIntervalSince1970: Double(timegm(&parts)))
+  }
+}

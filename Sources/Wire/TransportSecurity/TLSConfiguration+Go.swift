@@ -1,0 +1,32 @@
+import NIOSSL
+
+extension TLSConfiguration {
+  /// For a client whose ``CertificateVerifier`` judges the server.
+  public static func client() -> TLSConfiguration {
+    var configuration = makeClientConfiguration()
+    configuration.certificateVerification = .noHostnameVerification
+    configuration.followGo()
+    return configuration
+  }
+
+  /// - Parameter verifiesClients: whether they must show a certificate, for a ``CertificateVerifier`` to judge.
+  static func server(chain: [NIOSSLCertificate], key: NIOSSLPrivateKey, verifiesClients: Bool) -> TLSConfiguration {
+    var configuration = makeServerConfiguration(
+      certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
+    if verifiesClients { configuration.certificateVerification = .noHostnameVerification }
+    configuration.followGo()
+    return configuration
+  }
+
+  private mutating func followGo() {
+    // BoringSSL trusts nobody, so a connection without a verifier fails.
+    trustRoots = .certificates([])
+    minimumTLSVersion = .tlsv12
+    // P-521 and Ed25519 aren't among BoringSSL's defaults. Go accepts them, and etcd's `--auto-tls` generates P-521 keys.
+    curves = [.x25519_MLKEM768, .x25519, .secp256r1, .secp384r1, .secp521r1]
+    verifySignatureAlgorithms = [
+      .ecdsaSecp256R1Sha256, .rsaPssRsaeSha256, .rsaPkcs1Sha256, .ecdsaSecp384R1Sha384, .rsaPssRsaeSha384,
+      .rsaPkcs1Sha384, .ecdsaSecp521R1Sha512, .rsaPssRsaeSha512, .rsaPkcs1Sha512, .ed25519, .rsaPkcs1Sha1,
+    ]
+  }
+}

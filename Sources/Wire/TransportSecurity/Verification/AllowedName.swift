@@ -1,0 +1,71 @@
+import GRPCWire
+import SwiftASN1
+import X509
+
+/// A host name or an IP address that a certificate must contain in its subject alternative names (RFC 6125). There, a DNS
+/// name may begin with `*.` instead of its first label. As in Go, the common name doesn't count.
+struct AllowedName: Sendable {
+  let text: String
+  private let address: ArraySlice<UInt8>?
+
+  init(_ text: String) {
+    self.text = text
+    // Brackets and a zone aren't part of an IPv6 address.
+    let bare = text.hasPrefix("[") && text.hasSuffix("]") ? text.dropFirst().dropLast() : text[...]
+    address = NetworkAddress.bytes(ofIP: String(bare.prefix { $0 != "%" })).map { Self.unmapped($0[...]) }
+  }
+
+  func isIn(_ certificate: ParsedCertificate) -> Bool {
+    certificate.extensions.alternativeNames.contains { name in
+      switch name {
+      case .ipAddress(let listed): Self.unmapped(listed.bytes) == address
+      case .dnsName(let pattern): address == nil && matches(pattern)
+      default: false
+      }
+    }
+  }
+
+  private func matches(_ pattern: String) -> Bool {
+    // Unicode has other characters whose lower case is in ASCII.
+    guard text.allSatisfy(\.isASCII) else { return false }
+    let (name, pattern) = (text.lowercased(), pattern.lowercased())
+    let wanted = Self.labels(name.hasSuffix(".") ? name.dropLast() : name[...])
+    let found = Self.labels(pattern[...])
+    let hasWildcard = found.count > 1 && found[0] == "*"
+    // Go compares other names only as they stand.
+    guard (wanted + found.dropFirst(hasWildcard ? 1 : 0)).allSatisfy(Self.isHostLabel) else {
+      return name == pattern && !name.isEmpty && name != "."
+    }
+    return hasWildcard ? wanted.dropFirst() == found.dropFirst() : wanted == found
+  }
+
+  private static func labels(_ name: Substring) -> [Substring] {
+    name.split(separator: ".", omittingEmptySubsequences: false)
+  }
+
+  private static func isHostLabel(_ label: Substring) -> Bool {
+    !label.isEmpty && label.first != "-" && label.allSatisfy { $0.isLetter || $0.isNumber || "-_".contains($0) }
+  }
+
+  /// 127.0.0.1 for ::ffff:127.0.0.1, as which an IPv6 port sees that client.
+  private static func unmapped(_ address: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+    address.starts(with: repeatElement(0, count: 10) + [0xff, 0xff]) ? address.dropFirst(12) : address
+  }
+}
+
+extension ParsedCertificate {
+  /// The DNS names and IP addresses.
+  var hosts: [GeneralName] {
+    extensions.alternativeNames.filter { name in
+      switch name {
+      case .dnsName, .ipAddress: true
+      default: false
+      }
+    }
+  }
+
+  /// A text such as `is valid for a, b, not for 'c'`.
+  func mismatch(with wanted: String) -> String {
+    "is valid for \(hosts.isEmpty ? "no host" : hosts.map(\.text).joined(separator: ", ")), not for \(wanted)"
+  }
+}

@@ -1,0 +1,22 @@
+/// Certificates by their subjects, for finding the possible issuers of another.
+struct CertificatePool: Sendable {
+  private var bySubject: [ArraySlice<UInt8>: [ParsedCertificate]] = [:]
+
+  init(_ certificates: some Sequence<ParsedCertificate> = []) {
+    for certificate in certificates { insert(certificate) }
+  }
+
+  var all: [ParsedCertificate] { Array(bySubject.values.joined()) }
+
+  mutating func insert(_ certificate: ParsedCertificate) {
+    if !contains(certificate) { bySubject[certificate.subjectName.encoded, default: []].append(certificate) }
+  }
+
+  func contains(_ certificate: ParsedCertificate) -> Bool {
+    bySubject[certificate.subjectName.encoded]?.contains(certificate) == true
+  }
+
+  func possibleIssuers(of certificate: ParsedCertificate) -> [ParsedCertificate] {
+    bySubject[certificate.issuerName.encoded] ?? []
+  }
+}

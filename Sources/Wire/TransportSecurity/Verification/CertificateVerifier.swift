@@ -1,0 +1,76 @@
+import Essentials
+
+/// Decides whether to accept the certificates that a client, a peer or a server shows, with the verdicts of Go and so of etcd.
+/// BoringSSL only checks that the other side has the key of the first one.
+public struct CertificateVerifier: Sendable {
+  /// For messages: `the server`, `the client` or `the peer`.
+  private let owner: String
+  private let usage: CertificateUsage
+  private let trusted: TrustedAuthorities
+  var revocations: RevocationList?
+  /// The host that was dialled, as the user gave it; never the address that it resolved to.
+  public var host: String?
+  /// What else to do about a certificate for another host, besides replacing it.
+  public var remedyForHost = "use one of these names in the URL"
+  /// The certificate must contain one of the host names, and have one of the common names. Empty lists allow all.
+  var allowedHostnames = AllowList()
+  var allowedCommonNames = AllowList()
+
+  struct AllowList {
+    var names: [String] = []
+    var flag = ""
+
+    fileprivate var text: String { names.map { "'\($0)'" }.joined(separator: " or ") }
+    fileprivate var remedy: String {
+      "use a certificate with an allowed name, or add its name to \(flag) if it is yours"
+    }
+  }
+
+  public init(of owner: String, for usage: CertificateUsage, trusting trusted: TrustedAuthorities) {
+    self.owner = owner
+    self.usage = usage
+    self.trusted = trusted
+  }
+
+  /// - Parameter shown: the other side's own certificate, then any intermediate authorities, in DER.
+  public func verify(_ shown: [[UInt8]]) throws(CertificateRefusal) { _ = try chain(for: shown) }
+
+  /// - Parameter remembered: intermediate authorities to use besides the shown ones.
+  /// - Returns: the chain, from the other side's own certificate to a trusted one.
+  func chain(for shown: [[UInt8]], remembered: CertificatePool? = nil) throws(CertificateRefusal) -> [ParsedCertificate]
+  {
+    let certificates = shown.compactMap(ParsedCertificate.init)
+    guard let leaf = certificates.first, certificates.count == shown.count else {
+      throw CertificateRefusal(
+        cause: "\(owner) shows a certificate that isn't valid DER", remedy: "have the certificate issued again")
+    }
+    do throws(ChainProblem) {
+      let rules = ChainRules(usage: usage, revocations: revocations, now: Date())
+      for certificate in certificates { try rules.checkShown(certificate) }
+      let chain = try ChainSearch.chain(
+        from: leaf, through: remembered ?? CertificatePool(certificates.dropFirst()), to: trusted, rules)
+      try checkNames(of: leaf)
+      return chain
+    } catch {
+      throw error.refusal(of: leaf, shownBy: owner)
+    }
+  }
+
+  private func checkNames(of leaf: ParsedCertificate) throws(ChainProblem) {
+    if let host, !AllowedName(host).isIn(leaf) {
+      let replace = "replace '\(leaf.subject)' with a certificate that has '\(host)' among its alternative names"
+      throw ChainProblem(
+        leaf, leaf.mismatch(with: "'\(host)'"), remedy: leaf.hosts.isEmpty ? replace : "\(remedyForHost), or \(replace)"
+      )
+    }
+    let hostnames = allowedHostnames.names
+    if !hostnames.isEmpty, !hostnames.contains(where: { AllowedName($0).isIn(leaf) }) {
+      throw ChainProblem(leaf, leaf.mismatch(with: allowedHostnames.text), remedy: allowedHostnames.remedy)
+    }
+    // By bytes: Swift's strings are also equal if they only look alike.
+    let (commonNames, own) = (allowedCommonNames.names, (leaf.subjectName.commonName ?? "").utf8)
+    if !commonNames.isEmpty, !commonNames.contains(where: { $0.utf8.elementsEqual(own) }) {
+      throw ChainProblem(leaf, "lacks the common name \(allowedCommonNames.text)", remedy: allowedCommonNames.remedy)
+    }
+  }
+}

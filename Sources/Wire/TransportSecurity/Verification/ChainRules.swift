@@ -1,0 +1,104 @@
+import Essentials
+import X509
+
+/// Go's rules for a chain of certificates.
+struct ChainRules {
+  let usage: CertificateUsage
+  let revocations: RevocationList?
+  let now: Date
+
+  /// The rules for every certificate that is shown, even if the chain doesn't need it.
+  func checkShown(_ certificate: ParsedCertificate) throws(ChainProblem) {
+    try checkForm(of: certificate)
+    guard revocations?.contains(certificate) == true else { return }
+    let serial = certificate.serial.drop { $0 == 0 }.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    throw ChainProblem(certificate, "is revoked (serial \(serial))", remedy: replace(certificate))
+  }
+
+  /// The rules for every certificate of a chain, the trusted one included.
+  func checkAlone(_ certificate: ParsedCertificate) throws(ChainProblem) {
+    try checkForm(of: certificate)
+    if let problem = certificate.validityProblem(at: now) {
+      throw ChainProblem(
+        certificate, problem, remedy: "renew '\(certificate.subject)', or correct this machine's clock")
+    }
+    if !certificate.extensions.allow(usage) {
+      throw ChainProblem(
+        certificate, "lacks the extended key usage \(usage)", remedy: replace(certificate, "that has this usage"))
+    }
+    if let oid = certificate.extensions.unknownCritical {
+      throw ChainProblem(
+        certificate, "has the critical extension \(oid), which etcd doesn't understand",
+        remedy: replace(certificate, "in which this extension isn't critical"))
+    }
+    try checkKey(of: certificate)
+  }
+
+  /// Checks from the trusted end, so that no time is spent on keys that the maker of a forged chain chose.
+  ///
+  /// - Parameter chain: from a leaf to a trusted certificate, in which each certificate names the next as its issuer.
+  func checkSignatures(in chain: [ParsedCertificate]) throws(ChainProblem) {
+    for (certificate, issuer) in zip(chain, chain.dropFirst()).reversed() {
+      if let problem = certificate.signature.problem {
+        throw ChainProblem(certificate, problem, remedy: replace(certificate, "that is signed with SHA-256"))
+      }
+      try checkKey(of: issuer)
+      if certificate.signature.isValid(for: certificate.signedBytes, by: issuer.key) { continue }
+      var problem = ChainProblem(
+        certificate, "is signed by another authority named '\(issuer.subject)' than the one that is known here",
+        remedy: "use the same '\(issuer.subject)' on both sides, or " + replace(certificate, "from the known authority")
+      )
+      problem.isUntrusted = true
+      throw problem
+    }
+  }
+
+  /// - Parameter chain: from a leaf to a trusted certificate, with valid signatures.
+  func checkAuthorities(in chain: [ParsedCertificate]) throws(ChainProblem) {
+    let leaf = chain[0]
+    for (index, authority) in chain.enumerated().dropFirst() {
+      try checkAlone(authority)
+      let extensions = authority.extensions
+      // Before version 3, nothing marked an authority. Go takes such a certificate for one only if it is trusted.
+      let isAuthority = extensions.isAuthority ?? (!authority.isVersion3 && index == chain.count - 1)
+      guard isAuthority, extensions.keyMaySignCertificates else {
+        throw ChainProblem(
+          authority, "may not sign certificates: it lacks \(isAuthority ? "the key usage keyCertSign" : "CA:TRUE")",
+          remedy: replace(leaf, "from a certificate authority"))
+      }
+      if let limit = extensions.pathLength, index - 1 > limit {
+        throw ChainProblem(
+          authority, "allows \(limit) intermediate authorities below it, and the chain has \(index - 1)",
+          remedy: replace(leaf, "with a shorter chain"))
+      }
+      guard let constraints = extensions.nameConstraints else { continue }
+      for certificate in chain[..<index] {
+        guard let name = certificate.extensions.alternativeNames.first(where: { !$0.isAllowed(by: constraints) })
+        else { continue }
+        throw ChainProblem(
+          certificate, "has the name '\(name.text)', which the name constraints of '\(authority.subject)' forbid",
+          remedy: replace(certificate, "without this name"))
+      }
+    }
+    guard CertificatePolicies.areMet(in: chain) else {
+      throw ChainProblem(
+        leaf, "lacks a certificate policy that its chain requires", remedy: replace(leaf, "with such a policy"))
+    }
+  }
+
+  private func checkForm(of certificate: ParsedCertificate) throws(ChainProblem) {
+    if let defect = certificate.defect {
+      throw ChainProblem(certificate, defect, remedy: replace(certificate, "without this fault"))
+    }
+  }
+
+  private func checkKey(of certificate: ParsedCertificate) throws(ChainProblem) {
+    if let weakness = certificate.key.weakness {
+      throw ChainProblem(certificate, weakness, remedy: replace(certificate, "with a key of 2048 bits or more"))
+    }
+  }
+
+  private func replace(_ certificate: ParsedCertificate, _ quality: String? = nil) -> String {
+    "replace '\(certificate.subject)' with a new certificate" + (quality.map { " \($0)" } ?? "")
+  }
+}

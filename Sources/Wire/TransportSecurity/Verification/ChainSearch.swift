@@ -1,0 +1,67 @@
+import X509
+
+/// Looks for a chain from a leaf to a trusted certificate that keeps all rules. There may be several candidates: authorities
+/// are renewed under the same name, and sign each other.
+struct ChainSearch {
+  private let trusted: TrustedAuthorities
+  private let intermediates: CertificatePool
+  private let rules: ChainRules
+  /// Go's limit. A few dozen certificates that name each other would otherwise give more chains than can be tried.
+  private var stepsLeft = 100
+  /// The most telling reason so far. A broken rule says more than a wrong signature, and that more than an unknown issuer.
+  private var problem: ChainProblem?
+  /// The last certificate whose issuer was looked for.
+  private var top: ParsedCertificate?
+
+  /// - Returns: the chain, from the leaf to the trusted certificate.
+  static func chain(
+    from leaf: ParsedCertificate, through intermediates: CertificatePool, to trusted: TrustedAuthorities,
+    _ rules: ChainRules
+  ) throws(ChainProblem) -> [ParsedCertificate] {
+    try rules.checkAlone(leaf)
+    if trusted.pool.contains(leaf) { return [leaf] }
+    var search = ChainSearch(trusted: trusted, intermediates: intermediates, rules: rules)
+    if let chain = search.complete([leaf]) { return chain }
+    throw search.problem ?? search.unknownIssuer(of: search.top ?? leaf)
+  }
+
+  private mutating func complete(_ chain: [ParsedCertificate]) -> [ParsedCertificate]? {
+    let last = chain[chain.count - 1]
+    if !last.isSelfIssued { top = last }
+    for issuer in trusted.pool.possibleIssuers(of: last) where mayExtend(chain, by: issuer) {
+      do {
+        try rules.checkSignatures(in: chain + [issuer])
+        // A resumed session brings intermediates that weren't shown again.
+        for intermediate in chain.dropFirst() { try rules.checkShown(intermediate) }
+        try rules.checkAuthorities(in: chain + [issuer])
+        return chain + [issuer]
+      } catch {
+        if problem?.isUntrusted != false { problem = error }
+      }
+    }
+    for issuer in intermediates.possibleIssuers(of: last) where mayExtend(chain, by: issuer) {
+      if let complete = complete(chain + [issuer]) { return complete }
+    }
+    return nil
+  }
+
+  /// Counts a step. False if none is left, or the same authority is already in the chain (RFC 4158, 5.2).
+  private mutating func mayExtend(_ chain: [ParsedCertificate], by issuer: ParsedCertificate) -> Bool {
+    stepsLeft -= 1
+    return stepsLeft >= 0
+      && !chain.contains {
+        $0.subjectName.encoded == issuer.subjectName.encoded && $0.key.encoded == issuer.key.encoded
+          && $0.extensions.alternativeNames == issuer.extensions.alternativeNames
+      }
+  }
+
+  private func unknownIssuer(of certificate: ParsedCertificate) -> ChainProblem {
+    var problem = ChainProblem(
+      certificate, "is signed by '\(certificate.issuer)', which is not trusted here",
+      remedy: "if '\(certificate.issuer)' is yours, give its certificate with \(trusted.flag)"
+        + (certificate.isSelfIssued
+          ? "" : "; an intermediate authority belongs in the file of the certificate it signed"))
+    problem.isUntrusted = true
+    return problem
+  }
+}

@@ -1,0 +1,73 @@
+import DiskIO
+import EtcdAPI
+import Platform
+
+/// The certificates in which a chain may end. As in Go, they needn't have signed themselves, and one that is no authority
+/// vouches only for itself.
+public struct TrustedAuthorities: Sendable {
+  let pool: CertificatePool
+  /// The flag that names their file.
+  let flag: String
+  /// Those of the file; none for the system's.
+  public let given: [ParsedCertificate]
+
+  /// - Throws: an error that names the file, if it can't be used.
+  public init(file: String, from flag: String) throws(EtcdError) {
+    given = try PEMFile.read(file, from: flag) { contents throws(PEMFile.Problem) in
+      try contents.certificates().compactMap(ParsedCertificate.init)
+    }
+    pool = CertificatePool(given)
+    self.flag = flag
+  }
+
+  /// The authorities that this machine trusts; possibly none.
+  ///
+  /// - Parameter flag: the one that names other authorities instead.
+  public init(systemOr flag: String) {
+    pool = SystemAuthorities.read()
+    self.flag = flag
+    given = []
+  }
+
+  /// The authorities in the file, or the system's without one.
+  ///
+  /// - Throws: if the file can't be used, or the system has none, because no certificate could be verified.
+  public static func read(_ file: String?, from flag: String) throws(EtcdError) -> TrustedAuthorities {
+    if let file { return try TrustedAuthorities(file: file, from: flag) }
+    let system = TrustedAuthorities(systemOr: flag)
+    guard system.pool.all.isEmpty else { return system }
+    throw EtcdError(
+      .invalidArgument, "no certificate can be verified",
+      cause: "there are no certificate authorities on this machine",
+      remedy: "install them (usually the package ca-certificates), name their file in SSL_CERT_FILE, or give \(flag)")
+  }
+}
+
+/// Finds the machine's authorities where Go's programs do on Linux: in the first of several files, and in some folders.
+///
+///     SSL_CERT_FILE   the file to read instead of the system's
+///     SSL_CERT_DIR    the folders to read instead of the system's, separated by colons
+private enum SystemAuthorities {
+  private static let files = [
+    "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
+    "/etc/pki/tls/cacert.pem", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/cert.pem",
+  ]
+  private static let folders = ["/etc/ssl/certs", "/etc/pki/tls/certs"]
+
+  static func read() -> CertificatePool {
+    let file = variable("SSL_CERT_FILE") ?? files.first { FileStamp($0) != nil }
+    let inFolders = (variable("SSL_CERT_DIR")?.split(separator: ":").map(String.init) ?? folders).flatMap { folder in
+      ((try? PosixDisk().list(folder)) ?? []).map { "\(folder)/\($0)" }
+    }
+    // The folders hold several links to each file, and the file repeats their certificates.
+    var seenFiles: Set<FileStamp?> = []
+    var seenCertificates: Set<[UInt8]> = []
+    let encoded = ([file].compactMap { $0 } + inFolders).filter { seenFiles.insert(FileStamp($0)).inserted }
+      .flatMap { PEMFile.blocks(labelled: "CERTIFICATE", in: (try? PosixDisk().read($0)) ?? []) }
+    return CertificatePool(encoded.filter { seenCertificates.insert($0).inserted }.compactMap(ParsedCertificate.init))
+  }
+
+  private static func variable(_ name: String) -> String? {
+    getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+  }
+}
