@@ -1,6 +1,7 @@
 // Linked only into the static program, so that it needs no files from the machine on which it runs.
 #define _GNU_SOURCE
 #include <nss.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -14,6 +15,8 @@ __attribute__((constructor)) static void useBuiltInLookups(void) {
   __nss_configure_lookup("passwd", "files");
   __nss_configure_lookup("group", "files");
   __nss_configure_lookup("services", "files");
+  // Without /etc/host.conf, glibc would use only the first line of /etc/hosts for a name, such as ::1 for localhost.
+  setenv("RESOLV_MULTI", "on", 0);
 }
 
 // MARK: UTF-8
