@@ -68,20 +68,19 @@ extension Command {
     let revision = try await invocation.revision(of: revision)
     let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointHashKV, EndpointFailure> in
       do throws(EtcdError) {
-        var hash = try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint)
-        // The output follows the server's release. etch sends this field of 3.6, but scripts expect the columns of 3.5.
-        if hash.hashRevision != 0, let status = try? await etcd.status(StatusRequest(), at: endpoint),
-          MinorVersion(status.version) == .etcd35
-        {
-          hash.hashRevision = 0
-        }
+        let hash = try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint)
         return .success(EndpointHashKV(endpoint: endpoint, hash: hash))
       } catch {
         return .failure(EndpointFailure(endpoint: endpoint, error: error))
       }
     }
     let failures = invocation.reportFailures("hash", of: results)
-    let hashes = results.compactMap { try? $0.get() }
+    var hashes = results.compactMap { try? $0.get() }
+    // etch sends this field of 3.6, but scripts expect the columns of 3.5 unless a later release is among the endpoints.
+    let releases = await askAll(hashes.filter { $0.hash.hashRevision != 0 }.map(\.endpoint)) { endpoint in
+      try? await MinorVersion(etcd.status(StatusRequest(), at: endpoint).version)
+    }
+    if releases.allSatisfy({ $0 == .etcd35 }) { for index in hashes.indices { hashes[index].hash.hashRevision = 0 } }
     try await invocation.show(.endpointHashKV(hashes))
     // Someone may replace the member whose hash differs.
     let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
