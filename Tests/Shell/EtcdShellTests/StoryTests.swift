@@ -32,7 +32,7 @@ import Testing
 
   @Test("Each story of Stories.txt gives its exact output", arguments: Story.all(in: "Stories.txt"))
   func run(story: Story) async throws {
-    try await run(story, CapturedSession(try EtcdNode.boot()))
+    try await run(story, CapturedSession(IndexOnlyEtcd(base: try EtcdNode.boot())))
   }
 
   @Test("Each story of ClusterStories.txt gives its exact output", arguments: Story.all(in: "ClusterStories.txt"))

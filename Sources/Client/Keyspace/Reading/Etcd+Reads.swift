@@ -70,7 +70,7 @@ extension Etcd {
     var request = RangeRequest.with { ($0.key, $0.rangeEnd, $0.revision) = (whole.key, whole.end, revision) }
     let span: RangeResponse
     do throws(EtcdError) {
-      // A count comes from etcd's index, while even names are read from its file.
+      // A count comes from etcd's index, while before 3.7 even names are read from its file.
       request.countOnly = true
       let count = try await range(request).count
       if count <= keys.count { return (count == 0 ? [] : [whole], true) }

@@ -40,6 +40,8 @@ extension Command {
     }
     let isTable = invocation.format == .table && invocation.session.conventions.extendsArguments
     if !isTable { try invocation.checkFormat(for: .plain) }
+    // A table has sizes and leases. With `keysOnly`, no release sends the former, and etcd 3.7 not the latter.
+    if isTable { request.keysOnly = false }
 
     let etcd = invocation.etcd
     var (response, part) =
@@ -60,7 +62,8 @@ extension Command {
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
     if isTable {
-      return try invocation.show(KeyRows(response.kvs).records(for: invocation))
+      return try invocation.show(
+        KeyRows(kvs: response.kvs, showsValues: !invocation[GetFlags.keysOnly]).records(for: invocation))
     }
     // A program or a file gets the value alone, so that it can be read as JSON, or put back as it was.
     let isPlain = invocation.format == .simple && !invocation.isHex && !request.keysOnly

@@ -9,9 +9,8 @@ import ShellTerminal
 struct KeyRows {
   private static let beginnings = 12...60
 
-  private let kvs: [KeyValue]
-
-  init(_ kvs: [KeyValue]) { self.kvs = kvs }
+  let kvs: [KeyValue]
+  let showsValues: Bool
 
   /// The rows, with as much of the values as fits on the terminal.
   func records(for invocation: Invocation) -> Records {
@@ -29,7 +28,7 @@ struct KeyRows {
           kv.lease == 0 ? .nothing : .text(leaseText(kv.lease)),
         ]
         if let ages { row.append(ages.age(of: kv.modRevision).map { .text($0) } ?? .nothing) }
-        return row + [.text(Beginning(of: kv.value).cut(to: width))]
+        return row + [showsValues ? .text(Beginning(of: kv.value).cut(to: width)) : .nothing]
       })
   }
 

@@ -79,8 +79,9 @@ extension Invocation {
   /// The lease from which a put takes its key, for a note at the prompt. Such a key would stay for ever.
   fileprivate func leaseLost(by request: PutRequest) async -> Int64? {
     guard request.lease == 0, !request.ignoreLease else { return nil }
-    // The member's own copy is enough for a note, and is there without a quorum.
-    let read = RangeRequest.with { ($0.key, $0.keysOnly, $0.serializable) = (request.key, true, true) }
+    // The member's own copy is enough for a note, and is there without a quorum. With `keysOnly`, etcd 3.7 would leave
+    // out the lease.
+    let read = RangeRequest.with { ($0.key, $0.serializable) = (request.key, true) }
     let found = await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await etcd.range(read) }
     return found?.kvs.first.flatMap { $0.lease == 0 ? nil : $0.lease }
   }

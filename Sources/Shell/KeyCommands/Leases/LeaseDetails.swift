@@ -13,12 +13,9 @@ extension Command {
   ) { invocation in
     try invocation.checkFormat(for: .plain)
     let word = invocation.words[0]
+    // Reads the value too, because etcd 3.7 leaves out the lease with `keysOnly`.
     let found = try await invocation.etcd.range(
-      .with {
-        $0.key = Data(word.bytes)
-        $0.keysOnly = true
-        $0.revision = invocation.viewpoint.revision
-      })
+      .with { ($0.key, $0.revision) = (Data(word.bytes), invocation.viewpoint.revision) })
     guard let kv = found.kvs.first else {
       throw await invocation.missingKey(Data(word.bytes), at: found.header.revision)
     }

@@ -53,7 +53,7 @@ final class FaultyEtcd: EtcdWrapper {
 
   /// Starts a node with this many keys, roughly.
   init(_ setting: Setting, keyCount: Int, seed: UInt64) async throws {
-    base = try EtcdNode.boot()
+    base = IndexOnlyEtcd(base: try EtcdNode.boot())
     self.setting = setting
     var random = SeededGenerator(seed: seed)
     for id in Self.leases { _ = try await base.leaseGrant(.with { ($0.id, $0.ttl) = (id, 3600) }) }
