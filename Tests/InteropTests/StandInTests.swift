@@ -167,6 +167,22 @@ import Testing
       version.text.hasPrefix("etcdutl version: \(EtcdRelease.version)\nAPI version: 3.5\n") && version.status == 0)
   }
 
+  @Test("As etcdutl, every command takes --timeout, as since 3.7")
+  func etcdutlTimeout() async throws {
+    #expect(try await etch("-c", "snapshot save \(folder.file("s.db"))").status == 0)
+    let programs = [try link("etcdutl")] + [RealEtcd.program("etcdutl", .v37)].compactMap(\.self)
+    for (number, program) in programs.enumerated() {
+      for line in [
+        "snapshot status s.db --timeout 1s", "--timeout=1s snapshot status s.db", "version --timeout 1s",
+        "snapshot --timeout 1s restore s.db --data-dir \(number)", "--timeout 1s defrag --data-dir \(number)",
+      ] {
+        let output = try await run(program, line.split(separator: " ").map(String.init))
+        #expect(output.status == 0, "\(line): \(output)")
+      }
+      #expect(try await run(program, ["version", "--timeout", "soon"]).status != 0)
+    }
+  }
+
   @Test("With ETCDCTL_API=2, it prints the same as etcdctl 3.4 with the v2 store", .needsEtcd34)
   func version2() async throws {
     let (old, new) = (

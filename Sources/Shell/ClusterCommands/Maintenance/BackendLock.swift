@@ -29,16 +29,10 @@ final class BackendLock: Sendable {
   }
 }
 
-/// How long etcdutl waits for a running etcd to end.
-enum LockTimeout {
-  static let flag = Flag.duration(
-    "timeout", "how long to wait until no etcd uses the data (0 for no limit; etcdutl waits 10s by default)")
-}
-
 extension Invocation {
   /// When to give up waiting for a lock; nil for never. Without `--timeout` only etcdutl waits.
   var lockDeadline: ContinuousClock.Instant? {
-    let limit = given(LockTimeout.flag) ?? session.conventions.lockTimeout
+    let limit = given(GlobalFlags.lockTimeout) ?? session.conventions.lockTimeout
     return limit == .zero ? nil : .now + (limit ?? .zero)
   }
 }

@@ -11,7 +11,7 @@ extension Command {
 
   package static let defrag = Command(
     "defrag", group: .maintenance, summary: "Returns the unused space of databases to the disk",
-    flags: [EndpointFlags.cluster, defragmentedFolder, LockTimeout.flag],
+    flags: [EndpointFlags.cluster, defragmentedFolder, GlobalFlags.lockTimeout],
     details: "Defragments one member after another, because a member does not answer meanwhile.", examples: ["defrag"],
     effects: .administers, place: .nodeOrFile
   ) { invocation in

@@ -7,7 +7,7 @@ extension Command {
 
   package static let hashFile = Command(
     "hashkv", group: .maintenance, summary: "Hashes the keys and their history in a database file",
-    parameters: [Parameter("file", .file)], flags: [revision, LockTimeout.flag],
+    parameters: [Parameter("file", .file)], flags: [revision, GlobalFlags.lockTimeout],
     details: """
       Takes a snapshot, or the file member/snap/db of a stopped member. Prints the hash, the revision up to which the
       history was hashed, and the compacted revision. `endpoint hashkv` prints the same hash for a member that has the

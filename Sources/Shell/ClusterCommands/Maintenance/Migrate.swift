@@ -10,7 +10,7 @@ extension Command {
 
   package static let migrate = Command(
     "migrate", group: .maintenance, summary: "Prepares the data folder of a stopped member for another release of etcd",
-    flags: [folder, targetVersion, isForced, LockTimeout.flag],
+    flags: [folder, targetVersion, isForced, GlobalFlags.lockTimeout],
     details: """
       etcd from 3.6 on keeps a storage version in its data. This sets it, or removes it for 3.5, and changes nothing else.
       To take a running cluster back, use `downgrade enable`.

@@ -235,7 +235,7 @@ struct Launch: Sendable {
     // Such a command takes its words unchanged.
     if command?.readsFlags == false { return }
     let taken = GlobalFlags.connection
-    let others = (command?.flags ?? []) + GlobalFlags.everywhere
+    let others = (command?.flags ?? []) + table.commonFlags
     var kept: [Word] = []
     var position = words.startIndex
     while position < words.endIndex {

@@ -19,8 +19,9 @@ extension CommandTable {
   /// Parses a line into a command, its flags and its positional words, as pflag does: flags may stand anywhere, also
   /// before the command's name, `--` ends them, shorthands may be combined, and a value follows `=` or is the next word.
   ///
-  /// - Parameter globals: flags that every command accepts here.
-  package func parse(_ words: [Word], globals: [Flag] = GlobalFlags.everywhere) throws(ShellError) -> Parsed {
+  /// - Parameter globals: flags that every command accepts here; nil for ``commonFlags``.
+  package func parse(_ words: [Word], globals: [Flag]? = nil) throws(ShellError) -> Parsed {
+    let globals = globals ?? commonFlags
     var flags = FlagValues()
     var position = 0
     // The command's own flags that stand before its name, or between its two words.

@@ -35,7 +35,14 @@ package struct CommandTable: Sendable {
   }
 
   /// The flags that every command takes on the program's line.
-  package var globalFlags: [Flag] { program == .etcdutl ? Flag.list(GlobalFlags.format) : GlobalFlags.all }
+  package var globalFlags: [Flag] {
+    program == .etcdutl ? Flag.list(GlobalFlags.format, GlobalFlags.lockTimeout) : GlobalFlags.all
+  }
+
+  /// The flags that every command takes on any line.
+  package var commonFlags: [Flag] {
+    program == .etcdutl ? GlobalFlags.everywhere + [GlobalFlags.lockTimeout.flag] : GlobalFlags.everywhere
+  }
 
   package subscript(name: String) -> Command? { byName[name] }
 

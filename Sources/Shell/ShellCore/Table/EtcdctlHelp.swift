@@ -84,6 +84,7 @@ package struct EtcdctlHelp {
     let usage = ([program.rawValue, command.name] + (command.flags.isEmpty ? [] : ["[options]"]) + words + ["[flags]"])
       .joined(separator: " ")
     let details = command.details.isEmpty ? "" : "\nDESCRIPTION:\n\t\(command.details.replacing("\n", with: "\n\t"))\n"
+    let own = command.flags.filter { flag in program != .etcdutl || !globals.contains { $0.name == flag.name } }
     return """
       NAME:
       \t\(command.name) - \(command.summary)
@@ -92,7 +93,7 @@ package struct EtcdctlHelp {
       \t\(usage)
       \(details)
       OPTIONS:
-      \(options(command.flags + [GlobalFlags.help.flag]))
+      \(options(own + [GlobalFlags.help.flag]))
       GLOBAL OPTIONS:
       \(options(globals))
 

@@ -17,6 +17,10 @@ package enum GlobalFlags {
 
   package static let everywhere = Flag.list(format, hex, commandTimeout, help)
 
+  /// etcdutl takes it with every command, and the shell with those that lock a file.
+  package static let lockTimeout = Flag.duration(
+    "timeout", "how long to wait until no etcd uses the data (0 for no limit; etcdutl waits 10s by default)")
+
   // MARK: For connecting: on the program's command line, and with `context`
 
   package static let endpoints = Flag.text(
