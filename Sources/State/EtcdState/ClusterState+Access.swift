@@ -78,8 +78,9 @@ extension ClusterState {
     return response
   }
 
+  /// etcd answers only root before 3.7, and everyone since. So does this member, in a cluster whose version is 3.7.
   public func authStatus(by caller: Caller) throws(EtcdError) -> AuthStatusResponse {
-    try checkAdministrator(caller)
+    if MinorVersion(membership.clusterVersion) ?? .etcd35 < .etcd37 { try checkAdministrator(caller) }
     var response = AuthStatusResponse()
     response.enabled = access.isEnabled
     response.authRevision = access.revision

@@ -25,6 +25,16 @@ import Testing
     try state.perform(.authEnable)
   }
 
+  @Test("Only root sees the status of authentication, until the cluster has version 3.7")
+  mutating func status() throws {
+    for version in ["3.5.0", "3.6.0"] {
+      try state.perform(.clusterVersion(.with { $0.ver = version }))
+      #expect(throws: EtcdError.userEmpty) { try state.authStatus(by: .anonymous) }
+    }
+    try state.perform(.clusterVersion(.with { $0.ver = "3.7.0" }))
+    #expect(try state.authStatus(by: .anonymous).enabled)
+  }
+
   @Test("A put needs write permission, and read permission to return the previous value")
   mutating func put() throws {
     try state.perform(.put(PutRequest("a1")), by: "alice")
