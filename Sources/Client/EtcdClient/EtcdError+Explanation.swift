@@ -109,7 +109,8 @@ extension EtcdError {
       return explained(
         cause: "authentication is enabled, and the command has no user with this permission",
         remedy: "give --user NAME[:PASSWORD]")
-    case (_, _) where code == .unimplemented:
+    // gRPC says "unknown method" or "unknown service". A server that knows the call refuses it in other words.
+    case (_, _) where code == .unimplemented && message.hasPrefix("unknown "):
       return explained(
         cause: "\(facts.endpoint) does not know \(facts.method.path)",
         remedy: "is it etcd, 3.4 or later? Newer calls need a newer server")
@@ -121,6 +122,10 @@ extension EtcdError {
   }
 
   private static let explanations: [String: (cause: String, remedy: String)] = [
+    streamWithOrder.message: ("the server sends a stream in the order of its keys", "leave out --stream"),
+    streamWithFilter.message: (
+      "the server sends all keys of a range in a stream", "leave out --stream"
+    ),
     noLeader.message: (
       "the member responds, but its cluster has no leader: too few members are up and connected",
       "start the missing members; see `endpoint status --cluster`"

@@ -42,6 +42,8 @@ extension RemoteEtcd {
   }
 
   public func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    // etcd 3.7.1 accepts this, but sorts each part by itself, and then repeats some keys and skips others.
+    if request.sortOrder == .none, request.sortTarget != .key { return try await range(request) }
     let parts = try await responses(to: request, of: RPCs.rangeStream, at: nil)
     var pairs: [KeyValue] = []
     // Only the last part has a header and the count.

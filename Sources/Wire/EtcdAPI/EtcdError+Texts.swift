@@ -94,6 +94,9 @@ extension EtcdError {
 }
 
 extension EtcdError {
+  public static let streamWithOrder = EtcdError(.unimplemented, "RangeStream does not support custom sort orders")
+  public static let streamWithFilter = EtcdError(.unimplemented, "RangeStream does not support revision filters")
+
   /// The answer of a member that runs etch. etcd has no such error.
   public static let downgradeUnsupported = EtcdError(
     .unimplemented, "etcdserver: this node cannot be downgraded",

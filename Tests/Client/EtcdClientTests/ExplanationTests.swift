@@ -53,6 +53,13 @@ struct ExplanationTests {
     #expect(error.cause == "host:2379 does not know /etcdserverpb.KV/Range")
   }
 
+  @Test(
+    "A server that refuses a call is not said to lack it", arguments: [EtcdError.streamWithOrder, .streamWithFilter])
+  func refused(refusal: EtcdError) {
+    #expect(EtcdError(GRPCStatus(.unimplemented, refusal.message), read).remedy == "leave out --stream")
+    #expect(EtcdError(GRPCStatus(.unimplemented, "etcdserver: this node takes no further members"), read).cause == nil)
+  }
+
   @Test("Both of etcd's formats for a refused watch are parsed")
   func cancelReasons() {
     let plain = GRPCStatus(cancelReason: "etcdserver: permission denied")

@@ -9,10 +9,13 @@ import NIOCore
 ///
 ///     { kvs: 10 keys } { kvs: 20 keys } …  { kvs: the rest, header, count, more }
 ///
-/// Each part is read when the client has received the previous ones.
+/// Each part is read when the client has received the previous ones. Only a range that is sorted by another field than the
+/// key is read at once.
 final class RangeStreamCall: OneRequestCall {
   /// The number of keys in the first part. Later ones depend on the size of those before.
   private static let firstLimit: Int64 = 10
+  /// The bytes that a part should have: those of the largest request.
+  private static let partSize = 1_572_864
 
   private let router: ServiceRouter
   let call: ServerCall
@@ -23,6 +26,8 @@ final class RangeStreamCall: OneRequestCall {
   private var remaining = Int64.max
   private var sent: Int64 = 0
   private var header = ResponseHeader()
+  /// A sorted range: the keys that are not sent yet, and the other fields of the response.
+  private var sorted: (unsent: ArraySlice<KeyValue>, end: RangeResponse)?
   var hasRequest = false
   private var isReading = false
 
@@ -37,6 +42,7 @@ final class RangeStreamCall: OneRequestCall {
       try request.validate()
       try Self.check(request)
       caller = try router.caller(of: call)
+      guard request.sortTarget == .key else { return readSorted(request) }
       if !request.countOnly {
         if request.limit > 0 { remaining = request.limit }
         request.limit = min(Self.firstLimit, remaining)
@@ -48,18 +54,52 @@ final class RangeStreamCall: OneRequestCall {
     }
   }
 
-  func ended(_ status: GRPCStatus) { rest = nil }
+  func ended(_ status: GRPCStatus) { (rest, sorted) = (nil, nil) }
 
-  func writable() { readNext() }
+  func writable() { sorted == nil ? readNext() : sendSorted() }
 
   private static func check(_ request: RangeRequest) throws(EtcdError) {
-    if request.sortOrder == .descend || request.sortTarget != .key {
-      throw EtcdError(.unimplemented, "RangeStream does not support custom sort orders")
+    // As in etcd, any target is accepted without an order, although it then means the ascending one.
+    if request.sortOrder == .descend || request.sortOrder == .ascend && request.sortTarget != .key {
+      throw .streamWithOrder
     }
     if request.minModRevision != 0 || request.maxModRevision != 0 || request.minCreateRevision != 0
       || request.maxCreateRevision != 0
     {
-      throw EtcdError(.unimplemented, "RangeStream does not support revision filters")
+      throw .streamWithFilter
+    }
+  }
+
+  private func readSorted(_ request: RangeRequest) {
+    let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
+    router.node.range(request, by: caller) { result in
+      bound.run { stream in
+        do throws(EtcdError) {
+          let found = try result.get()
+          stream.sorted = (found.kvs[...], found)
+          stream.sendSorted()
+        } catch {
+          stream.call.finish(GRPCStatus(error))
+        }
+      }
+    }
+  }
+
+  private func sendSorted() {
+    while call.isWritable, !call.hasEnded, let (unsent, end) = sorted {
+      var size = 0
+      let kvs = unsent.prefix { kv in
+        // The numbers of a key take up to 48 bytes.
+        defer { size += kv.key.count + kv.value.count + 48 }
+        return size < Self.partSize
+      }
+      let isLast = kvs.count == unsent.count
+      sorted = isLast ? nil : (unsent.dropFirst(kvs.count), end)
+      var response = RangeStreamResponse()
+      if isLast { response.rangeResponse = end }
+      response.rangeResponse.kvs = Array(kvs)
+      call.send(response)
+      if isLast { call.finish() }
     }
   }
 
@@ -113,11 +153,10 @@ final class RangeStreamCall: OneRequestCall {
     }
   }
 
-  /// Adjusts the number of keys so that a part has about the size of the largest request. Halves or doubles it only
-  /// when the size is off by more than a factor of two.
+  /// Adjusts the number of keys so that a part has about ``partSize``. Halves or doubles it only when the size is off by
+  /// more than a factor of two.
   private static func limit(after limit: Int64, size: Int) -> Int64 {
-    let wanted = 1_572_864
-    if size < wanted / 2 { return limit * 2 }
-    return size > wanted * 2 ? max(limit / 2, 1) : limit
+    if size < partSize / 2 { return limit * 2 }
+    return size > partSize * 2 ? max(limit / 2, 1) : limit
   }
 }
