@@ -29,6 +29,7 @@ public struct ClientPorts: Sendable {
     _ settings: ServerSettings, for node: EtcdNode, connections: OpenConnections = OpenConnections(), _ logger: Logger
   ) async throws -> ClientPorts {
     ProcessMetrics.register(in: node.metrics.registry)
+    FeatureGates.register(settings.values, in: node.metrics.registry)
     let services = ServiceRouter(
       node, certificatesNameUsers: settings.values.bool("client-cert-auth"),
       slowCalls: SlowCallLog(logger, limit: settings.slowCallDuration))

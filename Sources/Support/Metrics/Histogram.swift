@@ -20,11 +20,11 @@ public final class Histogram: Sendable {
     slots = (0...bounds.count).map { _ in Counter() }
   }
 
-  public func observe(_ value: Double) {
-    slots[bounds.firstIndex { value <= $0 } ?? bounds.count].add()
+  public func observe(_ value: Double, times: Int = 1) {
+    slots[bounds.firstIndex { value <= $0 } ?? bounds.count].add(times)
     var current = sumBits.load(ordering: .relaxed)
     while true {
-      let next = (Double(bitPattern: current) + value).bitPattern
+      let next = (Double(bitPattern: current) + value * Double(times)).bitPattern
       let attempt = sumBits.weakCompareExchange(expected: current, desired: next, ordering: .relaxed)
       if attempt.exchanged { return }
       current = attempt.original

@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdServer
 import EtcdServices
 import Foundation
 import NIOCore
@@ -59,6 +60,34 @@ struct MetricsTests {
     try await served.stop()
   }
 
+  @Test("Each response of a watch is timed, with or without events", .timeLimit(.minutes(1)))
+  func watchTimes() async throws {
+    var configuration = NodeConfiguration.inMemory
+    configuration.progressNotifyInterval = .milliseconds(10)
+    let served = try await ServedNode.start(configuration)
+    func sample(_ name: String) async throws -> Double {
+      let page = try await HTTPClient.request("GET", "/metrics", to: served.port).body
+      let line = page.split(separator: "\n").first { $0.hasPrefix("etcd_debugging_server_watch_send_loop_\(name) ") }
+      return try #require(line?.split(separator: " ").last.flatMap { Double($0) })
+    }
+    let watches = try await RawStream.open(RPCs.watch, on: RawPeer.connect(served.address))
+    for _ in 0..<3 { try await watches.send(.with { $0.createRequest = WatchCreateRequest(prefix: "/") }) }
+    _ = try await watches.texts(3)
+    _ = try await served.node.txn(TxnRequest([.put("/a"), .put("/b")]))
+    _ = try await watches.texts(3)
+    try await eventually { try await sample("watch_stream_duration_per_event_seconds_count") == 3 }
+    #expect(try await sample("watch_stream_duration_seconds_count") == 3)
+    #expect(try await sample("control_stream_duration_seconds_count") == 3)
+    let whole = try await sample("watch_stream_duration_seconds_sum")
+    let each = try await sample("watch_stream_duration_per_event_seconds_sum")
+    #expect(whole > 0 && abs(whole / each - 2) < 0.001)
+
+    #expect(try await sample("progress_duration_seconds_count") == 0)
+    try await watches.send(.with { ($0.createRequest.key, $0.createRequest.progressNotify) = ("a".data, true) })
+    try await eventually { try await sample("progress_duration_seconds_sum") > 0 }
+    try await served.stop()
+  }
+
   private func exercise(_ served: ServedNode) async throws {
     for n in 0..<5 { _ = try await served.node.put(PutRequest("k\(n)", "value")) }
     func post(_ path: String, _ body: String) async throws {
@@ -68,6 +97,7 @@ struct MetricsTests {
     try await post("/kv/range", #"{"key":"azA="}"#)
     try await post("/kv/deleterange", #"{"key":"azA="}"#)
     try await post("/kv/txn", #"{"success":[{"requestPut":{"key":"eA=="}},{"requestRange":{"key":"eA=="}}]}"#)
+    try await post("/kv/txn", "{}")
     try await post("/lease/grant", #"{"ID":7,"TTL":100}"#)
     try await post("/lease/keepalive", #"{"ID":7}{"ID":7}"#)
     try await post("/lease/revoke", #"{"ID":7}"#)
@@ -94,6 +124,12 @@ struct MetricsTests {
     "etcd_server_proposals_pending": 0,
     "etcd_server_apply_duration_seconds_count,Put,true,v3": 5,
     "etcd_server_apply_duration_seconds_count,LeaseRevoke,false,v3": 1,
+    "etcd_server_request_duration_seconds_count,true,DeleteRange": 1,
+    "etcd_server_request_duration_seconds_count,true,Range": 1,
+    "etcd_server_request_duration_seconds_count,true,Txn": 1,
+    "etcd_server_request_duration_seconds_count,true,ReadonlyTxn": 1,
+    "etcd_server_request_duration_seconds_count,true,LeaseRevoke": 1,
+    "etcd_server_request_duration_seconds_count,false,LeaseRevoke": 1,
     "etcd_debugging_lease_granted_total": 1,
     "etcd_debugging_lease_renewed_total": 2,
     "etcd_debugging_lease_revoked_total": 1,

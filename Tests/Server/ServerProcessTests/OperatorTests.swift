@@ -27,6 +27,19 @@ import Testing
     #expect(metrics.contains(/etcd_network_known_peers\{Local="\w+",Remote="\w+"\} 1/))
   }
 
+  @Test("The metrics name the features that are in effect")
+  func features() async throws {
+    let gates = "--feature-gates=CompactHashCheck=true,PriorityRequest=true,StopGRPCServiceOnDefrag=true"
+    let etch = try await RealEtcd.start(.etch, .init(arguments: [gates, "--experimental-initial-corrupt-check"]))
+    let metrics = try await HTTPClient.request("GET", "/metrics", to: etch.clientPort).body
+    let enabled = metrics.matches(of: /etcd_server_feature_enabled\{name="(\w+)",stage="(\w+)"\} 1/)
+    #expect(
+      enabled.map { "\($0.1) \($0.2)" } == [
+        "CompactHashCheck ALPHA", "FastLeaseKeepAlive BETA", "InitialCorruptCheck ALPHA",
+        "LeaseCheckpointPersist ALPHA",
+      ])
+  }
+
   @Test("The log names slow requests by their keys, and maintenance, but no values or passwords")
   func slowRequests() async throws {
     let limits = ["--warning-apply-duration", "1ns", "--warning-unary-request-duration", "1ns", "--bcrypt-cost", "4"]

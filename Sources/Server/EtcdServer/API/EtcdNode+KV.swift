@@ -13,6 +13,7 @@ extension EtcdNode {
     let then: Completion<FoundKeys> = { [self, begun = now] result in
       let (took, count) = (now - begun, try? result.get().keyCount)
       (count == nil ? metrics.failedRangeTime : metrics.rangeTime).observe(took)
+      metrics.count(request: "Range", result, took: took)
       if took > configuration.warningApplyDuration {
         stateMachine.reportSlow(
           request, took: took, prefix: "read-only range ", response: count.map { "range_response_count:\($0)" } ?? "")
@@ -67,6 +68,7 @@ extension EtcdNode {
     if request.isReadOnly {
       let then: Completion<TxnResponse> = { [self, begun = now] result in
         let took = now - begun
+        metrics.count(request: "ReadonlyTxn", result, took: took)
         if took > configuration.warningApplyDuration {
           stateMachine.reportSlow(request, took: took, prefix: "read-only txn ")
         }

@@ -40,6 +40,8 @@ public final class NodeWatch: Sendable {
     /// True if the watch ends with this message.
     public var isLast: Bool { head.canceled }
 
+    public var eventCount: Int { batch?.events.count ?? head.events.count }
+
     public var response: WatchResponse {
       guard let batch else { return head }
       var response = head
@@ -136,12 +138,14 @@ public final class NodeWatch: Sendable {
   func notifyOfProgress() {
     node.runtime.after(node.configuration.progressNotifyInterval) { [weak self] in
       guard let self else { return }
+      let begun = node.now
       let (isEnded, hadEvents) = state.withLock { state in
         defer { state.hadEvents = false }
         return (state.isEnded, state.hadEvents)
       }
       if isEnded { return }
       if !hadEvents { requestProgress() }
+      node.metrics.watchProgressTime.observe(node.now - begun)
       notifyOfProgress()
     }
   }

@@ -82,6 +82,10 @@ public final class EtcdNode: Sendable {
   func propose(
     _ command: LogCommand, by caller: Caller, leadingIn term: UInt64? = nil, then: @escaping Completion<ApplyResult>
   ) {
+    let then: Completion<ApplyResult> = { [metrics, runtime, operation = command.operation, begun = now] result in
+      metrics.count(request: operation, result, took: runtime.now - begun)
+      then(result)
+    }
     guard let replicator else { return then(carryOutInMemory(command, by: caller)) }
     replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
   }

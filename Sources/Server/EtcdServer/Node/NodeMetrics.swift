@@ -19,6 +19,10 @@ public final class NodeMetrics: Sendable {
   let putBytes: Gauge
   let rangesBefore35: Counter
   public let watchStreams: Gauge
+  public let watchResponseTime: Histogram
+  public let watchEventTime: Histogram
+  public let watchControlTime: Histogram
+  let watchProgressTime: Histogram
   let leasesGranted: Counter
   let leasesRevoked: Counter
   let leasesRenewed: Counter
@@ -53,6 +57,8 @@ public final class NodeMetrics: Sendable {
   private let applyTimes: MetricFamily<Histogram>
   /// For frequent commands: successful results need no lookup under a lock.
   private let frequentApplyTimes: [String: Histogram]
+  private let requestTimes: MetricFamily<Histogram>
+  private let frequentRequestTimes: [String: Histogram]
 
   private static let sync = [Double].doubling(from: 0.001, count: 14)
   private static let long = [Double].doubling(from: 0.01, count: 15)
@@ -68,6 +74,19 @@ public final class NodeMetrics: Sendable {
     putBytes = registry.gauge(
       "etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of keys and values in all puts.")
     watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Open streams of watches.")
+    watchResponseTime = registry.histogram(
+      "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
+      "The time to encode and queue a response with events; the mean, for those that a stream sends in a row.",
+      bounds: Self.sync)
+    watchEventTime = registry.histogram(
+      "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
+      "The time to encode and queue a response, divided by its events.", bounds: Self.sync)
+    watchControlTime = registry.histogram(
+      "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
+      "The time to encode and queue a response without events.", bounds: Self.sync)
+    watchProgressTime = registry.histogram(
+      "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
+      "The time to prepare the periodic progress notification of a watch.", bounds: Self.sync)
 
     leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases created.")
     leasesRevoked = registry.counter(
@@ -160,11 +179,23 @@ public final class NodeMetrics: Sendable {
     lastCompaction = registry.gauge(
       "etcd_debugging_mvcc_db_compaction_last",
       "When the last compaction ended, in seconds since 1970; 0 if none has since the start.")
-    let (times, version) = (applyTimes, Self.version)
+    requestTimes = registry.histograms(
+      "etcd_server_request_duration_seconds",
+      "The time to answer a write, a range or a read-only transaction, by its kind and whether it succeeded.",
+      labels: ["type", "success"], bounds: Self.sync)
+
+    let writes = ["Put", "DeleteRange", "Txn", "Compaction", "LeaseGrant", "LeaseRevoke"]
     frequentApplyTimes = Dictionary(
-      uniqueKeysWithValues: ["Put", "DeleteRange", "Txn", "Compaction", "LeaseGrant", "LeaseRevoke"].map {
-        ($0, times[$0, "true", version])
-      })
+      uniqueKeysWithValues: writes.map { [applyTimes] in ($0, applyTimes[$0, "true", Self.version]) })
+    frequentRequestTimes = Dictionary(
+      uniqueKeysWithValues: (writes + ["Range", "ReadonlyTxn"]).map { [requestTimes] in ($0, requestTimes[$0, "true"]) }
+    )
+  }
+
+  /// Counts an answered request.
+  func count<Response>(request type: String, _ result: Result<Response, EtcdError>, took time: Duration) {
+    guard case .success = result else { return requestTimes[type, "false"].observe(time) }
+    (frequentRequestTimes[type] ?? requestTimes[type, "true"]).observe(time)
   }
 
   /// Counts an applied command.

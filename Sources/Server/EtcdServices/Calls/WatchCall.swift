@@ -133,17 +133,17 @@ final class WatchCall: CallReceiver {
     defer { isSending = false }
     while call.isWritable, !call.hasEnded {
       if !control.isEmpty {
-        call.send(control.removeFirst())
+        timeControl { call.send(control.removeFirst()) }
       } else if !ready.isEmpty {
         guard turns.admitResponse() else { return awaitTurn() }
-        sendNext(of: ready.removeFirst())
+        sendReady()
       } else if isProgressWanted, let revision = router.node.revisionTold(to: watches.values) {
         isProgressWanted = false
         var response = WatchResponse()
         response.header = router.node.header(revision: revision)
         // This response concerns the whole stream, not one watch.
         response.watchID = -1
-        call.send(response)
+        timeControl { call.send(response) }
       } else {
         return
       }
@@ -159,18 +159,44 @@ final class WatchCall: CallReceiver {
     }
   }
 
-  private func sendNext(of next: StreamWatch) {
+  /// Serves the first of the ready watches, and as many more as the client and the turn allow. They are timed together,
+  /// because reading the clock for each would slow down a write that wakes thousands.
+  private func sendReady() {
+    let begun = NIODeadline.now()
+    var (responses, events) = (0, 0)
+    repeat {
+      let count = sendNext(of: ready.removeFirst())
+      if count > 0 { (responses, events) = (responses + 1, events + count) }
+    } while !ready.isEmpty && call.isWritable && !call.hasEnded && turns.admitResponse()
+    guard responses > 0 else { return }
+    let (seconds, metrics) = (begun.secondsAgo, router.node.metrics)
+    metrics.watchResponseTime.observe(seconds / Double(responses), times: responses)
+    metrics.watchEventTime.observe(seconds / Double(events), times: responses)
+  }
+
+  private func timeControl(_ send: () -> Void) {
+    let begun = NIODeadline.now()
+    send()
+    router.node.metrics.watchControlTime.observe(begun.secondsAgo)
+  }
+
+  /// - Returns: the number of events sent.
+  private func sendNext(of next: StreamWatch) -> Int {
     let watch = next.watch
     switch watch.poll() {
     case .response(let message):
-      message.withEncodedBytes { call.send($0) }
+      func send() { message.withEncodedBytes { call.send($0) } }
+      let count = message.eventCount
+      if count == 0 { timeControl(send) } else { send() }
       if message.isLast { watches[watch.watchID] = nil } else { watch.wake(next.awaken) }
+      return count
     case .nothing: watch.wake(next.awaken)
     case .behind: watch.replay(then: next.awaken)
     case .ended:
       end()
       call.finish(GRPCStatus(.stopped))
     }
+    return 0
   }
 
   fileprivate func takeAwoken() {
@@ -182,6 +208,10 @@ final class WatchCall: CallReceiver {
     for next in awoken where watches[next.watch.watchID] === next.watch { ready.append(next) }
     send()
   }
+}
+
+extension NIODeadline {
+  fileprivate var secondsAgo: Double { Double((Self.now() - self).nanoseconds) / 1e9 }
 }
 
 /// A watch, and the way back to its stream from the thread that wakes it.

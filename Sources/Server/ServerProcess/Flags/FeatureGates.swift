@@ -1,4 +1,5 @@
 import GoText
+import Metrics
 
 /// `--feature-gates` of etcd 3.6 and later: `InitialCorruptCheck=true,CompactHashCheck=true`. Most features had an
 /// experimental flag before, which has the same effect.
@@ -21,6 +22,23 @@ enum FeatureGates {
     "PriorityRequest": .fixed(because: "requests are processed in the order of their arrival"),
     "SetMemberLocalAddr": .fixed(because: "the operating system chooses the local address"),
   ]
+
+  /// Those that etcd calls beta; the others are alpha.
+  private static let beta: Set = ["AllBeta", "FastLeaseKeepAlive", "TxnModeWriteWithSharedBuffer"]
+  /// Those that describe what etch always does.
+  private static let builtIn: Set = ["FastLeaseKeepAlive", "LeaseCheckpointPersist"]
+
+  /// Reports the features that are in effect, which need not be those that were asked for.
+  static func register(_ values: FlagValues, in registry: MetricRegistry) {
+    let gauges = registry.gauges(
+      "etcd_server_feature_enabled", "1 for each feature of --feature-gates that is in effect.",
+      labels: ["name", "stage"])
+    for (name, feature) in features {
+      var isEnabled = builtIn.contains(name)
+      if case .flag(let flag) = feature, FlagTable.flag(flag)!.effect == .used { isEnabled = values.bool(flag) }
+      gauges[name, beta.contains(name) ? "BETA" : "ALPHA"].set(isEnabled ? 1 : 0)
+    }
+  }
 
   /// The problem with a value, in the words of etcd; nil if there is none.
   static func problem(with text: String) -> String? {
