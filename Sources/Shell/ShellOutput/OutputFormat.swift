@@ -60,6 +60,7 @@ public struct OutputWriter: Sendable {
     switch (format, output) {
     case (.simple, .memberAdd(let response)): response.member.isLearner
     case (.fields, .memberList), (.fields, .alarm), (.json, .watch): true
+    case (.fields, .watch(let response, _)): hex || response.header.revision == 0
     case (.fields, _): hex
     case (.json, _): hex && (output.kind == .memberList || output.kind == .memberChange)
     default: false
