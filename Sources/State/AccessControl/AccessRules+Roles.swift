@@ -28,16 +28,16 @@ extension AccessRules {
   public mutating func grantPermission(_ permission: AuthPermission, to name: String) throws(EtcdError) {
     if !permission.isValidRange { throw .invalidAuthManagement }
     let role = Name(name)
-    guard let place = rolesByName[role]?.place(of: permission) else { throw .roleNotFound }
-    if place.isTaken {
-      rolesByName[role]!.keyPermission[place.index].permType = permission.permType
+    if rolesByName[role] == nil { throw .roleNotFound }
+    if let index = rolesByName[role]!.index(replacedBy: permission) {
+      rolesByName[role]!.keyPermission[index].permType = permission.permType
       return put(rolesByName[role]!)
     }
     var granted = AuthPermission()
     granted.key = permission.key
     granted.rangeEnd = permission.rangeEnd
     granted.permType = permission.permType
-    rolesByName[role]!.keyPermission.insert(granted, at: place.index)
+    rolesByName[role]!.keyPermission.insertLikeGo(granted) { $0.key.lexicographicallyPrecedes($1.key) }
     // Merging all of the role's permissions again for each new one would take minutes if there are thousands.
     for (key, user) in usersByName where user.has(name) { permissions[key]!.add(granted) }
     revision += 1
@@ -61,16 +61,12 @@ extension AccessRules {
 }
 
 extension AuthRole {
-  /// Where a permission belongs, and whether there is one with the same range. They are sorted by key.
-  fileprivate func place(of permission: AuthPermission) -> (index: Int, isTaken: Bool) {
-    // etcd looks for the same range only at the first permission with that key; otherwise it adds another entry.
+  /// etcd looks for the same range only at the first permission with that key; otherwise it adds another entry. So the
+  /// order of permissions with the same key decides what a grant does, and must be etcd's.
+  fileprivate func index(replacedBy permission: AuthPermission) -> Int? {
     let first = keyPermission.leadingCount { $0.key.lexicographicallyPrecedes(permission.key) }
-    if first < keyPermission.count,
-      keyPermission[first].hasSameRange(key: permission.key, rangeEnd: permission.rangeEnd)
-    {
-      return (first, true)
-    }
-    return (keyPermission.leadingCount { !permission.key.lexicographicallyPrecedes($0.key) }, false)
+    guard first < keyPermission.count else { return nil }
+    return keyPermission[first].hasSameRange(key: permission.key, rangeEnd: permission.rangeEnd) ? first : nil
   }
 }
 

@@ -211,6 +211,22 @@ import Testing
     }
   }
 
+  @Test("Permissions with the same key are in the order that Go 1.26 sorts them in, grant after grant")
+  func order() throws {
+    var rules = AccessRules()
+    try rules.addRole("r")
+    // These keys pass every branch of the sort, and both lengths at which it changes its method.
+    for (number, key) in "000120214010000111003000112200111000112350200003020".enumerated() {
+      try rules.grant(.read, "\(key)", "z\(number)", to: "r")
+    }
+    let order = rules.role("r")?.keyPermission.map { String(decoding: $0.rangeEnd.dropFirst(), as: UTF8.self) }
+    #expect(
+      order?.joined(separator: " ") == """
+        18 44 5 34 11 13 23 2 19 29 21 46 45 0 48 22 33 28 1 41 43 12 14 9 35 50 15 36 25 24 37 31 17 3 32 30 10 7 16 \
+        42 27 6 26 38 4 49 20 39 47 8 40
+        """)
+  }
+
   @Test("A role may have thousands of permissions")
   func manyPermissions() async throws {
     let factor = try await growth(from: 100) { count in

@@ -1,0 +1,98 @@
+extension Array {
+  /// Adds an element to a sorted array. Equal elements end up in the order that Go's `append` and `sort.Sort` give
+  /// them since Go 1.24.
+  mutating func insertLikeGo(_ element: Element, by isLess: @escaping (Element, Element) -> Bool) {
+    let place = leadingCount { !isLess(element, $0) }
+    // Go notices that such an array is almost sorted, and only moves the last element.
+    if place == count || count + 1 >= GoSort<Element>.longCount { return insert(element, at: place) }
+    var sort = GoSort(elements: self + [element], isLess: isLess)
+    sort.sort(sort.elements.indices)
+    self = sort.elements
+  }
+}
+
+/// Peters' pattern-defeating quicksort (2021), with the choices that Go makes for fewer than ``longCount`` elements.
+/// It isn't stable, and each swap shows in the order of equal elements.
+///
+/// Go's last resort, a heapsort after too many lopsided splits, is left out: arrays this short and almost sorted don't
+/// need it.
+private struct GoSort<Element> {
+  static var longCount: Int { 50 }
+  private static var shortCount: Int { 12 }
+
+  var elements: [Element]
+  let isLess: (Element, Element) -> Bool
+
+  mutating func sort(_ range: Range<Int>) {
+    var rest = range
+    var wasLopsided = false
+    var hasSwapped = false
+    while rest.count > Self.shortCount {
+      if wasLopsided { scatter(rest) }
+      let (pivot, samplesAscend) = pivot(of: rest)
+      if samplesAscend, !wasLopsided, !hasSwapped, rest.dropFirst().allSatisfy({ !precedes($0, $0 - 1) }) { return }
+      let first = rest.lowerBound
+      // What precedes the range is no greater than anything in it. A pivot equal to that is the range's minimum.
+      let isMinimum = first > 0 && !precedes(first - 1, pivot)
+      elements.swapAt(first, pivot)
+      let (value, isLess) = (elements[first], isLess)
+      if isMinimum {
+        rest = partition(rest.dropFirst()) { !isLess(value, $0) }.boundary..<rest.upperBound
+        continue
+      }
+      let split = partition(rest.dropFirst()) { isLess($0, value) }
+      elements.swapAt(first, split.boundary - 1)
+      let (lower, upper) = (first..<split.boundary - 1, split.boundary..<rest.upperBound)
+      let (shorter, longer) = lower.count <= upper.count ? (lower, upper) : (upper, lower)
+      // Go counts the pivot with the upper part.
+      wasLopsided = min(lower.count, upper.count + 1) < rest.count / 8
+      hasSwapped = split.hasSwapped
+      sort(shorter)
+      rest = longer
+    }
+    for next in rest {
+      var index = next
+      while index > rest.lowerBound, precedes(index, index - 1) {
+        elements.swapAt(index, index - 1)
+        index -= 1
+      }
+    }
+  }
+
+  private func precedes(_ a: Int, _ b: Int) -> Bool { isLess(elements[a], elements[b]) }
+
+  /// The median of the elements at the three quarters, and whether they are in order.
+  private func pivot(of range: Range<Int>) -> (index: Int, samplesAscend: Bool) {
+    let samples = (1...3).map { range.lowerBound + range.count / 4 * $0 }
+    let sorted = samples.sorted(by: precedes)
+    return (sorted[1], sorted == samples)
+  }
+
+  /// Hoare's partition: swaps the outermost pair on the wrong sides until there is none.
+  private mutating func partition(
+    _ range: Range<Int>, isLower: (Element) -> Bool
+  ) -> (boundary: Int, hasSwapped: Bool) {
+    var open = range
+    var hasSwapped = false
+    while true {
+      open = open.drop { isLower(elements[$0]) }
+      guard let last = open.last(where: { isLower(elements[$0]) }) else { return (open.lowerBound, hasSwapped) }
+      elements.swapAt(open.lowerBound, last)
+      hasSwapped = true
+      open = open.lowerBound + 1..<last
+    }
+  }
+
+  /// Swaps three elements near the middle with others, which Marsaglia's xorshift picks from the range's length.
+  private mutating func scatter(_ range: Range<Int>) {
+    var random = UInt64(range.count)
+    let mask = UInt64.max >> random.leadingZeroBitCount
+    let middle = range.lowerBound + range.count / 4 * 2
+    for index in middle - 1...middle + 1 {
+      random ^= random << 13
+      random ^= random >> 7
+      random ^= random << 17
+      elements.swapAt(index, range.lowerBound + Int(random & mask) % range.count)
+    }
+  }
+}
