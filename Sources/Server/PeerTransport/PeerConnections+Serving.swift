@@ -29,6 +29,21 @@ extension PeerConnections {
 
   private var clusterHeader: (String, String) { ("X-Etcd-Cluster-ID", hexadecimal(context.identity.clusterID)) }
 
+  private func refuse(
+    _ request: HTTPRequest, for mismatch: PeerIdentity.Mismatch, _ exchange: HTTPExchange, _ headers: [(String, String)]
+  ) {
+    let sender = request.header("x-server-from") ?? ""
+    context.warn(
+      mismatch == .otherCluster ? "request cluster ID mismatch" : "failed to check version compatibility", of: sender,
+      [
+        "remote-addr": "\(request.peer.address?.description ?? "")",
+        "remote-peer-server-version": "\(request.header("x-server-version") ?? "")",
+        "remote-peer-cluster-id": "\(request.header("x-etcd-cluster-id") ?? "")",
+        "local-member-cluster-id": "\(hexadecimal(context.identity.clusterID))",
+      ])
+    exchange.refuse(412, mismatch.rawValue, headers)
+  }
+
   // MARK: Questions
 
   private func answerQuestion(_ request: HTTPRequest, _ exchange: HTTPExchange) {
@@ -39,6 +54,9 @@ extension PeerConnections {
     } catch {
       if error.status == 405 { return exchange.refuseMethod(allowing: error.text) }
       return exchange.refuse(error.status, error.text, [clusterHeader])
+    }
+    if context.identity.isForeign(request.header("x-etcd-cluster-id")) {
+      return refuse(request, for: .otherCluster, exchange, [clusterHeader])
     }
     guard let node = context.node else { return exchange.refuse(503, EtcdError.stopped.message) }
     let (loop, headers) = (exchange.eventLoop, [clusterHeader])
@@ -62,16 +80,7 @@ extension PeerConnections {
     do throws(PeerIdentity.Mismatch) {
       try context.identity.check(request)
     } catch {
-      let sender = request.header("x-server-from") ?? ""
-      context.warn(
-        error == .otherCluster ? "request cluster ID mismatch" : "failed to check version compatibility", of: sender,
-        [
-          "remote-addr": "\(request.peer.address?.description ?? "")",
-          "remote-peer-server-version": "\(request.header("x-server-version") ?? "")",
-          "remote-peer-cluster-id": "\(request.header("x-etcd-cluster-id") ?? "")",
-          "local-member-cluster-id": "\(hexadecimal(context.identity.clusterID))",
-        ])
-      exchange.refuse(412, error.rawValue, headers)
+      refuse(request, for: error, exchange, headers)
       return false
     }
     if let sender = request.header("x-server-from").flatMap({ UInt64($0, radix: 16) }) {

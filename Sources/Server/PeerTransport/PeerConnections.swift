@@ -56,7 +56,7 @@ final class PeerConnections {
     then: @escaping (Result<PeerAnswer, EtcdError>) -> Void
   ) {
     context.caller.ask(
-      question, headers: context.identity.headers(), at: remotes[member]?.urls.inOrder[...] ?? [],
+      question, as: context.identity, at: remotes[member]?.urls.inOrder[...] ?? [],
       until: .now() + timeout, then: then)
   }
 

@@ -33,6 +33,10 @@ struct PeerIdentity: Sendable {
     return headers
   }
 
+  /// Whether a question or an answer names another cluster in its `X-Etcd-Cluster-ID`. Many name none: those of a
+  /// member that is joining, and most of etcd's.
+  func isForeign(_ clusterHeader: String?) -> Bool { clusterHeader.map { $0 != hexadecimal(clusterID) } ?? false }
+
   /// Checks another member's identity.
   func check(_ request: HTTPRequest) throws(Mismatch) {
     // etcd 2.0 doesn't send it.

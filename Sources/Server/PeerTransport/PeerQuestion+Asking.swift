@@ -115,11 +115,12 @@ private struct VersionsAnswer: Decodable {
 }
 
 extension HTTPCaller {
-  /// Tries a member's URLs in order until it answers.
+  /// Tries a member's URLs in order until it answers. Older releases answer members of any cluster, so the answer's
+  /// cluster is checked, too.
   ///
   /// - Parameter then: called once, within the timeout.
   func ask(
-    _ question: PeerQuestion, headers: [(String, String)] = [], at urls: ArraySlice<EtcdURL>,
+    _ question: PeerQuestion, as identity: PeerIdentity, at urls: ArraySlice<EtcdURL>,
     until deadline: NIODeadline,
     failures: [String] = [], then: @escaping (Result<PeerAnswer, EtcdError>) -> Void
   ) {
@@ -131,16 +132,18 @@ extension HTTPCaller {
             cause: failures.isEmpty ? "its peer URLs are not known" : failures.joined(separator: "; "))))
     }
     var request = question.request
-    request.headers += headers
+    request.headers += identity.headers()
     call(request, at: url, within: max(.zero, deadline - .now())) { result in
+      let cause: String
       switch result {
-      case .success(let response):
-        then(Result { () throws(EtcdError) in try question.answer(in: response) })
-      case .failure(let failure):
-        self.ask(
-          question, headers: headers, at: urls.dropFirst(), until: deadline,
-          failures: failures + ["\(url.text): \(failure)"], then: then)
+      case .success(let response) where identity.isForeign(response.headers["x-etcd-cluster-id"].first):
+        cause = "it belongs to another cluster"
+      case .success(let response): return then(Result { () throws(EtcdError) in try question.answer(in: response) })
+      case .failure(let failure): cause = "\(failure)"
       }
+      self.ask(
+        question, as: identity, at: urls.dropFirst(), until: deadline, failures: failures + ["\(url.text): \(cause)"],
+        then: then)
     }
   }
 }

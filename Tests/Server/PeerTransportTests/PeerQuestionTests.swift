@@ -96,6 +96,50 @@ struct PeerQuestionTests {
     #expect(await cause(4, .seconds(9)) == "its peer URLs are not known")
   }
 
+  private static let questions: [PeerQuestion] = [
+    .renewLease(1), .timeToLive(.init()), .promote(1), .hashKV(revision: 1), .members, .versions,
+  ]
+
+  @Test("A question that names another cluster is refused, and one that names none is answered", arguments: questions)
+  func foreignQuestion(question: PeerQuestion) async throws {
+    let station = try await Station.start(1)
+    station.node.answerQuestions { _ in .success(.leaseRenewed(timeToLive: 1)) }
+    let (loop, url) = (MultiThreadedEventLoopGroup.singleton.next(), try EtcdURL(station.url))
+    func response(naming clusters: UInt64...) async throws -> PeerResponse {
+      try await loop.flatSubmit {
+        var request = question.request
+        request.headers += clusters.map { ("X-Etcd-Cluster-ID", hexadecimal($0)) }
+        let (caller, promise) = (HTTPCaller(Dialer(loop: loop, tls: nil)), loop.makePromise(of: PeerResponse.self))
+        caller.call(request, at: url, within: .seconds(10)) { result in
+          caller.close()
+          promise.completeWith(result.mapError { $0 })
+        }
+        return promise.futureResult
+      }.get()
+    }
+    #expect(try await response().status == 200)
+    #expect(try await response(naming: Station.clusterID).status == 200)
+    let refusal = try await response(naming: 0xbad)
+    #expect(refusal.status == 412 && refusal.text == "cluster ID mismatch")
+  }
+
+  @Test("An answer from another cluster is passed over, as older releases give one")
+  func foreignAnswer() async throws {
+    let stations = try await Station.cluster(1, 2)
+    stations[1].node.answerQuestions { _ in .success(.hashKV(.with { $0.hash = 2 })) }
+    let content = #"{"header":{},"hash":3}"#
+    let foreign = try await ScriptedServer.start { _ in
+      "HTTP/1.1 200 OK\r\nX-Etcd-Cluster-ID: bad\r\nContent-Length: \(content.count)\r\n\r\n\(content)"
+    }
+    let url = "http://127.0.0.1:\(foreign.port)"
+    stations[0].links.setMembers([Station.member(2, [url, stations[1].url]), Station.member(3, [url])])
+    let answer = try await ask(stations[0], 2, .hashKV(revision: 1)).get()
+    if case .hashKV(let response) = answer { #expect(response.hash == 2) }
+    let error = await #expect(throws: EtcdError.self) { try await ask(stations[0], 3, .hashKV(revision: 1)).get() }
+    #expect(error?.cause == "\(url): it belongs to another cluster")
+    withExtendedLifetime(foreign) {}
+  }
+
   @Test("A question is repeated on a new connection if the old one was closed")
   func closedMeanwhile() async throws {
     let (statuses, heard) = try await answers(toThree: PeerRequest(method: .GET, path: "/version"))
