@@ -68,25 +68,42 @@ import Testing
     #expect(throws: EtcdError.invalidAuthToken) { try node.caller(token: root, commonName: nil) }
   }
 
+  private func login(_ prefix: String, of user: String = "alice") -> LogCommand {
+    .authenticate(.with { ($0.name, $0.simpleToken) = (user, prefix) })
+  }
+
   @Test("An unused token expires")
   func lifetime() {
     var tokens = SimpleTokens(lifetime: .seconds(10))
-    func login(_ index: UInt64, at seconds: Int) {
-      tokens.follow(
-        .authenticate(
-          .with {
-            $0.name = "alice"
-            $0.simpleToken = "prefix"
-          }), index: index, now: .seconds(seconds))
-    }
-    login(5, at: 0)
+    tokens.follow(login("prefix"), index: 5, now: .zero)
     #expect(tokens.use("prefix.5", now: .seconds(10)) == "alice")
-    #expect(tokens.use("prefix.5", now: .seconds(20)) == "alice")
+    #expect(tokens.use("prefix.4", now: .seconds(20)) == "alice")
     #expect(tokens.use("prefix.5", now: .seconds(31)) == nil)
-    #expect(tokens.use("prefix.5", now: .seconds(31)) == nil)
-    for index in 100..<200 as Range<UInt64> { login(index, at: Int(index)) }
-    #expect(tokens.use("prefix.100", now: .seconds(100)) == nil)
-    #expect(tokens.use("prefix.195", now: .seconds(200)) == "alice")
+    #expect(tokens.use("prefix.4", now: .seconds(31)) == nil)
+    for index in 100..<200 as Range<UInt64> { tokens.follow(login("p\(index)"), index: index, now: .seconds(index)) }
+    #expect(tokens.use("p100.100", now: .seconds(100)) == nil)
+    #expect(tokens.use("p195.195", now: .seconds(200)) == "alice")
+  }
+
+  @Test("A token has the index of its login or the one before, and names only the user of that login")
+  func forms() {
+    var tokens = SimpleTokens()
+    tokens.follow(login("a"), index: 5, now: .zero)
+    tokens.follow(login("b", of: "bob"), index: 6, now: .zero)
+    // A member with JSON web tokens logs a login without letters.
+    tokens.follow(login("", of: "root"), index: 7, now: .zero)
+    #expect(["a.4", "a.5", "b.5", "b.6"].map { tokens.use($0, now: .zero) } == ["alice", "alice", "bob", "bob"])
+    for wrong in ["a.3", "a.6", "b.4", "b.7", "a", "a.", "a.5.5", "A.5", ".6", ".7", "a.\(UInt64.max)"] {
+      #expect(tokens.use(wrong, now: .zero) == nil, "\(wrong)")
+    }
+  }
+
+  @Test("A call waits for a login only if its token is unknown, and a later entry may create it")
+  func waiting() {
+    var tokens = SimpleTokens()
+    tokens.follow(login("a"), index: 5, now: .zero)
+    #expect(["b.5", "b.6"].allSatisfy { tokens.awaits($0, applied: 5) })
+    #expect(!["a.4", "a.5", "b.4", "b"].contains { tokens.awaits($0, applied: 5) })
   }
 
   @Test("Without permission, requests fail with etcd's errors; the node's own requests succeed")

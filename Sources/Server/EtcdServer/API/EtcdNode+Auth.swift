@@ -30,10 +30,24 @@ extension EtcdNode {
       if case .simple = stateMachine.credentials.tokens {
         login.simpleToken = SimpleTokens.makePrefix()
       }
-      propose(.authenticate(login), by: .anonymous, then: { self.finish(request, $0, checkedAt: revision, then) }) {
-        if case .authenticate(let response) = $0 { response } else { nil }
+      propose(login) { [self] result in
+        let response = result.map {
+          guard case .authenticate(var response) = $0 else { preconditionFailure("a login answers a login") }
+          fill(&response.header)
+          return response
+        }
+        finish(request, response, checkedAt: revision, then)
       }
     }
+  }
+
+  /// ``SimpleTokens`` explains why their login takes two entries.
+  private func propose(_ login: InternalAuthenticateRequest, then: @escaping Completion<ApplyResult>) {
+    let command = LogCommand.authenticate(login)
+    guard let replicator, !login.simpleToken.isEmpty else { return propose(command, by: .anonymous, then: then) }
+    replicator.submit(
+      Proposal(id: nextID(), command: command, caller: .anonymous, completion: then),
+      after: Proposal(id: nextID(), command: command, caller: .anonymous) { _ in })
   }
 
   private func finish(

@@ -106,7 +106,7 @@ extension EtcdNode {
   }
 
   /// Refuses requests whose keys and values alone exceed etcd's limit, before they are encoded. The limit is that of the
-  /// log's entry, which ``Replicator/submit(_:)`` checks; it is some 30 bytes larger.
+  /// log's entry, which ``Replicator/submit(_:after:)`` checks; it is some 30 bytes larger.
   private func checkSize(_ byteCount: Int) throws(EtcdError) {
     if byteCount > maxRequestBytes { throw .requestTooLarge(byteCount: byteCount, limit: maxRequestBytes) }
   }

@@ -19,9 +19,9 @@ extension EtcdNode {
   /// member and calls another is often faster than the log. Mostly there is nothing to wait for, and `then` is called
   /// at once.
   public func awaitLogin(of token: String, then: @escaping @Sendable () -> Void) {
-    guard case .simple = stateMachine.credentials.tokens, let index = SimpleTokens.index(of: token),
-      index > stateMachine.position.index
-    else { return then() }
+    guard case .simple = stateMachine.credentials.tokens, stateMachine.awaitsLogin(of: token.withoutScheme) else {
+      return then()
+    }
     let refused: Completion<Void> = { _ in then() }
     whenCurrent(or: refused, then)
   }

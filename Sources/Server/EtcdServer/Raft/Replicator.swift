@@ -135,10 +135,14 @@ final class Replicator: Sendable {
 
   /// Accepts a proposal. Its completion is called on the deciding thread after the command has been applied, or at once
   /// if the proposal is refused.
-  func submit(_ proposal: Proposal) {
+  ///
+  /// - Parameter first: takes the entry right before the proposal's. It is dropped if the proposal is refused at once.
+  func submit(_ proposal: Proposal, after first: Proposal? = nil) {
     let entry: RaftEntry
+    let firstEntry: RaftEntry?
     do {
       entry = try proposal.entry(in: stateMachine)
+      firstEntry = try first?.entry(in: stateMachine)
     } catch {
       return proposal.completion(
         .failure(EtcdError(.internal, "etcdserver: cannot encode the request", cause: "\(error)")))
@@ -150,12 +154,16 @@ final class Replicator: Sendable {
     let refusal = put { inbox -> EtcdError? in
       if inbox.isClosed { return .stopped }
       if inbox.proposals.count >= Self.inboxLimit { return .tooManyRequests }
+      if let first, let firstEntry {
+        inbox.proposals.append(first)
+        inbox.entries.append(firstEntry)
+      }
       inbox.proposals.append(proposal)
       inbox.entries.append(entry)
       return nil
     }
     if let refusal { return proposal.completion(.failure(refusal)) }
-    stateMachine.metrics.pendingProposals.add(1)
+    stateMachine.metrics.pendingProposals.add(first == nil ? 1 : 2)
   }
 
   /// Calls the reader when the state has everything that was acknowledged before this call.

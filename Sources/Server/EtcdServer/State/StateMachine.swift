@@ -228,6 +228,9 @@ extension StateMachine {
     }
   }
 
+  /// Whether a token of kind `simple` may come from a login that hasn't been applied yet.
+  func awaitsLogin(of token: String) -> Bool { core.withLock { $0.tokens.awaits(token, applied: $0.position.index) } }
+
   /// Recovers the tokens of kind `simple` that these log entries created. A checkpoint doesn't have them, and without
   /// them every client would have to log in again after a restart.
   func recoverTokens(from entries: [RaftEntry]) {

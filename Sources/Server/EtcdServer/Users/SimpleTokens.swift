@@ -2,18 +2,30 @@ import EtcdState
 
 /// Random tokens, whose users only the nodes know (server/auth/simple_token.go).
 ///
-///     abcdefghijklmnop.12     16 random letters, and the index of the log entry that created it
+///     abcdefghijklmnop.12     16 random letters, which are the secret, and an index of the log
+///
+/// Every member derives the token from the login's entry, but releases disagree on the index. A login at etch is
+/// therefore written twice in a row, which gives one token that all of them accept:
+///
+///     entries with the same letters                   12    13
+///     etcd 3.4 to 3.5.2, etch 0.2.0: the entry's     .12   .13
+///     etcd since 3.5.3: the one before it            .11   .12
+///
+/// etch accepts both forms of the last entry, and issues the second.
 ///
 /// A token expires when it hasn't been used for a while. It also becomes invalid when its user is deleted or changes
 /// the password, and when authentication is disabled.
 struct SimpleTokens: Sendable {
   private struct Holder: Sendable {
     var user: String
+    /// Of the login's last entry.
+    var index: UInt64
     var deadline: Duration
   }
 
   /// How long an unused token remains valid.
   private let lifetime: Duration
+  /// Keyed by the letters.
   private var holders: [String: Holder] = [:]
   /// The number of tokens at which expired ones are removed.
   private var purgeCount = 64
@@ -25,22 +37,24 @@ struct SimpleTokens: Sendable {
     return String((0..<16).map { _ in letters.randomElement()! })
   }
 
-  static func token(prefix: String, index: UInt64) -> String { "\(prefix).\(index)" }
+  /// The token for a client whose login ends with the entry at `index`.
+  static func token(prefix: String, index: UInt64) -> String { "\(prefix).\(index - 1)" }
 
-  /// The index of the log entry that created a token.
-  static func index(of token: String) -> UInt64? {
-    token.lastIndex(of: ".").flatMap { UInt64(token[token.index(after: $0)...]) }
+  /// Whether a token is unknown, but an entry after `applied` may create it.
+  func awaits(_ token: String, applied: UInt64) -> Bool {
+    guard let (prefix, index) = Self.parts(of: token) else { return false }
+    return index >= applied && holder(prefix, index) == nil
   }
 
   /// Returns the user of a token, and extends its validity.
   /// - Parameter now: the time by a monotonic clock.
   mutating func use(_ token: String, now: Duration) -> String? {
-    guard let holder = holders[token] else { return nil }
+    guard let (prefix, index) = Self.parts(of: token), let holder = holder(prefix, index) else { return nil }
     guard now <= holder.deadline else {
-      holders[token] = nil
+      holders[prefix] = nil
       return nil
     }
-    holders[token]?.deadline = now + lifetime
+    holders[prefix]?.deadline = now + lifetime
     return holder.user
   }
 
@@ -49,7 +63,7 @@ struct SimpleTokens: Sendable {
     switch command {
     case .authenticate(let login):
       if login.simpleToken.isEmpty { return }
-      holders[Self.token(prefix: login.simpleToken, index: index)] = Holder(user: login.name, deadline: now + lifetime)
+      holders[login.simpleToken] = Holder(user: login.name, index: index, deadline: now + lifetime)
       if holders.count > purgeCount {
         holders = holders.filter { $0.value.deadline >= now }
         purgeCount = 64 + 2 * holders.count
@@ -59,6 +73,15 @@ struct SimpleTokens: Sendable {
     case .authDisable: holders = [:]
     default: break
     }
+  }
+
+  private static func parts(of token: String) -> (prefix: String, index: UInt64)? {
+    guard let dot = token.utf8.lastIndex(of: UInt8(ascii: ".")) else { return nil }
+    return UInt64(token[dot...].dropFirst()).map { (String(token[..<dot]), $0) }
+  }
+
+  private func holder(_ prefix: String, _ index: UInt64) -> Holder? {
+    holders[prefix].flatMap { index == $0.index || index == $0.index - 1 ? $0 : nil }
   }
 
   private mutating func forget(_ user: String) {
