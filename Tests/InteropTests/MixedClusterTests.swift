@@ -1,3 +1,4 @@
+import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
@@ -76,5 +77,30 @@ import Testing
     #expect(try await one.etch("put", "c", "3").status == 0)
     try await expectEqualData(at: [one, two, three].map(\.client))
     for process in [oneProcess, twoProcess, threeProcess] { _ = await process.end(by: SIGKILL) }
+  }
+
+  @Test(
+    "A token of either program is valid at the other, until the password changes",
+    arguments: Set(RealEtcd.installed + [RealEtcd.newest]))
+  func tokens(release: RealEtcd.Release) async throws {
+    let pair = try await MixedPair(with: release)
+    let root = pair.etcd.root
+    _ = try await root.userAdd(.with { ($0.name, $0.password) = ("root", "root") })
+    _ = try await root.userGrantRole(.with { ($0.user, $0.role) = ("root", "root") })
+    _ = try await root.authEnable(.init())
+    func expect(_ verdict: MemberView.Verdict) async throws {
+      for member in [pair.etch, pair.etcd] {
+        // Afterwards, the member has applied all that was acknowledged.
+        _ = try await member.root.userList(.init())
+        #expect(try await member.client(of: "root").verdict(onReading: "a") == verdict, "at \(member.server.release)")
+      }
+    }
+    for issuer in [pair.etch, pair.etcd] {
+      try await pair.logIn("root", at: issuer)
+      try await expect(.permitted)
+      _ = try await root.userChangePassword(.with { ($0.name, $0.password) = ("root", "root") })
+      try await expect(.invalid)
+    }
+    await pair.close()
   }
 }

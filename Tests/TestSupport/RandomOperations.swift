@@ -2,8 +2,8 @@ import EtcdAPI
 import Foundation
 
 /// Random requests, the same for the same seed and revisions.
-struct RandomOperations {
-  enum Operation: Sendable {
+public struct RandomOperations {
+  public enum Operation: Sendable {
     case range(RangeRequest)
     case put(PutRequest)
     case delete(DeleteRangeRequest)
@@ -18,16 +18,16 @@ struct RandomOperations {
   }
 
   /// The latest revision seen in the responses.
-  var revision: Int64 = 1
+  public var revision: Int64 = 1
   /// The newest revision that a request has compacted. Only late releases have hashes for it and earlier ones.
   private var compactedRevision: Int64 = 0
   private var generator: SeededGenerator
   private static let keys = 200
   private static let leases: ClosedRange<Int64> = 1...10
 
-  init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
+  public init(seed: UInt64) { generator = SeededGenerator(seed: seed) }
 
-  mutating func next() -> Operation {
+  public mutating func next() -> Operation {
     switch number(1000) {
     case ..<400: return .put(put())
     case ..<500: return .delete(delete())

@@ -54,10 +54,18 @@ public final class RealEtcd: Sendable {
     of size: Int, _ release: Release = .v35, _ options: Options = Options(),
     preparing prepare: (RealEtcd) async throws -> Void = { _ in }
   ) async throws -> [RealEtcd] {
-    let ports = (0..<size).map { _ in (client: FreePort.pick(), peer: FreePort.pick()) }
-    let names = (0..<size).map { "node-\(Character(UnicodeScalar(UInt8(ascii: "a") + UInt8($0))))" }
+    try await startCluster(of: Array(repeating: release, count: size), options, preparing: prepare)
+  }
+
+  /// The same with a release for each member.
+  public static func startCluster(
+    of releases: [Release], _ options: Options = Options(),
+    preparing prepare: (RealEtcd) async throws -> Void = { _ in }
+  ) async throws -> [RealEtcd] {
+    let ports = releases.map { _ in (client: FreePort.pick(), peer: FreePort.pick()) }
+    let names = releases.indices.map { "node-\(Character(UnicodeScalar(UInt8(ascii: "a") + UInt8($0))))" }
     let initialCluster = zip(names, ports).map { "\($0)=http://127.0.0.1:\($1.peer)" }.joined(separator: ",")
-    let members = zip(names, ports).map { RealEtcd(release, $0, $1, options, initialCluster) }
+    let members = releases.indices.map { RealEtcd(releases[$0], names[$0], ports[$0], options, initialCluster) }
     for member in members { try await prepare(member) }
     for member in members { try member.spawn() }
     for member in members { try await member.waitUntilServing() }

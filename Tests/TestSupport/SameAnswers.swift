@@ -26,10 +26,10 @@ public func expectSameAnswers(
 
 extension RandomOperations.Operation {
   /// A response without the parts that differ between any two clusters.
-  fileprivate struct Answer: Equatable {
-    var text: String
+  public struct Answer: Equatable, Sendable {
+    public var text: String
     /// 0 for an error.
-    var revision: Int64 = 0
+    public var revision: Int64 = 0
 
     init(_ response: some ResponseWithHeader) {
       var response = response
@@ -42,7 +42,7 @@ extension RandomOperations.Operation {
     init(_ error: EtcdError) { text = "\(error.code): \(error.message)" }
   }
 
-  fileprivate func answer(of etcd: any Etcd) async -> Answer {
+  public func answer(of etcd: any Etcd) async -> Answer {
     do throws(EtcdError) {
       switch self {
       case .range(let request):
