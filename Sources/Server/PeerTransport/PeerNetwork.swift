@@ -72,7 +72,7 @@ public final class PeerNetwork: Sendable {
         remedy: "give --peer-cert-file and --peer-key-file, or listen at an http URL")
     }
     var limits = ServerLimits()
-    limits.maxBodySize = StreamDecoder.maxMessageSize
+    limits.maxBodySize = PeerRouter.maxQuestionSize
     let (log, throttle) = (ConnectionLog(configuration.logger, for: .peers), LogThrottle())
     let port = try await Listener.bind(
       address, tls: usesTLS ? tls?.serverTLS : nil, limits: limits, calls: NoCalls(),
@@ -130,9 +130,20 @@ public final class PeerNetwork: Sendable {
 
 /// Passes the requests of other members to the node's connections, once there are any.
 private struct PeerRouter: HTTPRouter {
+  /// A question has a few numbers. This is etcd's limit for those about leases.
+  static let maxQuestionSize = 64 << 10
+
   let connections: NIOLoopBoundBox<PeerConnections?>
 
   func receivesParts(at target: String) -> Bool { target == "/raft/snapshot" }
+
+  /// A member may post what its streams may carry: its `--max-request-bytes` can be higher than this member's.
+  func maxBodySize(for request: HTTPRequest) -> Int? {
+    guard request.method == "POST", request.path == "/raft" || request.path == "/raft/snapshot",
+      (try? connections.value?.context.identity.check(request)) != nil
+    else { return nil }
+    return StreamDecoder.maxMessageSize
+  }
 
   func open(_ request: HTTPRequest, _ exchange: HTTPExchange) {
     guard let connections = connections.value else {

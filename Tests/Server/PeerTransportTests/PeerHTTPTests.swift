@@ -78,6 +78,30 @@ struct PeerHTTPTests {
     }
   }
 
+  @Test("Only a member's messages may be large; other content is refused before it arrives")
+  func limits() async throws {
+    let station = try await Station.start(1)
+    let peer = PeerIdentity(clusterID: Station.clusterID, memberID: 2, peerURLs: []).headers()
+    let stranger = PeerIdentity(clusterID: 1, memberID: 2, peerURLs: []).headers()
+    func status(_ path: String, _ headers: [(String, String)], announcing size: Int) async throws -> Int {
+      try await HTTPClient.request("POST", path, headers: headers + [("Content-Length", "\(size)")], to: station.port)
+        .status
+    }
+    for path in ["/leases", "/leases/internal", "/members/hashkv", "/members/promote/2", "/raft/probing", "/nothing"] {
+      #expect(try await status(path, peer, announcing: 64 << 10 + 1) == 413, "\(path)")
+    }
+    #expect(try await status("/raft", stranger, announcing: 64 << 10 + 1) == 413)
+    #expect(try await status("/raft/snapshot", stranger, announcing: 1 << 30) == 412)
+    #expect(try await status("/raft", peer, announcing: 512 << 20 + 1) == 413)
+
+    var message = RaftMessage.numbered(7, from: 2, to: 1, .msgProp)
+    message.entries = [.with { $0.data = Data(count: 20 << 20) }]
+    let answer = try await HTTPClient.request(
+      "POST", "/raft", headers: peer, bytes: try message.serializedBytes(), to: station.port)
+    #expect(answer.status == 204)
+    #expect(try await station.node.nextMessage().entries.first?.data.count == 20 << 20)
+  }
+
   @Test("A probe is answered with the time")
   func probing() async throws {
     let station = try await Station.start(1)

@@ -45,6 +45,32 @@ struct HTTPTests {
     }
   }
 
+  @Test("Large content in small chunks is not copied for each of them")
+  func manyChunks() async throws {
+    var limits = ServerLimits()
+    limits.maxBodySize = 64 << 20
+    let server = try await ServerUnderTest.start(
+      limits: limits,
+      http: { request, exchange in
+        exchange.respond(status: 200, body: ByteBuffer(string: "\(request.body.readableBytes) bytes"))
+      })
+    // A copy for each chunk would amount to a terabyte.
+    let chunks = String(repeating: "800\r\n\(String(repeating: "x", count: 0x800))\r\n", count: 32 << 10)
+    let raw = try await RawClient.connect(to: server.port)
+    raw.send(Array("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n\(chunks)0\r\n\r\n".utf8))
+    await raw.waitForEnd()
+    #expect(String(decoding: raw.received, as: UTF8.self).hasSuffix("\(64 << 20) bytes"))
+  }
+
+  @Test("Over HTTP/2, content that is announced as too large is refused before it arrives")
+  func announced() async throws {
+    let server = try await ServerUnderTest.start()
+    let raw = try await RawClient.connect(to: server.port)
+    raw.sendPreface()
+    raw.send(.request(1, end: false, requestFields.filter { $0.0 != "content-type" } + [("content-length", "5000000")]))
+    await raw.waitForText("larger than the limit of 4194304 bytes")
+  }
+
   @Test("Content of any size can be received in parts, with back-pressure")
   func parts() async throws {
     let server = try await ServerUnderTest.start(http: { request, exchange in

@@ -13,7 +13,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   private enum State {
     case idle
-    case receiving(HTTPRequestHead, ByteBuffer)
+    case receiving(HTTPRequestHead, IncomingRequest)
     case streaming(HTTPExchange)
     case discarding(isLast: Bool)
     case answering(HTTPExchange)
@@ -53,15 +53,12 @@ final class HTTP1Handler: ChannelDuplexHandler {
     case (.head(let head), .idle):
       setTimer(service.limits.handshakeTimeout)
       begin(head, context)
-    case (.body(let bytes), .receiving(let head, var body)):
-      state = .idle
-      body.writeImmutableBuffer(bytes)
-      state = .receiving(head, body)
-      if body.readableBytes > service.limits.maxBodySize { refuseContent(head, context) }
-    case (.end, .receiving(let head, let body)):
+    case (.body(let bytes), .receiving(let head, let incoming)):
+      if !incoming.add(bytes) { refuseContent(head, incoming, context) }
+    case (.end, .receiving(let head, let incoming)):
       timer?.cancel()
       hasServed = true
-      open(head, body, contentFollows: false, context)
+      open(head, incoming.request, contentFollows: false, context)
     case (.body(let bytes), .streaming(let exchange)):
       if !isContentPaused { setTimer(service.limits.handshakeTimeout) }
       exchange.onContent?(bytes)
@@ -76,26 +73,26 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   private func begin(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
     let receivesParts = service.http.receivesParts(at: head.uri)
-    if !receivesParts, let length = head.headers.first(name: "content-length").flatMap({ Int($0) }),
-      length > service.limits.maxBodySize
-    {
-      return refuseContent(head, context)
-    }
-    state = .receiving(head, ByteBuffer())
+    let request = HTTPRequest(
+      method: head.method.rawValue, target: head.uri, headers: head.headers.map { ($0.name.lowercased(), $0.value) },
+      peer: peer)
+    let incoming = IncomingRequest(request, for: service)
+    if !receivesParts, incoming.announcesTooMuch { return refuseContent(head, incoming, context) }
+    state = .receiving(head, incoming)
     if head.headers.first(name: "expect")?.lowercased() == "100-continue" {
       let goOn = HTTPResponseHead(version: head.version, status: .continue)
       context.writeAndFlush(wrapOutboundOut(.head(goOn)), promise: nil)
     }
     if receivesParts {
       hasServed = true
-      open(head, ByteBuffer(), contentFollows: true, context)
+      open(head, request, contentFollows: true, context)
     }
   }
 
   /// Responds before the request is complete, and so closes the connection.
-  private func refuseContent(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
+  private func refuseContent(_ head: HTTPRequestHead, _ incoming: IncomingRequest, _ context: ChannelHandlerContext) {
     state = .ended
-    let text = ByteBuffer(string: service.limits.bodyRefusal + "\n")
+    let text = ByteBuffer(string: incoming.refusal + "\n")
     let headers: HTTPHeaders = [
       "content-type": "text/plain; charset=utf-8", "content-length": "\(text.readableBytes)", "connection": "close",
     ]
@@ -107,15 +104,12 @@ final class HTTP1Handler: ChannelDuplexHandler {
   }
 
   private func open(
-    _ head: HTTPRequestHead, _ body: ByteBuffer, contentFollows: Bool, _ context: ChannelHandlerContext
+    _ head: HTTPRequestHead, _ request: HTTPRequest, contentFollows: Bool, _ context: ChannelHandlerContext
   ) {
     let transport = HTTP1Transport(handler: self, version: head.version, isLast: !head.isKeepAlive || isShuttingDown)
     let exchange = HTTPExchange(transport, on: context.eventLoop, method: head.method.rawValue)
     exchange.contentFollows = contentFollows
     state = contentFollows ? .streaming(exchange) : .answering(exchange)
-    let request = HTTPRequest(
-      method: head.method.rawValue, target: head.uri, headers: head.headers.map { ($0.name.lowercased(), $0.value) },
-      body: body, peer: peer)
     service.http.open(request, exchange)
     if isShuttingDown { exchange.serverStops() }
   }

@@ -6,35 +6,35 @@ final class HTTP2Exchange: HTTPTransport {
 
   private let stream: UInt32
   private let handler: ServerHandler
-  private let head: HTTPHead
-  private var body = ByteBuffer()
+  /// Nil once the request has been passed on or refused.
+  private var incoming: IncomingRequest?
 
-  init(stream: UInt32, head: HTTPHead, handler: ServerHandler) {
+  init(stream: UInt32, handler: ServerHandler) {
     self.stream = stream
-    self.head = head
     self.handler = handler
   }
 
+  func received(_ head: HTTPHead) {
+    let headers = head.headers + (head.authority.map { [("host", $0)] } ?? [])
+    let request = HTTPRequest(method: head.method, target: head.target, headers: headers, peer: handler.peer)
+    let incoming = IncomingRequest(request, for: handler.service)
+    self.incoming = incoming
+    if incoming.announcesTooMuch { open(request).refuse(413, incoming.refusal) }
+  }
+
   func received(_ bytes: ByteBuffer) {
-    guard exchange == nil else { return }
-    let limits = handler.service.limits
-    guard body.readableBytes + bytes.readableBytes <= limits.maxBodySize else {
-      return open().refuse(413, limits.bodyRefusal)
-    }
+    guard let incoming else { return }
     guard handler.bodyBytes <= Self.maxBodies else {
-      return open().refuse(
+      return open(incoming.request).refuse(
         413, "the open requests of this connection have more than \(Self.maxBodies) bytes of content")
     }
+    guard incoming.add(bytes) else { return open(incoming.request).refuse(413, incoming.refusal) }
     handler.bodyBytes += bytes.readableBytes
-    body.writeImmutableBuffer(bytes)
   }
 
   func receivedEnd() {
-    guard exchange == nil else { return }
-    let headers = head.headers + (head.authority.map { [("host", $0)] } ?? [])
-    let request = HTTPRequest(
-      method: head.method, target: head.target, headers: headers, body: body, peer: handler.peer)
-    let exchange = open()
+    guard let request = incoming?.request else { return }
+    let exchange = open(request)
     handler.service.http.open(request, exchange)
     if handler.isShuttingDown { exchange.serverStops() }
   }
@@ -46,15 +46,15 @@ final class HTTP2Exchange: HTTPTransport {
   }
 
   private func releaseBody() {
-    handler.bodyBytes -= body.readableBytes
-    body = ByteBuffer()
+    handler.bodyBytes -= incoming?.request.body.readableBytes ?? 0
+    incoming = nil
   }
 
   /// The maximum size of the content that is buffered for all open requests of a connection.
   static let maxBodies = 64 << 20
 
-  private func open() -> HTTPExchange {
-    let exchange = HTTPExchange(self, on: handler.loop, method: head.method)
+  private func open(_ request: HTTPRequest) -> HTTPExchange {
+    let exchange = HTTPExchange(self, on: handler.loop, method: request.method)
     self.exchange = exchange
     releaseBody()
     return exchange

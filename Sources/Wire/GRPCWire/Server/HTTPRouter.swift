@@ -8,10 +8,14 @@ public protocol HTTPRouter: Sendable {
   /// Whether requests for this target should receive their content in parts by ``HTTPExchange/onContent``, because it
   /// is large. Over HTTP/2, content always arrives as a whole.
   func receivesParts(at target: String) -> Bool
+
+  /// The limit for a request's content, if it isn't ``ServerLimits/maxBodySize``. Asked before any content is read.
+  func maxBodySize(for request: HTTPRequest) -> Int?
 }
 
 extension HTTPRouter {
   public func receivesParts(at target: String) -> Bool { false }
+  public func maxBodySize(for request: HTTPRequest) -> Int? { nil }
 }
 
 /// A request with its complete content, unless that arrives in parts.

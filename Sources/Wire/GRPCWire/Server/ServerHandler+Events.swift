@@ -59,7 +59,9 @@ extension ServerHandler {
         codec.consume(stream, messageSize: message.readableBytes)
       }
     case .httpRequest(let stream, let head):
-      exchanges[stream] = HTTP2Exchange(stream: stream, head: head, handler: self)
+      let exchange = HTTP2Exchange(stream: stream, handler: self)
+      exchanges[stream] = exchange
+      exchange.received(head)
     case .body(let stream, let bytes):
       exchanges[stream]?.received(bytes)
     case .requestEnded(let stream):

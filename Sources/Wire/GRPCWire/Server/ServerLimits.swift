@@ -18,7 +18,4 @@ public struct ServerLimits: Sendable {
   public var keepAliveTimeout = Duration.seconds(20)
 
   public init() {}
-
-  /// The text of the response to a request whose content is too large.
-  var bodyRefusal: String { "the request's content is larger than the limit of \(maxBodySize) bytes" }
 }
