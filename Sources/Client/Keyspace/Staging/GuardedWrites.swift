@@ -28,8 +28,8 @@ package struct GuardedWrites: Sendable {
   package var count: Int { operations.count }
   package var conditionCount: Int { conditions.count }
 
-  init(of overlay: inout Overlay, mayNest: Bool) async throws(EtcdError) {
-    (start, self.mayNest) = (overlay.start, mayNest)
+  init(of overlay: inout Overlay, rights: Rights) async throws(EtcdError) {
+    (start, mayNest) = (overlay.start, !rights.isUnknown)
     // A deleted key has been read, so its old side is known.
     operations = overlay.changes.filter { $0.old != nil || $0.new != nil }.map(\.operation)
     let ranges = Self.merged(overlay.reads)
@@ -54,6 +54,8 @@ package struct GuardedWrites: Sendable {
       throw .requestTooLarge.explained(
         cause: "the script has read more than \(conditions.count) keys, and each needs a condition")
     }
+    try rights.check(conditions: conditions, operations: operations)
+    try await rights.checkLeases(of: operations, on: overlay.base)
   }
 
   /// The same keys in order, without overlaps.
@@ -73,24 +75,26 @@ package struct GuardedWrites: Sendable {
   /// - Returns: the revision of the transaction.
   package func commit(on etcd: any Etcd) async throws(Failure) -> Int64 {
     var limit = ChangeWriter.defaultOperationsMax
-    // The server's limit may also be higher than the default.
-    var request = TxnRequest(conditions: conditions, operations: operations, limit: mayNest ? limit : .max)
-    while let sent = request {
+    while true {
       if Task.isCancelled { throw .refused(.cancelled) }
       // In a task that a signal doesn't cancel: only the answer tells what was written.
-      switch await Task(operation: { await outcome { () async throws(EtcdError) in try await etcd.txn(sent) } }).value {
+      let sending = Task { [limit] in
+        await outcome { () async throws(EtcdError) in
+          try await etcd.txn(conditions: conditions, operations: operations, nestingAbove: mayNest ? limit : nil)
+        }
+      }
+      switch await sending.value {
       case .success(let response) where response.succeeded: return response.header.revision
       case .success: throw .conflict(await changedKey(on: etcd))
       case .failure(let error) where error.message == EtcdError.futureRevision.message:
         throw .conflict(await changedKey(on: etcd))
       case .failure(let error) where error.message == EtcdError.tooManyOps.message:
         limit = min(limit, max(conditions.count, operations.count)) * 3 / 4
-        request = mayNest ? TxnRequest(conditions: conditions, operations: operations, limit: limit) : nil
+        guard mayNest, limit > 0 else { throw .tooLarge(error) }
       case .failure(let error):
         throw error.isTooLarge ? .tooLarge(error) : error.isRefusal ? .refused(error) : .unknown(error)
       }
     }
-    throw .tooLarge(.tooManyOps)
   }
 
   private func changedKey(on etcd: any Etcd) async -> Data? {

@@ -205,6 +205,8 @@ struct Overlay: Sendable {
 }
 
 extension RequestOp {
+  var put: PutRequest? { if case .requestPut(let put) = request { put } else { nil } }
+
   /// The keys that a put or a deletion names; nil for other requests.
   var writtenRange: KeyRange? {
     switch request {

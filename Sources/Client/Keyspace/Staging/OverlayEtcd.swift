@@ -7,7 +7,7 @@ import SwiftProtobuf
 package final class OverlayEtcd: EtcdWrapper {
   private struct State {
     var overlay: Overlay?
-    var rights: WriteRights?
+    var rights: Rights?
   }
 
   /// Refuses the writes that can't be held back.
@@ -107,19 +107,15 @@ package final class OverlayEtcd: EtcdWrapper {
     return response
   }
 
-  private func rights() async throws(EtcdError) -> WriteRights {
+  private func rights() async throws(EtcdError) -> Rights {
     try await state.withTurn { state async throws(EtcdError) in
-      if state.rights == nil { state.rights = try await WriteRights(of: user, on: base) }
+      if state.rights == nil { state.rights = try await Rights(of: user, on: base) }
       return state.rights!
     }
   }
 
   private func run(_ request: TxnRequest) async throws(EtcdError) -> TxnResponse {
-    for range in (request.success + request.failure).compactMap(\.writtenRange) where !range.key.isEmpty {
-      let rights = try await rights()
-      guard !rights.isUnknown, !rights.permit(range) else { continue }
-      throw .permissionDenied.explained(cause: "the roles of \(user ?? "") do not permit this write")
-    }
+    if request.mayWrite { try await rights().check(operations: request.success + request.failure) }
     return try await withOverlay { overlay async throws(EtcdError) in try await overlay.run(request) }
   }
 
@@ -137,9 +133,10 @@ package final class OverlayEtcd: EtcdWrapper {
   /// The transaction that makes all writes, unless something that was read has changed. Nil if there is none to make.
   package func transaction() async throws(EtcdError) -> GuardedWrites? {
     guard await hasWritten else { return nil }
-    let mayNest = try await !rights().isUnknown
+    // The roles may have changed while the script ran.
+    let rights = try await Rights(of: user, on: base)
     let writes = try await withOverlay { overlay async throws(EtcdError) in
-      try await GuardedWrites(of: &overlay, mayNest: mayNest)
+      try await GuardedWrites(of: &overlay, rights: rights)
     }
     return writes.count == 0 ? nil : writes
   }

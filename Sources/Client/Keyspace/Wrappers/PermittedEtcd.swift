@@ -63,17 +63,25 @@ package final class PermittedEtcd: EtcdWrapper {
 extension Etcd {
   /// The keys that a user may read, in order and without overlaps. etcd lets all users see their own roles.
   package func readableRanges(of user: String) async throws(EtcdError) -> [KeyRange] {
-    try await permittedRanges(of: user, without: .write)
+    try await permissions(of: user).ranges(without: .write)
   }
 
-  /// - Parameter other: the kind of permission that doesn't count.
-  func permittedRanges(of user: String, without other: AuthPermission.TypeEnum) async throws(EtcdError) -> [KeyRange] {
+  func permissions(of user: String) async throws(EtcdError) -> [AuthPermission] {
     let names = try await userGet(.with { $0.name = user }).roles
-    if names.contains("root") { return [.all] }
+    if names.contains("root") {
+      return [.with { ($0.permType, $0.key, $0.rangeEnd) = (.readwrite, KeyRange.all.key, KeyRange.all.end) }]
+    }
     let roles = try await askAll(orFail: names) { name async throws(EtcdError) in
       try await roleGet(.with { $0.role = name })
     }
-    let granted = roles.flatMap(\.perm).filter { $0.permType != other }.map { permission in
+    return roles.flatMap(\.perm)
+  }
+}
+
+extension [AuthPermission] {
+  /// - Parameter other: the kind of permission that doesn't count.
+  func ranges(without other: AuthPermission.TypeEnum) -> [KeyRange] {
+    let granted = filter { $0.permType != other }.map { permission in
       KeyRange(key: permission.key.isEmpty ? KeyRange.all.key : permission.key, end: permission.rangeEnd)
     }
     var ranges: [KeyRange] = []

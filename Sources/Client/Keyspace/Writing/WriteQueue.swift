@@ -15,7 +15,10 @@ package struct WriteQueue: Sendable {
   private var limit = ChangeWriter.defaultOperationsMax
   /// The number of writes to try next.
   private var window = countMax
-  private var mayNest: Bool?
+  /// Whether the client may write all keys. Asked again for each filling, as a script can change its user or the roles.
+  private var hasAllRights: Bool?
+  /// The leases with which the server has accepted a put of this filling.
+  private var permittedLeases: Set<Int64> = []
   private var pace = Pace()
 
   package init() {}
@@ -28,7 +31,7 @@ package struct WriteQueue: Sendable {
   }
 
   package mutating func add(_ operation: RequestOp) {
-    if operations.isEmpty { (operations, keys, size) = ([], [], 0) }
+    if operations.isEmpty { (operations, keys, size, hasAllRights, permittedLeases) = ([], [], 0, nil, []) }
     operations.append(operation)
     keys.insert(operation.key)
     size += operation.size
@@ -38,11 +41,8 @@ package struct WriteQueue: Sendable {
   ///
   /// - Returns: their number, and their responses or the error. A refusal is that of a single write.
   package mutating func sendNext(on etcd: any Etcd) async -> (count: Int, result: Result<[ResponseOp], EtcdError>) {
-    if mayNest == nil, operations.count > limit {
-      mayNest = (try? await WriteRights(of: nil, on: etcd))?.isUnknown == false
-    }
     while true {
-      let some = Array(operations.prefix(min(window, mayNest == true ? max(limit, (limit / 2) * (limit / 2)) : limit)))
+      let some = Array(operations.prefix(await nextCount(on: etcd)))
       let (start, limit) = (ContinuousClock.now, limit)
       // In a task that a signal doesn't cancel: only the answer tells what was written.
       let result = await Task { await outcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) } }
@@ -56,6 +56,7 @@ package struct WriteQueue: Sendable {
         continue
       case .failure: break
       case .success:
+        if let lease = some.first?.put?.lease { permittedLeases.insert(lease) }
         window = min(2 * window, Self.countMax)
         pace.learn(that: some.reduce(0) { $0 + $1.size }, took: .now - start)
       }
@@ -64,15 +65,28 @@ package struct WriteQueue: Sendable {
     }
   }
 
+  /// The number of writes to send together. Without all ``Rights``, only those of which every release checks all
+  /// permissions in a transaction.
+  private mutating func nextCount(on etcd: any Etcd) async -> Int {
+    let checked = operations.prefix(limit).prefix { operation in
+      operation.put.map { !$0.prevKv && ($0.lease == 0 || permittedLeases.contains($0.lease)) } ?? true
+    }
+    let count = max(1, checked.count)
+    if hasAllRights == nil, count < operations.count {
+      hasAllRights = (try? await Rights(of: nil, on: etcd))?.isUnknown == false
+    }
+    // Two levels of nesting hold this many.
+    return min(window, hasAllRights == true ? max(limit, (limit / 2 - 2) * (limit / 2)) : count)
+  }
+
   private static func send(_ operations: [RequestOp], _ limit: Int, _ etcd: any Etcd) async throws(EtcdError)
     -> [ResponseOp]
   {
     guard operations.count == 1 else {
-      guard let request = TxnRequest(operations: operations, limit: limit) else { throw .tooManyOps }
-      return try await etcd.txn(request).ownResponses
+      return try await etcd.txn(operations: operations, nestingAbove: limit).ownResponses
     }
     var response = ResponseOp()
-    if case .requestPut(let put) = operations[0].request {
+    if let put = operations[0].put {
       response.responsePut = try await etcd.put(put)
     } else {
       response.responseDeleteRange = try await etcd.deleteRange(operations[0].requestDeleteRange)
@@ -85,7 +99,7 @@ extension RequestOp {
   fileprivate var key: Data { writtenRange?.key ?? Data() }
 
   fileprivate var size: Int {
-    if case .requestPut(let put) = request { put.key.count + put.value.count + 16 } else { key.count + 16 }
+    if let put { put.key.count + put.value.count + 16 } else { key.count + 16 }
   }
 }
 

@@ -1,0 +1,75 @@
+import Essentials
+import EtcdAPI
+
+/// The keys that a client may read and write, as far as it can find out.
+///
+/// Older releases of etcd check less in a transaction than in a single request: nothing in a nested one before 3.5.28, and
+/// neither the lease nor `prev_kv` of a put before 3.5.30. They would apply what the other members refuse.
+enum Rights: Sendable {
+  case all
+  case ranges(user: String, readable: [KeyRange], writable: [KeyRange])
+  /// The user is known only to the server, from a certificate or a token.
+  case unknown
+
+  init(of user: String?, on etcd: any Etcd) async throws(EtcdError) {
+    do throws(EtcdError) {
+      // Every release answers this if authentication is off, and otherwise only for root.
+      _ = try await etcd.userList(AuthUserListRequest())
+      self = .all
+    } catch {
+      guard error.code == .permissionDenied else { throw error }
+      guard let user else {
+        self = .unknown
+        return
+      }
+      let granted = try await etcd.permissions(of: user)
+      self = .ranges(user: user, readable: granted.ranges(without: .write), writable: granted.ranges(without: .read))
+    }
+  }
+
+  var isUnknown: Bool { if case .unknown = self { true } else { false } }
+
+  /// Throws if the roles don't permit reading the keys of the conditions, or writing those of the operations.
+  func check(conditions: [Compare] = [], operations: [RequestOp]) throws(EtcdError) {
+    guard case .ranges(let user, let readable, let writable) = self else { return }
+    guard conditions.allSatisfy({ readable.cover(KeyRange(key: $0.key, end: $0.rangeEnd)) }) else {
+      throw Self.refusal(of: user, "reading a key that the writes depend on")
+    }
+    guard operations.compactMap(\.writtenRange).allSatisfy({ $0.key.isEmpty || writable.cover($0) }) else {
+      throw Self.refusal(of: user, "this write")
+    }
+  }
+
+  /// Throws if a put names a lease that has a key which the user may not write.
+  func checkLeases(of operations: [RequestOp], on etcd: any Etcd) async throws(EtcdError) {
+    guard case .ranges(let user, let readable, let writable) = self else { return }
+    for lease in Set(operations.compactMap(\.put?.lease)) where lease != 0 {
+      do throws(EtcdError) {
+        let keys = try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (lease, true) }).keys
+        if keys.allSatisfy({ writable.cover(KeyRange(key: $0)) }) { continue }
+      } catch {
+        guard error.code == .permissionDenied else { throw error }
+        // The lease has a key that the user may not read. Only the server can tell whether it may be written.
+        guard writable.allSatisfy(readable.cover) else { continue }
+      }
+      throw Self.refusal(of: user, "writing all keys of lease \(String(lease, radix: 16))")
+    }
+  }
+
+  private static func refusal(of user: String, _ what: String) -> EtcdError {
+    .permissionDenied.explained(cause: "the roles of \(user) do not permit \(what)")
+  }
+}
+
+extension [KeyRange] {
+  /// The ranges must be in order.
+  fileprivate func cover(_ range: KeyRange) -> Bool {
+    if range.isSingleKey { return contains { $0.contains(range.key) } }
+    var next = range.key
+    for part in self where part.contains(next) {
+      if part.end == KeyRange.all.end { return true }
+      next = part.isSingleKey ? part.key + [0] : part.end
+    }
+    return next != range.key && !range.contains(next)
+  }
+}
