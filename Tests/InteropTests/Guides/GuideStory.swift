@@ -38,7 +38,9 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
   /// Runs the story with the programs of a release, or skips it if it needs something that is missing.
   func tell(with release: RealEtcd.Release) async throws {
     for need in needs where !Self.isThere(need) {
-      if need == "mounts" || need == "etcd-newest" && RealEtcd.hasNoNewest { try Test.cancel("\(name) needs \(need)") }
+      if need == "mounts" || need == "etcd-3.7" || need == "etcd-newest" && RealEtcd.hasNoNewest {
+        try Test.cancel("\(name) needs \(need)")
+      }
       try Peers.need(false, orElse: "\(name) needs \(need)")
     }
     let folders = RealEtcd.installed.map { ($0.folderVariable, RealEtcd.folder(of: $0)!) }
@@ -62,6 +64,7 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
     switch need {
     case "etcd-3.4": RealEtcd.is34Installed
     case "etcd-3.5": RealEtcd.is35Installed
+    case "etcd-3.7": RealEtcd.installed.contains(.v37)
     case "etcd-newest": RealEtcd.newest == .newest
     case "curl", "openssl": Program.isInstalled(need)
     case "mounts": Program.hasUserNamespaces

@@ -22,7 +22,7 @@ final class NullStorage: Storage {
     if isBlocked.load(ordering: .sequentiallyConsistent) { gate.wait() }
   }
 
-  func beginWriting() {}
+  func beginWriting(_ recovered: Checkpoint?) {}
   func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {}
   var logByteCount: Int { 0 }
   var lastCheckpoint: LastCheckpoint { LastCheckpoint(size: 0) }

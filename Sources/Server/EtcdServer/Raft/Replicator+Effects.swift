@@ -118,7 +118,11 @@ extension Replicator.Deciding {
   /// `--force-new-cluster` keeps only the entries that the log knows to be committed.
   mutating func tick() {
     do throws(EtcdError) {
-      if isIdle { try writeCommitIndex() }
+      if isIdle {
+        try writeCommitIndex()
+        // etcd ignores a checkpoint until the log has a record of it.
+        checkpointIfDue()
+      }
       isIdle = true
       replica.tick()
     } catch {
@@ -190,6 +194,10 @@ extension Replicator.Deciding {
       }
     }
     metrics.commitTime.observe(stateMachine.now - begun)
+    checkpointIfDue()
+  }
+
+  private func checkpointIfDue() {
     if let checkpoint = stateMachine.checkpoint {
       storage.checkpointIfDue(checkpoint.state, at: checkpoint.position)
     }

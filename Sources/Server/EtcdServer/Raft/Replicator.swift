@@ -118,7 +118,7 @@ final class Replicator: Sendable {
 
   /// Begins to take part in the cluster. A sole voter leads when this returns.
   func start(with links: (any PeerLinks)?) throws(EtcdError) {
-    try storage.beginWriting()
+    try storage.beginWriting(stateMachine.checkpoint)
     work { deciding in
       deciding.links = links
       deciding.replica.start()

@@ -18,12 +18,14 @@ extension BoltReader: BucketReader {}
 
 extension Checkpoint {
   /// Reads a backend file written by etch or etcd.
-  init(_ file: any DiskFile) throws(EtcdError) {
+  init(_ file: any DiskFile) throws(EtcdError) { self = try Self.read(file).checkpoint }
+
+  static func read(_ file: any DiskFile) throws(EtcdError) -> (checkpoint: Checkpoint, reader: BoltReader) {
     let message = "cannot read the checkpoint \(file.path)"
     let reader: BoltReader
     do throws(BoltError) { reader = try BoltReader(file) } catch { throw EtcdError(message, error) }
     do {
-      try self.init(reader, records: try Self.records(reader))
+      return (try Checkpoint(reader, records: try records(reader)), reader)
     } catch let error as EtcdError {
       throw error
     } catch let error as BoltError {

@@ -40,10 +40,11 @@ final class CheckpointWriter: Sendable {
 
   /// - Parameters:
   ///   - index: the last log entry in the existing checkpoint; 0 if there is none.
+  ///   - recordedIndex: the last log entry in the newest checkpoint that the log has a record of.
   ///   - size: the existing checkpoint's size in bytes.
   init(
     folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, index: UInt64,
-    size: Int
+    recordedIndex: UInt64, size: Int
   ) {
     self.folder = folder
     self.disk = disk
@@ -51,7 +52,7 @@ final class CheckpointWriter: Sendable {
     self.logger = logger
     self.metrics = metrics
     placed = Mutex(index)
-    jobs = Mutex(Jobs(recordedIndex: index))
+    jobs = Mutex(Jobs(recordedIndex: recordedIndex))
     outcome = Mutex(LastCheckpoint(size: size))
   }
 
@@ -70,7 +71,7 @@ final class CheckpointWriter: Sendable {
     }
   }
 
-  /// Writes a checkpoint. Must be called on ``NodeLane/checkpoint``.
+  /// Writes a checkpoint. Must be called on ``NodeLane/checkpoint``, or while that is idle.
   /// - Returns: the error if the checkpoint could not be written. The node can continue: its log is kept until a later
   ///   checkpoint succeeds.
   @discardableResult

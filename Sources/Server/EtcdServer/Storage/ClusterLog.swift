@@ -16,7 +16,7 @@ struct ClusterLog {
   /// The last entry that the backend file has applied.
   private let position: UInt64
   /// The last snapshot up to `position`. Index 0 is the beginning of the log.
-  private var snapshot = LogSnapshot()
+  private(set) var snapshot = LogSnapshot()
   private var entries: [RaftEntry] = []
   /// The last entries up to `position` that the log has without a gap.
   private var indices: ClosedRange<UInt64>?
@@ -69,6 +69,9 @@ struct ClusterLog {
 
   /// Whether a client has written to the v2 store since the snapshot.
   var hasV2Writes: Bool { entries.contains { $0.isClientWriteToV2Store } }
+
+  /// Whether a release of etcd would misread the entries since the snapshot.
+  var misleadsEtcd: Bool { entries.contains { $0.misleadsEtcd || $0.v2Request != nil } }
 
   /// The v2 store at the snapshot; nil if its file is missing or damaged.
   func v2Store(in folder: String, on disk: any Disk) throws(DiskError) -> V2Store? {
@@ -138,5 +141,17 @@ extension RaftEntry {
   /// Recognises most entries without decoding them: a request for keys or leases begins with one of the fields 3 to 15.
   fileprivate var isAboutKeys: Bool { type == .entryNormal && data.first.map { (3...15).contains($0 >> 3) } ?? true }
 
-  var isClientWriteToV2Store: Bool { type == .entryNormal && V2Request(data)?.isClientWrite == true }
+  fileprivate var v2Request: V2Request? { type == .entryNormal ? V2Request(data) : nil }
+
+  var isClientWriteToV2Store: Bool { v2Request?.isClientWrite == true }
+
+  /// Whether the entry calls for a checkpoint, so that etcd doesn't replay it. etcd 3.7 can't start with a request of v2,
+  /// and up to 3.5.30, a change of a learner's URLs clears its flag.
+  ///
+  /// Reads of v2 don't count: each health check of a member with `--enable-v2` sends one.
+  var misleadsEtcd: Bool {
+    if isAboutKeys { return false }
+    if let v2Request { return (try? v2Request.command()) != nil }
+    return type == .entryConfChange && (try? RaftConfChange(serializedBytes: data))?.type == .confChangeUpdateNode
+  }
 }

@@ -1,3 +1,4 @@
+import BoltFile
 import DiskIO
 import EtcdAPI
 import EtcdState
@@ -15,7 +16,7 @@ extension FolderStorage {
   /// Opens or creates a data folder, and recovers its content.
   ///
   /// An existing folder is only read. A torn write at the end of its log was never acknowledged, and is cut off by
-  /// ``beginWriting()``. Any other damage, or files that don't belong together, are refused.
+  /// ``beginWriting(_:)``. Any other damage, or files that don't belong together, are refused.
   ///
   /// - Parameters:
   ///   - walFolder: the log's folder, if it isn't in the data folder.
@@ -75,11 +76,15 @@ extension FolderStorage {
     }
     let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.v2Store(in: folder, on: disk) }
     if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty { throw .v2Keys(in: "the data folder \(folder)") }
+    var isMisleading = clusterLog.misleadsEtcd
     if let stored = checkpoint?.state.membership {
       // etcd 3.4 leaves the members of the old cluster in a file that it restores.
       if !clusterLog.endsAtRestore { try checkBelonging(stored, to: found, message) }
       do throws(MembershipConflict) {
-        checkpoint?.state.membership = try clusterLog.membership(backend: stored, v2Store: v2Store)
+        let members = try clusterLog.membership(backend: stored, v2Store: v2Store)
+        checkpoint?.state.membership = members
+        // etcd 3.7 reads the members only from the backend file.
+        if members != stored { isMisleading = true }
       } catch {
         throw EtcdError(
           .dataLoss, message, cause: "the log in \(logFolder) \(error.what)", remedy: Remedy.damagedFolder)
@@ -87,10 +92,10 @@ extension FolderStorage {
     }
     let checkpoints = CheckpointWriter(
       folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics,
-      index: checkpoint?.position.index ?? 0, size: checkpoint?.size ?? 0)
+      index: checkpoint?.position.index ?? 0, recordedIndex: clusterLog.snapshot.index, size: checkpoint?.size ?? 0)
     let storage = FolderStorage(
       folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics, log: log, lock: lock,
-      history: history, checkpoints: checkpoints, checkpointLogSize: checkpointLogSize,
+      history: history, isMisleading: isMisleading, checkpoints: checkpoints, checkpointLogSize: checkpointLogSize,
       checkpointEntryCount: checkpointEntryCount)
     let recovered = RecoveredState(
       state: checkpoint?.state ?? ClusterState(), position: history.position, entries: history.entries,
@@ -140,18 +145,17 @@ extension FolderStorage {
     _ folder: String, _ message: String, on disk: any Disk
   ) throws(EtcdError) -> (state: ClusterState, position: LogPosition, size: Int)? {
     let path = checkpointPath(folder)
-    let opened = try diskCall(message) { () throws(DiskError) -> (any DiskFile, Int)? in
+    let opened = try diskCall(message) { () throws(DiskError) -> (any DiskFile)? in
       guard try disk.exists(path) else { return nil }
       let file = try disk.open(path, .read)
-      let size = try file.size()
       // etcd leaves an empty file if the disk is full. The log then has everything.
-      return size == 0 ? nil : (file, size)
+      return try file.size() == 0 ? nil : file
     }
-    guard let (file, size) = opened else { return nil }
+    guard let file = opened else { return nil }
     defer { file.close() }
     do throws(EtcdError) {
-      let checkpoint = try Checkpoint(file)
-      return (checkpoint.state, checkpoint.position, size)
+      let (checkpoint, reader) = try Checkpoint.read(file)
+      return (checkpoint.state, checkpoint.position, reader.size)
     } catch {
       throw error.code == .dataLoss ? error.explained(remedy: Remedy.damagedFolder) : error
     }

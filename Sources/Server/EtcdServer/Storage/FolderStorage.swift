@@ -16,6 +16,9 @@ import WAL
 ///
 /// A checkpoint is written to `db.tmp` while writes continue, then renamed to `db`. After that, the log gets a record
 /// of it, and segments that are no longer needed are removed. A snapshot from the leader is stored the same way.
+///
+/// etcd may get the folder back after any stop or crash. So a checkpoint replaces what some of its releases would misread:
+/// at the start, outdated members in the backend file, and at any time, an entry that ``RaftEntry/misleadsEtcd``.
 public final class FolderStorage: Storage, @unchecked Sendable {
   enum Log {
     /// Nothing in the folder has been changed yet, so the node can still refuse to start without leaving a trace.
@@ -45,13 +48,17 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var lastChangeIndex: UInt64
   /// Whether the folder needs its first checkpoint. Scripts that back up `member/snap/db` expect it from the start.
   private var lacksCheckpoint: Bool
+  /// Whether etcd could misread the folder as it was found.
+  private let wasMisleading: Bool
+  /// The last entry that misleads etcd, until a checkpoint with it has begun.
+  private var misleadingIndex: UInt64?
 
   private let runtime: any NodeRuntime
 
   init(
     folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, log: Log,
     lock: (any DiskFile)?,
-    history: LogHistory,
+    history: LogHistory, isMisleading: Bool,
     checkpoints: CheckpointWriter, checkpointLogSize: Int, checkpointEntryCount: Int?
   ) {
     self.runtime = runtime
@@ -70,6 +77,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     entriesSinceCheckpoint = history.entries.count
     lastChangeIndex = history.entries.last { !$0.data.isEmpty }?.index ?? 0
     lacksCheckpoint = checkpoints.placedIndex == 0
+    wasMisleading = isMisleading
+    misleadingIndex = history.entries.last(where: \.misleadsEtcd)?.index
   }
 
   /// The folder of the checkpoint. Files whose names end in `.tmp` are unfinished, and are removed at the next start.
@@ -77,7 +86,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   static func checkpointPath(_ folder: String) -> String { "\(snapshotFolder(folder))/db" }
   static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
 
-  public func beginWriting() throws(EtcdError) { _ = try writer() }
+  public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
+    _ = try writer()
+    guard wasMisleading, let recovered, !checkpoints.isWriting else { return }
+    noteCheckpoint(of: recovered.state, at: recovered.position)
+    checkpoints.write(recovered)
+    try? recordCheckpoint()?.remove()
+  }
 
   /// Returns the open log. The first call repairs what a crash has left in the folder.
   private func writer() throws(EtcdError) -> LogWriter {
@@ -126,6 +141,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     entriesSinceCheckpoint += entries.count
     if let last = entries.last { nextIndex = last.index + 1 }
     if let change = entries.last(where: { !$0.data.isEmpty }) { lastChangeIndex = change.index }
+    if let misleading = entries.last(where: \.misleadsEtcd) { misleadingIndex = misleading.index }
   }
 
   private func append(_ records: [LogRecord], nextIndex: UInt64) throws(EtcdError) {
@@ -147,14 +163,19 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     guard !checkpoints.isWriting else { return }
     let isDue =
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
-      || entriesSinceCheckpoint >= checkpointEntryCount ?? .max
+      || entriesSinceCheckpoint >= checkpointEntryCount ?? .max || position.index >= misleadingIndex ?? .max
       // A new cluster is complete once it has a version.
       || lacksCheckpoint && !state.membership.clusterVersion.isEmpty
     if !isDue { return }
+    noteCheckpoint(of: state, at: position)
+    checkpoints.begin(Checkpoint(state: state, position: position))
+  }
+
+  private func noteCheckpoint(of state: ClusterState, at position: LogPosition) {
     bytesSinceCheckpoint = 0
     entriesSinceCheckpoint = 0
-    lacksCheckpoint = false
-    checkpoints.begin(Checkpoint(state: state, position: position))
+    if !state.membership.clusterVersion.isEmpty { lacksCheckpoint = false }
+    if position.index >= misleadingIndex ?? .max { misleadingIndex = nil }
   }
 
   public func write(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void) {
@@ -215,7 +236,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       switch log {
       case .recovered(let recovered): recovered.close()
       case .open(let writer):
-        if let checkpoint, checkpoints.placedIndex < lastChangeIndex { checkpoints.write(checkpoint) }
+        let isDue = checkpoints.placedIndex < lastChangeIndex || wasMisleading && lastCheckpoint.failure != nil
+        if let checkpoint, isDue { checkpoints.write(checkpoint) }
         try? recordCheckpoint()?.remove()
         writer.close()
       }

@@ -12,7 +12,8 @@ import EtcdState
 public protocol Storage: AnyObject, Sendable {
   /// Makes what was recovered durable. Until this call or the first append, the storage changes nothing, even when it is
   /// closed.
-  func beginWriting() throws(EtcdError)
+  /// - Parameter recovered: the state with the committed entries. It is written now if etcd could misread the folder.
+  func beginWriting(_ recovered: Checkpoint?) throws(EtcdError)
 
   /// Writes entries and the hard state, if it changed, to the log, in one write and one fdatasync. The first entry
   /// replaces everything from its index on.
@@ -53,7 +54,7 @@ public protocol Storage: AnyObject, Sendable {
 
 /// The existing checkpoint, and whether a newer one failed.
 public struct LastCheckpoint: Sendable {
-  /// The bytes of the file, which `endpoint status` reports as the database's size. 0 before the first checkpoint.
+  /// The bytes of the file's pages, which `endpoint status` reports as the database's size. 0 before the first checkpoint.
   public var size: Int
   /// The error of the latest checkpoint, if it failed. The log keeps everything until one succeeds.
   public var failure: EtcdError?
