@@ -1,3 +1,4 @@
+import BoltFile
 import Essentials
 import EtcdAPI
 
@@ -5,7 +6,7 @@ import EtcdAPI
 struct BackendConfState: Codable {
   var voters: [UInt64]
   var learners: [UInt64]?
-  var autoLeave: Bool
+  var autoLeave: Bool?
 
   enum CodingKeys: String, CodingKey {
     case voters, learners
@@ -16,6 +17,16 @@ struct BackendConfState: Codable {
     voters = confState.voters
     learners = confState.learners.isEmpty ? nil : confState.learners
     autoLeave = confState.autoLeave
+  }
+
+  /// Nil if the file has none, as those of etcd 3.4.
+  init?(in reader: BoltReader) {
+    var stored = Data()
+    try? reader.forEach(in: Checkpoint.Bucket.meta.rawValue) { key, value in
+      if key.elementsEqual(Checkpoint.MetaKey.confState.utf8) { stored = Data(value) }
+    }
+    guard let found = try? JSONDecoder().decode(Self.self, from: stored) else { return nil }
+    self = found
   }
 }
 

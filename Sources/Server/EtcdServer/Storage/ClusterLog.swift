@@ -74,34 +74,78 @@ struct ClusterLog {
   var misleadsEtcd: Bool { entries.contains { $0.misleadsEtcd || $0.v2Request != nil } }
 
   /// The v2 store at the snapshot; nil if its file is missing or damaged.
-  func v2Store(in folder: String, on disk: any Disk) throws(DiskError) -> V2Store? {
+  mutating func readV2Store(in folder: String, on disk: any Disk) throws(DiskError) -> V2Store? {
     if snapshot.index == 0 { return V2Store(Membership()) }
     let name = SnapshotMarker.fileName(of: LogPosition(index: snapshot.index, term: snapshot.term))
     let path = "\(FolderStorage.snapshotFolder(folder))/\(name)"
-    return try disk.exists(path) ? SnapshotMarker.store(inFile: disk.read(path)) : nil
+    guard try disk.exists(path), let file = SnapshotMarker.snapshot(inFile: try disk.read(path)) else { return nil }
+    // etcd 3.4 doesn't write the voters into the log's record.
+    if !snapshot.hasConfState { snapshot.confState = file.metadata.confState }
+    return V2Store(of: file)
   }
 
   // MARK: Members
 
-  /// The members at the position.
-  /// - Parameter backend: the members in the backend file.
-  func membership(backend: Membership, v2Store: V2Store?) throws(MembershipConflict) -> Membership {
+  /// What the backend file says about the members.
+  struct Backend {
+    var membership: Membership
+    /// As Raft counts them; nil if the file is from etcd 3.4.
+    var voters: [UInt64]?
+  }
+
+  /// The members at the position, and the indices of the promotions that etcd refuses, also of those after it.
+  ///
+  /// Up to 3.5.30, a change of a learner's URLs clears its flag. Raft still counts a learner, but etcd won't promote it.
+  func members(
+    backend: Backend, v2Store: V2Store?
+  ) throws(MembershipConflict) -> (membership: Membership, refusedPromotions: Set<UInt64>) {
     guard isComplete else {
       throw MembershipConflict("lacks entries between \(snapshot.index) and \(position), so the members are unknown")
     }
-    // etcd 3.4 doesn't write the voters into the log's record.
-    guard
-      let start = snapshot.hasConfState ? try? v2Store?.membership?.following(snapshot.confState) : v2Store?.membership
-    else { return try backend.following(confState(knowing: backend)) }
+    let (stored, flagged) = (backend.membership, v2Store?.membership)
+    guard let start = snapshot.hasConfState ? try? flagged?.following(snapshot.confState) : flagged else {
+      return (try stored.following(confState(knowing: stored)), [])
+    }
     var state = ClusterState()
     state.membership = start
-    for command in commands {
+    var (found, refused) = (start, Set<UInt64>())
+    // For each learner, the entry by which its flag may have been cleared.
+    var cleared: [UInt64: UInt64] = [:]
+    for id in start.confState.learners where flagged?[id]?.isLearner == false { cleared[id] = snapshot.index }
+    for (index, command) in commands {
+      guard case .membership(let change) = command else {
+        _ = state.apply(command, by: .root)
+        if index <= position { found = state.membership }
+        continue
+      }
+      let learner = state.membership[change.nodeID].flatMap { $0.isLearner ? $0 : nil }
+      if change.type == .confChangeAddNode, let learner, let update = cleared[learner.id],
+        refusesPromotion(of: learner, at: index, updatedAt: update, backend)
+      {
+        refused.insert(index)
+        continue
+      }
       // The log also has additions that `--max-learners` refused, whose value then is unknown.
-      if case .membership(let change) = command { state.maxLearners = backend.knows(change.nodeID) ? .max : 1 }
-      _ = state.apply(command, by: .root)
+      state.maxLearners = stored.knows(change.nodeID) ? .max : 1
+      if case .success = state.apply(command, by: .root).reply, change.type == .confChangeUpdateNode, let learner {
+        cleared[learner.id] = cleared[learner.id] ?? index
+      }
+      if index <= position { found = state.membership }
     }
-    return Membership(
-      members: state.membership.members, removed: state.membership.removed, clusterVersion: backend.clusterVersion)
+    return (Membership(members: found.members, removed: found.removed, clusterVersion: stored.clusterVersion), refused)
+  }
+
+  /// All releases log the same entries, so only the backend file shows whether an update has cleared the flag. In doubt,
+  /// the member is promoted: a voter too few could let a minority commit.
+  private func refusesPromotion(
+    of learner: Member, at index: UInt64, updatedAt update: UInt64, _ backend: Backend
+  ) -> Bool {
+    if backend.membership.removed.contains(learner.id) { return false }
+    guard let voters = backend.voters else { return true }
+    if index <= position { return !voters.contains(learner.id) }
+    guard update <= position, let stored = backend.membership[learner.id] else { return false }
+    // Before 3.5.20, the file misses the update.
+    return !stored.isLearner || stored.peerUrls != learner.peerUrls
   }
 
   /// The voters and learners at the position, if the v2 store doesn't have them.
@@ -111,7 +155,7 @@ struct ClusterLog {
     }
     var (voters, learners) = (Set(snapshot.confState.voters), Set(snapshot.confState.learners))
     // The log also has changes that were refused. The backend file shows which.
-    for case .membership(let change) in commands {
+    for case (...position, .membership(let change)) in commands {
       let id = change.nodeID
       switch (change.type, backend[id] != nil) {
       case (.confChangeAddNode, true): voters.insert(id)
@@ -125,12 +169,12 @@ struct ClusterLog {
     return .with { ($0.voters, $0.learners) = (voters.sorted(), learners.subtracting(voters).sorted()) }
   }
 
-  /// The changes of members between the snapshot and the position.
-  private var commands: [LogCommand] {
-    entries.prefix { $0.index <= position }.compactMap { entry in
+  /// The changes of members since the snapshot.
+  private var commands: [(index: UInt64, command: LogCommand)] {
+    entries.compactMap { entry in
       let command = try? AppliedEntry(entry, hashingPasswordsWith: { _ in [] }).command
       switch command {
-      case .membership?, .memberAttributes?: return command
+      case .membership?, .memberAttributes?: return command.map { (entry.index, $0) }
       default: return nil
       }
     }

@@ -74,14 +74,17 @@ extension FolderStorage {
     guard let found = history.identity else {
       throw EtcdError(.dataLoss, message, cause: "the log in \(logFolder) doesn't name its member")
     }
-    let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.v2Store(in: folder, on: disk) }
+    let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.readV2Store(in: folder, on: disk) }
     if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty { throw .v2Keys(in: "the data folder \(folder)") }
     var isMisleading = clusterLog.misleadsEtcd
     if let stored = checkpoint?.state.membership {
       // etcd 3.4 leaves the members of the old cluster in a file that it restores.
       if !clusterLog.endsAtRestore { try checkBelonging(stored, to: found, message) }
       do throws(MembershipConflict) {
-        let members = try clusterLog.membership(backend: stored, v2Store: v2Store)
+        let (members, refused) = try clusterLog.members(
+          backend: ClusterLog.Backend(membership: stored, voters: checkpoint?.voters), v2Store: v2Store)
+        // Only etch leaves a lock, and it may have applied the entries after the backend file.
+        history.cancel(lock == nil ? refused : refused.filter { $0 <= history.position.index })
         checkpoint?.state.membership = members
         // etcd 3.7 reads the members only from the backend file.
         if members != stored { isMisleading = true }
@@ -143,7 +146,7 @@ extension FolderStorage {
 
   private static func readCheckpoint(
     _ folder: String, _ message: String, on disk: any Disk
-  ) throws(EtcdError) -> (state: ClusterState, position: LogPosition, size: Int)? {
+  ) throws(EtcdError) -> (state: ClusterState, position: LogPosition, size: Int, voters: [UInt64]?)? {
     let path = checkpointPath(folder)
     let opened = try diskCall(message) { () throws(DiskError) -> (any DiskFile)? in
       guard try disk.exists(path) else { return nil }
@@ -155,7 +158,7 @@ extension FolderStorage {
     defer { file.close() }
     do throws(EtcdError) {
       let (checkpoint, reader) = try Checkpoint.read(file)
-      return (checkpoint.state, checkpoint.position, reader.size)
+      return (checkpoint.state, checkpoint.position, reader.size, BackendConfState(in: reader)?.voters)
     } catch {
       throw error.code == .dataLoss ? error.explained(remedy: Remedy.damagedFolder) : error
     }

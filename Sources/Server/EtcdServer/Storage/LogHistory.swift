@@ -96,6 +96,15 @@ struct LogHistory {
     }
   }
 
+  /// Empties the entries that etcd has refused, so that they change nothing here, or on a member that still needs them.
+  mutating func cancel(_ indices: Set<UInt64>) {
+    guard !indices.isEmpty else { return }
+    func cancelled(_ entry: RaftEntry) -> RaftEntry {
+      indices.contains(entry.index) ? .with { ($0.index, $0.term) = (entry.index, entry.term) } : entry
+    }
+    (entries, earlierEntries) = (entries.map(cancelled), earlierEntries.map(cancelled))
+  }
+
   private mutating func add(_ entry: RaftEntry, size: Int) throws(InvalidRecord) {
     // A new leader may overwrite entries that were never committed, but never skip any.
     if let lastIndex, entry.index - 1 > lastIndex {

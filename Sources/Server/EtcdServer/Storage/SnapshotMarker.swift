@@ -34,12 +34,12 @@ struct SnapshotMarker {
     return checksum.field(1) + ProtobufFields.Value.bytes(ArraySlice(data)).field(2)
   }
 
-  /// The v2 store in the content of such a file; nil if the file is damaged.
-  static func store(inFile bytes: [UInt8]) -> V2Store? {
+  /// The snapshot in the content of such a file; nil if the file is damaged.
+  static func snapshot(inFile bytes: [UInt8]) -> RaftSnapshot? {
     guard let file = ProtobufFields(bytes[...]), let data = file[2]?.bytes,
-      file[1]?.number == UInt64(CRC32C.checksum(data)), let snapshot = try? RaftSnapshot(serializedBytes: Array(data))
+      file[1]?.number == UInt64(CRC32C.checksum(data))
     else { return nil }
-    return V2Store(of: snapshot)
+    return try? RaftSnapshot(serializedBytes: Array(data))
   }
 
   /// The membership in the form of etcd's v2 store.

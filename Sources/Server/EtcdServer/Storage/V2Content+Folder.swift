@@ -5,8 +5,9 @@ extension V2Content {
   /// Looks for keys of the v2 store in the folder of a member that doesn't run.
   public init(ofFolder folder: String, logFolder: String, on disk: any Disk = PosixDisk()) throws(EtcdError) {
     let message = "cannot check the data folder \(folder)"
-    let log = try ClusterLog(reading: logFolder, upTo: .max, on: disk, message)
-    guard let store = try diskCall(message, { () throws(DiskError) in try log.v2Store(in: folder, on: disk) }) else {
+    var log = try ClusterLog(reading: logFolder, upTo: .max, on: disk, message)
+    let store = try diskCall(message) { () throws(DiskError) in try log.readV2Store(in: folder, on: disk) }
+    guard let store else {
       // Without the snapshot's file, any write that the log still has counts.
       self.init(nil, try ClusterLog(reading: logFolder, upTo: 0, on: disk, message))
       return
