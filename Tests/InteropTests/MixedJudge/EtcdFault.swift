@@ -103,7 +103,9 @@ extension EtcdFault.Situation {
 
   fileprivate var txn: TxnRequest? { if case .operation(.txn(let request)) = step.request { request } else { nil } }
 
-  fileprivate var isRestricted: Bool { view.isAuthEnabled && view.users[step.user]?.contains("root") != true }
+  fileprivate var isRestricted: Bool {
+    view.isAuthEnabled && (view.tokens[step.user] == nil || view.users[step.user]?.contains("root") != true)
+  }
 
   fileprivate func sortsEqualKeys(amongOver count: Int) -> Bool {
     guard case .grant(let request) = step.request else { return false }

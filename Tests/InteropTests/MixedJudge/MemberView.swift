@@ -31,14 +31,15 @@ struct MemberView: Equatable {
   init(root: any Etcd, holders: [String: any Etcd], key: String, last: MemberView?) async throws {
     // This call is linearizable, so the local reads below are current.
     let userNames = try await root.userList(.init()).users
+    // If root's token has just ended, this call renews it. A request for a hash wouldn't.
+    let status = try await root.authStatus(.init())
+    (isAuthEnabled, authRevision) = (status.enabled, status.authRevision)
     async let hashed = root.hashKV(.init(), at: root.endpoints[0])
     async let leased = root.leaseLeases(.init())
     async let raised = root.alarm(.init())
-    async let status = root.authStatus(.init())
     (revision, compactedRevision, hash) = try await (hashed.header.revision, hashed.compactRevision, hashed.hash)
     leases = try await leased.leases.map(\.id).sorted()
     alarms = try await raised.alarms.sorted { ($0.alarm.rawValue, $0.memberID) < ($1.alarm.rawValue, $1.memberID) }
-    (isAuthEnabled, authRevision) = try await (status.enabled, status.authRevision)
     if let last, last.authRevision == authRevision {
       (users, roles) = (last.users, last.roles)
     } else {

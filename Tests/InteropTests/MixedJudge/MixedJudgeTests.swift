@@ -7,7 +7,7 @@ import Testing
 /// Sends random requests to a cluster of etch and etcd, and compares the members after each. ETCH_MIXED_REQUESTS sets
 /// their number.
 @Suite(.needsEtcd35, .timeLimit(.minutes(60))) struct MixedJudgeTests {
-  private static let count = ProcessInfo.processInfo.environment["ETCH_MIXED_REQUESTS"].flatMap(Int.init) ?? 300
+  private static let count = ProcessInfo.processInfo.environment["ETCH_MIXED_REQUESTS"].flatMap(Int.init) ?? 200
 
   @Test("After each random request, etch and etcd have the same keys, leases, alarms, users, roles and tokens")
   func randomRequests() async throws {

@@ -36,6 +36,8 @@ struct RandomRequests {
       (["root"] + Self.users).map(Self.addUser) + Self.roles.map(Self.addRole)
       + zip(["root"] + Self.users + Self.users, ["root", "r0", "r0", "r1", "r1", "r2", "r2"]).map(Self.grantRole)
       + [Self.enable]
+    // No request deletes this key. Without any key, etcd's hash depends on how far a compaction has come.
+    planned.append(.operation(.put(PutRequest("a"))))
     // One role permits much, so that transactions of users succeed. One is long enough for Go's unstable sort.
     planned += [Self.grant(.readwrite, "k", "k8", to: "r0")] + (0..<14).map { _ in grant(to: "r1") }
   }
