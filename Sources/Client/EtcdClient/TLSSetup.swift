@@ -133,7 +133,7 @@ final class TLSSetup: Sendable {
   private static let probingSide = {
     var configuration = plainConfiguration()
     configuration.certificateVerification = .none
-    return TLSSide(made(configuration)) { _, _ in throw CancellationError() }
+    return TLSSide(made(configuration)) { _ in throw CancellationError() }
   }()
 
   /// Can't fail: the configuration either has no files, or they were used successfully before.

@@ -15,9 +15,8 @@ public final class ReloadingTLS: Sendable {
   /// Nil if no certificate is verified.
   private let authorities: Reloading<TrustedAuthorities>?
   private let revocations: Reloading<RevocationList?>
-  /// The intermediate authorities of accepted clients. A resumed session keeps only the client's own certificate, and needs
-  /// them to be verified again.
-  private let intermediates = Mutex(CertificatePool())
+  /// Nil until a client connects.
+  private let sessions = Mutex<SessionContext?>(nil)
 
   /// - Throws: an error that names the file that can't be used.
   public init(_ settings: TLSSettings, logger: Logger) throws(EtcdError) {
@@ -47,15 +46,7 @@ public final class ReloadingTLS: Sendable {
   /// The settings for a listener.
   public var serverTLS: ServerTLS {
     ServerTLS(
-      makeSide: { [self] in
-        guard settings.verifiesClients, let verifier = verifier(for: .clientAuth) else {
-          return TLSSide(material.current().context)
-        }
-        return TLSSide(material.current().context) { shown, isResumed in
-          let chain = try verifier.chain(for: shown, remembered: isResumed ? self.intermediates.withLock { $0 } : nil)
-          self.intermediates.withLock { for authority in chain.dropFirst().dropLast() { $0.insert(authority) } }
-        }
-      },
+      makeSide: serverSide,
       identify: { [settings] certificate, address, loop in
         guard let certificate = ParsedCertificate(certificate) else {
           return loop.makeFailedFuture(NIOSSLError.failedToLoadCertificate)
@@ -68,28 +59,43 @@ public final class ReloadingTLS: Sendable {
       })
   }
 
+  private func serverSide() throws -> TLSSide {
+    let (material, files) = (material.current(), verifier(for: .clientAuth))
+    let versions = [material.version] + (files?.versions ?? [])
+    let sessions = try sessions.withLock { sessions in
+      if let sessions, sessions.isValid(for: versions) { return sessions }
+      let new = try SessionContext(material.value.configuration, versions: versions)
+      sessions = new
+      return new
+    }
+    guard settings.verifiesClients, let verifier = files?.verifier else { return TLSSide(sessions.context) }
+    return TLSSide(sessions.context) { sessions.noteAccepted(try verifier.verify($0)) }
+  }
+
   /// The settings for a connection to another member.
   ///
   /// - Parameter host: the name or address in its URL.
   public func clientSide(for host: String) -> TLSSide {
-    guard let context = material.current().clientContext else {
+    guard let context = material.current().value.clientContext else {
       preconditionFailure("the settings of client ports can't open connections")
     }
-    var verifier = verifier(for: .serverAuth)
+    var verifier = verifier(for: .serverAuth)?.verifier
     verifier?.host = host
     return TLSSide(context, verifier: verifier)
   }
 
-  private func verifier(for usage: CertificateUsage) -> CertificateVerifier? {
+  /// - Returns: the verifier, and the versions of its files.
+  private func verifier(for usage: CertificateUsage) -> (verifier: CertificateVerifier, versions: [Int])? {
     guard let trusted = authorities?.current() else { return nil }
+    let revoked = revocations.current()
     var verifier = CertificateVerifier(
-      of: settings.ports == .clients ? "the client" : "the peer", for: usage, trusting: trusted)
-    verifier.revocations = revocations.current()
+      of: settings.ports == .clients ? "the client" : "the peer", for: usage, trusting: trusted.value)
+    verifier.revocations = revoked.value
     verifier.allowedHostnames = .init(
       names: settings.allowedHostnames, flag: settings.flagOfClients("cert-allowed-hostname"))
     verifier.allowedCommonNames = .init(
       names: settings.allowedCommonNames, flag: settings.flagOfClients("cert-allowed-cn"))
-    return verifier
+    return (verifier, [trusted.version, revoked.version])
   }
 }
 
@@ -98,7 +104,6 @@ extension TLSSide {
   ///
   /// - Parameter verifier: nil to accept any server.
   public init(_ context: NIOSSLContext, verifier: CertificateVerifier?) {
-    self.init(
-      context, verify: verifier.map { verifier in { @Sendable shown, _ in try verifier.verify(shown) } } ?? { _, _ in })
+    self.init(context) { _ = try verifier?.verify($0) }
   }
 }

@@ -4,7 +4,8 @@ import NIOSSL
 
 /// A server's own certificates and keys, read from the files of ``TLSSettings``.
 struct TLSMaterial: Sendable {
-  let context: NIOSSLContext
+  /// For listeners. A context has been made from it, so its key fits its certificate.
+  let configuration: TLSConfiguration
   /// The context for connections to other members; nil for client ports.
   let clientContext: NIOSSLContext?
   /// A problem that doesn't prevent the start, such as an expired certificate.
@@ -29,7 +30,7 @@ struct TLSMaterial: Sendable {
 
     var configuration = TLSConfiguration.server(chain: chain, key: key, verifiesClients: settings.verifiesClients)
     configuration.applicationProtocols = ServerTLS.applicationProtocols
-    context = try Self.context(configuration, settings, certificateFile, keyFile)
+    self.configuration = try Self.complete(configuration, settings, certificateFile, keyFile).configuration
 
     if settings.ports == .peers {
       var configuration = TLSConfiguration.client()
@@ -42,23 +43,24 @@ struct TLSMaterial: Sendable {
       }
       configuration.certificateChain = (shown?.0 ?? chain).map { .certificate($0) }
       configuration.privateKey = .privateKey(shown?.1 ?? key)
-      clientContext = try Self.context(
-        configuration, settings, own?.certificateFile ?? certificateFile, own?.keyFile ?? keyFile)
+      clientContext = try Self.complete(
+        configuration, settings, own?.certificateFile ?? certificateFile, own?.keyFile ?? keyFile
+      ).context
     } else {
       clientContext = nil
     }
   }
 
-  /// Makes a context with the settings that servers and clients share.
-  private static func context(
+  /// Adds the settings that servers and clients share, and makes a context.
+  private static func complete(
     _ configuration: TLSConfiguration, _ settings: TLSSettings, _ certificateFile: String, _ keyFile: String
-  ) throws(EtcdError) -> NIOSSLContext {
+  ) throws(EtcdError) -> (configuration: TLSConfiguration, context: NIOSSLContext) {
     var configuration = configuration
     configuration.minimumTLSVersion = settings.minimumVersion
     configuration.maximumTLSVersion = settings.maximumVersion
     if !settings.cipherSuites.isEmpty { configuration.cipherSuiteValues = try suites(settings.cipherSuites) }
     do {
-      return try NIOSSLContext(configuration: configuration)
+      return (configuration, try NIOSSLContext(configuration: configuration))
     } catch {
       throw unfit(
         "\(keyFile) is not the key of the certificate in \(certificateFile)",

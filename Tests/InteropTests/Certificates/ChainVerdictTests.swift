@@ -18,7 +18,7 @@ struct ChainVerdictTests {
     verifier.host = host
     verifier.revocations = RevocationList(TestChain.revocationList(chain.revokedSerials))
     do throws(CertificateRefusal) {
-      _ = try verifier.chain(for: chain.shown)
+      try verifier.verify(chain.shown)
       return nil
     } catch {
       return error
@@ -62,13 +62,13 @@ struct ChainVerdictTests {
     let folder = TemporaryFolder()
     let file = try folder.write(Encoded.pem("CERTIFICATE", sound.trusted[0]), to: "trusted.pem")
     let verifier = CertificateVerifier(of: "the client", for: .clientAuth, trusting: try .init(file: file, from: ""))
-    #expect(try verifier.chain(for: sound.shown).count == 3)
+    #expect(try verifier.verify(sound.shown).count == 3)
     for index in sound.shown.indices {
       // BoringSSL has read the first four bytes, and written them again.
       for position in sound.shown[index].indices.dropFirst(4) {
         var shown = sound.shown
         shown[index][position] ^= UInt8.random(in: 1...255, using: &random)
-        #expect(throws: CertificateRefusal.self, "byte \(position) of \(index)") { try verifier.chain(for: shown) }
+        #expect(throws: CertificateRefusal.self, "byte \(position) of \(index)") { try verifier.verify(shown) }
       }
     }
   }

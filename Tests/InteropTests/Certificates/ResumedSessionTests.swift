@@ -24,20 +24,23 @@ struct ResumedSessionTests {
         input: Array("GET /version HTTP/1.0\r\n\r\n".utf8)
       ).text
     }
+    func options(showing files: ChainTrial.Files) -> [String] {
+      [
+        "-cert", files.folder.file("0.pem"), "-cert_chain", files.folder.file("0-rest.pem"), "-key",
+        files.chains[0].keyFile,
+      ]
+    }
+    var shown = files
     let versions = ["-tls1_2", "-tls1_3"]
     var chain = TestChain(number: 1, intermediates: 1)
     let expiring = [End.leafExpires: 0, .intermediateExpires: 1][end]
     // On a busy machine, the certificate may expire before the sessions have begun. Then try a longer life.
     for life in sequence(first: 2.0, next: { $0 * 2 }) {
       if let expiring { chain.path[expiring].notAfter = Date() + life }
-      let shown = try ChainTrial.Files([chain])
-      let certificate = [
-        "-cert", shown.folder.file("0.pem"), "-cert_chain", shown.folder.file("0-rest.pem"), "-key",
-        shown.chains[0].keyFile,
-      ]
+      shown = try ChainTrial.Files([chain])
       var answers: [String] = []
       for version in versions {
-        _ = try await connect(version, certificate + ["-sess_out", files.folder.file(version)])
+        _ = try await connect(version, options(showing: shown) + ["-sess_out", files.folder.file(version)])
         answers.append(try await connect(version, ["-sess_in", files.folder.file(version)]))
       }
       if let expiring, Date() + 1 > chain.path[expiring].notAfter { continue }
@@ -54,8 +57,11 @@ struct ResumedSessionTests {
       try files.folder.write(String(contentsOfFile: own.certificate, encoding: .utf8), to: "trusted.pem")
     }
     for version in versions {
-      #expect(
-        try await !connect(version, ["-sess_in", files.folder.file(version)]).contains("etcdserver"), "\(version)")
+      let session = ["-sess_in", files.folder.file(version)]
+      #expect(try await !connect(version, session + options(showing: shown)).contains("etcdserver"), "\(version)")
+      guard expiring != nil else { continue }
+      // The old session doesn't keep out a client that has a new certificate.
+      #expect(try await connect(version, session + options(showing: files)).contains("etcdserver"), "\(version)")
     }
     let cause = expiring != nil ? "expired on" : end == .rootIsRemoved ? "is not trusted here" : "is revoked"
     try await eventually { server.log.contains(cause) }

@@ -4,12 +4,10 @@ import NIOTLS
 
 /// The TLS of one end of a connection.
 public struct TLSSide: Sendable {
-  /// Throws to refuse the other end.
+  /// Throws to refuse the other end. It isn't called for a client that resumes a session.
   ///
-  /// - Parameters:
-  ///   - shown: its certificates in DER, its own first.
-  ///   - isResumed: whether it resumed a session, of which only its own certificate is left.
-  public typealias Verify = @Sendable (_ shown: [[UInt8]], _ isResumed: Bool) throws -> Void
+  /// - Parameter shown: the other end's certificates in DER, its own first.
+  public typealias Verify = @Sendable (_ shown: [[UInt8]]) throws -> Void
 
   private let context: NIOSSLContext
   private let verify: Verify?
@@ -39,44 +37,39 @@ public struct TLSSide: Sendable {
   }
 }
 
-/// Stands behind the TLS handler, and lets nothing through until the other end is verified.
+/// Stands behind the TLS handler, and passes on the reason of a refusal instead of BoringSSL's error.
 private final class Gate: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let verify: TLSSide.Verify
-  /// Nil until the other end has been judged.
-  private var verdict: Result<Void, any Error>?
+  private var refusal: (any Error)?
 
   init(_ verify: @escaping TLSSide.Verify) { self.verify = verify }
 
   func judge(_ shown: [NIOSSLCertificate], _ promise: EventLoopPromise<NIOSSLVerificationResult>) {
-    let verdict = Result { try verify(shown.map { try $0.toDERBytes() }, false) }
-    self.verdict = verdict
-    promise.completeWith(verdict.map { .certificateVerified })
+    do {
+      try verify(shown.map { try $0.toDERBytes() })
+      promise.succeed(.certificateVerified)
+    } catch {
+      refusal = error
+      promise.succeed(.failed)
+    }
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case TLSUserEvent.handshakeCompleted = event {
-      // BoringSSL doesn't ask again when a session is resumed, although its certificate may have expired since.
-      if verdict == nil {
-        let own = context.pipeline.syncOperations.shownCertificate
-        verdict = Result { try verify(own.map { [try $0.toDERBytes()] } ?? [], true) }
-      }
-      if case .failure(let refusal) = verdict {
-        context.fireErrorCaught(refusal)
-        return context.close(promise: nil)
-      }
+    // A context that requires no verification completes the handshake despite a refusal.
+    guard let refusal, case TLSUserEvent.handshakeCompleted = event else {
+      return context.fireUserInboundEventTriggered(event)
     }
-    context.fireUserInboundEventTriggered(event)
+    context.fireErrorCaught(refusal)
+    context.close(promise: nil)
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    if case .success = verdict { context.fireChannelRead(data) }
+    if refusal == nil { context.fireChannelRead(data) }
   }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    if case .failure(let refusal) = verdict { context.fireErrorCaught(refusal) } else { context.fireErrorCaught(error) }
-  }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { context.fireErrorCaught(refusal ?? error) }
 }
 
 extension ChannelPipeline.SynchronousOperations {

@@ -2,15 +2,13 @@
 struct CertificatePool: Sendable {
   private var bySubject: [ArraySlice<UInt8>: [ParsedCertificate]] = [:]
 
-  init(_ certificates: some Sequence<ParsedCertificate> = []) {
-    for certificate in certificates { insert(certificate) }
+  init(_ certificates: some Sequence<ParsedCertificate>) {
+    for certificate in certificates where !contains(certificate) {
+      bySubject[certificate.subjectName.encoded, default: []].append(certificate)
+    }
   }
 
-  var all: [ParsedCertificate] { Array(bySubject.values.joined()) }
-
-  mutating func insert(_ certificate: ParsedCertificate) {
-    if !contains(certificate) { bySubject[certificate.subjectName.encoded, default: []].append(certificate) }
-  }
+  var isEmpty: Bool { bySubject.isEmpty }
 
   func contains(_ certificate: ParsedCertificate) -> Bool {
     bySubject[certificate.subjectName.encoded]?.contains(certificate) == true

@@ -33,12 +33,9 @@ public struct CertificateVerifier: Sendable {
   }
 
   /// - Parameter shown: the other side's own certificate, then any intermediate authorities, in DER.
-  public func verify(_ shown: [[UInt8]]) throws(CertificateRefusal) { _ = try chain(for: shown) }
-
-  /// - Parameter remembered: intermediate authorities to use besides the shown ones.
   /// - Returns: the chain, from the other side's own certificate to a trusted one.
-  func chain(for shown: [[UInt8]], remembered: CertificatePool? = nil) throws(CertificateRefusal) -> [ParsedCertificate]
-  {
+  @discardableResult
+  public func verify(_ shown: [[UInt8]]) throws(CertificateRefusal) -> [ParsedCertificate] {
     let certificates = shown.compactMap(ParsedCertificate.init)
     guard let leaf = certificates.first, certificates.count == shown.count else {
       throw CertificateRefusal(
@@ -48,7 +45,7 @@ public struct CertificateVerifier: Sendable {
       let rules = ChainRules(usage: usage, revocations: revocations, now: Date())
       for certificate in certificates { try rules.checkShown(certificate) }
       let chain = try ChainSearch.chain(
-        from: leaf, through: remembered ?? CertificatePool(certificates.dropFirst()), to: trusted, rules)
+        from: leaf, through: CertificatePool(certificates.dropFirst()), to: trusted, rules)
       try checkNames(of: leaf)
       return chain
     } catch {

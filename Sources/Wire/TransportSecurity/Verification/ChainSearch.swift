@@ -31,8 +31,6 @@ struct ChainSearch {
     for issuer in trusted.pool.possibleIssuers(of: last) where mayExtend(chain, by: issuer) {
       do {
         try rules.checkSignatures(in: chain + [issuer])
-        // A resumed session brings intermediates that weren't shown again.
-        for intermediate in chain.dropFirst() { try rules.checkShown(intermediate) }
         try rules.checkAuthorities(in: chain + [issuer])
         return chain + [issuer]
       } catch {

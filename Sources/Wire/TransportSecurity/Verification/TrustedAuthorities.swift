@@ -35,7 +35,7 @@ public struct TrustedAuthorities: Sendable {
   public static func read(_ file: String?, from flag: String) throws(EtcdError) -> TrustedAuthorities {
     if let file { return try TrustedAuthorities(file: file, from: flag) }
     let system = TrustedAuthorities(systemOr: flag)
-    guard system.pool.all.isEmpty else { return system }
+    guard system.pool.isEmpty else { return system }
     throw EtcdError(
       .invalidArgument, "no certificate can be verified",
       cause: "there are no certificate authorities on this machine",
