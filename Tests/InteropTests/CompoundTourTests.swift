@@ -29,7 +29,9 @@ struct CompoundTourTests {
 
   /// The newest release ends a history by a progress answer, older ones by the size of a response.
   static let runs: [(Way, RealEtcd.Release)] =
-    Way.allCases.map { ($0, .v35) } + [(.direct, .v34), (.slowLink, RealEtcd.newest), (.restricted, RealEtcd.newest)]
+    RealEtcd.since35.flatMap { release in Way.allCases.map { ($0, release) } } + [
+      (.direct, .v34), (.slowLink, RealEtcd.newest), (.restricted, RealEtcd.newest),
+    ]
 
   @Test("They give the same results on every way", arguments: runs)
   func tour(way: Way, release: RealEtcd.Release) async throws {

@@ -8,8 +8,8 @@ import Testing
     try await .startTwin(release, ["--data-dir", folder] + flags)
   }
 
-  @Test("A snapshot of etch is restored by etcdutl and served by etcd", arguments: [1_000, 100_000])
-  func ourSnapshot(keys: Int) async throws {
+  @Test("A snapshot of etch is restored by etcdutl and served by etcd", arguments: [1_000, 100_000], RealEtcd.since35)
+  func ourSnapshot(keys: Int, release: RealEtcd.Release) async throws {
     let folder = TemporaryFolder()
     let server = try await start(.etch, on: folder.file("ours"))
     let expected = try await Contents(keys: keys).write(to: server)
@@ -18,21 +18,22 @@ import Testing
     #expect(saved.status == 0, "\(saved)")
     server.stop()
 
-    let etcdutl = try #require(RealEtcd.program("etcdutl"))
+    // The status follows the release of the file, and later releases count its keys differently.
+    let etcdutl = try #require(RealEtcd.program("etcdutl", .v35))
     for format in ["simple", "json", "fields", "table"] {
       let theirs = try await Program.run(etcdutl, ["snapshot", "status", snapshot, "-w", format])
       #expect(theirs.status == 0, "\(theirs)")
       #expect(try await etch("snapshot", "status", snapshot, "-w", format).text == theirs.text)
     }
-    try await restore(etcdutl, snapshot, to: folder.file("restored"))
-    let real = try await start(.v35, on: folder.file("restored"))
+    try await restore(try #require(RealEtcd.program("etcdutl", release)), snapshot, to: folder.file("restored"))
+    let real = try await start(release, on: folder.file("restored"))
     #expect(try await Contents.read(from: real).withoutAlarms == expected.withoutAlarms)
   }
 
-  @Test("A snapshot of etcd is restored and served by etch", arguments: [1_000, 100_000])
-  func theirSnapshot(keys: Int) async throws {
+  @Test("A snapshot of etcd is restored and served by etch", arguments: [1_000, 100_000], RealEtcd.since35)
+  func theirSnapshot(keys: Int, release: RealEtcd.Release) async throws {
     let folder = TemporaryFolder()
-    let server = try await start(.v35, on: folder.file("theirs"), ["--unsafe-no-fsync"])
+    let server = try await start(release, on: folder.file("theirs"), ["--unsafe-no-fsync"])
     let expected = try await Contents(keys: keys).write(to: server)
     let snapshot = folder.file("snapshot.db")
     let saved = try await server.etcdctl("snapshot", "save", snapshot)
@@ -46,11 +47,11 @@ import Testing
 
     // etcd must also serve a folder that etch restored.
     try await restore(Program.etch, snapshot, to: folder.file("restored for etcd"))
-    let real = try await start(.v35, on: folder.file("restored for etcd"))
+    let real = try await start(release, on: folder.file("restored for etcd"))
     #expect(try await Contents.read(from: real).withoutAlarms == expected.withoutAlarms)
   }
 
-  @Test("A data folder of etcd is served by etch, then by etcd 3.5 again", arguments: RealEtcd.installed)
+  @Test("A data folder of etcd is served by etch, then by etcd again", arguments: RealEtcd.installed)
   func theirFolder(release: RealEtcd.Release) async throws {
     let folder = TemporaryFolder()
     let server = try await start(release, on: folder.file("data"))
@@ -68,14 +69,14 @@ import Testing
     #expect(try await Contents.read(from: again) == expected)
   }
 
-  @Test("A data folder of etch is served by etcd, then by etch again", arguments: [false, true])
-  func ourFolder(isKilled: Bool) async throws {
+  @Test("A data folder of etch is served by etcd, then by etch again", arguments: [false, true], RealEtcd.since35)
+  func ourFolder(isKilled: Bool, release: RealEtcd.Release) async throws {
     let folder = TemporaryFolder()
     let server = try await start(.etch, on: folder.file("data"))
     var expected = try await Contents(keys: 1_000).write(to: server)
     if isKilled { server.kill() } else { server.stop() }
 
-    let real = try await start(.v35, on: folder.file("data"))
+    let real = try await start(release, on: folder.file("data"))
     #expect(try await Contents.read(from: real) == expected)
     expected = try await Contents(keys: 200, prefix: "more").write(to: real)
     real.stop()

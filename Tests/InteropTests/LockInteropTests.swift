@@ -4,10 +4,10 @@ import Testing
 
 /// Takes the same locks with etch and with etcdctl.
 @Suite(.timeLimit(.minutes(5))) struct LockInteropTests {
-  @Test("etch and etcdctl never hold a lock at the same time", .needsEtcd35)
-  func exclusion() async throws {
-    let etcd = try await RealEtcd.start(.v35)
-    let etcdctl = try #require(RealEtcd.program("etcdctl", .v35))
+  @Test("etch and etcdctl never hold a lock at the same time", .needsEtcd35, arguments: RealEtcd.since35)
+  func exclusion(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release)
+    let etcdctl = try #require(RealEtcd.program("etcdctl", release))
     let folder = TemporaryFolder()
     // mkdir fails if another process holds the lock, too.
     let work = "mkdir \(folder.file("held")) && sleep 0.02 && rmdir \(folder.file("held"))"
@@ -30,10 +30,12 @@ import Testing
     #expect(try await etcd.etcdctl("get", "--prefix", "/lock").stdout.isEmpty)
   }
 
-  @Test("A program run under a lock gets its key, and lock exits with the program's status", .needsEtcd35)
-  func status() async throws {
-    let etcd = try await RealEtcd.start(.v35)
-    let etcdctl = try #require(RealEtcd.program("etcdctl", .v35))
+  @Test(
+    "A program run under a lock gets its key, and lock exits with the program's status", .needsEtcd35,
+    arguments: RealEtcd.since35)
+  func status(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release)
+    let etcdctl = try #require(RealEtcd.program("etcdctl", release))
     for (words, status) in [
       (["sh", "-c", #"case $ETCD_LOCK_KEY in /lock/?*) test "$ETCD_LOCK_REV" -gt 1;; *) false;; esac"#], Int32(0)),
       (["sh", "-c", "exit 3"], 3), (["false"], 1), (["/nonexistent"], 1),

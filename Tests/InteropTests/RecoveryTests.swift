@@ -36,10 +36,10 @@ import Testing
     try #require(saved.status == 0, "\(saved)")
     #expect(try await sh(listing, member.dataFolder).text == before)
 
-    let etcdctl = try #require(RealEtcd.program("etcdctl", release))
+    let tool = try #require(RealEtcd.program(release == .v37 ? "etcdutl" : "etcdctl", release))
     let restored = try await RealEtcd.startCluster(of: 1, release) { new in
       let output = try await Program.run(
-        etcdctl,
+        tool,
         [
           "snapshot", "restore", folder.file("saved.db"), "--data-dir", new.dataFolder, "--name", new.name,
           "--initial-cluster", new.initialCluster, "--initial-advertise-peer-urls", new.peerURL,
@@ -51,7 +51,7 @@ import Testing
     // etcd reserves space behind the pages of its database.
     let database = member.dataFolder + "/member/snap/db"
     let ours = try await sh(#"cp "$1" db && truncate -s +1M db && "$0" snapshot status db"#, database)
-    let theirs = try await sh(#""$1" snapshot status db"#, etcdctl)
+    let theirs = try await sh(#""$1" snapshot status db"#, tool)
     #expect(ours.text == theirs.text && ours.status == 0, "\(ours) \(theirs)")
   }
 

@@ -12,7 +12,8 @@ import Testing
     try #require(written.status == 0, "\(written)")
     let path = folder.file("snapshot.db")
     let output = try await etcd.etch("snapshot", "save", path)
-    #expect(output.text == "Snapshot saved at \(path)\n" && output.status == 0, "\(output)")
+    let version = release == .v37 ? "Server version 3.7.0\n" : ""
+    #expect(output.text == "Snapshot saved at \(path)\n\(version)" && output.status == 0, "\(output)")
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["snapshot.db"])
     return path
   }
@@ -21,11 +22,11 @@ import Testing
   func status(release: RealEtcd.Release) async throws {
     let folder = TemporaryFolder()
     let path = try await saved(release, in: folder)
-    let etcdutl = try #require(RealEtcd.program("etcdutl", .v35))
+    let etcdutl = try #require(RealEtcd.program("etcdutl", release == .v34 ? .v35 : release))
     for format in ["simple", "fields", "json", "table"] {
       let ours = try await etch("snapshot", "status", path, "-w", format)
       let theirs = try await Program.run(etcdutl, ["snapshot", "status", path, "-w", format])
-      #expect(ours.text == theirs.text)
+      #expect(ours.text == String(decoding: release.withKeptForms(theirs.stdout), as: UTF8.self))
       #expect(!ours.text.isEmpty && ours.status == 0)
     }
   }

@@ -13,9 +13,11 @@ import Testing
     put w/c $'\\x00\\xff'
     """
 
-  @Test("Past events have etcdctl's format", .needsEtcd35, arguments: ["simple", "fields", "json", "protobuf"])
-  func history(format: String) async throws {
-    let etcd = try await RealEtcd.start(.v35)
+  @Test(
+    "Past events have etcdctl's format", .needsEtcd35, arguments: ["simple", "fields", "json", "protobuf"],
+    RealEtcd.since35)
+  func history(format: String, release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release)
     let written = try await etcd.etch(input: Self.puts)
     #expect(written.status == 0, "\(written)")
 
@@ -28,9 +30,9 @@ import Testing
     #expect(!ours.stdout.isEmpty)
   }
 
-  @Test("With --hex, a watch of a range prints the same as etcdctl", .needsEtcd35)
-  func range() async throws {
-    let etcd = try await RealEtcd.start(.v35)
+  @Test("With --hex, a watch of a range prints the same as etcdctl", .needsEtcd35, arguments: RealEtcd.since35)
+  func range(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release)
     _ = try await etcd.etch(input: Self.puts)
     let watch = "watch w/b w/d --rev 2 --hex"
     let ours = try await etcd.etch(input: "\(watch) &")
@@ -39,24 +41,26 @@ import Testing
     #expect(ours.text.hasPrefix("PUT\n\\x77\\x2f\\x62\n"))
   }
 
-  @Test("A watch from a compacted revision ends with the reason and exit status of etcdctl", .needsEtcd35)
-  func compacted() async throws {
-    let etcd = try await RealEtcd.start(.v35)
+  @Test(
+    "A watch from a compacted revision ends with the reason and exit status of etcdctl", .needsEtcd35,
+    arguments: RealEtcd.since35)
+  func compacted(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release)
     _ = try await etcd.etch(input: Self.puts + "\ncompaction 4\n")
     for format in ["simple", "fields", "json", "protobuf"] {
       let words = ["watch", "w/a", "--rev", "2", "-w", format]
       let theirs = try await etcd.etcdctl(words)
       let ours = try await etch(["--endpoints", etcd.clientURL] + words)
-      #expect(ours.stdout == theirs.stdout, "\(ours)")
+      #expect(ours.stdout == release.withKeptForms(theirs.stdout), "\(ours)")
       #expect(ours.status == theirs.status)
       #expect(ours.errorText.contains("watch was canceled (etcdserver: mvcc: required revision has been compacted)"))
       #expect(ours.errorText.contains("remedy: watch from revision 4 on"), "\(ours.errorText)")
     }
   }
 
-  @Test("A program is run for each event, which is in its environment", .needsEtcd35)
-  func program() async throws {
-    let etcd = try await RealEtcd.start(.v35)
+  @Test("A program is run for each event, which is in its environment", .needsEtcd35, arguments: RealEtcd.since35)
+  func program(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release)
     _ = try await etcd.etch(input: Self.puts)
     let output = try await etcd.etch(
       input: """
@@ -67,7 +71,7 @@ import Testing
 
   /// The first bytes that etcdctl prints. Its watch never ends by itself.
   private func etcdctl(_ etcd: RealEtcd, _ command: String, count: Int) async throws -> Program.Output {
-    let program = try #require(RealEtcd.program("etcdctl", .v35))
+    let program = try #require(RealEtcd.program("etcdctl", etcd.release))
     let script = """
       coproc WATCH { exec "$0" --endpoints "$1" \(command); }
       head -c \(count) <&"${WATCH[0]}"

@@ -24,6 +24,9 @@ extension RealEtcd {
   public static let installed: [Release] =
     [.v34, .v35].filter { Peers.areRequired || folder(of: $0) != nil } + [.v37].filter { folder(of: $0) != nil }
 
+  /// The releases whose etcdctl and etcdutl are compared with etch: 3.5, which such a test needs, and 3.7 if at hand.
+  public static let since35: [Release] = [.v35] + installed.filter { $0 == .v37 }
+
   /// The release to compare etch's server with.
   public static let newest: Release = folder(of: .newest) != nil ? .newest : .v35
 

@@ -53,8 +53,10 @@ struct ErrorTests {
       error?.cause
         == "it uses HTTP/1 instead of gRPC ('HTTP/1.1 400 Bad Request'): a peer or metrics port, or another service")
     #expect(error?.remedy?.contains("not its peer URL (2380) or metrics URL") == true)
-    // The peer port of these releases also serves etcd's API, as etcdctl shows.
-    #expect(await get(try RemoteEtcd("127.0.0.1:\(server.peerPort)")) == nil)
+    // The peer port of 3.4 and 3.5 also serves etcd's API, as etcdctl shows.
+    let atPeerPort = await get(try RemoteEtcd("127.0.0.1:\(server.peerPort)"))
+    #expect(atPeerPort?.remedy == (release == .v37 ? error?.remedy : nil))
+    #expect((atPeerPort != nil) == (release == .v37))
   }
 
   @Test("A cluster without a leader", .needsEtcd, arguments: RealEtcd.installed)

@@ -20,7 +20,7 @@ enum Sameness {
     text.replace(/"took":"[^"]*"/, with: "\"took\":\"T\"")
     text.replace(/"(ttl|TTL)":\d+/, with: { "\"\($0.1)\":N" })
     // Text.
-    text.replace(/took = .*/, with: "took = T")
+    text.replace(/took (= )?[0-9].*/, with: "took T")
     text.replace(/\b[0-9.]+(µs|ms|s) \|/, with: "T |")
     text.replace(/\b[0-9.]+ (B|kB|MB)\b/, with: "SIZE")
     text.replace(/remaining\(\d+s\)/, with: "remaining(Ns)")

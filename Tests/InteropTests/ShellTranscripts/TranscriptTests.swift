@@ -38,27 +38,28 @@ import Testing
   }
 
   @Test(
-    "The examples of commands that print times and sizes run on etcd 3.5", .needsEtcd35,
-    arguments: ["top", "time", "status", "version", "bench put", "bench get", "bench txn", "bench watch"])
-  func examples(name: String) async throws {
-    let etcd = try await RealEtcd.startTwin(.v35)
+    "The examples of commands that print times and sizes run on etcd", .needsEtcd35,
+    arguments: ["top", "time", "status", "version", "bench put", "bench get", "bench txn", "bench watch"],
+    RealEtcd.since35)
+  func examples(name: String, release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.startTwin(release)
     let script = try #require(CommandTable.standard[name]).examples.joined(separator: "\n") + "\n"
     let output = try await etcd.etch(input: script)
     #expect(output.status == 0 && !(output.text + output.errorText).isEmpty, "\(output)")
   }
 
-  @Test("A session can connect to other nodes and switch to another user", .needsEtcd35)
-  func connects() async throws {
-    let etcd = try await RealEtcd.startTwin(.v35)
+  @Test("A session can connect to other nodes and switch to another user", .needsEtcd35, arguments: RealEtcd.since35)
+  func connects(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.startTwin(release)
     try await etcd.enableAuthentication(rootPassword: "secret")
     let script = "put a here\nconnect \(etcd.clientURL)\nlogin root:secret\nget a --missing-ok\nput a there\nget a\n"
     let output = try await etch(input: script)
     #expect(output.text == "OK\nOK\na\nthere\n", "\(output)")
   }
 
-  @Test("elect and make-mirror run until Ctrl-C", .needsEtcd35)
-  func untilInterrupted() async throws {
-    let (etcd, mirror) = (try await RealEtcd.startTwin(.v35), try await RealEtcd.startTwin(.v35))
+  @Test("elect and make-mirror run until Ctrl-C", .needsEtcd35, arguments: RealEtcd.since35)
+  func untilInterrupted(release: RealEtcd.Release) async throws {
+    let (etcd, mirror) = (try await RealEtcd.startTwin(release), try await RealEtcd.startTwin(release))
     func begin(_ words: String...) throws -> Conversation {
       try Conversation(
         Program.etch, ["--endpoints", etcd.clientURL] + words, environment: RealEtcd.environment)
@@ -75,13 +76,14 @@ import Testing
     #expect(try copying.end(by: SIGINT).status == 0)
   }
 
-  @Test("A script prints the same on the embedded node and on etcd 3.5", .needsEtcd35, arguments: everywhere)
-  func embeddedAnd35(transcript: Transcript) async throws {
-    let etcd = try await RealEtcd.startTwin(.v35)
+  @Test(
+    "A script prints the same on the embedded node and on etcd", .needsEtcd35, arguments: everywhere, RealEtcd.since35)
+  func embeddedAndEtcd(transcript: Transcript, release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.startTwin(release)
     let remote = try await TranscriptRun.script(transcript, ["--endpoints", etcd.clientURL])
     let embedded = try await TranscriptRun.script(transcript, [])
     let report = differences(
-      transcript, ("embedded", embedded), ("etcd 3.5", remote), by: Sameness.normalized)
+      transcript, ("embedded", embedded), ("\(release)", remote), by: Sameness.normalized)
     #expect(report.isEmpty, "\(report)")
   }
 
@@ -95,10 +97,11 @@ import Testing
     #expect(report.isEmpty, "\(report)")
   }
 
-  @Test("Each command has the output and exit status of etcdctl 3.5", .needsEtcd35, arguments: withEtcdctl)
-  func oneShots(transcript: Transcript) async throws {
-    let etcdctl = try #require(RealEtcd.program("etcdctl", .v35))
-    let servers = (try await RealEtcd.startTwin(.v35), try await RealEtcd.startTwin(.v35))
+  @Test(
+    "Each command has the output and exit status of etcdctl", .needsEtcd35, arguments: withEtcdctl, RealEtcd.since35)
+  func oneShots(transcript: Transcript, release: RealEtcd.Release) async throws {
+    let etcdctl = try #require(RealEtcd.program("etcdctl", release))
+    let servers = (try await RealEtcd.startTwin(release), try await RealEtcd.startTwin(release))
     let expected = try await TranscriptRun.oneShots(transcript, [etcdctl, "--endpoints", servers.0.clientURL])
     // Under this name, etch behaves like etcdctl where the two differ, as for a missing key.
     let folder = TemporaryFolder()
@@ -106,7 +109,7 @@ import Testing
       atPath: folder.file("etcdctl"), withDestinationPath: Program.etch)
     let actual = try await TranscriptRun.oneShots(
       transcript, [folder.file("etcdctl"), "--endpoints", servers.1.clientURL])
-    let report = differences(transcript, ("etch", actual), ("etcdctl", expected)) { outcome in
+    let report = differences(transcript, ("etch", actual), ("etcdctl", release.withKeptForms(expected))) { outcome in
       switch transcript.name {
       case "members.etch": Sameness.unordered(outcome)
       case "cluster.etch", "leases.etch", "auth.etch": Sameness.normalized(outcome)
@@ -119,9 +122,9 @@ import Testing
     #expect(report.isEmpty, "\(report)")
   }
 
-  @Test("A server out of space is reported as by etcdctl", .needsEtcd35)
-  func alarms() async throws {
-    let etcdctl = try #require(RealEtcd.program("etcdctl", .v35))
+  @Test("A server out of space is reported as by etcdctl", .needsEtcd35, arguments: RealEtcd.since35)
+  func alarms(release: RealEtcd.Release) async throws {
+    let etcdctl = try #require(RealEtcd.program("etcdctl", release))
     let transcript = Transcript(
       name: "alarms",
       text: """
@@ -134,7 +137,7 @@ import Testing
         endpoint health -w table
         endpoint status -w json
         """)
-    let etcd = try await RealEtcd.startTwin(.v35, ["--quota-backend-bytes", "100000"])
+    let etcd = try await RealEtcd.startTwin(release, ["--quota-backend-bytes", "100000"])
     var filled = try await etcd.etch("put", "a", "1")
     var number = 0
     while filled.status == 0, number < 500 {
@@ -148,18 +151,19 @@ import Testing
     let theirs = try await TranscriptRun.oneShots(transcript, [etcdctl, "--endpoints", etcd.clientURL])
     #expect(ours[0].text.contains("alarm:NOSPACE"))
     #expect(ours[4].stderr.contains("is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE"))
-    let report = differences(transcript, ("etch", ours), ("etcdctl", theirs), by: Sameness.unordered)
+    let report = differences(
+      transcript, ("etch", ours), ("etcdctl", release.withKeptForms(theirs)), by: Sameness.unordered)
     #expect(report.isEmpty, "\(report)")
 
     #expect(try await etcd.etch("alarm", "disarm").text == ours[0].text)
     #expect(try await etcd.etch("alarm", "list").stdout.isEmpty)
   }
 
-  @Test("put reads a value from standard input like etcdctl", .needsEtcd35)
-  func standardInput() async throws {
-    let etcd = try await RealEtcd.startTwin(.v35)
+  @Test("put reads a value from standard input like etcdctl", .needsEtcd35, arguments: RealEtcd.since35)
+  func standardInput(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.startTwin(release)
     let value = Array("two\nlines, and bytes: ".utf8) + [0, 0xff, 0x0a]
-    for program in [Program.etch, try #require(RealEtcd.program("etcdctl", .v35))] {
+    for program in [Program.etch, try #require(RealEtcd.program("etcdctl", release))] {
       let put = try await Program.run(
         program, ["--endpoints", etcd.clientURL, "put", "k", "--prev-kv"], environment: RealEtcd.environment,
         input: value)
@@ -169,15 +173,15 @@ import Testing
     }
   }
 
-  @Test("Errors have the texts of etcdctl", .needsEtcd35)
-  func errorTexts() async throws {
-    let etcdctl = try #require(RealEtcd.program("etcdctl", .v35))
+  @Test("Errors have the texts of etcdctl", .needsEtcd35, arguments: RealEtcd.since35)
+  func errorTexts(release: RealEtcd.Release) async throws {
+    let etcdctl = try #require(RealEtcd.program("etcdctl", release))
     let transcript = try #require(Self.withEtcdctl.first { $0.name == "errors.etch" })
-    let servers = (try await RealEtcd.startTwin(.v35), try await RealEtcd.startTwin(.v35))
+    let servers = (try await RealEtcd.startTwin(release), try await RealEtcd.startTwin(release))
     let expected = try await TranscriptRun.oneShots(transcript, [etcdctl, "--endpoints", servers.0.clientURL])
     let actual = try await TranscriptRun.oneShots(
       transcript, [Program.etch, "--endpoints", servers.1.clientURL])
-    let report = differences(transcript, ("etch", actual), ("etcdctl", expected)) { outcome in
+    let report = differences(transcript, ("etch", actual), ("etcdctl", release.withKeptForms(expected))) { outcome in
       // Compares the first line: etch explains below it, and etcdctl's client logs above it.
       outcome.stderr.split(separator: "\n").first { !$0.hasPrefix("{") }.map(String.init) ?? ""
     }

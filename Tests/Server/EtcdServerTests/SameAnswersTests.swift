@@ -9,7 +9,7 @@ import Testing
     let etcd = try await RealEtcd.start(release)
     let real = try RemoteEtcd(.init(endpoints: [etcd.clientURL]))
     let node = try EtcdNode.boot()
-    await expectSameAnswers(real, node, count: 1000)
+    await expectSameAnswers(real, node, count: 1000, readsKeysOnly: release != .v37)
     await node.close()
     await real.close()
   }

@@ -323,7 +323,8 @@ struct ServeTests {
     func flags(_ text: String) -> Set<Substring> { Set(text.matches(of: #/--[a-z0-9-]+/#).map(\.output)) }
     for release in RealEtcd.installed {
       let real = try await Program.run(RealEtcd.program("etcd", release)!, ["--help"])
-      #expect(flags(real.text).subtracting(flags(own.text)) == [], "\(release)")
+      // The help of 3.7 mentions --user, which only etcdctl has.
+      #expect(flags(real.text).subtracting(flags(own.text)).isSubset(of: ["--user"]), "\(release)")
     }
   }
 

@@ -1,0 +1,30 @@
+import TestSupport
+
+extension RealEtcd.Release {
+  /// Rewrites the output of this release's etcdctl or etcdutl where etch keeps the earlier form on purpose.
+  func withKeptForms(_ output: [UInt8]) -> [UInt8] {
+    guard self == .v37, var text = String(validating: output, as: UTF8.self) else { return output }
+    // Scripts cut tables at the bars of 3.5 and 3.6.
+    text.replace(/[┌┬┐├┼┤└┴┘]/, with: "+")
+    text.replace("─", with: "-")
+    text.replace("│", with: "|")
+    // `jq '.Events[]'` fails on null.
+    text.replace(#""Events":null"#, with: #""Events":[]"#)
+    // The blanks in this line come from Go's protobuf library, which varies them from build to build.
+    text.replace(/(memberID:\d+) +(alarm:[A-Z]+)\n/) { "\($0.1) \($0.2) \n" }
+    // Words are checked before the server's release is known.
+    text.replace("expects one argument <filename>", with: "expects one argument")
+    return Array(text.utf8)
+  }
+
+  func withKeptForms(_ outcomes: [Outcome]) -> [Outcome] {
+    outcomes.map { outcome in
+      var outcome = outcome
+      outcome.stdout = withKeptForms(outcome.stdout)
+      outcome.stderr = String(decoding: withKeptForms(Array(outcome.stderr.utf8)), as: UTF8.self)
+      // Since 3.6 only etcdutl has this command, and etcdctl shows its help. etch still runs it.
+      if self == .v37, outcome.step.command == "snapshot status /nosuch" { outcome.status = nil }
+      return outcome
+    }
+  }
+}
