@@ -20,7 +20,12 @@ import WAL
   }
 
   /// Opens a folder that has a snapshot with voters 1 and 2 at entry 10, and then each change in a segment of its own.
-  private func open(after changes: [RaftConfChange], backend: Membership, hasMarker: Bool) throws -> RaftConfState {
+  ///
+  /// - Parameter unapplied: the number of changes that the backend file lacks.
+  private func recover(
+    after changes: [RaftConfChange], backend: Membership, hasMarker: Bool = true, unapplied: Int = 0,
+    hasLock: Bool = false
+  ) throws -> RecoveredState {
     let (disk, identity) = (MemoryDisk(), LogMetadata.with { ($0.nodeID, $0.clusterID) = (1, 7) })
     let marker = SnapshotMarker(position: LogPosition(index: 10, term: 2), membership: Self.membership(voters: [1, 2]))
     let head = [
@@ -35,10 +40,35 @@ import WAL
     try disk.createDirectory("/d/member/snap")
     if hasMarker { try disk.replace("/d/member/snap/\(marker.fileName)", with: marker.bytes) }
     var checkpoint = Checkpoint(
-      state: ClusterState(), position: LogPosition(index: 10 + UInt64(changes.count), term: 2))
+      state: ClusterState(), position: LogPosition(index: 10 + UInt64(changes.count - unapplied), term: 2))
     checkpoint.state.membership = backend
     _ = try checkpoint.write(to: disk.open("/d/member/snap/db", .create))
-    return try FolderStorage.open("/d", on: disk, identity: identity).recovered.state.membership.confState
+    if hasLock { try disk.replace(FolderStorage.lockPath("/d"), with: []) }
+    return try FolderStorage.open("/d", on: disk, identity: identity).recovered
+  }
+
+  private func open(after changes: [RaftConfChange], backend: Membership, hasMarker: Bool) throws -> RaftConfState {
+    try recover(after: changes, backend: backend, hasMarker: hasMarker).state.membership.confState
+  }
+
+  @Test("A promotion after a change of URLs counts unless the backend file shows that etcd refuses it")
+  func promotionAfterUpdate() throws {
+    var moved = Self.member(3, isLearner: true)
+    moved.peerUrls = ["http://10.0.1.3:2380"]
+    let changes = [
+      .init(adding: Self.member(3, isLearner: true)), .init(updating: moved), RaftConfChange(promoting: 3),
+    ]
+    let (promoted, stale) = (Self.membership(voters: [1, 2, 3]), Self.membership(voters: [1, 2], learners: [3]))
+    let current = Membership(members: [Self.member(1), Self.member(2), moved], removed: [], clusterVersion: "3.5.0")
+    #expect(try open(after: changes, backend: promoted, hasMarker: true).voters == [1, 2, 3])
+    #expect(try open(after: changes, backend: stale, hasMarker: true).learners == [3])
+
+    func willPromote(_ backend: Membership, unapplied: Int = 1, hasLock: Bool = false) throws -> Bool {
+      try recover(after: changes, backend: backend, unapplied: unapplied, hasLock: hasLock).entries.last?.type
+        == .entryConfChange
+    }
+    #expect(try willPromote(current) && willPromote(stale, unapplied: 2) && willPromote(stale, hasLock: true))
+    #expect(try !willPromote(stale) && !willPromote(promoted))
   }
 
   @Test(

@@ -112,6 +112,38 @@ import Testing
     await node.close()
   }
 
+  @Test("A takeover leaves no request of v2 for etcd 3.7 to replay", .needsEtcd35, arguments: [false, true])
+  func requestsOfV2(wasInterrupted: Bool) async throws {
+    let etcd = try await RealEtcd.start()
+    _ = try await etcd.etcdctl("put", "a", "1")
+    etcd.stop()
+    func isMisleading() throws -> Bool {
+      try ClusterLog(reading: etcd.dataFolder + "/member/wal", upTo: .max, on: PosixDisk(), "").misleadsEtcd
+    }
+    #expect(try isMisleading())
+    if wasInterrupted {
+      // The checkpoint of an earlier start is in place, but the log has no record of it.
+      let (log, kept) = (etcd.dataFolder + "/member/wal", etcd.dataFolder + "/kept")
+      try FileManager.default.copyItem(atPath: log, toPath: kept)
+      await (try boot(etcd.dataFolder, checkpointLogSize: .max)).close()
+      try FileManager.default.removeItem(atPath: log)
+      try FileManager.default.moveItem(atPath: kept, toPath: log)
+    }
+    let node = try boot(etcd.dataFolder, checkpointLogSize: .max)
+    #expect(try !isMisleading())
+    await node.close()
+  }
+
+  @Test("The size of the database leaves out the space that etcd reserves", .needsEtcd35)
+  func reservedSpace() async throws {
+    let etcd = try await RealEtcd.start()
+    etcd.stop()
+    // As etcd 3.7 does.
+    #expect(truncate(etcd.dataFolder + "/member/snap/db", 16 << 20) == 0)
+    let storage = try FolderStorage.open(etcd.dataFolder, identity: LogMetadata()).storage
+    #expect((16 << 10...64 << 10).contains(storage.lastCheckpoint.size))
+  }
+
   @Test("The folder of a running etcd is refused, with its process in the error", .needsEtcd35)
   func runningEtcd() async throws {
     let etcd = try await RealEtcd.start()

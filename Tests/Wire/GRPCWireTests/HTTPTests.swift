@@ -35,8 +35,9 @@ struct HTTPTests {
     try folder.write(content + "x", to: "not")
     // curl sends `Expect: 100-continue` before large content.
     #expect(try await curl(version, "--data-binary", "@\(folder.file("fits"))", url).hasSuffix("/echo -\n\(content)"))
-    for announcement in [[], ["-H", "Transfer-Encoding: chunked"]] where announcement.isEmpty || version == "--http1.1"
-    {
+    // Over HTTP/2, curl 7 loses a response that comes while it still sends.
+    let length = version == "--http2-prior-knowledge" ? ["-H", "Content-Length:"] : []
+    for announcement in [length] + (version == "--http1.1" ? [["-H", "Transfer-Encoding: chunked"]] : []) {
       let output = try await Program.run(
         "curl",
         ["-sS", "-o", "/dev/null", "-w", "%{http_code}", version, "--data-binary", "@\(folder.file("not"))", url]

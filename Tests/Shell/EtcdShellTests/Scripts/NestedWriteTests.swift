@@ -1,3 +1,4 @@
+import Foundation
 import TestSupport
 import Testing
 
@@ -21,11 +22,11 @@ struct NestedWriteTests {
 
   @Test("A script that would exceed the quota is refused", arguments: releases)
   func quota(release: RealEtcd.Release) async throws {
-    let etcd = try await RealEtcd.start(release, .init(arguments: ["--quota-backend-bytes", "500000"]))
+    let etcd = try await RealEtcd.start(release, .init(arguments: ["--quota-backend-bytes", "200000"]))
     let output = try await run(
       on: etcd,
       """
-      lines 200 "put /a/& $(printf %03000d 0)" > script
+      lines 200 "put /a/& $(printf %01000d 0)" > script
       for flag in --batch --atomic; do try $flag -f script; count; etch alarm disarm | grep -o NOSPACE; done
       """)
     #expect(output == String(repeating: "etcdserver: mvcc: database space exceeded\n0\nNOSPACE\n", count: 2))
