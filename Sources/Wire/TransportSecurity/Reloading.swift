@@ -5,42 +5,57 @@ import Synchronization
 /// A value that is read from files, and read again when they have changed. If the changed files can't be used, a warning is
 /// logged and the previous value stays: someone may be replacing them, one after the other.
 final class Reloading<Value: Sendable>: Sendable {
+  struct Current {
+    var value: Value
+    /// Changes whenever the value or the problem does.
+    var version = 0
+    /// Why the files can't be used as they are now.
+    var problem: EtcdError?
+    /// Of the last attempt.
+    fileprivate var stamps: [FileStamp?]
+  }
+
   private let files: [String]
   private let metadata: Logger.Metadata
   private let logger: Logger
+  private let consequence: String
   private let read: @Sendable () throws(EtcdError) -> Value
-  /// The stamps are those of the last attempt, whether the files could be used or not.
-  private let state: Mutex<(value: Value, version: Int, stamps: [FileStamp?])>
+  private let state: Mutex<Current>
 
-  /// - Parameter kind: names the first file in the log, such as `cert-file`.
+  /// - Parameters:
+  ///   - kind: names the first file in the log, such as `cert-file`.
+  ///   - consequence: for the log, what happens while the files can't be used.
   /// - Throws: an error that names the file that can't be used.
   init(
-    _ kind: String, _ files: [String?], _ logger: Logger, read: @escaping @Sendable () throws(EtcdError) -> Value
+    _ kind: String, _ files: [String?], _ logger: Logger,
+    onFailure consequence: String = "still using the previous ones",
+    read: @escaping @Sendable () throws(EtcdError) -> Value
   ) throws(EtcdError) {
     self.files = files.compactMap { $0 }
     metadata = [kind: "\(self.files.first ?? "")"]
     self.logger = logger
+    self.consequence = consequence
     self.read = read
     let stamps = self.files.map(FileStamp.init)
-    state = Mutex((try read(), 0, stamps))
+    state = Mutex(Current(value: try read(), stamps: stamps))
   }
 
-  /// - Returns: the value, and a number that changes with it.
-  func current() -> (value: Value, version: Int) {
+  func current() -> Current {
     let stamps = files.map(FileStamp.init)
     return state.withLock { state in
-      if stamps == state.stamps { return (state.value, state.version) }
-      state.stamps = stamps
+      let hasChanged = stamps != state.stamps
+      // A problem can end without a new stamp, as by `chown`.
+      guard hasChanged || state.problem != nil else { return state }
       do throws(EtcdError) {
-        state.value = try read()
-        state.version += 1
+        state = Current(value: try read(), version: state.version + 1, stamps: stamps)
         logger.info("reloaded TLS files", metadata: metadata)
       } catch {
+        guard hasChanged else { return state }
+        state = Current(value: state.value, version: state.version + 1, problem: error, stamps: stamps)
         logger.warning(
-          "failed to reload TLS files; still using the previous ones",
-          metadata: ["error": "\(error.message): \(error.cause ?? "")"])
+          "failed to reload TLS files; \(consequence)", metadata: ["error": "\(error.message): \(error.cause ?? "")"])
       }
-      return (state.value, state.version)
+      return state
     }
   }
 }

@@ -36,7 +36,8 @@ public final class ReloadingTLS: Sendable {
     } else {
       authorities = nil
     }
-    revocations = try Reloading("crl-file", [settings.revocationFile], logger) { () throws(EtcdError) in
+    revocations = try Reloading("crl-file", [settings.revocationFile], logger, onFailure: "refusing all certificates") {
+      () throws(EtcdError) in
       try settings.revocationFile.map { file throws(EtcdError) in
         try RevocationList(file: file, from: settings.flagOfClients("crl-file"))
       }
@@ -91,6 +92,7 @@ public final class ReloadingTLS: Sendable {
     var verifier = CertificateVerifier(
       of: settings.ports == .clients ? "the client" : "the peer", for: usage, trusting: trusted.value)
     verifier.revocations = revoked.value
+    verifier.problemOfRevocations = revoked.problem
     verifier.allowedHostnames = .init(
       names: settings.allowedHostnames, flag: settings.flagOfClients("cert-allowed-hostname"))
     verifier.allowedCommonNames = .init(

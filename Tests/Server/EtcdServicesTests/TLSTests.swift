@@ -296,6 +296,12 @@ struct TLSTests {
     #expect(try await put(secured.url, tls(certificates.revokedClient)) == nil)
     try folder.write(String(contentsOfFile: certificates.revocationList, encoding: .utf8), to: "crl.pem")
     #expect(try await put(secured.url, tls(certificates.revokedClient))?.contains("may be revoked") == true)
+    // A list that is cut short could name anybody.
+    try Data(empty.dropLast()).write(to: URL(filePath: folder.file("crl.pem")))
+    #expect(try await put(secured.url, tls(certificates.client)) != nil)
+    try await secured.log.wait(for: "the client's certificate 'client' may be revoked: cannot use")
+    try Data(empty).write(to: URL(filePath: folder.file("crl.pem")))
+    #expect(try await put(secured.url, tls(certificates.client)) == nil)
     await lasting.close()
     try await secured.served.stop()
   }

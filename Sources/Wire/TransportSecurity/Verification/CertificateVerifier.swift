@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 
 /// Decides whether to accept the certificates that a client, a peer or a server shows, with the verdicts of Go and so of etcd.
 /// BoringSSL only checks that the other side has the key of the first one.
@@ -8,6 +9,8 @@ public struct CertificateVerifier: Sendable {
   private let usage: CertificateUsage
   private let trusted: TrustedAuthorities
   var revocations: RevocationList?
+  /// Why the list can't be read. As in etcd, nobody is accepted then, because anybody may be on it.
+  var problemOfRevocations: EtcdError?
   /// The host that was dialled, as the user gave it; never the address that it resolved to.
   public var host: String?
   /// What else to do about a certificate for another host, besides replacing it.
@@ -42,6 +45,11 @@ public struct CertificateVerifier: Sendable {
         cause: "\(owner) shows a certificate that isn't valid DER", remedy: "have the certificate issued again")
     }
     do throws(ChainProblem) {
+      if let problem = problemOfRevocations {
+        throw ChainProblem(
+          leaf, "may be revoked: \(problem.message): \(problem.cause ?? "")",
+          remedy: "put a complete revocation list there")
+      }
       let rules = ChainRules(usage: usage, revocations: revocations, now: Date())
       for certificate in certificates { try rules.checkShown(certificate) }
       let chain = try ChainSearch.chain(
