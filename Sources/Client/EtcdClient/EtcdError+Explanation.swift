@@ -107,8 +107,8 @@ extension EtcdError {
         remedy: "as root, see `user get \(user)` and `role grant-permission`, or give another --user")
     case (EtcdError.permissionDenied.message, nil):
       return explained(
-        cause: "authentication is enabled, and the command has no user with this permission",
-        remedy: "give --user NAME[:PASSWORD]")
+        cause: "authentication is enabled, and neither a certificate nor a token names a user with this permission",
+        remedy: "give --user NAME[:PASSWORD]; the user of a certificate is its common name")
     // gRPC says "unknown method" or "unknown service". A server that knows the call refuses it in other words.
     case (_, _) where code == .unimplemented && message.hasPrefix("unknown "):
       return explained(

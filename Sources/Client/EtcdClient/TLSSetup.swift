@@ -193,7 +193,7 @@ final class TLSSetup: Sendable {
         configuration: configuration, context: context, authorities: authorities, ownChain: ownChain)
     } catch {
       throw incomplete(
-        "\(options.keyFile ?? "the key") does not belong to \(options.certificateFile ?? "the certificate"): \(error)",
+        "\(options.keyFile ?? "the key") does not belong to \(options.certificateFile ?? "the certificate")",
         "give a certificate and its own key")
     }
   }

@@ -119,7 +119,10 @@ extension Etcd {
     } catch {
       // A refused read is an answer as well.
       guard error.code == .permissionDenied else {
-        return EndpointHealth(endpoint: endpoint, took: .now - start, error: error.message)
+        // etcd's own messages name their cause, but "cannot reach etcd" doesn't.
+        let cause = error.message.hasPrefix("etcdserver:") ? nil : error.cause
+        return EndpointHealth(
+          endpoint: endpoint, took: .now - start, error: error.message + (cause.map { ": \($0)" } ?? ""))
       }
     }
     let took = ContinuousClock.now - start
