@@ -127,7 +127,7 @@ let package = Package(
     ),
     wing(
       "Client",
-      .target(name: "Keyspace", dependencies: ["Essentials", "Platform", "EtcdAPI", protobuf]),
+      .target(name: "Keyspace", dependencies: ["Essentials", "Platform", "GoText", "EtcdAPI", protobuf]),
       .systemLibrary(name: "CResolver"),
       .target(
         name: "EtcdClient",

@@ -18,5 +18,8 @@ extension EtcdError {
     message.contains("request is too large") || message.contains("message larger than max")
   }
 
+  /// True if NOSPACE or CORRUPT is raised.
+  package var isAlarm: Bool { message == Self.noSpace.message || message == Self.corrupt.message }
+
   package var isCompacted: Bool { message == Self.compacted.message }
 }

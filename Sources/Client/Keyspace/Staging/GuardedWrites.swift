@@ -56,6 +56,7 @@ package struct GuardedWrites: Sendable {
     }
     try rights.check(conditions: conditions, operations: operations)
     try await rights.checkLeases(of: operations, on: overlay.base)
+    try await QuotaRoom.check(operations, on: overlay.base)
   }
 
   /// The same keys in order, without overlaps.

@@ -20,6 +20,7 @@ package struct WriteQueue: Sendable {
   /// The leases with which the server has accepted a put of this filling.
   private var permittedLeases: Set<Int64> = []
   private var pace = Pace()
+  private var room = QuotaRoom()
 
   package init() {}
 
@@ -76,7 +77,8 @@ package struct WriteQueue: Sendable {
       hasAllRights = (try? await Rights(of: nil, on: etcd))?.isUnknown == false
     }
     // Two levels of nesting hold this many.
-    return min(window, hasAllRights == true ? max(limit, (limit / 2 - 2) * (limit / 2)) : count)
+    let most = min(window, hasAllRights == true ? max(limit, (limit / 2 - 2) * (limit / 2)) : count)
+    return await room.take(from: operations.prefix(most), on: etcd)
   }
 
   private static func send(_ operations: [RequestOp], _ limit: Int, _ etcd: any Etcd) async throws(EtcdError)

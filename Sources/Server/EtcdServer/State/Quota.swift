@@ -24,32 +24,13 @@ struct Quota: Sendable {
 }
 
 extension LogCommand {
-  /// The bytes that a command may add by etcd's generous estimate: 256 for a key's record, 64 for a lease.
+  /// The bytes that a command may add by etcd's generous estimate.
   var cost: Int64 {
     switch self {
-    case .put(let request): request.cost
-    case .txn(let request): request.cost
+    case .put(let request): request.quotaCost
+    case .txn(let request): request.quotaCost
     case .leaseGrant: 64
     default: 0
-    }
-  }
-}
-
-extension PutRequest {
-  fileprivate var cost: Int64 { 256 + Int64(key.count + value.count) }
-}
-
-extension TxnRequest {
-  /// The cost of the more expensive branch.
-  fileprivate var cost: Int64 { max(Self.cost(of: success), Self.cost(of: failure)) }
-
-  private static func cost(of operations: [RequestOp]) -> Int64 {
-    operations.reduce(0) {
-      switch $1.request {
-      case .requestPut(let put): $0 + put.cost
-      case .requestTxn(let nested): $0 + nested.cost
-      default: $0
-      }
     }
   }
 }

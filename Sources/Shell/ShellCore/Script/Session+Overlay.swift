@@ -134,7 +134,8 @@ extension Session {
     case .unknown(let error):
       ShellError(
         "either all or nothing was written, but etcd has not said which: \(error.message)", cause: error.cause,
-        remedy: "read one of the keys; --dry-run shows what is still to do")
+        remedy: "read one of the keys; --dry-run shows what is still to do"
+          + (error.isAlarm ? error.remedy.map { "; \($0)" } ?? "" : ""))
     }
   }
 }

@@ -20,16 +20,22 @@ struct NestedWriteTests {
     ).text
   }
 
-  @Test("A script that would exceed the quota is refused", arguments: releases)
+  @Test("Scripts fill the quota as single puts do, and raise no alarm before it is full", arguments: releases)
   func quota(release: RealEtcd.Release) async throws {
-    let etcd = try await RealEtcd.start(release, .init(arguments: ["--quota-backend-bytes", "200000"]))
+    // Otherwise the size that etcd sees lags behind by a tenth of a second.
+    let limits = ["--quota-backend-bytes", "250000", "--backend-batch-limit", "1"]
+    let etcd = try await RealEtcd.start(release, .init(arguments: limits))
     let output = try await run(
       on: etcd,
       """
-      lines 200 "put /a/& $(printf %01000d 0)" > script
-      for flag in --batch --atomic; do try $flag -f script; count; etch alarm disarm | grep -o NOSPACE; done
+      lines 1000 'put /a/& x' > script
+      for flag in --atomic --batch; do try $flag -f script; count; etch alarm list; done
+      lines 2000 "put /b/& $(printf %01000d 0)" | try --batch
+      [ "$(count)" -lt 1250 ] && etch alarm list | grep -o NOSPACE
+      printf 'del /a/1\\nput /c x\\ndel /a/2\\n' | etch --batch --keep-going 2>&1 | grep -oE '^1$|stdin:.'
       """)
-    #expect(output == String(repeating: "etcdserver: mvcc: database space exceeded\n0\nNOSPACE\n", count: 2))
+    let refusal = "etcdserver: mvcc: database space exceeded"
+    #expect(output == "\(refusal)\n0\ndone\n1000\n\(refusal)\nNOSPACE\n1\nstdin:2\n1\n")
   }
 
   @Test(
@@ -53,7 +59,7 @@ struct NestedWriteTests {
       raise NOSPACE
       for flag in --batch --atomic; do
         lines 200 'put /b/& x' | try $flag
-        { lines 200 'del /a/&'; echo put /b x; } | try $flag
+        { echo put /b x; lines 200 'del /a/&'; } | try $flag
       done | uniq -c
       count; ETCDCTL_ENDPOINTS=\(client) count
       lines 200 'del /a/&' | try --batch

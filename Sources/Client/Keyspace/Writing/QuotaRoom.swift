@@ -1,0 +1,60 @@
+import EtcdAPI
+import GoText
+
+/// The space that is left below a cluster's quota.
+///
+/// etcd judges a transaction by its ``PutRequest/quotaCost``, which is many times what small keys take. If the cost doesn't
+/// fit, etcd raises NOSPACE, and refuses the puts of all clients. So a large transaction is measured before it is sent.
+struct QuotaRoom: Sendable {
+  /// Up to this cost, the database would be full anyway, and asking isn't worth a round trip.
+  private static let smallCost: Int64 = 64 << 10
+
+  /// The cost that may be sent before asking again; nil until the first question.
+  private var allowance: Int64?
+  private var quota: Int64?
+
+  /// Throws if one transaction with these operations would raise the alarm, or be refused because of it.
+  static func check(_ operations: [RequestOp], on etcd: any Etcd) async throws(EtcdError) {
+    var room = QuotaRoom()
+    let cost = operations.reduce(0) { $0 + $1.quotaCost }
+    guard cost > smallCost, let left = await room.ask(etcd), cost >= left else { return }
+    throw .noSpace.explained(
+      cause: "etcd counts \(sizeText(cost)) for these writes, and has room for \(sizeText(left)) below its quota",
+      remedy: left == 0 ? Remedy.noSpace : "write fewer keys at once, or raise --quota-backend-bytes")
+  }
+
+  /// The number of operations to send together; at least one.
+  mutating func take(from operations: ArraySlice<RequestOp>, on etcd: any Etcd) async -> Int {
+    let costs = operations.map(\.quotaCost)
+    // Deletions work during NOSPACE, unless they go with a put.
+    let unasked = costs.contains(0) ? 0 : Self.smallCost
+    if costs.count > 1, costs.reduce(0, +) > allowance ?? unasked {
+      // Half, because the size that etcd reports lags behind its writes.
+      allowance = await ask(etcd).map { $0 / 2 } ?? .max
+    }
+    guard var left = allowance else { return costs.count }
+    let fitting = costs.prefix { cost in
+      left -= cost
+      return left >= 0
+    }
+    allowance = max(left, 0)
+    return max(fitting.count, 1)
+  }
+
+  /// The bytes that are left; 0 during the alarm. Nil if there is no quota, or the server doesn't tell.
+  private mutating func ask(_ etcd: any Etcd) async -> Int64? {
+    guard let status = try? await etcd.call(RPCs.status, StatusRequest()) else { return nil }
+    if status.errors.contains(where: { $0.contains("NOSPACE") }) { return 0 }
+    if quota == nil { quota = status.dbSizeQuota != 0 ? status.dbSizeQuota : await Self.quotaInMetrics(of: etcd) }
+    return quota.flatMap { $0 > 0 ? max($0 - status.dbSize, 0) : nil }
+  }
+
+  /// Before 3.6, only the metrics have the quota.
+  private static func quotaInMetrics(of etcd: any Etcd) async -> Int64? {
+    let name = "\netcd_server_quota_backend_bytes "
+    guard let source = etcd.unwrapped as? any MetricsSource, let endpoint = etcd.endpoints.first,
+      let page = try? await source.metrics(at: endpoint), let found = page.utf8.firstRange(of: name.utf8)
+    else { return nil }
+    return Double(page[found.upperBound...].prefix { !$0.isNewline }).flatMap { Int64(exactly: $0) }
+  }
+}
