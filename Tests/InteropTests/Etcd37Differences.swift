@@ -1,5 +1,15 @@
 import TestSupport
 
+extension RealEtcd {
+  /// A new member of 3.7 serves clients before it has raised its storage version, which status and snapshots show.
+  func awaitStorageVersion() async throws {
+    guard release == .v37 else { return }
+    try await eventually {
+      try await etcdctl("endpoint", "status", "-w", "json").text.contains(#""storageVersion":"3.7.0""#)
+    }
+  }
+}
+
 extension RealEtcd.Release {
   /// Rewrites the output of this release's etcdctl or etcdutl where etch keeps the earlier form on purpose.
   func withKeptForms(_ output: [UInt8]) -> [UInt8] {
@@ -23,7 +33,7 @@ extension RealEtcd.Release {
       outcome.stdout = withKeptForms(outcome.stdout)
       outcome.stderr = String(decoding: withKeptForms(Array(outcome.stderr.utf8)), as: UTF8.self)
       // Since 3.6 only etcdutl has this command, and etcdctl shows its help. etch still runs it.
-      if self == .v37, outcome.step.command == "snapshot status /nosuch" { outcome.status = nil }
+      if self == .v37, outcome.step.command == "snapshot status /nosuch" { outcome.status = 1 }
       return outcome
     }
   }

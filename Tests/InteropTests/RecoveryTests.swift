@@ -48,6 +48,8 @@ import Testing
     }
     #expect(try await restored[0].etch("get", "--prefix", "/", "-w", "ndjson").text == keys)
 
+    // This database may lack its storage version. etch then counts its keys as 3.5 does, and etcdutl 3.7 doesn't.
+    guard release != .v37 else { return }
     // etcd reserves space behind the pages of its database.
     let database = member.dataFolder + "/member/snap/db"
     let ours = try await sh(#"cp "$1" db && truncate -s +1M db && "$0" snapshot status db"#, database)

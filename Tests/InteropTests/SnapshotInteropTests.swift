@@ -7,6 +7,7 @@ import Testing
   /// Saves a snapshot of a server with some history. Returns its path.
   private func saved(_ release: RealEtcd.Release, in folder: TemporaryFolder) async throws -> String {
     let etcd = try await RealEtcd.start(release)
+    try await etcd.awaitStorageVersion()
     let script = (1...50).map { "put /key/\($0) 'value \($0)'\n" }.joined() + "del /key/7\nlease grant 600\n"
     let written = try await etcd.etch(input: script)
     try #require(written.status == 0, "\(written)")

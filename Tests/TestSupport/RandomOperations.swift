@@ -19,7 +19,6 @@ public struct RandomOperations {
 
   /// The latest revision seen in the responses.
   public var revision: Int64 = 1
-  var readsKeysOnly = true
   /// The newest revision that a request has compacted. Only late releases have hashes for it and earlier ones.
   private var compactedRevision: Int64 = 0
   private var generator: SeededGenerator
@@ -115,7 +114,7 @@ public struct RandomOperations {
       request.limit = Int64(number(12))
     }
     request.serializable = chance(3)
-    request.keysOnly = chance(5) && readsKeysOnly
+    request.keysOnly = chance(5)
     request.countOnly = chance(10)
     if chance(10) { request.minModRevision = someRevision() }
     if chance(10) { request.maxModRevision = someRevision() }

@@ -4,14 +4,11 @@ import Testing
 
 /// Sends the same random requests to two servers and expects the same responses, including errors, hashes and
 /// revisions.
-///
-/// - Parameter readsKeysOnly: false for etcd 3.7, which then leaves out the leases. etch sends them, as 3.5 does.
 public func expectSameAnswers(
-  _ real: any Etcd, _ ours: any Etcd, count: Int, readsKeysOnly: Bool = true, _ test: String = #function,
+  _ real: any Etcd, _ ours: any Etcd, count: Int, _ test: String = #function,
   sourceLocation: SourceLocation = #_sourceLocation
 ) async {
   var operations = RandomOperations(seed: TestSeed.make(test))
-  operations.readsKeysOnly = readsKeysOnly
   for number in 1...count {
     let operation = operations.next()
     async let theirAnswer = operation.answer(of: real)

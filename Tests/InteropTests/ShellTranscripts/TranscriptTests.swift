@@ -102,6 +102,7 @@ import Testing
   func oneShots(transcript: Transcript, release: RealEtcd.Release) async throws {
     let etcdctl = try #require(RealEtcd.program("etcdctl", release))
     let servers = (try await RealEtcd.startTwin(release), try await RealEtcd.startTwin(release))
+    for server in [servers.0, servers.1] { try await server.awaitStorageVersion() }
     let expected = try await TranscriptRun.oneShots(transcript, [etcdctl, "--endpoints", servers.0.clientURL])
     // Under this name, etch behaves like etcdctl where the two differ, as for a missing key.
     let folder = TemporaryFolder()
@@ -138,6 +139,7 @@ import Testing
         endpoint status -w json
         """)
     let etcd = try await RealEtcd.startTwin(release, ["--quota-backend-bytes", "100000"])
+    try await etcd.awaitStorageVersion()
     var filled = try await etcd.etch("put", "a", "1")
     var number = 0
     while filled.status == 0, number < 500 {
