@@ -10,6 +10,8 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
   var description: String
   /// Whether its host refused the connection because no process listens there.
   var isRefusal: Bool
+  /// Whether this member refused its certificate.
+  var isAboutCertificate = false
 
   init(_ description: String, isRefusal: Bool = false) {
     self.description = description
@@ -32,7 +34,9 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
       let text = String(cString: strerror(error.errnoCode)).lowercased()
       self.init(text, isRefusal: error.errnoCode == ECONNREFUSED)
     case ChannelError.connectTimeout: self.init("no answer to the connection in time")
-    case let refusal as CertificateRefusal: self.init("\(refusal.cause); \(refusal.remedy)")
+    case let refusal as CertificateRefusal:
+      self.init("\(refusal.cause); \(refusal.remedy)")
+      isAboutCertificate = true
     case is NIOSSLError, is BoringSSLError: self.init(tlsError: "\(error)")
     default: self.init("\(error)")
     }

@@ -127,9 +127,15 @@ final class RemoteMember {
   func couldNotReach(_ url: EtcdURL, _ failure: PeerFailure) {
     urls.failed(url)
     lastFailure = failure
-    context.logger.debug(
-      "cannot reach remote peer",
-      metadata: ["remote-peer-id": "\(hexadecimal(id))", "address": "\(url.text)", "error": "\(failure)"])
+    let metadata: Logger.Metadata = [
+      "remote-peer-id": "\(hexadecimal(id))", "address": "\(url.text)", "error": "\(failure)",
+    ]
+    if failure.isAboutCertificate {
+      // The other member's log has only an alert, without the cause.
+      context.warn("cannot reach remote peer", of: hexadecimal(id), metadata)
+    } else {
+      context.logger.debug("cannot reach remote peer", metadata: metadata)
+    }
     if failure.isRefusal, !refusals.contains(url) {
       refusals.append(url)
       considerLost()

@@ -281,16 +281,15 @@ struct TLSTests {
 
     try files.replace(with: certificates.wrongName)
     #expect(try await put(secured.url, tls(certificates.client))?.contains("'wrongname' is valid for") == true)
-    #expect(secured.log.lines == ["info reloaded TLS files cert-file=\(folder.file("cert.pem"))"])
+    #expect(secured.log.lines.first == "info reloaded TLS files cert-file=\(folder.file("cert.pem"))")
     _ = try await lasting.range(request)
 
     try files.replace(with: certificates.server)
     #expect(try await put(secured.url, tls(certificates.client)) == nil)
     try folder.write("half a certif", to: "cert.pem")
     #expect(try await put(secured.url, tls(certificates.client)) == nil)
-    #expect(
-      secured.log.lines.last
-        == "warning failed to reload TLS files; still using the previous ones error=cannot use "
+    try await secured.log.wait(
+      for: "warning failed to reload TLS files; still using the previous ones error=cannot use "
         + "'\(folder.file("cert.pem"))': it contains no certificate in PEM form")
     // A revocation doesn't wait for the renewal.
     #expect(try await put(secured.url, tls(certificates.revokedClient)) == nil)

@@ -120,7 +120,7 @@ struct ClusterMonitorTests {
     let watched = try Watched([etcd.clientURL], caFile: certificates.authority.certificate)
     try await watched.run("put a 1")
     try pair.replace(with: certificates.expired)
-    try await watched.isTold("expired on 2021-01-01\n  remedy: renew the server's certificate")
+    try await watched.isTold("expired on 2021-01-01\n  remedy: renew 'expired'")
     try await watched.run("put a 2")
     try pair.replace(with: certificates.server)
     try await watched.isTold("* new connections are possible again")
