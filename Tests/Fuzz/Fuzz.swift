@@ -6,6 +6,8 @@ import Foundation
 import JSONSyntax
 import MVCC
 import NIOCore
+import SwiftASN1
+import X509
 
 @testable import BoltFile
 @testable import EtcdServer
@@ -13,11 +15,12 @@ import NIOCore
 @testable import GRPCWire
 @testable import PeerTransport
 @testable import ShellLanguage
+@testable import TransportSecurity
 @testable import WAL
 
 /// The readers of foreign data. Errors are expected; only a crash, a hang or too much memory is a bug.
 private enum Reader: String, CaseIterable {
-  case frames, gzip, peers, log, backend, buckets, gateway, words, yaml
+  case frames, gzip, peers, log, backend, buckets, gateway, words, yaml, certificates
 
   func read(_ bytes: [UInt8]) throws {
     switch self {
@@ -51,7 +54,20 @@ private enum Reader: String, CaseIterable {
       }
       _ = try tokenizer.finish()
     case .yaml: _ = try Document.all(inYAML: bytes).map(\.yaml)
+    case .certificates: try Self.readCertificate(bytes)
     }
+  }
+
+  /// The bytes as a certificate, and as the value of an extension, which the first byte chooses.
+  private static func readCertificate(_ bytes: [UInt8]) throws {
+    _ = ParsedCertificate(bytes)?.defect
+    guard let kind = bytes.first, let size = UInt8(exactly: bytes.count - 1), size < 120 else { return }
+    let item = try DER.parse([0x30, size + 7, 6, 3, 0x55, 0x1d, kind, 4, size] + bytes.dropFirst())
+    let extensions = CertificateExtensions([item])
+    let address = GeneralName.ipAddress(ASN1OctetString(contentBytes: [1, 2, 3, 4]))
+    let usual: [GeneralName] = [.dnsName("*.a"), .rfc822Name("a@b"), .uniformResourceIdentifier("a://b"), address]
+    let constraints = extensions.nameConstraints ?? NameConstraints(permittedSubtrees: [], excludedSubtrees: usual)
+    for name in extensions.alternativeNames + usual { _ = (name.text, name.isAllowed(by: constraints)) }
   }
 
   private static func readFrames(_ bytes: [UInt8]) throws {

@@ -20,9 +20,9 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD, OUT = ROOT / ".build/debug", ROOT / ".build/fuzz"
-READERS = ["frames", "gzip", "peers", "log", "backend", "buckets", "gateway", "words", "yaml"]
+READERS = ["frames", "gzip", "peers", "log", "backend", "buckets", "gateway", "words", "yaml", "certificates"]
 MODULES = ["GRPCWire", "PeerTransport", "WAL", "BoltFile", "MVCC", "EtcdServer", "EtcdServices", "ShellLanguage",
-           "JSONSyntax", "ProtobufWire", "Documents"]
+           "JSONSyntax", "ProtobufWire", "Documents", "TransportSecurity"]
 SANITIZERS = ["-sanitize=fuzzer,address"]
 
 
@@ -87,6 +87,9 @@ def dictionary(reader):
                 pair(5, revision(4) + b"t", b"\n\1k"), pair(9, b"scheduledCompactRev", revision(4)),
                 pair(9, b"finishedCompactRev", revision(3)), pair(7, b"1", b'{"id":1,"peerURLs":["http://a:1"]}'),
                 pair(2, b"r", b"\n\1r\x12\6\x12\1a\x1a\1b"), pair(3, b"u", b"\n\1u\x1a\1r"), pair(6, b"1", b"\x08\1\x10\5")]
+    if reader == "certificates":
+        return [b"\x11\x30\x0b\x86\x09a://b@c:1", b"\x11\x30\x05\x81\x03a@b", b"\x1e\x30\x08\xa1\x06\x30\x04\x82\x02.a",
+                b"\x1e\x30\x0e\xa0\x0c\x30\x0a\x87\x08\1\0\0\0\xff\0\0\0", b"\x21\x30\x08\x30\x06\6\1\1\6\1\2"]
     if reader == "gateway":
         protos = b"".join(path.read_bytes() for path in (ROOT / "Sources").rglob("*.proto"))
         return [b'{"%s":"1"}' % name for name in sorted(set(re.findall(rb"(\w+) = \d+", protos)))]
