@@ -10,7 +10,8 @@ extension ServerSettings {
   func clientTLS(_ logger: Logger) throws(EtcdError) -> TLSSettings? {
     guard var settings = try pair("", for: .clients, logger) else { return nil }
     settings.revocationFile = given("client-crl-file")
-    settings.allowedHostnames = values.names("client-cert-allowed-hostname")
+    settings.allowedHostnames = try allowedNames("client-cert-allowed-hostname")
+    settings.allowedCommonNames = try allowedNames("client-cert-allowed-cn")
     return settings
   }
 
@@ -19,8 +20,8 @@ extension ServerSettings {
     guard var settings = try pair("peer-", for: .peers, logger) else { return nil }
     settings.checksPeerAddresses = !values.bool("experimental-peer-skip-client-san-verification")
     settings.revocationFile = given("peer-crl-file")
-    settings.allowedHostnames = values.names("peer-cert-allowed-hostname")
-    settings.allowedCommonNames = values.names("peer-cert-allowed-cn")
+    settings.allowedHostnames = try allowedNames("peer-cert-allowed-hostname")
+    settings.allowedCommonNames = try allowedNames("peer-cert-allowed-cn")
     if let certificate = given("peer-client-cert-file"), let key = given("peer-client-key-file") {
       settings.clientPair = (certificate, key)
     }
@@ -83,6 +84,15 @@ extension ServerSettings {
       throw .refusal("unexpected TLS version \(GoValue.quoted(name))", remedy: "give --\(flag) TLS1.2 or TLS1.3")
     }
     return version
+  }
+
+  private func allowedNames(_ flag: String) throws(EtcdError) -> [String] {
+    let names = values.names(flag)
+    // An unset variable in a script gives an empty flag. With it, etcd admits nobody, and no list would admit everybody.
+    if names.isEmpty, values.source(of: flag) == .commandLine || !values[flag].isEmpty {
+      throw .refusal("--\(flag) has no name", remedy: "give the names, or leave the flag out to allow all")
+    }
+    return names
   }
 
   private func given(_ flag: String) -> String? { values[flag].isEmpty ? nil : values[flag] }

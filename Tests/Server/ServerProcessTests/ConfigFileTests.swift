@@ -130,7 +130,24 @@ struct ConfigFileTests {
 
     var flags = FlagValues()
     flags.set(FlagTable.flag("peer-cert-allowed-cn")!, to: "a,b", from: .commandLine)
-    #expect(flags.names("peer-cert-allowed-cn") == ["a", "b", "a,b"])
+    #expect(flags.names("peer-cert-allowed-cn") == ["a", "b"])
+  }
+
+  @Test("Every key by which etcd keeps a certificate out has its effect")
+  func limitsOfCertificates() throws {
+    let (values, unknown) = try read(
+      """
+      client-transport-security: {cert-file: a, key-file: b, allowed-cn: [joe], crl-file: clients.der}
+      peer-transport-security: {cert-file: a, key-file: b}
+      ClientTLSInfo: {CRLFile: clients.der, AllowedHostname: a.example}
+      PeerTLSInfo: {CRLFile: peers.der, AllowedCN: "a,b", CertFile: overwritten}
+      """)
+    #expect(unknown == ["unrecognized key in the configuration file PeerTLSInfo.CertFile etcd.yml:4:53"])
+    let (settings, logger) = (try ServerSettings(values), LogLines().logger)
+    let (clients, peers) = (try settings.clientTLS(logger), try settings.peerTLS(logger))
+    #expect(clients?.allowedCommonNames == ["joe"] && clients?.allowedHostnames == ["a.example"])
+    #expect(clients?.revocationFile == "clients.der")
+    #expect(peers?.revocationFile == "peers.der" && peers?.allowedCommonNames == ["a,b"])
   }
 
   @Test("A list below its key may be indented or not")

@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdServer
+import TestSupport
 import Testing
 
 @testable import ServerProcess
@@ -19,6 +20,13 @@ struct SettingsTests {
       _ = try ServerSettings(reader.values).bootstrap()
       return nil
     } catch { return error.message }
+  }
+
+  @Test("An empty list of allowed names doesn't allow everybody", arguments: ["", ","])
+  func noNames(list: String) throws {
+    let settings = try settings("--peer-cert-file", "a", "--peer-key-file", "b", "--peer-cert-allowed-cn", list)
+    let error = #expect(throws: EtcdError.self) { try settings.peerTLS(LogLines().logger) }
+    #expect(error?.message == "--peer-cert-allowed-cn has no name")
   }
 
   @Test("The default data folder is named after the member")

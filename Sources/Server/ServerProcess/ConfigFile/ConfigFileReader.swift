@@ -4,7 +4,7 @@ import GoText
 import Logging
 
 /// Reads the YAML file of `--config-file`. Its keys are the names of the flags, except in the sections
-/// `client-transport-security` and `peer-transport-security`. As in etcd, their case is ignored.
+/// for TLS. As in etcd, their case is ignored.
 enum ConfigFileReader {
   /// All of etcd's settings take a hundredth of this. A larger file is another one.
   private static let sizeLimit = 1 << 20
@@ -49,7 +49,9 @@ enum ConfigFileReader {
       if let problem = flag.problem(with: given.text) {
         throw refusal(given.place, "invalid value \(GoValue.quoted(given.text)) for \(key): \(problem)")
       }
-      if values.isSet(flag.name) { throw refusal(member.place, "\(key) is given twice") }
+      if values.isSet(flag.name), values[flag.name] != given.text {
+        throw refusal(member.place, "\(key) is given twice")
+      }
       values.set(flag, to: given.text, from: .configFile)
     }
     return values
@@ -114,17 +116,28 @@ enum ConfigFileReader {
   }
 
   /// The sections, each with the prefix of its flags.
-  private static let sections = ["client-transport-security": "", "peer-transport-security": "peer-"]
+  private static let sections = [
+    "client-transport-security": "", "peer-transport-security": "peer-", "clienttlsinfo": "", "peertlsinfo": "peer-",
+  ]
+
+  /// etcd also reads these fields of its Go type, in the sections `ClientTLSInfo` and `PeerTLSInfo`. `CRLFile` is its only
+  /// way to name a revocation list in a file.
+  private static let tlsInfoKeys = [
+    "crlfile": "crl-file", "allowedcn": "allowed-cn", "allowedhostname": "allowed-hostname",
+  ]
 
   /// The flag of a key: `peer-cert-file` for `peer-transport-security.cert-file`.
   private static func flagName(_ key: String) -> String {
     let key = key.lowercased()
     let parts = key.split(separator: ".", maxSplits: 1)
     guard parts.count == 2, let prefix = sections[String(parts[0])] else { return key }
-    switch parts[1] {
+    guard let name = parts[0].hasSuffix("tlsinfo") ? tlsInfoKeys[String(parts[1])] : String(parts[1]) else {
+      return key
+    }
+    switch name {
     case "allowed-cn", "allowed-hostname", "crl-file":
-      return (prefix.isEmpty ? "client-" : prefix) + (parts[1] == "crl-file" ? "" : "cert-") + parts[1]
-    default: return prefix + parts[1]
+      return (prefix.isEmpty ? "client-" : prefix) + (name == "crl-file" ? "" : "cert-") + name
+    default: return prefix + name
     }
   }
 

@@ -155,6 +155,9 @@ enum FlagTable {
     ServerFlag("client-crl-file", .text, "", "a list of revoked client certificates"),
     ServerFlag(
       "client-cert-allowed-hostname", .names, "", "host names, of which a client's certificate must contain one"),
+    ServerFlag(
+      "client-cert-allowed-cn", .names, "",
+      "common names, of which a client's certificate must have one; etcd has this only in its config file"),
     ServerFlag("trusted-ca-file", .text, "", "the authority that signs clients' certificates (PEM)"),
     ServerFlag("auto-tls", .bool, "false", "generate the certificate for clients if none is given"),
     ServerFlag("peer-cert-file", .text, "", "the certificate for connections with peers (PEM)"),

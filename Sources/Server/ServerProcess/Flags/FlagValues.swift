@@ -53,10 +53,7 @@ struct FlagValues: Sendable, Equatable {
 
   /// The values of a flag of the kind ``ServerFlag/Kind/names``. As in etcd, spaces are part of them.
   func names(_ name: String) -> [String] {
-    let text = self[name]
-    if source(of: name) == .configFile { return text.split(separator: "\n").map(String.init) }
-    // Before etcd 3.5.15 and in etch 0.2.0, the whole text was one name, such as `Example, Inc.`.
-    return text.split(separator: ",").map(String.init) + (text.contains(",") ? [text] : [])
+    self[name].split(separator: source(of: name) == .configFile ? "\n" : ",").map(String.init)
   }
 
   private func flag(_ name: String) -> ServerFlag {
