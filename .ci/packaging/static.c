@@ -1,7 +1,6 @@
 // Linked only into the static program, so that it needs no files from the machine on which it runs.
 #define _GNU_SOURCE
 #include <nss.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -15,8 +14,15 @@ __attribute__((constructor)) static void useBuiltInLookups(void) {
   __nss_configure_lookup("passwd", "files");
   __nss_configure_lookup("group", "files");
   __nss_configure_lookup("services", "files");
-  // Without /etc/host.conf, glibc would use only the first line of /etc/hosts for a name, such as ::1 for localhost.
-  setenv("RESOLV_MULTI", "on", 0);
+}
+
+// Without /etc/host.conf, glibc would use only the first line of /etc/hosts for a name, such as ::1 for localhost. `setenv`
+// can't say so: it moves the environment, and Swift's runtime finds the arguments beside that.
+char *__real_getenv(const char *name);
+
+char *__wrap_getenv(const char *name) {
+  char *value = __real_getenv(name);
+  return value == NULL && strcmp(name, "RESOLV_MULTI") == 0 ? "on" : value;
 }
 
 // MARK: UTF-8
