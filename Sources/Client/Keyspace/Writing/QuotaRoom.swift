@@ -43,18 +43,23 @@ struct QuotaRoom: Sendable {
 
   /// The bytes that are left; 0 during the alarm. Nil if there is no quota, or the server doesn't tell.
   private mutating func ask(_ etcd: any Etcd) async -> Int64? {
-    guard let status = try? await etcd.call(RPCs.status, StatusRequest()) else { return nil }
-    if status.errors.contains(where: { $0.contains("NOSPACE") }) { return 0 }
-    if quota == nil { quota = status.dbSizeQuota != 0 ? status.dbSizeQuota : await Self.quotaInMetrics(of: etcd) }
-    return quota.flatMap { $0 > 0 ? max($0 - status.dbSize, 0) : nil }
+    let status = try? await etcd.call(RPCs.status, StatusRequest())
+    if status?.errors.contains(where: { $0.contains("NOSPACE") }) == true { return 0 }
+    if let status, status.dbSizeQuota != 0 { quota = status.dbSizeQuota }
+    var size = status?.dbSize
+    // Before 3.6, only the metrics have the quota. Some releases also tell their status only to root.
+    if quota == nil || size == nil, let source = etcd.unwrapped as? any MetricsSource,
+      let endpoint = etcd.endpoints.first, let page = try? await source.metrics(at: endpoint)
+    {
+      quota = quota ?? Self.number("etcd_server_quota_backend_bytes", in: page)
+      size = size ?? Self.number("etcd_mvcc_db_total_size_in_bytes", in: page)
+    }
+    guard let quota, quota > 0, let size else { return nil }
+    return max(quota - size, 0)
   }
 
-  /// Before 3.6, only the metrics have the quota.
-  private static func quotaInMetrics(of etcd: any Etcd) async -> Int64? {
-    let name = "\netcd_server_quota_backend_bytes "
-    guard let source = etcd.unwrapped as? any MetricsSource, let endpoint = etcd.endpoints.first,
-      let page = try? await source.metrics(at: endpoint), let found = page.utf8.firstRange(of: name.utf8)
-    else { return nil }
+  private static func number(_ metric: String, in page: String) -> Int64? {
+    guard let found = page.utf8.firstRange(of: "\n\(metric) ".utf8) else { return nil }
     return Double(page[found.upperBound...].prefix { !$0.isNewline }).flatMap { Int64(exactly: $0) }
   }
 }

@@ -38,6 +38,16 @@ struct NestedWriteTests {
     #expect(output == "\(refusal)\n0\ndone\n1000\n\(refusal)\nNOSPACE\n1\nstdin:2\n1\n")
   }
 
+  @Test("A user who may not ask for the status raises no alarm either", arguments: releases)
+  func quotaOfUser(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release, .init(arguments: ["--quota-backend-bytes", "250000"]))
+    try await etcd.enableAuthentication(rootPassword: "r")
+    try await etcd.addUser("joe", password: "j", prefix: "/a/", rootPassword: "r")
+    let output = try await run(
+      on: etcd, "lines 1000 'put /a/& x' | try --user joe:j --atomic; etch --user root:r alarm list")
+    #expect(output == "etcdserver: mvcc: database space exceeded\n")
+  }
+
   @Test(
     "Members of etcd and etch all refuse puts during NOSPACE, accept deletions, and refuse both during CORRUPT",
     .needsProgram("curl"), arguments: releases.filter { $0 != .etch })
