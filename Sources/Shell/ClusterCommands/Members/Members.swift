@@ -144,7 +144,8 @@ extension Invocation {
     throw ShellError.badArguments(
       "bad member ID arg (strconv.ParseUint: parsing \"\(words[index].shown)\": invalid syntax), expecting ID in Hex",
       plainly: "\(words[index].shown) is not a member's ID",
-      cause: "no member has this name either",
+      cause: members == nil
+        ? "no name can be looked up, because etcd has not listed its members" : "no member has this name either",
       remedy: members.map { members in
         "members: \(members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", "))"
       }, at: words[index])
