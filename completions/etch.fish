@@ -222,6 +222,7 @@ complete -c etch -n '__etch_at serve' -l client-cert-auth -d 'require a certific
 complete -c etch -n '__etch_at serve' -l client-crl-file -r -F -d 'a list of revoked client certificates'
 complete -c etch -n '__etch_at serve' -l client-cert-allowed-hostname -x -d 'host names, of which a client\'s certificate must contain one'
 complete -c etch -n '__etch_at serve' -l client-cert-allowed-cn -x -d 'common names, of which a client\'s certificate must have one; etcd has this only in its config file'
+complete -c etch -n '__etch_at serve' -l skip-client-san-verification -d 'don\'t check that a certificate at a metrics port is valid for its address; etcd has this only in its config file'
 complete -c etch -n '__etch_at serve' -l trusted-ca-file -r -F -d 'the authority that signs clients\' certificates (PEM)'
 complete -c etch -n '__etch_at serve' -l auto-tls -d 'generate the certificate for clients if none is given'
 complete -c etch -n '__etch_at serve' -l peer-cert-file -r -F -d 'the certificate for connections with peers (PEM)'

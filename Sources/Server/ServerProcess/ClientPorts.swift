@@ -42,12 +42,14 @@ public struct ClientPorts: Sendable {
     let tls = try settings.reloadingClientTLS(logger)
     let log = ConnectionLog(logger, for: .clients)
     func bind(
-      _ url: EtcdURL, takesPlainText: Bool = false, _ calls: any CallRouter, _ http: ClientHTTP,
+      _ url: EtcdURL, takesPlainText: Bool = false, checksAddresses: Bool = false, _ calls: any CallRouter,
+      _ http: ClientHTTP,
       on group: any EventLoopGroup, isReading: Bool
     ) async throws -> ClientListener {
       let listener = try await url.bind { address in
         try await ClientListener.bind(
-          address, tls: url.scheme.isTLS ? tls : nil, takesPlainText: takesPlainText, limits: settings.connectionLimits,
+          address, tls: url.scheme.isTLS ? tls?.serverTLS(checkingAddresses: checksAddresses) : nil,
+          takesPlainText: takesPlainText, limits: settings.connectionLimits,
           node: node, calls: calls, http: http, group: group, sharesPort: settings.values.bool("socket-reuse-port"),
           isReading: isReading,
           openConnections: connections, report: log.report)
@@ -68,9 +70,12 @@ public struct ClientPorts: Sendable {
             try await bind(url, takesPlainText: other != nil, calls, http, on: loops, isReading: false))
         }
       }
+      // etcd opens these ports as it does those for peers.
+      let checksAddresses = !settings.values.bool("skip-client-san-verification")
       for url in settings.listenMetricsURLs {
         ports.metricsListeners.append(
-          try await bind(url, NoCalls(), http.withoutGateway, on: metricsLoop, isReading: true))
+          try await bind(
+            url, checksAddresses: checksAddresses, NoCalls(), http.withoutGateway, on: metricsLoop, isReading: true))
       }
     } catch {
       await ports.close(within: .zero)
@@ -159,7 +164,7 @@ public struct ClientPorts: Sendable {
 
 extension ServerSettings {
   /// The TLS settings of the client ports; nil if none of them uses TLS.
-  fileprivate func reloadingClientTLS(_ logger: Logger) throws -> ServerTLS? {
+  fileprivate func reloadingClientTLS(_ logger: Logger) throws -> ReloadingTLS? {
     warnOfUnusedTLS(logger)
     let settings = try clientTLS(logger)
     guard let url = (listenClientURLs + listenClientHTTPURLs + listenMetricsURLs).first(where: \.scheme.isTLS) else {
@@ -170,6 +175,6 @@ extension ServerSettings {
         "TLS key/cert (--cert-file, --key-file) must be provided for client url \(url.text) with HTTPS scheme",
         remedy: "give both, or listen at an http URL")
     }
-    return try ReloadingTLS(settings, logger: logger).serverTLS
+    return try ReloadingTLS(settings, logger: logger)
   }
 }

@@ -45,7 +45,10 @@ public final class ReloadingTLS: Sendable {
   }
 
   /// The settings for a listener.
-  public var serverTLS: ServerTLS {
+  public var serverTLS: ServerTLS { serverTLS(checkingAddresses: settings.checksPeerAddresses) }
+
+  /// - Parameter checkingAddresses: whether a certificate must be valid for the address that it connects from.
+  public func serverTLS(checkingAddresses: Bool) -> ServerTLS {
     ServerTLS(
       makeSide: serverSide,
       identify: { [settings] certificate, address, loop in
@@ -53,10 +56,10 @@ public final class ReloadingTLS: Sendable {
           return loop.makeFailedFuture(NIOSSLError.failedToLoadCertificate)
         }
         let identity = Peer.Certificate(commonName: certificate.subjectName.commonName ?? "")
-        guard settings.checksPeerAddresses, let address = address.flatMap(PeerAddress.init) else {
+        guard checkingAddresses, let address = address.flatMap(PeerAddress.init) else {
           return loop.makeSucceededFuture(identity)
         }
-        return address.check(certificate, on: loop).map { identity }
+        return address.check(certificate, of: settings.otherSide, on: loop).map { identity }
       })
   }
 
@@ -90,7 +93,7 @@ public final class ReloadingTLS: Sendable {
     guard let trusted = authorities?.current() else { return nil }
     let revoked = revocations.current()
     var verifier = CertificateVerifier(
-      of: settings.ports == .clients ? "the client" : "the peer", for: usage, trusting: trusted.value)
+      of: settings.otherSide, for: usage, trusting: trusted.value)
     verifier.revocations = revoked.value
     verifier.problemOfRevocations = revoked.problem
     verifier.allowedHostnames = .init(

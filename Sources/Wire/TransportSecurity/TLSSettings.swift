@@ -57,6 +57,9 @@ public struct TLSSettings: Sendable {
     return revocationFile == nil ? nil : flagOfClients("crl-file")
   }
 
+  /// For messages about the certificates that these ports see.
+  var otherSide: String { ports == .clients ? "the client" : "the peer" }
+
   var verifiesClients: Bool { requiresClientCertificate || trustedAuthorityFile != nil }
 
   /// Reads etcd's names of TLS versions, `TLS1.2` and `TLS1.3`.

@@ -61,6 +61,28 @@ struct CertificateFormTests {
     }
   }
 
+  @Test(
+    "A metrics port checks the address of a certificate, and a client port doesn't", .needsProgram("curl"),
+    arguments: [RealEtcd.Release.v35, .etch])
+  func addresses(release: RealEtcd.Release) async throws {
+    let metrics = "https://127.0.0.1:\(FreePort.pick())"
+    var chain = TestChain(number: 1, intermediates: 0)
+    chain.path[0].set(X509Item.names, Encoded.sequence(X509Item.ip(127, 9, 9, 9)))
+    let files = try ChainTrial.Files([TestChain(number: 0, intermediates: 0), chain])
+    let server = try await RealEtcd.start(
+      release,
+      .init(
+        server: certificates.server, clientAuthority: .init(certificate: files.trusted, key: ""),
+        arguments: ["--listen-metrics-urls", metrics]))
+    func isServed(_ index: Int, at url: String) async throws -> Bool {
+      let own = ["--cert", files.folder.file("\(index).pem"), "--key", files.chains[index].keyFile]
+      return try await Program.run("curl", ["-sk", "--http1.1", url + "/health"] + own).status == 0
+    }
+    try await eventually { try await isServed(0, at: metrics) }
+    #expect(try await !isServed(1, at: metrics))
+    #expect(try await isServed(1, at: server.clientURL))
+  }
+
   @Test("A server's wrong usage or authority is refused, and named")
   func refusedServer() async throws {
     for (pair, cause) in [

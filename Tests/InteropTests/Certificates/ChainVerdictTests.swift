@@ -50,6 +50,18 @@ struct ChainVerdictTests {
     #expect(try refusal(of: chain.signed())?.isUntrusted == true)
   }
 
+  @Test("A file of revocation lists counts only as a whole")
+  func revocationLists() {
+    let list = TestChain.revocationList([[1]])
+    let one = Array(Encoded.pem("X509 CRL", list).utf8)
+    #expect([one + one, list, list + [13, 10]].allSatisfy { RevocationList($0) != nil })
+    // From the second label on, and up to the dashes behind the last.
+    for kept in 19..<one.count - 6 { #expect(RevocationList(one + one.prefix(kept)) == nil, "\(kept)") }
+    var damaged = one
+    damaged[40] = UInt8(ascii: "?")
+    #expect(RevocationList(damaged + one) == nil)
+  }
+
   @Test("No damaged certificate is accepted, and none crashes the reader")
   func damage() throws {
     var random = SeededGenerator(seed: TestSeed.make())

@@ -354,7 +354,7 @@ struct TLSTests {
         + server.certificate)
     #expect(
       problem(mutual { $0.revocationFile = server.certificate })
-        == "cannot use '\(server.certificate)': it contains no revocation list in PEM or DER form")
+        == "cannot use '\(server.certificate)': it contains no revocation list in PEM or DER form, or a damaged one")
     #expect(
       problem(mutual { $0.cipherSuites = ["TLS_NOPE"] })
         == "the TLS options are invalid: unexpected TLS cipher suite \"TLS_NOPE\"")

@@ -158,6 +158,10 @@ enum FlagTable {
     ServerFlag(
       "client-cert-allowed-cn", .names, "",
       "common names, of which a client's certificate must have one; etcd has this only in its config file"),
+    ServerFlag(
+      "skip-client-san-verification", .bool, "false",
+      "don't check that a certificate at a metrics port is valid for its address; etcd has this only in its config file"
+    ),
     ServerFlag("trusted-ca-file", .text, "", "the authority that signs clients' certificates (PEM)"),
     ServerFlag("auto-tls", .bool, "false", "generate the certificate for clients if none is given"),
     ServerFlag("peer-cert-file", .text, "", "the certificate for connections with peers (PEM)"),

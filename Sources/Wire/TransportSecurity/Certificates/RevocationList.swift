@@ -12,7 +12,7 @@ struct RevocationList: Sendable {
 
   /// - Throws: an error that names the file, if it can't be used.
   init(file: String, from flag: String) throws(EtcdError) {
-    var cause = "it contains no revocation list in PEM or DER form"
+    var cause = "it contains no revocation list in PEM or DER form, or a damaged one"
     do throws(DiskError) {
       if let list = RevocationList(try PosixDisk().read(file)) {
         self = list
@@ -22,14 +22,19 @@ struct RevocationList: Sendable {
       cause = error.systemText
     }
     throw EtcdError(
-      .invalidArgument, "cannot use '\(file)'", cause: cause, remedy: "give \(flag) a file that this user may read")
+      .invalidArgument, "cannot use '\(file)'", cause: cause,
+      remedy: "give \(flag) a complete list that this user can read")
   }
 
   /// Reads a list in DER, or one or more lists in PEM.
   ///
-  /// - Returns: nil for other files.
+  /// - Returns: nil for other files, and if one of the lists is damaged.
   init?(_ bytes: [UInt8]) {
     let blocks = PEMFile.blocks(labelled: "X509 CRL", in: bytes)
+    let text = String(decoding: bytes, as: UTF8.self).utf8
+    guard ["BEGIN X509 CRL", "END X509 CRL"].allSatisfy({ text.ranges(of: $0.utf8).count == blocks.count }) else {
+      return nil
+    }
     var serials: Set<[UInt8]> = []
     for list in blocks.isEmpty ? [bytes] : blocks {
       guard let found = Self.serials(in: list) else { return nil }
@@ -41,7 +46,9 @@ struct RevocationList: Sendable {
   func contains(_ certificate: ParsedCertificate) -> Bool { serials.contains(Self.trimmed(certificate.serial)) }
 
   private static func serials(in der: [UInt8]) -> [[UInt8]]? {
-    let fields = ((try? BER.parse(der))?.children.first?.children ?? []).drop { $0.identifier == .integer }
+    // Go ignores what follows the list, such as a line break.
+    let whole = (0...2).lazy.compactMap { try? BER.parse(der.dropLast($0)) }.first
+    let fields = (whole?.children.first?.children ?? []).drop { $0.identifier == .integer }
     let rest = fields.dropFirst(2)
     guard fields.prefix(2).allSatisfy({ $0.identifier == .sequence }), rest.first.map(isTime) == true else {
       return nil

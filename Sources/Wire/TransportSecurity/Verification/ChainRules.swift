@@ -20,7 +20,9 @@ struct ChainRules {
     try checkForm(of: certificate)
     if let problem = certificate.validityProblem(at: now) {
       throw ChainProblem(
-        certificate, problem, remedy: "renew '\(certificate.subject)', or correct this machine's clock")
+        certificate, problem,
+        remedy: (now < certificate.notBefore ? "wait until then" : "renew '\(certificate.subject)'")
+          + ", or correct this machine's clock")
     }
     if !certificate.extensions.allow(usage) {
       throw ChainProblem(

@@ -4,7 +4,7 @@ import NIOCore
 import NIOPosix
 import X509
 
-/// The address that another member connects from. As in etcd, its certificate must be valid for it: a certificate that
+/// The address that another member, or a reader of metrics, connects from. As in etcd, its certificate must be valid for it: a certificate that
 /// was copied from another machine is refused.
 ///
 ///     no address and no DNS name in the certificate     valid anywhere
@@ -24,12 +24,12 @@ struct PeerAddress: Sendable {
     name = AllowedName(text)
   }
 
-  func check(_ certificate: ParsedCertificate, on loop: any EventLoop) -> EventLoopFuture<Void> {
+  func check(_ certificate: ParsedCertificate, of owner: String, on loop: any EventLoop) -> EventLoopFuture<Void> {
     if certificate.hosts.isEmpty || name.isIn(certificate) { return loop.makeSucceededVoidFuture() }
     let refusal = ChainProblem(
-      certificate, certificate.mismatch(with: "\(name.text), from which the peer connects"),
-      remedy: "if that is a member's address, replace '\(certificate.subject)' with a certificate that contains it"
-    ).refusal(of: certificate, shownBy: "the peer")
+      certificate, certificate.mismatch(with: "\(name.text), from which \(owner) connects"),
+      remedy: "if that address is yours, replace '\(certificate.subject)' with a certificate that contains it"
+    ).refusal(of: certificate, shownBy: owner)
     let names = certificate.hosts.compactMap { if case .dnsName(let name) = $0 { name } else { nil } }
     if names.isEmpty { return loop.makeFailedFuture(refusal) }
     // Don't block the event loop while the resolver works.
