@@ -10,7 +10,7 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
   var description: String
   /// Whether its host refused the connection because no process listens there.
   var isRefusal: Bool
-  /// Whether this member refused its certificate.
+  /// True if this member refused the other member's certificate.
   var isAboutCertificate = false
 
   init(_ description: String, isRefusal: Bool = false) {
