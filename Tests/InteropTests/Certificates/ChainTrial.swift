@@ -63,8 +63,8 @@ struct ChainTrial {
   /// - Returns: nil if the chain can't be shown in this role.
   func admits(_ index: Int, as role: Role, dialling host: String) async throws -> Bool? {
     switch role {
-    case .client: return try await isServed(index, at: server.clientPort)
-    case .peer: return try await isServed(index, at: peerPort)
+    case .client: return try isServed(index, at: server.clientPort)
+    case .peer: return try isServed(index, at: peerPort)
     case .server:
       return try await sendsRequest(to: index, "etcdctl") { port in
         [
@@ -85,15 +85,18 @@ struct ChainTrial {
     }
   }
 
-  private func isServed(_ index: Int, at port: UInt16) async throws -> Bool? {
+  private func isServed(_ index: Int, at port: UInt16) throws -> Bool? {
     let rest = files.chains[index].shown.count > 1 ? ["-cert_chain", files.folder.file("\(index)-rest.pem")] : []
-    let output = try await Program.run(
+    let client = try Conversation(
       "openssl",
       [
         "s_client", "-connect", "127.0.0.1:\(port)", "-ign_eof", "-no-CAfile", "-no-CApath", "-no-CAstore", "-cipher",
         "DEFAULT@SECLEVEL=0", "-cert", files.folder.file("\(index).pem"), "-key", files.chains[index].keyFile,
-      ] + rest, input: Array("GET /version HTTP/1.0\r\n\r\n".utf8))
-    return output.text.contains("CONNECTED") ? output.text.contains("etcdserver") : nil
+      ] + rest)
+    try client.write("GET /version HTTP/1.0\r\n\r\n")
+    // Don't wait for the end of an answer: etcd keeps a peer's connection open for seconds.
+    if (try? client.answer { $0.contains("etcdserver".utf8) }) != nil { return true }
+    return try client.end().text.contains("CONNECTED") ? false : nil
   }
 
   /// Serves the chain, and starts a program that connects to it.
