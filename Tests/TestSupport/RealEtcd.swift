@@ -156,6 +156,8 @@ public final class RealEtcd: Sendable {
   public static let environment: [String: String] = {
     var variables = Program.environment
     variables["ETCDCTL_API"] = "3"
+    // Debian builds etcd with the defaults of an old Go, which accept more certificates than etcd's own builds do.
+    variables["GODEBUG"] = "rsa1024min=1,x509negativeserial=0"
     return variables
   }()
 }
