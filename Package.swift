@@ -41,24 +41,21 @@ let package = Package(
   targets: [
     wing(
       "Support",
-      .systemLibrary(name: "CMalloc"),
-      .target(name: "Platform", dependencies: ["CMalloc"]),
+      .target(name: "CPlatform"),
+      .target(name: "Platform", dependencies: ["CPlatform"]),
       .target(name: "Essentials"),
-      .target(name: "CChecksums"),
-      .target(name: "Checksums", dependencies: ["CChecksums"]),
-      .target(name: "Varints"),
-      .target(name: "ProtobufWire", dependencies: ["Varints"]),
+      .target(name: "ProtobufWire"),
       .target(name: "GoText"),
       .target(name: "JSONSyntax", dependencies: ["GoText"]),
       .target(name: "Documents", dependencies: ["Essentials", "GoText", "JSONSyntax", yams]),
       .target(name: "Metrics"),
-      .target(name: "ManPages")
+      .target(name: "Roff")
     ),
     wing(
       "Storage",
       .target(name: "DiskIO", dependencies: ["Platform"]),
-      .target(name: "WAL", dependencies: ["Platform", "DiskIO", "Checksums", "Varints"]),
-      .target(name: "BoltFile", dependencies: ["DiskIO", "Checksums", crypto])
+      .target(name: "WAL", dependencies: ["Platform", "DiskIO", "ProtobufWire"]),
+      .target(name: "BoltFile", dependencies: ["DiskIO", "Platform", crypto])
     ),
     wing(
       "Wire",
@@ -83,11 +80,11 @@ let package = Package(
     ),
     wing(
       "State",
-      .target(name: "MVCC", dependencies: ["Platform", "Checksums", "Varints"]),
+      .target(name: "MVCC", dependencies: ["Platform", "ProtobufWire"]),
       .target(name: "AccessControl", dependencies: ["Essentials", "EtcdAPI"]),
       .target(
         name: "EtcdState",
-        dependencies: ["Essentials", "MVCC", "AccessControl", "EtcdAPI", "Varints", "ProtobufWire", heap])
+        dependencies: ["Essentials", "MVCC", "AccessControl", "EtcdAPI", "ProtobufWire", heap])
     ),
     wing(
       "Consensus",
@@ -100,8 +97,7 @@ let package = Package(
         name: "EtcdServer",
         dependencies: [
           "Essentials", "Platform", "GoText", "Replication", "Raft", "EtcdState", "AccessControl", "MVCC", "EtcdAPI",
-          "WAL", "BoltFile", "DiskIO", "Checksums", "Varints", "ProtobufWire", "Metrics", asn1, crypto, cryptoExtras,
-          logging, protobuf,
+          "WAL", "BoltFile", "DiskIO", "ProtobufWire", "Metrics", asn1, crypto, cryptoExtras, logging, protobuf,
         ]),
       .target(
         name: "PeerTransport",
@@ -121,18 +117,16 @@ let package = Package(
         name: "ServerProcess",
         dependencies: [
           "Essentials", "Platform", "GoText", "PeerTransport", "EtcdServices", "EtcdServer", "TransportSecurity",
-          "EtcdAPI",
-          "Documents", "GRPCWire", "DiskIO", "Metrics", "ManPages", nioCore, nioPosix, nioSSL, logging,
+          "EtcdAPI", "Documents", "GRPCWire", "DiskIO", "Metrics", "Roff", nioCore, nioPosix, nioSSL, logging,
         ])
     ),
     wing(
       "Client",
       .target(name: "Keyspace", dependencies: ["Essentials", "Platform", "GoText", "EtcdAPI", protobuf]),
-      .systemLibrary(name: "CResolver"),
       .target(
         name: "EtcdClient",
         dependencies: [
-          "CResolver", "Essentials", "Platform", "Varints", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore,
+          "CPlatform", "Essentials", "Platform", "ProtobufWire", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore,
           nioPosix, nioSSL, protobuf,
         ]),
       .target(
@@ -142,13 +136,10 @@ let package = Package(
     wing(
       "Shell",
       .systemLibrary(name: "CEditline"),
-      .systemLibrary(name: "CSpawn"),
-      .systemLibrary(name: "CWidth"),
-      .target(name: "CharacterWidth", dependencies: ["CWidth"]),
-      .target(name: "LineEditing", dependencies: ["Platform", "CEditline", "CharacterWidth"]),
+      .target(name: "LineEditing", dependencies: ["Platform", "CEditline"]),
       .target(name: "ManualPages"),
       .target(
-        name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "CharacterWidth"]),
+        name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "Platform"]),
       .target(
         name: "StoredValues", dependencies: ["Essentials", "GoText", "ProtobufWire", "Documents"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
@@ -160,7 +151,7 @@ let package = Package(
         ]),
       .target(
         name: "ShellTerminal",
-        dependencies: ["Platform", "EtcdAPI", "CSpawn", "LineEditing", "ShellLanguage", "ShellOutput"]),
+        dependencies: ["Platform", "EtcdAPI", "CPlatform", "LineEditing", "ShellLanguage", "ShellOutput"]),
       .target(
         name: "ShellCore",
         dependencies: [
@@ -189,7 +180,7 @@ let package = Package(
       .target(
         name: "EtcdShell",
         dependencies: [
-          "Platform", "Essentials", "GoText", "ManPages", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ManualPages",
+          "Platform", "Essentials", "GoText", "Roff", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ManualPages",
           "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse",
           "Diagnosis", protobuf,
         ])
@@ -233,12 +224,11 @@ let package = Package(
     tests(
       "Support",
       .testTarget(name: "PlatformTests", dependencies: ["Platform"]),
-      .testTarget(name: "ChecksumsTests", dependencies: ["Checksums"]),
-      .testTarget(name: "VarintsTests", dependencies: ["Varints"]),
+      .testTarget(name: "ProtobufWireTests", dependencies: ["ProtobufWire"]),
       .testTarget(name: "GoTextTests", dependencies: ["GoText"]),
       .testTarget(name: "DocumentsTests", dependencies: ["Documents"]),
       .testTarget(name: "MetricsTests", dependencies: ["Metrics"]),
-      .testTarget(name: "ManPagesTests", dependencies: ["ManPages"])
+      .testTarget(name: "RoffTests", dependencies: ["Roff"])
     ),
     tests(
       "Storage",
@@ -303,7 +293,7 @@ let package = Package(
         name: "LineEditingTests",
         dependencies: ["Platform", "LineEditing", "LineEditingDemo", "CEditline", "TestSupport"]),
       .testTarget(
-        name: "ShellLanguageTests", dependencies: ["ShellLanguage", "CharacterWidth", "GoText", "TestSupport"]),
+        name: "ShellLanguageTests", dependencies: ["ShellLanguage", "Platform", "GoText", "TestSupport"]),
       .testTarget(
         name: "ShellOutputTests",
         dependencies: ["ShellOutput", "StoredValues", "Documents", "ShellLanguage", "GoText", "EtcdAPI", "TestSupport"]),

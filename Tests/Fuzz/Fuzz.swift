@@ -1,4 +1,3 @@
-import Checksums
 import DiskIO
 import Documents
 import EtcdAPI
@@ -6,6 +5,7 @@ import Foundation
 import JSONSyntax
 import MVCC
 import NIOCore
+import Platform
 import SwiftASN1
 import X509
 

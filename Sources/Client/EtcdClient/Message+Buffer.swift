@@ -1,8 +1,8 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
+import ProtobufWire
 import SwiftProtobuf
-import Varints
 
 extension SwiftProtobuf.Message {
   func encoded() -> ByteBuffer { withEncodedBytes { ByteBuffer(bytes: $0) } }

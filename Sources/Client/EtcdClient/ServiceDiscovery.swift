@@ -1,4 +1,4 @@
-import CResolver
+import CPlatform
 import EtcdAPI
 import Platform
 

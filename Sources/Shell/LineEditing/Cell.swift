@@ -1,4 +1,4 @@
-import CharacterWidth
+import Platform
 
 /// A character on the screen: its text with combining marks, its width in columns, and its style.
 struct Cell: Equatable {

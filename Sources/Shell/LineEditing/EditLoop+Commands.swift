@@ -1,6 +1,5 @@
-import Platform
 import CEditline
-import CharacterWidth
+import Platform
 
 // The return values that libedit expects from a command.
 private let refresh = UInt8(CC_REFRESH)

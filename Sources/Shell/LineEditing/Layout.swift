@@ -1,4 +1,4 @@
-import CharacterWidth
+import Platform
 
 /// Arranges the prompt, the line being edited, hints and candidates in the rows of the screen.
 ///

@@ -1,4 +1,4 @@
-import CharacterWidth
+import Platform
 
 extension String {
   /// The number of columns that the text takes on a screen.

@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 import ProtobufWire
-import Varints
 
 /// A write to etcd's v2 store (`etcdserverpb.Request`, server/etcdserver/apply_v2.go). Members of etcd up to 3.5
 /// publish their names and the cluster version in this form, and 3.4 understands no other. 3.7 no longer reads it.

@@ -1,4 +1,4 @@
-import Varints
+import ProtobufWire
 
 extension Record {
   /// Decodes a pair of the backend file's key bucket; nil if it isn't a record.

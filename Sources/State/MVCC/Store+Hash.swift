@@ -1,4 +1,4 @@
-import Checksums
+import Platform
 
 extension Store {
   /// etcd's checksum of the history up to a revision. It is equal on all members, etch or etcd.

@@ -1,5 +1,5 @@
-import Checksums
 import DiskIO
+import Platform
 
 /// Reads a backend file in bbolt's format, written by etcd or etch, with or without the SHA-256 that ends a snapshot.
 ///

@@ -1,4 +1,4 @@
-import Checksums
+import Platform
 
 /// A CRC-32C of every page, stored behind the freelist.
 ///

@@ -1,5 +1,5 @@
-import Checksums
-import Varints
+import Platform
+import ProtobufWire
 
 /// The encoding of a record in a segment. Frames begin at multiples of 8, so a crash can't tear a length:
 ///

@@ -1,5 +1,5 @@
-import Checksums
 import DiskIO
+import Platform
 
 extension LogReader {
   /// A find in a log that may be damaged.

@@ -1,5 +1,5 @@
-import Checksums
 import DiskIO
+import Platform
 
 /// Reads the log of a node that doesn't run, and changes nothing.
 public enum LogReader {

@@ -1,5 +1,5 @@
-import Checksums
 import DiskIO
+import Platform
 
 /// The open write-ahead log. Appends batches of records to a chain of segments in one folder.
 ///

@@ -1,5 +1,5 @@
-import Checksums
 import DiskIO
+import Platform
 
 /// A log that has been read and locked. Its files are unchanged until ``resume()``.
 public struct RecoveredLog {

@@ -1,4 +1,3 @@
-import Checksums
 import DiskIO
 import Platform
 

@@ -1,5 +1,5 @@
-import Checksums
 import DiskIO
+import Platform
 
 /// Reads a segment frame by frame and verifies its checksums.
 struct SegmentReader {

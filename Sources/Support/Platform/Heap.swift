@@ -1,4 +1,4 @@
-import CMalloc
+import CPlatform
 
 /// Tunes the use of memory. Only glibc's malloc needs to be told when freed memory goes back to the system.
 public enum Heap {

@@ -1,5 +1,3 @@
-import Varints
-
 /// The fields of a protobuf message, read without knowing its type.
 ///
 ///     0a 03 77 65 62   10 05   ->   1: the bytes "web"   2: the number 5

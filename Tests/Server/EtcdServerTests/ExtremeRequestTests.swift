@@ -1,8 +1,8 @@
 import EtcdAPI
+import ProtobufWire
 import SwiftProtobuf
 import TestSupport
 import Testing
-import Varints
 
 @testable import EtcdServer
 

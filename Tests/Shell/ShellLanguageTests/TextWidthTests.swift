@@ -2,7 +2,7 @@ import ShellLanguage
 import TestSupport
 import Testing
 
-@testable import CharacterWidth
+@testable import Platform
 
 @Suite struct TextWidthTests {
   private static let samples = [

@@ -1,4 +1,4 @@
-import Checksums
+import Platform
 import Testing
 
 @testable import WAL

@@ -3,7 +3,7 @@ import DiskIO
 import EtcdAPI
 import EtcdState
 import Logging
-import Varints
+import ProtobufWire
 import WAL
 
 /// A node's data folder, with etcd's layout:

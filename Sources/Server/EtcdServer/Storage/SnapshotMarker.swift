@@ -1,8 +1,8 @@
-import Essentials
-import Checksums
 import DiskIO
+import Essentials
 import EtcdAPI
 import EtcdState
+import Platform
 import ProtobufWire
 import WAL
 

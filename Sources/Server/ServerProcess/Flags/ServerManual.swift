@@ -1,4 +1,4 @@
-import ManPages
+import Roff
 
 /// The manual page etch-serve(8), written from the flag table.
 struct ServerManual {

@@ -1,4 +1,4 @@
-import ManPages
+import Roff
 import ShellCore
 import ShellLanguage
 

@@ -1,4 +1,4 @@
-import CSpawn
+import CPlatform
 import Dispatch
 import Platform
 import ShellLanguage

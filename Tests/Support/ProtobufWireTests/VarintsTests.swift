@@ -1,5 +1,5 @@
+import ProtobufWire
 import Testing
-import Varints
 
 @Suite struct VarintsTests {
   @Test(

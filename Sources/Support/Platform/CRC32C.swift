@@ -1,4 +1,4 @@
-import CChecksums
+import CPlatform
 
 /// The CRC-32C (Castagnoli) checksum of a sequence of bytes, which may be added in parts.
 ///

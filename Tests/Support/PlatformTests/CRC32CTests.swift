@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Checksums
+@testable import Platform
 
 @Suite struct CRC32CTests {
   @Test("Known answers: the standard check string and RFC 3720's vectors")

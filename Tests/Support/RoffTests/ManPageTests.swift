@@ -1,4 +1,4 @@
-import ManPages
+import Roff
 import Testing
 
 @Suite struct ManPageTests {

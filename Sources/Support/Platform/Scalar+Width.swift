@@ -1,4 +1,4 @@
-import CWidth
+import CPlatform
 
 extension Unicode.Scalar {
   /// The columns that the character takes on a terminal, whatever `LANG` is: 0 for a combining mark, 2 for emoji and most

@@ -1,4 +1,4 @@
-#include "CChecksums.h"
+#include "CRC32C.h"
 
 #include <stdlib.h>
 #include <string.h>
