@@ -11,7 +11,7 @@ extension Command {
       The cluster is healthy when every member is, degraded when some are not but there is a quorum, and otherwise
       unhealthy. Exit status 5 when it is not healthy.
       """,
-    examples: ["cluster-health"]
+    examples: ["cluster-health"], effects: .judgesHealth
   ) { invocation in
     let etcd = invocation.etcd
     let members: [Member]

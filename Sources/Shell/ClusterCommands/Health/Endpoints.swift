@@ -13,7 +13,7 @@ extension Command {
       An endpoint is healthy when it answers a linearizable read and no alarm is raised. Checks all endpoints at once.
       Exit status 1 if any is unhealthy.
       """,
-    examples: ["endpoint health"]
+    examples: ["endpoint health"], effects: .judgesHealth
   ) { invocation in
     try invocation.checkFormat(for: .endpoints)
     let etcd = invocation.etcd

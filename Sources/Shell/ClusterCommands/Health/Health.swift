@@ -16,7 +16,7 @@ extension Command {
       Changes no key. The exit status is that of a monitoring plugin: 0 healthy, 1 warnings or degraded, 2 unhealthy,
       3 unknown. -w json prints one object with the verdict, the findings and the members.
       """,
-    examples: ["health 0.1s"]
+    examples: ["health 0.1s"], effects: .judgesHealth
   ) { invocation in
     try invocation.checkFormat(for: .records)
     let duration = invocation.words.isEmpty ? .seconds(5) : invocation.duration(at: 0)

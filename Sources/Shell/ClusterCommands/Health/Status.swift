@@ -16,7 +16,7 @@ extension Command {
       `health` also checks what takes time. With -w json, each row has the verdict, and the findings about its member
       and about the whole cluster.
       """,
-    examples: ["status"]
+    examples: ["status"], effects: .judgesHealth
   ) { invocation in
     try invocation.checkFormat(for: .records)
     let diagnosis = Diagnosis(await invocation.examiner.examine())

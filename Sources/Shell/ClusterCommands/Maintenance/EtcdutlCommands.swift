@@ -13,7 +13,7 @@ extension Command {
       Flag.file("backup-wal-dir", "the folder for the copy of the log"),
       Flag.bool("with-v3", default: true, "copy the v3 keys too"),
     ],
-    examples: ["backup --data-dir default.etcd --backup-dir backup.etcd"], place: .offline
+    examples: ["backup --data-dir default.etcd --backup-dir backup.etcd"], effects: .writesFiles, place: .offline
   ) { invocation in
     try invocation.require(backupFolder)
     try invocation.require(dataFolder)

@@ -18,7 +18,7 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "migrate --data-dir restored.etcd --target-version 3.6",
-    ], place: .offline
+    ], effects: .writesFiles, place: .offline
   ) { invocation in
     try invocation.require(folder)
     try invocation.require(targetVersion)

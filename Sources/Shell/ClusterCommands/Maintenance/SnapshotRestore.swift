@@ -17,7 +17,7 @@ extension Command {
       --bump-revision 1000000000 --mark-compacted, so that revisions never decrease and watches begin anew.
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
-    place: .offline, wordsMessage: "snapshot restore requires exactly one argument"
+    effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument"
   ) { invocation in
     try invocation.restoreSnapshot()
   }

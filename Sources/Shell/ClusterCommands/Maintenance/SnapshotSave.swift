@@ -12,7 +12,8 @@ extension Command {
       complete. With -, writes to standard output; pipes and devices get the snapshot as it comes. Check the exit status
       then.
       """,
-    examples: ["snapshot save backup.db"], wordsMessage: "snapshot save expects one argument"
+    examples: ["snapshot save backup.db"], effects: [.backsUp, .writesFiles],
+    wordsMessage: "snapshot save expects one argument"
   ) { invocation in
     let path = invocation.words[0].text
     // Other processes may write to the same standard output, so it must not be replaced by a new file.

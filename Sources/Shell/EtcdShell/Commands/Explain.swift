@@ -19,7 +19,7 @@ extension Command {
     guard command.place != .session, command.name != invocation.command.name else {
       throw ShellError("\(command.name) only affects this session, and sends nothing to etcd", at: words[0])
     }
-    guard try session.effects(of: parsed).isDisjoint(with: [.usesFiles, .runsPrograms]) else {
+    guard try session.effects(of: parsed).isDisjoint(with: [.readsFiles, .writesFiles, .runsPrograms]) else {
       throw ShellError(
         "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
     }

@@ -302,7 +302,7 @@ struct Launch: Sendable {
     guard case .oneShot(let words) = way else { return false }
     guard let parsed = try? table.parse(words) else { return true }
     return parsed.command.place == .offline
-      || parsed.command.place == .nodeOrFile && parsed.effects.contains(.usesFiles)
+      || parsed.command.place == .nodeOrFile && parsed.effects.usesFiles
   }
 
   // MARK: Variables

@@ -129,10 +129,11 @@ struct ScriptCheck {
     }
     try session.checkForm(of: parsed, isBackground: statement.isBackground, isKept: isKept)
     let effects = parsed.effects
-    if effects.contains([.runsLines, .usesFiles]) { return isGuessed ? () : try await follow(parsed.words[0]) }
+    if effects.contains([.runsLines, .readsFiles]) { return isGuessed ? () : try await follow(parsed.words[0]) }
     let isRedirected = tail?.kind == .read
     let needsCluster = parsed.command.group != .session && parsed.command.place == .anywhere
-    if needsCluster || effects.contains(.configures), effects.isDisjoint(with: [.usesFiles, .runsPrograms]),
+    if needsCluster || effects.contains(.configures),
+      effects.isDisjoint(with: [.readsFiles, .writesFiles, .runsPrograms]),
       !isRedirected
     {
       try await rehearse(parsed, isKept: isKept)

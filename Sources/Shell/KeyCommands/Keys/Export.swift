@@ -22,7 +22,9 @@ extension Command {
 
       --format json and --format yaml write a map for people to edit. Only YAML can hold values that are not text.
       """,
-    examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"]
+    examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
+    effects: [.readsKeys, .backsUp, .writesFiles],
+    except: { .writesFiles.when($0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text)) }
   ) { invocation in
     var pages = ExportedPages(
       of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,

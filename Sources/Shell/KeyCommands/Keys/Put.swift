@@ -67,7 +67,7 @@ enum PutFlags {
   static let previous = Flag.bool("prev-kv", "print the key with the value that it had before")
   static let ignoresValue = Flag.bool("ignore-value", "keep the value that the key has")
   static let ignoresLease = Flag.bool("ignore-lease", "keep the lease that the key has")
-  static let timeToLive = Flag.duration("ttl", "attach a new lease with this time to live")
+  static let timeToLive = Flag.duration("ttl", "attach a new lease with this time to live").adding(.changesLeases)
   static let ifAbsent = Flag.bool("if-absent", "only when the key does not exist")
   static let ifRevision = Flag.integer("if-rev", "only when the key was last modified at this revision")
 

@@ -37,11 +37,8 @@ extension Session {
   func skips(_ parsed: CommandTable.Parsed) -> Bool {
     guard settings.isDryRun else { return false }
     let effects = parsed.effects
-    // A command that writes keys or runs lines only reads its file.
-    let mayWriteFile =
-      effects.contains(.usesFiles) && parsed.command.effects.isDisjoint(with: [.writesKeys, .runsLines])
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
-    guard mayWriteFile || administers || !effects.isDisjoint(with: [.runsPrograms, .keepsRunning, .waits]) else {
+    guard administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) else {
       return false
     }
     noteSkipped(parsed.command.passesLineOn ? "the program" : parsed.command.name)

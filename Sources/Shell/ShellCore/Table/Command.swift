@@ -1,5 +1,6 @@
 import EtcdAPI
 import ShellLanguage
+import ShellOutput
 
 /// A command: everything that the parser, help, hints, completion, the read-only check and the completion scripts know
 /// about it. It runs the same way on remote and embedded nodes, at the prompt, in a script and as a one-shot.
@@ -18,7 +19,9 @@ package final class Command: Sendable {
   /// All that the command may do, and the part of it that a line doesn't.
   package let effects: Effects
   let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
-  let fileFlags: [Flag]
+  let flagsWithEffects: [Flag]
+  /// The kind of result, which decides the formats that the command takes.
+  package let output: CommandOutput.Kind?
   package let place: Place
   package let syntax: Syntax
   /// True if a trailing `&` runs the command in the background.
@@ -87,7 +90,8 @@ package final class Command: Sendable {
   package init(
     _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
     flags: [any CommandFlag] = [], details: String = "", examples: [String] = [], effects: Effects = [],
-    except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, place: Place = .anywhere,
+    except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind? = nil,
+    place: Place = .anywhere,
     syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
     run: @escaping @Sendable (Invocation) async throws -> Void
@@ -100,9 +104,11 @@ package final class Command: Sendable {
     self.flags = flags.map(\.flag)
     self.details = details
     self.examples = examples
-    self.effects = effects.union(.usesFiles.when(parameters.contains { $0.kind == .file }))
+    let readsFiles = !effects.contains(.writesFiles) && parameters.contains { $0.kind == .file }
+    self.effects = effects.union(.readsFiles.when(readsFiles))
+    self.output = output
     self.exceptions = exceptions
-    fileFlags = self.flags.filter { $0.kind == .file }
+    flagsWithEffects = self.flags.filter { !$0.effects.isEmpty }
     self.place = place
     self.syntax = syntax
     self.runsInBackground = runsInBackground

@@ -1,4 +1,4 @@
-/// The things that a command may do besides reading the cluster. Every guard asks this, and none knows a command by name.
+/// The things that a command may do. Guards decide by these, and not by the command's name.
 package struct Effects: OptionSet, Sendable {
   package let rawValue: Int
 
@@ -10,8 +10,9 @@ package struct Effects: OptionSet, Sendable {
   package static let administers = Effects(rawValue: 1 << 1)
   /// Takes back an earlier command.
   package static let undoes = Effects(rawValue: 1 << 2)
-  /// Follows from a parameter or a flag that names a file.
-  package static let usesFiles = Effects(rawValue: 1 << 3)
+  /// Follows from a parameter or a flag that names a file, unless the command writes files.
+  package static let readsFiles = Effects(rawValue: 1 << 3)
+  package static let writesFiles = Effects(rawValue: 1 << 11)
   package static let runsPrograms = Effects(rawValue: 1 << 4)
   /// Runs lines that aren't known yet. Each meets the guards when it has been read.
   package static let runsLines = Effects(rawValue: 1 << 5)
@@ -20,10 +21,18 @@ package struct Effects: OptionSet, Sendable {
   package static let keepsRunning = Effects(rawValue: 1 << 7)
   /// Waits for another client.
   package static let waits = Effects(rawValue: 1 << 8)
-  /// Beside `administers`: only grants or revokes a lease, which a dry run can imitate.
+  /// Grants or revokes a lease, which a dry run can imitate and a transaction can't contain.
   package static let changesLeases = Effects(rawValue: 1 << 9)
   /// Only changes how the session reads its later lines, so that `--check` runs it.
   package static let configures = Effects(rawValue: 1 << 10)
+  /// Reads keys, at the revision of `at` or `--rev`.
+  package static let readsKeys = Effects(rawValue: 1 << 12)
+  /// Copies the node's keys for safekeeping, so the node must be the one that was meant.
+  package static let backsUp = Effects(rawValue: 1 << 13)
+  /// Gives a verdict on the node, which misleads unless the node is the one that was meant.
+  package static let judgesHealth = Effects(rawValue: 1 << 14)
+
+  package var usesFiles: Bool { !isDisjoint(with: [.readsFiles, .writesFiles]) }
 
   /// True if the cluster may change.
   package var writes: Bool { !isDisjoint(with: [.writesKeys, .administers, .undoes]) }
@@ -37,8 +46,8 @@ extension CommandTable.Parsed {
   package var effects: Effects {
     var effects = command.effects
     if let exceptions = command.exceptions { effects.subtract(exceptions(self)) }
-    if flags[DryRun.flag] { effects.subtract([.writesKeys, .administers, .undoes]) }
-    if command.fileFlags.contains(where: { flags.isGiven($0) }) { effects.insert(.usesFiles) }
+    if flags[DryRun.flag] { effects.subtract([.writesKeys, .administers, .undoes, .changesLeases]) }
+    for flag in command.flagsWithEffects where flags.isGiven(flag) { effects.formUnion(flag.effects) }
     return effects
   }
 }

@@ -15,6 +15,8 @@ package struct Flag: Sendable {
   package let refusal: (@Sendable (_ typed: String) -> String)?
 
   package var role: Role?
+  /// The effects that the flag adds to its command's.
+  var effects: Effects = []
 
   /// The meaning of a flag for the guards.
   package enum Role: Sendable {
@@ -96,6 +98,12 @@ package struct TypedFlag<Value: Sendable>: CommandFlag {
     typed.flag.role = role
     return typed
   }
+
+  package func adding(_ effects: Effects) -> TypedFlag {
+    var typed = self
+    typed.flag.effects.formUnion(effects)
+    return typed
+  }
 }
 
 extension Flag {
@@ -150,6 +158,7 @@ extension Flag {
 
   package static func file(_ name: String, short shorthand: Character? = nil, _ summary: String) -> TypedFlag<String> {
     typed(name, shorthand, .file, "", summary, "", nil) { String(decoding: $0.bytes, as: UTF8.self) }
+      .adding(.readsFiles)
   }
 
   package static func text(
