@@ -45,6 +45,10 @@ public enum CommandOutput: Sendable {
 
   /// Kinds of output, by the formats that can print them.
   public enum Kind: Sendable {
+    /// A sentence, nothing, or a result whose kind depends on the line. Only the printing can refuse a format.
+    case any
+    /// A sentence for each of several things.
+    case list
     /// Keys, leases, alarms, roles, and changes of roles and users.
     case plain
     case leaseRevoke
@@ -57,8 +61,13 @@ public enum CommandOutput: Sendable {
     case endpoints
     /// Data that etcd has no message for.
     case records
-    /// Text laid out for people, which has no other format but `ndjson`.
+    /// Rows that are laid out for people, or written as JSON.
     case lines
+    /// The same for changes of values, which `-w yaml` decodes.
+    case differences
+
+    /// True if `-w json` writes the rows as an array, and not inside an object.
+    public var isArray: Bool { self == .list || self == .lines || self == .differences }
   }
 
   var kind: Kind {

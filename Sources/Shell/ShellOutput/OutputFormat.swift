@@ -6,15 +6,18 @@ import EtcdAPI
 public enum OutputFormat: String, CaseIterable, Sendable {
   case simple, fields, json, protobuf, table, ndjson, yaml
 
-  /// Refuses the combinations that etcdctl refuses, with exit status 4. Commands call it before they do anything.
+  /// Refuses the combinations that etcdctl refuses, with exit status 4.
   public func check(canWrite kind: CommandOutput.Kind) throws(UnsupportedFormat) {
     let isRefused =
-      switch self {
-      case .simple, .ndjson: false
-      case .json, .yaml: kind == .lines
-      case .fields: kind == .memberChange || kind == .users || kind == .records || kind == .lines
-      case .protobuf: kind == .endpoints || kind == .leaseRevoke || kind == .records || kind == .lines
-      case .table: kind != .endpoints && kind != .memberList && kind != .records
+      switch kind {
+      case .any, .list, .memberList: false
+      case .plain: self == .table
+      case .leaseRevoke: self == .table || self == .protobuf
+      case .memberChange, .users: self == .table || self == .fields
+      case .endpoints: self == .protobuf
+      case .records: self == .fields || self == .protobuf
+      case .lines: self == .table || self == .fields || self == .protobuf || self == .yaml
+      case .differences: self == .table || self == .fields || self == .protobuf
       }
     if isRefused { throw UnsupportedFormat(format: self) }
   }
@@ -54,6 +57,9 @@ public struct OutputWriter: Sendable {
     self.terminal = terminal
     self.release = release
   }
+
+  /// True for the form for a terminal, which has colours, and escapes the rest by itself.
+  public var escapesControls: Bool { terminal != nil && format == .simple && !hex }
 
   /// True if releases of etcdctl write this output differently, so that the server's release has to be known.
   public func dependsOnRelease(_ output: CommandOutput) -> Bool {

@@ -1,14 +1,19 @@
-/// Named fields for one line of JSON.
-public struct Record: ExpressibleByDictionaryLiteral {
-  private let records: Records
+/// Named fields for one JSON object.
+public struct Record: ExpressibleByDictionaryLiteral, Sendable {
+  private var fields: [(String, Records.Field)]
 
-  public init(dictionaryLiteral fields: (String, Records.Field)...) {
-    records = Records(fields.map(\.0), rows: [fields.map(\.1)])
+  public init(dictionaryLiteral fields: (String, Records.Field)...) { self.fields = fields }
+
+  public static func + (first: consuming Record, second: Record) -> Record {
+    first.fields += second.fields
+    return first
   }
 
-  public var jsonLine: [UInt8] {
+  public var json: [UInt8] {
     var out = ByteWriter()
-    NDJSONForm().write(.records(records), to: &out)
+    out.json { $0.fields(fields) }
     return out.bytes
   }
+
+  public var jsonLine: [UInt8] { json + [UInt8(ascii: "\n")] }
 }

@@ -66,8 +66,10 @@ public struct Records: Sendable, Equatable {
 }
 
 extension JSONObject {
-  mutating func fields(_ row: [Records.Field], of records: Records) {
-    for (name, field) in zip(records.names, row) {
+  mutating func fields(_ row: [Records.Field], of records: Records) { fields(zip(records.names, row)) }
+
+  mutating func fields(_ fields: some Sequence<(String, Records.Field)>) {
+    for (name, field) in fields {
       let isSpelled = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
       let name = isSpelled ? name : name.lowercased().split(separator: " ").joined(separator: "_")
       switch field {

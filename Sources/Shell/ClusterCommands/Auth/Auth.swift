@@ -39,9 +39,8 @@ extension Command {
 
   package static let authStatus = Command(
     "auth status", group: .auth, summary: "Shows whether clients must log in", examples: ["auth status"],
-    wordsMessage: "auth status command does not accept any arguments"
+    output: .users, wordsMessage: "auth status command does not accept any arguments"
   ) { invocation in
-    try invocation.checkFormat(for: .users)
     try await invocation.show(.authStatus(try await invocation.etcd.authStatus(AuthStatusRequest())))
   }
 }

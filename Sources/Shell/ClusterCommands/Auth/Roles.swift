@@ -8,9 +8,8 @@ extension Command {
   package static let roleAdd = Command(
     "role add", group: .auth, summary: "Creates a role without permissions", parameters: [Parameter("role", .role)],
     flags: [existsOK], examples: ["role add app", "role add app --exists-ok"], effects: .administers,
-    wordsMessage: "role add command requires role name as its argument"
+    output: .plain, wordsMessage: "role add command requires role name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
     do {
       let response = try await invocation.etcd.roleAdd(.with { $0.name = name })
@@ -23,9 +22,8 @@ extension Command {
   package static let roleDelete = Command(
     "role delete", group: .auth, summary: "Removes a role, also from its users", parameters: [Parameter("role", .role)],
     examples: ["role add app", "role delete app"], effects: .administers,
-    wordsMessage: "role delete command requires role name as its argument"
+    output: .plain, wordsMessage: "role delete command requires role name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
     let response = try await invocation.etcd.roleDelete(.with { $0.role = name })
     try await invocation.show(.accessChange("Role \(name) deleted", response.header))
@@ -35,18 +33,16 @@ extension Command {
     "role get", group: .auth, summary: "Shows the keys that a role may read and write",
     parameters: [Parameter("role", .role)],
     examples: ["role add app", "role grant-permission app read /app/ --prefix", "role get app"],
-    wordsMessage: "role get command requires role name as its argument"
+    output: .plain, wordsMessage: "role get command requires role name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
     try await invocation.show(.roleGet(name: name, try await invocation.etcd.roleGet(.with { $0.role = name })))
   }
 
   package static let roleList = Command(
     "role list", group: .auth, summary: "Lists the names of the roles", examples: ["role list"],
-    wordsMessage: "role list command requires no arguments"
+    output: .plain, wordsMessage: "role list command requires no arguments"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     try await invocation.show(.roleList(try await invocation.etcd.roleList(AuthRoleListRequest())))
   }
 
@@ -63,9 +59,9 @@ extension Command {
     flags: [prefix, fromKey],
     details: "The permission is read, write or readwrite. An endkey extends it to every key before that one.",
     examples: ["role add app", "role grant-permission app readwrite /app/ --prefix"], effects: .administers,
+    output: .plain,
     wordsMessage: "role grant command requires role name, permission type, and key [endkey] as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
     let permission = try invocation.permission()
     let response = try await invocation.etcd.roleGrantPermission(
@@ -84,9 +80,8 @@ extension Command {
     examples: [
       "role add app", "role grant-permission app read /app/ --prefix", "role revoke-permission app /app/ --prefix",
     ], effects: .administers,
-    wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument"
+    output: .plain, wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
     let range = try invocation.permittedRange(at: 1, isPrefix: invocation[prefix], isFromKey: invocation[fromKey])
     let response = try await invocation.etcd.roleRevokePermission(

@@ -19,9 +19,8 @@ extension Command {
       printf 'pw\\npw\\n' | etch user add alice.
       """,
     examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
-    wordsMessage: "user add command requires user name as its argument"
+    output: .plain, wordsMessage: "user add command requires user name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let request = try await invocation.userAddRequest()
     do {
       let response = try await invocation.etcd.userAdd(request)
@@ -34,9 +33,8 @@ extension Command {
   package static let userDelete = Command(
     "user delete", group: .auth, summary: "Removes a user", parameters: [Parameter("name", .user)],
     examples: ["user add alice --no-password", "user delete alice"], effects: .administers,
-    wordsMessage: "user delete command requires user name as its argument"
+    output: .plain, wordsMessage: "user delete command requires user name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
     let response = try await invocation.etcd.userDelete(.with { $0.name = name })
     try await invocation.show(.accessChange("User \(name) deleted", response.header))
@@ -48,26 +46,24 @@ extension Command {
     "user get", group: .auth, summary: "Shows the roles of a user", parameters: [Parameter("name", .user)],
     flags: [isDetailed],
     examples: ["user add alice --no-password", "user get alice --detail"],
-    wordsMessage: "user get command requires user name as its argument"
+    output: .plain, wordsMessage: "user get command requires user name as its argument"
   ) { invocation in
     let isDetailed = invocation[isDetailed]
-    try invocation.checkFormat(for: isDetailed ? .plain : .users)
     let name = invocation.words[0].text
     let response = try await invocation.etcd.userGet(.with { $0.name = name })
     guard isDetailed else { return try await invocation.show(.userGet(name: name, response)) }
     // etcdctl prints the name as text in every format.
     invocation.showLine("User: \(name)", as: ["user": .text(name)])
     for role in response.roles {
-      invocation.showLine("")
+      invocation.announce("")
       try await invocation.show(.roleGet(name: role, try await invocation.etcd.roleGet(.with { $0.role = role })))
     }
   }
 
   package static let userList = Command(
     "user list", group: .auth, summary: "Lists the names of the users", examples: ["user list"],
-    wordsMessage: "user list command requires no arguments"
+    output: .users, wordsMessage: "user list command requires no arguments"
   ) { invocation in
-    try invocation.checkFormat(for: .users)
     try await invocation.show(.userList(try await invocation.etcd.userList(AuthUserListRequest())))
   }
 
@@ -76,9 +72,8 @@ extension Command {
     flags: [isInteractive, newPassword],
     details: "Asks for the password without showing it; --interactive=false reads it from standard input.",
     examples: ["user passwd alice"], effects: .administers,
-    wordsMessage: "user passwd command requires user name as its argument"
+    output: .plain, wordsMessage: "user passwd command requires user name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let name = invocation.words[0].text
     let given = invocation.given(newPassword)
     if given?.isEmpty == true { throw ShellError.badArguments("empty password", at: invocation.word(of: newPassword)) }
@@ -95,9 +90,8 @@ extension Command {
     "user grant-role", group: .auth, summary: "Gives a user a role",
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], effects: .administers,
-    wordsMessage: "user grant command requires user name and role name as its argument"
+    output: .plain, wordsMessage: "user grant command requires user name and role name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let (user, role) = (invocation.words[0].text, invocation.words[1].text)
     let response = try await invocation.etcd.userGrantRole(
       .with {
@@ -112,9 +106,9 @@ extension Command {
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: [
       "user add alice --no-password", "role add app", "user grant-role alice app", "user revoke-role alice app",
-    ], effects: .administers, wordsMessage: "user revoke-role requires user name and role name as its argument"
+    ], effects: .administers, output: .plain,
+    wordsMessage: "user revoke-role requires user name and role name as its argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let (user, role) = (invocation.words[0].text, invocation.words[1].text)
     let response = try await invocation.etcd.userRevokeRole(
       .with {

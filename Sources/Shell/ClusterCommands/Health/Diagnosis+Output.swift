@@ -19,7 +19,7 @@ extension Invocation {
   func showReport(_ diagnosis: Diagnosis) throws {
     let members = diagnosis.members(isForProgram: false)
     try show(isForPerson ? members.forPerson : members.forPipe)
-    showLine("")
+    announce("")
     if let spare = diagnosis.spareMembers, diagnosis.observation.members.count > 1 {
       showLine(spare == 1 ? "1 more member may fail" : "\(spare == 0 ? "no" : "\(spare)") more members may fail")
     }

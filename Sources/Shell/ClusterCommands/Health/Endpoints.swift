@@ -13,9 +13,8 @@ extension Command {
       An endpoint is healthy when it answers a linearizable read and no alarm is raised. Checks all endpoints at once.
       Exit status 1 if any is unhealthy.
       """,
-    examples: ["endpoint health"], effects: .judgesHealth
+    examples: ["endpoint health"], effects: .judgesHealth, output: .endpoints
   ) { invocation in
-    try invocation.checkFormat(for: .endpoints)
     let etcd = invocation.etcd
     let results = try await invocation.eachEndpoint { await etcd.health(of: $0) }
     if invocation.format == .simple {
@@ -39,9 +38,8 @@ extension Command {
       and values if they are larger. A checkpoint that could not be written is listed among the errors; until the next
       one succeeds, the log keeps all writes.
       """,
-    examples: ["endpoint status"]
+    examples: ["endpoint status"], output: .endpoints
   ) { invocation in
-    try invocation.checkFormat(for: .endpoints)
     let etcd = invocation.etcd
     let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointStatus, EndpointFailure> in
       do throws(EtcdError) {
@@ -61,9 +59,9 @@ extension Command {
   package static let endpointHashKV = Command(
     "endpoint hashkv", group: .health, summary: "Hashes the keys and their history at each endpoint",
     flags: [EndpointFlags.cluster, revision],
-    details: "Members with the same data up to a revision report the same hash for it.", examples: ["endpoint hashkv"]
+    details: "Members with the same data up to a revision report the same hash for it.", examples: ["endpoint hashkv"],
+    output: .endpoints
   ) { invocation in
-    try invocation.checkFormat(for: .endpoints)
     let etcd = invocation.etcd
     let revision = try await invocation.revision(of: revision)
     let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointHashKV, EndpointFailure> in

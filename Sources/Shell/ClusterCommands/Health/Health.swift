@@ -16,9 +16,8 @@ extension Command {
       Changes no key. The exit status is that of a monitoring plugin: 0 healthy, 1 warnings or degraded, 2 unhealthy,
       3 unknown. -w json prints one object with the verdict, the findings and the members.
       """,
-    examples: ["health 0.1s"], effects: .judgesHealth
+    examples: ["health 0.1s"], effects: .judgesHealth, output: .records
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     let duration = invocation.words.isEmpty ? .seconds(5) : invocation.duration(at: 0)
     if invocation.isForPerson, duration > .seconds(1) {
       invocation.console.writeErrorLine("watching for \(GoValue.text(duration))")

@@ -10,9 +10,8 @@ extension Command {
       Commit is the last entry that a member knows to be committed, applied the last one applied to its keys. An
       embedded cluster also shows the last entry in each log, and the last one that the leader knows to match its own.
       """,
-    examples: ["raft"]
+    examples: ["raft"], output: .records
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     if let lab = invocation.session.node.lab {
       try invocation.show(Records(lab.members))
     } else {

@@ -16,9 +16,8 @@ extension Command {
       `health` also checks what takes time. With -w json, each row has the verdict, and the findings about its member
       and about the whole cluster.
       """,
-    examples: ["status"], effects: .judgesHealth
+    examples: ["status"], effects: .judgesHealth, output: .records
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     let diagnosis = Diagnosis(await invocation.examiner.examine())
     try Task.checkCancellation()
     switch invocation.format {

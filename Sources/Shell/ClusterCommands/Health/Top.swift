@@ -23,9 +23,8 @@ extension Command {
       All but the writes, the lag and the size come from the member's metrics. The worst finding stands below.
       """,
     examples: ["top 0.2 --count 1"], effects: .keepsRunning,
-    except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }
+    except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }, output: .records
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     let interval = invocation.words.isEmpty ? .seconds(2) : invocation.duration(at: 0)
     let count = try invocation.isGiven(tableCount) ? invocation.count(tableCount) : nil
     let fillsScreen = count == nil && invocation.isForPerson && invocation.format == .simple && LineEditor.isPossible()

@@ -10,7 +10,7 @@ extension Command {
     details: """
       Nodes at the same revision have the same hash. The quorum and the faults follow below the table.
       """,
-    examples: ["lab status"], place: .lab
+    examples: ["lab status"], output: .records, place: .lab
   ) { invocation in
     try await invocation.showLabStatus()
   }
@@ -117,9 +117,8 @@ extension Command {
     "lab timeline", group: .lab, summary: "Lists elections, commits and faults as they happened",
     parameters: [Parameter("count", .integer, optional: true)],
     details: "The newest come last. Times are seconds since the cluster started.", examples: ["lab timeline 20"],
-    place: .lab
+    output: .records, place: .lab
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))
     var records = Records(["seconds", "event"])
     for event in try invocation.lab.timeline.suffix(count) {
@@ -200,7 +199,6 @@ extension Invocation {
   }
 
   fileprivate func showLabStatus() async throws {
-    try checkFormat(for: .records)
     let lab = try lab
     let etcd = etcd
     let members = lab.members

@@ -4,18 +4,16 @@ import ShellCore
 extension Command {
   package static let alarmList = Command(
     "alarm list", group: .maintenance, summary: "Shows the alarms that members have raised", examples: ["alarm list"],
-    wordsMessage: "alarm list command accepts no arguments"
+    output: .plain, wordsMessage: "alarm list command accepts no arguments"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     try await invocation.show(.alarm(try await invocation.etcd.alarm(.with { $0.action = .get })))
   }
 
   package static let alarmDisarm = Command(
     "alarm disarm", group: .maintenance, summary: "Clears the alarms", examples: ["alarm disarm"],
     effects: .administers,
-    wordsMessage: "alarm disarm command accepts no arguments"
+    output: .plain, wordsMessage: "alarm disarm command accepts no arguments"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
     try await invocation.show(.alarm(try await invocation.etcd.disarm(raised)))
   }

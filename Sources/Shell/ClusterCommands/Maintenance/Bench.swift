@@ -9,7 +9,7 @@ extension Command {
   package static let benchPut = Command(
     "bench put", group: .maintenance, summary: "Measures how fast keys are written", flags: BenchFlags.all,
     details: benchDetails("Each call writes one of 10,000 keys."), examples: ["bench put --total 200"],
-    effects: .administers
+    effects: .administers, output: .records
   ) { invocation in
     let value = invocation.benchValue
     try await invocation.bench("puts") { prefix in
@@ -27,7 +27,7 @@ extension Command {
     "bench get", group: .maintenance, summary: "Measures how fast keys are read",
     flags: BenchFlags.all + [consistency.flag],
     details: benchDetails("1,000 keys are written first; each call reads one of them."),
-    examples: ["bench get --total 200"], effects: .administers
+    examples: ["bench get --total 200"], effects: .administers, output: .records
   ) { invocation in
     let (etcd, value) = (invocation.etcd, invocation.benchValue)
     let isSerializable = invocation[consistency] == .serializable
@@ -49,7 +49,7 @@ extension Command {
   package static let benchTransaction = Command(
     "bench txn", group: .maintenance, summary: "Measures how fast transactions are made", flags: BenchFlags.all,
     details: benchDetails("Each call writes one key if it does not exist, another one if it does, and reads both."),
-    examples: ["bench txn --total 200"], effects: .administers
+    examples: ["bench txn --total 200"], effects: .administers, output: .records
   ) { invocation in
     let value = invocation.benchValue
     try await invocation.bench("transactions") { prefix in
@@ -76,7 +76,7 @@ extension Command {
     flags: BenchFlags.all,
     details: benchDetails(
       "Each client watches and writes its own key; a call lasts from sending the write to its event."),
-    examples: ["bench watch --total 200"], effects: .administers
+    examples: ["bench watch --total 200"], effects: .administers, output: .records
   ) { invocation in
     let value = invocation.benchValue
     let clients = invocation.benchClients
@@ -131,7 +131,6 @@ extension Invocation {
       @escaping @Sendable (BenchPrefix) async throws ->
       @Sendable (any Etcd, Int) async throws(EtcdError) -> Void
   ) async throws {
-    try checkFormat(for: .records)
     let total = Int(clamping: try count(BenchFlags.total))
     let clients = benchClients
     guard total > 0, (1...10_000).contains(clients), (0...1 << 20).contains(self[BenchFlags.valueSize]) else {

@@ -14,9 +14,8 @@ extension Command {
     "bigkeys", group: .maintenance, summary: "Lists the keys with the largest values",
     parameters: [Parameter("prefix", .key, optional: true)], flags: [listedKeys],
     details: "Reads every value, or those with the prefix, because etcd does not report sizes.",
-    examples: ["put /app/port 8080", "bigkeys --limit 3"]
+    examples: ["put /app/port 8080", "bigkeys --limit 3"], output: .records
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     let limit = Int(clamping: try invocation.count(listedKeys))
     let range = KeyRange(prefix: Data(invocation.words.first?.bytes ?? []))
     var pages = invocation.scan(range)

@@ -16,7 +16,7 @@ extension Command {
       Changes nothing. A cluster can go back by one minor release: from 3.7 to 3.6, but not to 3.5. It can't while any of
       its members runs etch.
       """,
-    examples: ["downgrade validate 3.5"], wordsMessage: noVersion
+    examples: ["downgrade validate 3.5"], output: .memberChange, wordsMessage: noVersion
   ) { invocation in
     try await invocation.downgrade(.validate)
   }
@@ -29,7 +29,7 @@ extension Command {
       every member's storage version, replace the members' programs, one after another. The downgrade ends when the last
       one runs the older release. Save a snapshot first.
       """,
-    examples: ["downgrade enable 3.5"], effects: .administers, wordsMessage: noVersion
+    examples: ["downgrade enable 3.5"], effects: .administers, output: .memberChange, wordsMessage: noVersion
   ) { invocation in
     try await invocation.downgrade(.enable)
   }
@@ -37,7 +37,7 @@ extension Command {
   package static let downgradeCancel = Command(
     "downgrade cancel", group: .maintenance, summary: "Cancels the downgrade that was begun",
     details: "Members that already run the older release have to be replaced by newer ones again.",
-    examples: ["downgrade cancel"], effects: .administers
+    examples: ["downgrade cancel"], effects: .administers, output: .memberChange
   ) { invocation in
     try await invocation.downgrade(.cancel)
   }
@@ -45,7 +45,6 @@ extension Command {
 
 extension Invocation {
   fileprivate func downgrade(_ action: DowngradeRequest.DowngradeAction) async throws {
-    try checkFormat(for: .memberChange)
     let version = words.first?.text ?? ""
     if action != .cancel, version.isEmpty {
       throw ShellError.badArguments("target version not provided", remedy: "usage: \(command.usage)", at: words.first)

@@ -13,9 +13,8 @@ extension Command {
       history was hashed, and the compacted revision. `endpoint hashkv` prints the same hash for a member that has the
       same data.
       """,
-    examples: ["snapshot save backup.db", "hashkv backup.db"], place: .offline
+    examples: ["snapshot save backup.db", "hashkv backup.db"], output: .endpoints, place: .offline
   ) { invocation in
-    try invocation.checkFormat(for: .endpoints)
     let path = invocation.words[0].text
     do {
       let lock = try await BackendLock(path, isShared: true, until: invocation.lockDeadline)

@@ -17,9 +17,8 @@ extension Command {
       Counts the changes of each key in the newest revisions, as far back as they have not been compacted. Does not
       count reads, because etcd does not report them.
       """,
-    examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys"]
+    examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys"], output: .records
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     let limit = Int(clamping: try invocation.count(listedKeys))
     let depth = try invocation.count(revisionCount)
     let history = try await RecentChanges.read(depth, from: invocation.etcd)

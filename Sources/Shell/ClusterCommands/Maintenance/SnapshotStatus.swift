@@ -11,10 +11,9 @@ extension Command {
       Prints hash, revision, total keys and total size, and for a snapshot from etcd 3.6 or later its version. Reads the whole file, and refuses a snapshot whose SHA-256
       does not match. Needs no running node.
       """,
-    examples: ["snapshot save backup.db", "snapshot status backup.db"], place: .offline,
+    examples: ["snapshot save backup.db", "snapshot status backup.db"], output: .endpoints, place: .offline,
     wordsMessage: "snapshot status requires exactly one argument"
   ) { invocation in
-    try invocation.checkFormat(for: .endpoints)
     let path = invocation.words[0].text
     if invocation.session.conventions.pointsToEtcdutl {
       invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot status` instead.\n")

@@ -17,9 +17,8 @@ extension Command {
       table that also marks the leader. Without a leader, or with --consistency s, the list is the one that the first
       responding endpoint has.
       """,
-    examples: ["member list"]
+    examples: ["member list"], output: .memberList
   ) { invocation in
-    try invocation.checkFormat(for: .memberList)
     let etcd = invocation.etcd
     let isSerializable = invocation[Consistency.flag] == .serializable
     let response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
@@ -38,7 +37,7 @@ extension Command {
       second word as in etcdctl v2.
       """,
     examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
-    effects: .administers, wordsMessage: "member name not provided"
+    effects: .administers, output: .memberChange, wordsMessage: "member name not provided"
   ) { invocation in
     try await invocation.addMember()
   }
@@ -47,9 +46,9 @@ extension Command {
     "member remove", group: .members, summary: "Takes a member out of the cluster for good",
     parameters: [Parameter("member", .member)], flags: [Confirmation.yes],
     details: "Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks.",
-    examples: ["member remove node-b"], effects: .administers, wordsMessage: "member ID is not provided"
+    examples: ["member remove node-b"], effects: .administers, output: .memberChange,
+    wordsMessage: "member ID is not provided"
   ) { invocation in
-    try invocation.checkFormat(for: .memberChange)
     let id = try await invocation.member(at: 0)
     if invocation.asks, let loss = await invocation.session.examiner(through: invocation.etcd).look().loss(ofMember: id)
     {
@@ -64,9 +63,8 @@ extension Command {
     flags: [peerURLs],
     details: "Takes a member's ID or name.",
     examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], effects: .administers,
-    wordsMessage: "member ID is not provided"
+    output: .memberChange, wordsMessage: "member ID is not provided"
   ) { invocation in
-    try invocation.checkFormat(for: .memberChange)
     let urls = try invocation.peerURLs()
     let id = try await invocation.member(at: 0)
     let response = try await invocation.etcd.memberUpdate(
@@ -80,9 +78,9 @@ extension Command {
   package static let memberPromote = Command(
     "member promote", group: .members, summary: "Makes a learner a voter",
     parameters: [Parameter("member", .member)], details: "Makes a learner a voting member.",
-    examples: ["member promote node-b"], effects: .administers, wordsMessage: "member ID is not provided"
+    examples: ["member promote node-b"], effects: .administers, output: .memberChange,
+    wordsMessage: "member ID is not provided"
   ) { invocation in
-    try invocation.checkFormat(for: .memberChange)
     let id = try await invocation.member(at: 0)
     try await invocation.show(.memberPromote(id: id, try await invocation.etcd.memberPromote(.with { $0.id = id })))
   }
@@ -90,9 +88,9 @@ extension Command {
   package static let moveLeader = Command(
     "move-leader", group: .members, summary: "Makes another member the leader",
     parameters: [Parameter("member", .member)], details: "Takes a member's ID or name.",
-    examples: ["move-leader node-b"], effects: .administers, wordsMessage: "move-leader command needs 1 argument"
+    examples: ["move-leader node-b"], effects: .administers, output: .memberChange,
+    wordsMessage: "move-leader command needs 1 argument"
   ) { invocation in
-    try invocation.checkFormat(for: .memberChange)
     let target = try await invocation.member(at: 0)
     try await invocation.checkLeaderIsGiven()
     let from = await invocation.etcd.leader() ?? 0
@@ -186,7 +184,6 @@ extension Invocation {
   }
 
   fileprivate func addMember() async throws {
-    try checkFormat(for: .memberChange)
     let urls = try peerURLs()
     let name = words[0].text
     let isLearner = self[Command.isLearner]
@@ -208,7 +205,7 @@ extension Invocation {
     let cluster = response.members.flatMap { member in
       member.peerUrls.map { "\(member.id == response.member.id ? name : member.name)=\($0)" }
     }
-    showLine("")
+    announce("")
     showVariable("ETCD_NAME", name)
     showVariable("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ","))
     if !isV2Style { showVariable("ETCD_INITIAL_ADVERTISE_PEER_URLS", urls.joined(separator: ",")) }

@@ -17,9 +17,9 @@ extension Command {
       back. Scripts are never asked.
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
-    wordsMessage: "del command needs one argument as key and an optional argument as range_end", plainWrite: plainDelete
+    output: .plain, wordsMessage: "del command needs one argument as key and an optional argument as range_end",
+    plainWrite: plainDelete
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let request = try invocation.deleteRequest()
     let range = KeyRange(key: request.key, end: request.rangeEnd)
     var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)

@@ -39,7 +39,6 @@ extension Command {
         "print-value-only is only for `--write-out=simple`", at: invocation.word(of: GetFlags.valueOnly))
     }
     let isTable = invocation.format == .table && invocation.session.conventions.extendsArguments
-    if !isTable { try invocation.checkFormat(for: .plain) }
     // A table has sizes and leases. With `keysOnly`, no release sends the former, and etcd 3.7 not the latter.
     if isTable { request.keysOnly = false }
 

@@ -23,9 +23,9 @@ extension Command {
       "put /app/motd <<EOF\ntwo\nlines\nEOF",
     ], effects: [.writesKeys, .readsInput],
     except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
-    wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments", plainWrite: plainPut
+    output: .plain, wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments",
+    plainWrite: plainPut
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let request = try await invocation.putRequest()
     let timeToLive = invocation.given(PutFlags.timeToLive)
     if timeToLive != nil, request.lease != 0 {

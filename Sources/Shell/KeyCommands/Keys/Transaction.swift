@@ -53,9 +53,8 @@ extension Command {
       }
       let onlyReads = (line.success + line.failure).allSatisfy { $0.first?.text == "get" }
       return [.runsLines, .readsInput, .writesKeys.when(onlyReads)]
-    }, syntax: .requests
+    }, output: .plain, syntax: .requests
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     var request = TxnRequest()
     let document =
       invocation.words.count == 1 && invocation.words[0].origin == .hereDocument ? invocation.words[0] : nil
@@ -154,7 +153,7 @@ struct TransactionReader {
     _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
   ) async throws -> [Element] {
     let mode = invocation.session.mode
-    if invocation[Command.interactive], mode != .prompt { invocation.showLine(heading) }
+    if invocation[Command.interactive], mode != .prompt { invocation.announce(heading) }
     var elements: [Element] = []
     // The user has to replace a line that couldn't be read. Otherwise the requests might run without a comparison that
     // guards them.

@@ -9,9 +9,8 @@ extension Command {
     "lease of", group: .leases, summary: "Shows the lease that a key is attached to",
     parameters: [Parameter("key", .key)],
     details: "Like `lease timetolive`, but takes the key. A key without a lease is an error, exit status 4.",
-    examples: ["put /app/lock me --ttl 60s", "lease of /app/lock"]
+    examples: ["put /app/lock me --ttl 60s", "lease of /app/lock"], output: .plain
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let word = invocation.words[0]
     // Reads the value too, because etcd 3.7 leaves out the lease with `keysOnly`.
     let found = try await invocation.etcd.range(
@@ -32,7 +31,6 @@ extension Command {
 extension Invocation {
   /// `lease list -l`: sorted by the time left.
   func listLeaseDetails() async throws {
-    try checkFormat(for: .records)
     let leases = try await etcd.allLeases().sorted { ($0.ttl, $0.id) < ($1.ttl, $1.id) }
     try show(
       Records(

@@ -9,9 +9,8 @@ extension Command {
     parameters: [Parameter("ttl", .text)],
     details: "The time to live is in seconds, or as in 1m30s. Prints the lease's ID in hexadecimal.",
     examples: ["lease grant 60"], effects: [.administers, .changesLeases],
-    wordsMessage: "lease grant command needs TTL argument"
+    output: .plain, wordsMessage: "lease grant command needs TTL argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let word = invocation.words[0]
     // etcdctl takes only whole seconds.
     let time = invocation.session.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
@@ -35,9 +34,8 @@ extension Command {
     details: "Deletes the keys that are attached to the lease, too. `undo` cannot take it back.",
     examples: ["lease revoke 37e5a20db1ebf907"],
     effects: [.administers, .changesLeases],
-    wordsMessage: "lease revoke command needs 1 argument"
+    output: .leaseRevoke, wordsMessage: "lease revoke command needs 1 argument"
   ) { invocation in
-    try invocation.checkFormat(for: .leaseRevoke)
     let id = invocation.lease(at: 0)
     do {
       guard try await Plan(invocation: invocation).clears(.revoking(id, on: invocation.etcd)) else { return }
@@ -54,9 +52,8 @@ extension Command {
     parameters: [Parameter("lease_id", .lease)],
     flags: [withKeys],
     examples: ["lease timetolive 37e5a20db1ebf907 --keys"],
-    wordsMessage: "lease timetolive command needs lease ID as argument"
+    output: .plain, wordsMessage: "lease timetolive command needs lease ID as argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let keys = invocation[withKeys]
     let response = try await invocation.orBadConnection {
       try await invocation.etcd.leaseTimeToLive(
@@ -77,7 +74,6 @@ extension Command {
     examples: ["lease list", "lease list -l"]
   ) { invocation in
     if invocation[isLong] { return try await invocation.listLeaseDetails() }
-    try invocation.checkFormat(for: .plain)
     let response = try await invocation.orBadConnection {
       try await invocation.etcd.leaseLeases(LeaseLeasesRequest())
     }
@@ -95,10 +91,9 @@ extension Command {
       interruption, as long as the lease lives. With a trailing & it does so in the background.
       """,
     examples: ["lease keep-alive --once 37e5a20db1ebf907"], effects: [.administers, .keepsRunning],
-    except: { .keepsRunning.when($0.flags[once]) }, runsInBackground: true,
+    except: { .keepsRunning.when($0.flags[once]) }, output: .plain, runsInBackground: true,
     wordsMessage: "lease keep-alive command needs lease ID as argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let id = invocation.lease(at: 0)
     if invocation[once] || invocation.isBackground {
       let response = try await invocation.orBadConnection {

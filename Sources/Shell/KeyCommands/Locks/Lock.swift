@@ -23,10 +23,9 @@ extension Command {
       """,
     examples: ["lock /locks/backup echo nobody else does this now"],
     effects: [.administers, .runsPrograms, .keepsRunning],
-    except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, runsInBackground: true,
+    except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, output: .plain, runsInBackground: true,
     wordsMessage: "lock takes a lock name argument and an optional command to execute"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let timeToLive = invocation[timeToLive]
     let program = invocation.words.dropFirst().map(\.text)
     try await invocation.untilInterrupted {
@@ -50,10 +49,9 @@ extension Command {
       current leader's proposal and each one that follows. With a trailing & it goes on in the background.
       """,
     examples: ["elect /elections/leader node-a", "elect -l /elections/leader"], effects: [.administers, .keepsRunning],
-    except: { .administers.when($0.flags[listens]) }, runsInBackground: true,
+    except: { .administers.when($0.flags[listens]) }, output: .plain, runsInBackground: true,
     wordsMessage: "elect takes one election name argument and an optional proposal argument"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     guard invocation.words.count > 1 else {
       let name = invocation.words[0].shown
       guard invocation[listens] else {

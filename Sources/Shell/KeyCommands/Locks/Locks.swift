@@ -15,9 +15,8 @@ extension Command {
 
       Without a name, finds all of them by their leases, since a client's key is named after its lease.
       """,
-    examples: ["locks", "locks /locks/backup"]
+    examples: ["locks", "locks /locks/backup"], output: .records
   ) { invocation in
-    try invocation.checkFormat(for: .records)
     let etcd = invocation.etcd
     let names: [Data]
     if let word = invocation.words.first {

@@ -17,9 +17,8 @@ extension Command {
       without the history in the backend file. Reads every value, because etcd does not report sizes; --count-only
       only counts the keys.
       """,
-    examples: ["put /app/port 8080", "du", "du /app --count-only"]
+    examples: ["put /app/port 8080", "du", "du /app --count-only"], output: .lines
   ) { invocation in
-    try invocation.checkFormat(for: .lines)
     let directory = invocation.directory(at: 0)
     let prefix = DirectoryPath.prefix(of: directory)
     let total =

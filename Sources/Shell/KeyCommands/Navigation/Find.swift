@@ -13,7 +13,7 @@ extension Command {
       directory db. One that begins with a slash must match the whole key. Reads the name of every key below the
       directory. The directory may also come first, as in `find /app port`.
       """,
-    examples: ["put /app/db/port 5432", "find port", "find 'd*/port' /app"]
+    examples: ["put /app/db/port 5432", "find port", "find 'd*/port' /app"], output: .records
   ) { invocation in
     var pattern = KeyPattern(invocation.words[0].bytes)
     var prefix = DirectoryPath.prefix(of: invocation.directory(at: 1))

@@ -17,7 +17,7 @@ extension Command {
       Prints key:line for every line that matches the pattern, a regular expression. Reads every value below the
       directory. On a terminal and with -w yaml, searches Kubernetes objects as kubectl prints them.
       """,
-    examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"]
+    examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], output: .records
   ) { invocation in
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
     let range = KeyRange(prefix: DirectoryPath.prefix(of: invocation.directory(at: 1)))

@@ -16,7 +16,7 @@ extension Command {
       A directory is a prefix that ends with a slash, and is listed with the slash. The cost depends on the number of
       entries, not on the number of keys below them. With -l it reads the values, because etcd does not report sizes.
       """,
-    examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"]
+    examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], output: .records
   ) { invocation in
     let directory = invocation.directory(at: 0)
     let prefix = DirectoryPath.prefix(of: directory)

@@ -20,7 +20,6 @@ struct Listing {
   init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false)
     throws(ShellError)
   {
-    try invocation.checkFormat(for: .records)
     self.invocation = invocation
     self.isLong = isLong
     hasLines = (hasLinesInYAML && invocation.format == .yaml || invocation.format == .simple) && !isLong

@@ -11,9 +11,8 @@ extension Command {
     "tree", group: .navigation, summary: "Shows the directories and keys below a directory as a tree",
     parameters: [Parameter("directory", .directory, optional: true)],
     flags: [depth],
-    examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"]
+    examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], output: .lines
   ) { invocation in
-    try invocation.checkFormat(for: .lines)
     let directory = invocation.directory(at: 0)
     let prefix = DirectoryPath.prefix(of: directory)
     let depth = try invocation.count(depth)

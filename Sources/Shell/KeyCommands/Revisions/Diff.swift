@@ -39,9 +39,8 @@ extension Command {
     examples: [
       "put /app/port 8080", "put /app/port 8081", "diff /app/port", "diff /app/port@2 /app/port@3",
       "diff --prefix /app/ 2 3",
-    ]
+    ], output: .differences
   ) { invocation in
-    if invocation.format != .yaml { try invocation.checkFormat(for: .lines) }
     if let path = invocation.given(source) {
       return try await invocation.showDifferences(
         from: Word(path), isPrefix: invocation[prefix], keysOnly: invocation[keysOnly])

@@ -17,9 +17,8 @@ extension Command {
       prompt adds the time if it was open then. The node reads its whole history for this, which takes long if it is never
       compacted.
       """,
-    examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"]
+    examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"], output: .plain
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let limit = Int(try invocation.count(limit))
     let range = try invocation.keyRange(isPrefix: invocation[prefix])
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)

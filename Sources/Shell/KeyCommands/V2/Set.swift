@@ -17,7 +17,7 @@ extension Command {
     "set", group: .v2, summary: "Writes a value to a key, and prints it", parameters: keyAndValue,
     flags: [PutFlags.timeToLive, swapWithValue, swapWithIndex],
     details: "Fails with exit status 4 if a condition does not hold (error 101) or the key is missing (error 100).",
-    examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys
+    examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys, output: .plain
   ) { invocation in
     try invocation.refuseSetting()
     try await invocation.write(try invocation.condition(value: swapWithValue, index: swapWithIndex))
@@ -27,7 +27,7 @@ extension Command {
     "mk", group: .v2, summary: "Creates a key, and prints its value", parameters: keyAndValue,
     flags: [PutFlags.timeToLive],
     details: "Fails with error 105 and exit status 4 if the key exists.", examples: ["mk /app/id 17"],
-    effects: .writesKeys
+    effects: .writesKeys, output: .plain
   ) { invocation in
     try await invocation.write(.modified(0))
   }
@@ -35,7 +35,7 @@ extension Command {
   package static let update = Command(
     "update", group: .v2, summary: "Changes the value of an existing key, and prints it", parameters: keyAndValue,
     flags: [PutFlags.timeToLive], details: "Fails with error 100 and exit status 4 if the key is missing.",
-    examples: ["set /app/port 8080", "update /app/port 8081"], effects: .writesKeys
+    examples: ["set /app/port 8080", "update /app/port 8081"], effects: .writesKeys, output: .plain
   ) { invocation in
     try await invocation.write(.exists)
   }
@@ -49,9 +49,8 @@ extension Command {
     parameters: [Parameter("key", .key)],
     flags: Flag.list(isRecursive, withValue, withIndex) + Plan.flags,
     details: "Prints the value that the key had. Fails with error 100 and exit status 4 if the key is missing.",
-    examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys
+    examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let condition = try invocation.condition(value: withValue, index: withIndex)
     if let index = invocation.given(withIndex), index < 1 {
       throw ShellError("--with-index \(index): expected a number from 1 on", at: invocation.word(of: withIndex))
@@ -95,7 +94,6 @@ extension Invocation {
 
   /// Writes the key if the condition holds, and prints the value; otherwise throws.
   fileprivate func write(_ condition: WriteCondition?) async throws {
-    try checkFormat(for: .plain)
     var request = PutRequest()
     request.key = Data(words[0].bytes)
     request.value = Data(words[1].bytes)

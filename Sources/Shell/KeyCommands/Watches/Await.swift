@@ -17,9 +17,8 @@ extension Command {
       Like watch, but ends by itself: with success after the given number of changes, with status 5 when the time is
       up. With --rev, no change is missed between two commands.
       """,
-    examples: ["put /jobs/1/state done", "await /jobs/1/state --rev 2 --timeout 30s"], effects: .waits
+    examples: ["put /jobs/1/state done", "await /jobs/1/state --rev 2 --timeout 30s"], effects: .waits, output: .plain
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     let count = Int(try invocation.count(changeCount))
     let range = try invocation.keyRange(isPrefix: invocation[prefix])
     let start = try await invocation.revision(of: revision)

@@ -37,9 +37,8 @@ extension Command {
       """,
     examples: ["watch --prefix /app/ &"], effects: [.keepsRunning, .runsPrograms, .readsInput],
     except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
-    syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
+    output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
   ) { invocation in
-    try invocation.checkFormat(for: .plain)
     if invocation[watchesInteractively] { return try await InteractiveWatch(invocation: invocation).run() }
     let (request, program) = try await invocation.watchRequest()
     let stream = try await invocation.openWatch(request)

@@ -6,7 +6,7 @@ extension Command {
   package static let watches = Command(
     "watches", aliases: ["jobs"], group: .watches, summary: "Lists the background jobs",
     details: "watch, lock, elect and lease keep-alive start one when & follows.",
-    examples: ["watch --prefix /app/ &", "watches"], place: .session
+    examples: ["watch --prefix /app/ &", "watches"], output: .list, place: .session
   ) { invocation in
     guard invocation.format != .ndjson else {
       return try invocation.show(

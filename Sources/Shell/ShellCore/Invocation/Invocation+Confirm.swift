@@ -28,7 +28,7 @@ extension Invocation {
 
   /// Prints a line that belongs to a question. The person sees it even if a file or a program gets the output.
   package func tell(_ line: String) {
-    if console.isRedirected { session.console.writeAtOnce(line + "\n") } else { showLine(line) }
+    if audience.isPipe { session.console.writeAtOnce(line + "\n") } else { console.writeLine(line) }
   }
 
   /// Asks before an in-memory node is left with the keys that it holds.

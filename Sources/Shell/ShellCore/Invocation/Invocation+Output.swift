@@ -4,77 +4,111 @@ import ShellOutput
 import ShellTerminal
 
 extension Invocation {
-  /// True if a person reads the results, and not a program or a file that the line names.
-  package var isForPerson: Bool { session.isForPerson && !console.isRedirected }
+  package var audience: Audience { session.audience(of: console) }
+
+  /// Throws if the chosen format cannot print the command's kind of result.
+  package func checkFormat() throws(ShellError) {
+    do { try format.check(canWrite: command.output) } catch { throw ShellError(error) }
+  }
+
+  // MARK: Responses and tables
 
   /// Prints output in the chosen format, as the etcdctl of the server's release writes it.
   package func show(_ output: CommandOutput, part: RangePart = .whole) async throws(ShellError) {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
     console.result?.take(output, in: format)
-    write(formatted: try written(output, part: part, by: writer))
+    try write(output, part: part, by: writer)
+  }
+
+  /// The same for a command that has its own look in the simple format.
+  package func show(_ output: CommandOutput, simply look: () async throws -> Void) async throws {
+    if format == .simple { try await look() } else { try await show(output) }
   }
 
   /// Prints records in the chosen format.
-  package func show(_ records: Records) throws(ShellError) { write(formatted: try written(records)) }
+  package func show(_ records: Records) throws(ShellError) { try write(.records(records), by: outputWriter) }
 
-  /// The form for a terminal has colours, and has escaped the rest by itself.
-  private func write(formatted bytes: [UInt8]) {
-    if isForPerson, format == .simple, !isHex { console.writeRaw(bytes) } else { console.write(bytes) }
-  }
-
-  /// The records in the chosen format.
-  package func written(_ records: Records) throws(ShellError) -> [UInt8] {
-    try written(.records(records), by: outputWriter)
-  }
-
-  private func written(
-    _ output: CommandOutput, part: RangePart = .whole, by writer: OutputWriter
-  ) throws(ShellError) -> [UInt8] {
+  private func write(_ output: CommandOutput, part: RangePart = .whole, by writer: OutputWriter) throws(ShellError) {
     var out = ByteWriter()
-    do {
-      try writer.write(output, part: part, to: &out)
-    } catch {
-      throw ShellError(error.message, status: ExitStatus.badFeature)
-    }
-    return out.bytes
+    do { try writer.write(output, part: part, to: &out) } catch { throw ShellError(error) }
+    if writer.escapesControls { console.writeRaw(out.bytes) } else { console.write(out.bytes) }
   }
 
-  /// Throws if the chosen format cannot print this kind of output. Called before a command changes anything.
-  package func checkFormat(for kind: CommandOutput.Kind) throws(ShellError) {
-    do {
-      try format.check(canWrite: kind)
-    } catch {
-      throw ShellError(error.message, status: ExitStatus.badFeature)
+  private var outputWriter: OutputWriter {
+    OutputWriter(format: format, hex: isHex, terminal: audience == .person ? terminalStyle : nil)
+  }
+
+  // MARK: Sentences with fields
+
+  /// Reports the result. JSON has the fields, and the sentence as `text`; all other formats print the sentence.
+  package func report(_ sentence: String, _ fields: @autoclosure () -> Record = [:]) {
+    report(fields() + ["text": .text(sentence)]) { console.writeLine(sentence) }
+  }
+
+  /// Reports a result that is no sentence. JSON has the fields; in all other formats, `look` writes to the console.
+  package func report(_ fields: @autoclosure () -> Record, look: () throws -> Void) rethrows {
+    guard printsFields else { return try look() }
+    if let document { document.add(result: fields()) } else { console.write(fields().jsonLine) }
+  }
+
+  /// Reports one of many things, before the result if there is one.
+  package func reportRow(_ sentence: String, _ fields: @autoclosure () -> Record = [:]) {
+    reportRow(fields() + ["text": .text(sentence)]) { console.writeLine(sentence) }
+  }
+
+  package func reportRow(_ fields: @autoclosure () -> Record, look: () throws -> Void) rethrows {
+    guard printsFields else { return try look() }
+    if let document { document.add(row: fields()) } else { console.write(fields().jsonLine) }
+  }
+
+  /// Prints a heading, or a step on the way to the result. `-w json` leaves it out.
+  package func announce(_ line: String) {
+    if !printsFields { console.writeLine(line) } else if format == .ndjson, !line.isEmpty { report(line) }
+  }
+
+  /// True if reports are printed as JSON. etcdctl prints its sentences as they are, even with `-w json`.
+  package var printsFields: Bool {
+    switch format {
+    case .ndjson: true
+    case .json: audience != .etcdctl || command.output == .lines || command.output == .differences
+    default: false
     }
   }
 
-  /// Prints a line that is the same in all of etcdctl's formats, like its results that are not responses.
-  ///
-  /// - Parameter record: the same for `ndjson`, which otherwise gets the line as `text`.
+  /// A command that keeps running has no end at which to close a document, so each of its reports is one.
+  var needsDocument: Bool { format == .json && printsFields && !command.effects.contains(.keepsRunning) }
+
+  func runInDocument() async throws {
+    var invocation = self
+    invocation.document = JSONDocument(on: console, isArray: command.output.isArray)
+    var isComplete = false
+    defer { invocation.document?.end(isComplete: isComplete) }
+    try await command.run(invocation)
+    isComplete = true
+  }
+
+  // MARK: To be replaced by the above
+
+  package var isForPerson: Bool { audience == .person }
   package func showLine(_ text: String, as record: @autoclosure () -> Record? = nil) {
-    guard format == .ndjson else { return console.write(text + "\n") }
-    if let record = record() ?? (text.isEmpty ? nil : ["text": .text(text)]) { show(record) }
+    report(record() ?? ["text": .text(text)]) { console.writeLine(text) }
   }
-
-  /// Prints whole lines, such as a page of help.
-  package func showText(_ text: String) {
-    if format == .ndjson { showLine(text) } else { console.write(text) }
+  package func showLine(_ bytes: Data, after lead: String = "") {
+    report(["text": .key(Data(lead.utf8) + bytes)]) { console.writeLine(bytes, after: lead) }
   }
-
-  package func show(_ record: Record) { console.write(record.jsonLine) }
-
-  /// Prints a key or directory on its own line, quoted for a person to paste back.
-  ///
-  /// - Parameter record: the same for `ndjson`, if there is more to say than the key.
+  package func showText(_ text: String) { report(["text": .text(text)]) { console.write(text) } }
+  package func show(_ record: Record) { reportRow(record) {} }
   package func showKey(_ key: Data, after lead: String = "", as record: @autoclosure () -> Record? = nil) {
-    if format == .ndjson { show(record() ?? ["key": .key(key)]) } else { showLine(shownKey(key), after: lead) }
+    reportRow(record() ?? ["key": .key(key)]) { console.writeLine(shownKey(key), after: lead) }
   }
+
+  // MARK: The look of keys and values
 
   /// A key with its revision: `/app/port@812`.
   package func shownKey(_ key: Data, at revision: Int64? = nil) -> Data {
     let suffix = Array((revision.map { "@\($0)" } ?? "").utf8)
-    return isForPerson && !isHex
+    return audience == .person && !isHex
       ? Data(terminalStyle.text(ofKey: key + suffix).utf8) : written(key) + suffix
   }
 
@@ -84,15 +118,6 @@ extension Invocation {
     var out = ByteWriter()
     out.hexEscaped(bytes)
     return Data(out.bytes)
-  }
-
-  package func showLine(_ bytes: Data, after lead: String = "") {
-    if format == .ndjson { return show(["text": .key(Data(lead.utf8) + bytes)] as Record) }
-    console.write { output in
-      output.append(contentsOf: lead.utf8)
-      output.append(contentsOf: bytes)
-      output.append(UInt8(ascii: "\n"))
-    }
   }
 
   /// True if `diff` and `grep` work on values as `get` shows them to a person, and not as they are stored.
@@ -106,8 +131,8 @@ extension Invocation {
     return TerminalStyle(
       color: console.isColored && settings.isColored, decodes: settings.decodesValues, width: Terminal.size?.columns)
   }
+}
 
-  private var outputWriter: OutputWriter {
-    OutputWriter(format: format, hex: isHex, terminal: isForPerson ? terminalStyle : nil)
-  }
+extension ShellError {
+  fileprivate init(_ error: UnsupportedFormat) { self.init(error.message, status: ExitStatus.badFeature) }
 }

@@ -26,6 +26,8 @@ package struct Invocation: Sendable {
   package let divertedOutput: Console?
   /// The node in use. It refuses writes unless the command's effects and the session allow them.
   package let etcd: any Etcd
+  /// Joins the reports for `-w json`; nil if each is printed by itself.
+  var document: JSONDocument?
 
   package init(
     _ parsed: CommandTable.Parsed, isBackground: Bool = false, session: Session, viewpoint: Viewpoint, console: Console,
@@ -51,8 +53,9 @@ package struct Invocation: Sendable {
   }
 
   package func run() async throws {
+    try checkFormat()
     do {
-      try await command.run(self)
+      if needsDocument { try await runInDocument() } else { try await command.run(self) }
     } catch let error as EtcdError {
       throw await explained(error)
     }

@@ -36,7 +36,7 @@ struct ScriptBatch {
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console, etcd: ReadOnlyEtcd(etcd))
     do {
       try session.checkWrites(of: parsed, WriteBan(settings, viewpoint))
-      try invocation.checkFormat(for: .plain)
+      try invocation.checkFormat()
       return try await plainWrite(invocation).map { Line(statement: statement, invocation: invocation, operation: $0) }
     } catch {
       return nil

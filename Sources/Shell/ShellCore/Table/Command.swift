@@ -21,7 +21,7 @@ package final class Command: Sendable {
   let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
   let flagsWithEffects: [Flag]
   /// The kind of result, which decides the formats that the command takes.
-  package let output: CommandOutput.Kind?
+  package let output: CommandOutput.Kind
   package let place: Place
   package let syntax: Syntax
   /// True if a trailing `&` runs the command in the background.
@@ -90,7 +90,7 @@ package final class Command: Sendable {
   package init(
     _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
     flags: [any CommandFlag] = [], details: String = "", examples: [String] = [], effects: Effects = [],
-    except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind? = nil,
+    except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind = .any,
     place: Place = .anywhere,
     syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,

@@ -1,3 +1,4 @@
+import Essentials
 import ShellOutput
 import Synchronization
 
@@ -56,6 +57,14 @@ package final class Console: Sendable {
   package func writeRaw(_ text: String) { append { $0 += text.utf8 } }
 
   package func writeLine(_ text: String) { write(text + "\n") }
+
+  package func writeLine(_ bytes: Data, after lead: String = "") {
+    write { output in
+      output += lead.utf8
+      bytes.withUnsafeBytes { output += $0 }
+      output.append(UInt8(ascii: "\n"))
+    }
+  }
 
   /// Appends to the output without creating an array first.
   package func write(_ body: (inout [UInt8]) -> Void) {

@@ -1,0 +1,41 @@
+import ShellOutput
+import Synchronization
+
+/// Joins the reports of one command into one JSON document. Rows are written as they come, so they take no memory.
+///
+///     [ROW,ROW]                       a list
+///     {FIELDS}                        a result
+///     {"rows":[ROW,ROW],FIELDS}       a result with rows
+package final class JSONDocument: Sendable {
+  private let console: Console
+  private let isArray: Bool
+  private let state = Mutex<(hasRows: Bool, result: Record?)>((false, nil))
+
+  package init(on console: Console, isArray: Bool) { (self.console, self.isArray) = (console, isArray) }
+
+  package func add(row: Record) {
+    state.withLock { state in
+      console.write(Array((state.hasRows ? "," : isArray ? "[" : "{\"rows\":[").utf8) + row.json)
+      state.hasRows = true
+    }
+  }
+
+  /// An earlier result becomes a row.
+  package func add(result: Record) {
+    if isArray { return add(row: result) }
+    if let earlier = state.withLock({ exchange(&$0.result, with: result) }) { add(row: earlier) }
+  }
+
+  /// - Parameter isComplete: false after an error, when an empty list would be a wrong answer.
+  package func end(isComplete: Bool) {
+    let (hasRows, result) = state.withLock { $0 }
+    if isArray {
+      if hasRows || isComplete { console.write(hasRows ? "]\n" : "[]\n") }
+    } else if hasRows {
+      let rest = (result ?? [:]).jsonLine.dropFirst()
+      console.write(Array((rest.first == UInt8(ascii: "}") ? "]" : "],").utf8) + rest)
+    } else if let result {
+      console.write(result.jsonLine)
+    }
+  }
+}
