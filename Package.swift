@@ -306,7 +306,7 @@ let package = Package(
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Released.txt",
-          "Scripts/ScriptStories.txt", "Stories.txt",
+          "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt",
         ])
     ),
   ].flatMap { $0 },

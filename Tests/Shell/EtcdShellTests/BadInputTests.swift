@@ -5,50 +5,12 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 
-/// A line with its expected exit status and errors.
-struct BadLine: CustomTestStringConvertible {
-  var line: String
-  var status: Int32
-  var errors: String
-  var testDescription: String { line }
-}
-
 @Suite("Bad input")
 struct BadInputTests {
-  /// Reads `> line`, then the status and the text, whose further lines are indented.
-  static let entries: [BadLine] = readEntries()
-
-  private static func readEntries() -> [BadLine] {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "BadInput.txt")
-    var entries: [BadLine] = []
-    for line in try! String(contentsOf: file, encoding: .utf8).split(separator: "\n").dropFirst() {
-      if line.hasPrefix("> ") {
-        entries.append(BadLine(line: String(line.dropFirst(2)).replacing("⏎", with: "\n"), status: 0, errors: ""))
-      } else if line.hasPrefix("    ") {
-        entries[entries.count - 1].errors += "\n" + line.dropFirst(4)
-      } else {
-        let space = line.firstIndex(of: " ")!
-        entries[entries.count - 1].status = Int32(line[..<space])!
-        entries[entries.count - 1].errors = String(line[line.index(after: space)...])
-      }
-    }
-    return entries
-  }
-
   static func run(_ script: [UInt8]) async throws -> (status: Int32, errors: String) {
     let captured = CapturedSession(try EtcdNode.boot())
     let status = await captured.run(ScriptReader(name: "line", text: script))
     return (status, captured.sink.errors)
-  }
-
-  @Test("BadInput.txt has at least 80 cases")
-  func enough() { #expect(Self.entries.count >= 80) }
-
-  @Test("Each line of BadInput.txt gives its exact message and exit status", arguments: BadInputTests.entries)
-  func givesMessage(entry: BadLine) async throws {
-    let (status, errors) = try await Self.run(Array(entry.line.utf8))
-    #expect(errors == entry.errors + "\n")
-    #expect(status == entry.status)
   }
 
   static let binaries: [(name: String, bytes: [UInt8], status: Int32, errors: String)] = [

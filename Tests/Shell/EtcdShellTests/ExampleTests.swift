@@ -10,11 +10,12 @@ import Testing
 
 /// Runs the examples from the help.
 @Suite(.timeLimit(.minutes(5))) struct ExampleTests {
-  /// Commands that need a lease, a member or a downgrade that a fresh node doesn't have. etcd refuses them.
+  /// Commands that need a lease, peers or a downgrade that a fresh node doesn't have. etcd refuses them.
   static let needingOthers = [
-    "lease revoke", "lease keep-alive", "member add", "member remove", "member update", "member promote", "move-leader",
-    "downgrade validate", "downgrade enable", "downgrade cancel",
+    "lease revoke", "lease keep-alive", "member add", "downgrade validate", "downgrade enable", "downgrade cancel",
   ]
+  /// Commands that need the member `node-b`.
+  static let needingMember = ["member remove", "member update", "member promote", "move-leader"]
   /// Commands that end the session, leave this node, need another one, a prompt or a terminal, read a missing file, take a minute,
   /// or wait for Ctrl-C.
   static let elsewhere = [
@@ -59,7 +60,9 @@ import Testing
       .replacing("restored.etcd", with: folder.file("restored.etcd")) + "\n"
     let (status, output, errors) = try await ScriptTests.run(script)
     if Self.needingOthers.contains(name) {
-      #expect(status != 0 && status != ExitStatus.badArguments || name.hasPrefix("m"), "\(script)\(errors)")
+      #expect(status != 0 && status != ExitStatus.badArguments, "\(script)\(errors)")
+    } else if Self.needingMember.contains(name) {
+      #expect(status != 0 && errors.contains("no member has this name"), "\(script)\(errors)")
     } else {
       #expect(status == 0, "\(script)\(output)\(errors)")
     }
