@@ -6,6 +6,8 @@ public struct Statement: Sendable, Equatable {
   public var line: Int
   /// The part from the first pipe or redirection on; nil if there is none.
   public var tail: Tail?
+  /// True if a comment follows whose `#` has no blank after it, as in `put /color #ff0000`.
+  public var hasGluedComment = false
 
   public init(words: [Word], isBackground: Bool = false, line: Int = 1, tail: Tail? = nil) {
     self.words = words

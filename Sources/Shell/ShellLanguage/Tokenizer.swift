@@ -69,6 +69,7 @@ public struct Tokenizer {
   /// True if the tail begins in text that is being read a second time.
   var tailIsReread = false
   private var continues = false
+  private var hasGluedComment = false
   private var statementLine = 1
   private var size = 0
 
@@ -84,6 +85,8 @@ public struct Tokenizer {
 
   /// A longer statement is a mistake, such as an unclosed quote; etcd refuses requests of more than 1.5 MiB.
   public static let statementLimit = 64 << 20
+  /// A word takes about 80 bytes, however short it is. No request that etcd takes needs as many.
+  static let wordLimit = 500_000
   /// True after a statement that was too long. Its end is unknown, so the rest of the input may be its data.
   public private(set) var isLost = false
 
@@ -183,6 +186,7 @@ public struct Tokenizer {
           mode = .carriageReturn(inWord: false)
         case UInt8(ascii: "#"):
           position += 1
+          hasGluedComment = !words.isEmpty && position < input.count && !RequestLine.isBlank(input[position])
           mode = .comment
         case UInt8(ascii: "!") where words.isEmpty || isBeforeInnerCommand:
           position += 1
@@ -466,6 +470,13 @@ public struct Tokenizer {
       tailIsReread = isRereading
     }
     if words.isEmpty { words.reserveCapacity(4) }
+    if words.count == Self.wordLimit {
+      abandon()
+      isLost = true
+      throw .badArguments(
+        "a statement cannot have more than \(Self.wordLimit) words", remedy: "a value with blanks needs quotes",
+        at: word)
+    }
     words.append(word)
   }
 
@@ -484,6 +495,7 @@ public struct Tokenizer {
 
   mutating func takeStatement() -> Statement {
     var statement = Statement(words: words, line: statementLine, tail: tail)
+    statement.hasGluedComment = hasGluedComment
     if let text = tail?.text { statement.tail?.text = Self.withLineFeeds(text) }
     if words.count > 1, let last = words.last, last.origin == .bare, last.bytes == [UInt8(ascii: "&")] {
       statement.words.removeLast()
@@ -527,7 +539,7 @@ public struct Tokenizer {
     hereDocuments = []
     hereLine = []
     blankedDelimiter = nil
-    continues = false
+    (continues, hasGluedComment) = (false, false)
     bareCount = nil
     tail = nil
     tailIsReread = false

@@ -57,8 +57,8 @@ struct GuardTests {
     _ = try await etcd.put(PutRequest("/app/port", "8080"))
     for line in try examples(of: name, in: folder) {
       let plain = try await run(line, on: etcd)
-      let parsed = try table.parse(try Tokenizer.statements(in: line)[0].words)
-      let effects = try plain.session.effects(of: parsed)
+      let parsed = try Line(try Tokenizer.statements(in: line)[0], table, Settings()).command.get()
+      let effects = parsed.allEffects
       #expect(!plain.said.contains("may only read"), "\(line) writes, and the table says that it doesn't")
       // A renewal changes nothing that could be taken back.
       let isRecorded = plain.session.journal.last != nil || name == "lease keep-alive"

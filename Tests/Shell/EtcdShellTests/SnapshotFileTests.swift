@@ -74,7 +74,7 @@ struct SnapshotFileTests {
   @Test("snapshot save writes to standard output and devices, and keeps links")
   func targets() async throws {
     let folder = TemporaryFolder()
-    let piped = try await Program.run(Program.etch, ["-c", "snapshot save -"])
+    let piped = try await Program.run(Program.etch, ["--nodes", "1", "-c", "snapshot save -"])
     try Data(piped.stdout).write(to: URL(filePath: folder.file("piped")))
     let status = try await Program.run(Program.etch, ["snapshot", "status", folder.file("piped")])
     #expect(status.status == 0, "\(status)")
@@ -82,7 +82,7 @@ struct SnapshotFileTests {
     let file = try folder.write("old", to: "file")
     try FileManager.default.createSymbolicLink(atPath: folder.file("link"), withDestinationPath: file)
     for target in [folder.file("link"), "/dev/null"] {
-      let output = try await Program.run(Program.etch, ["-c", "snapshot save \(target)"])
+      let output = try await Program.run(Program.etch, ["--nodes", "1", "-c", "snapshot save \(target)"])
       #expect(output.text == "Snapshot saved at \(target)\n")
     }
     #expect(try FileManager.default.destinationOfSymbolicLink(atPath: folder.file("link")) == file)

@@ -161,7 +161,7 @@ final class CapturedSession: Sendable {
   ///
   /// - Returns: the exit status.
   func run(_ reader: ScriptReader) async -> Int32 {
-    let status = await session.run(script: [reader], showing: session.show)
+    let status = await Script(in: session).run([reader], showing: session.show)
     await session.end()
     return status
   }

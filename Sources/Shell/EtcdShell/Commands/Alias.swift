@@ -14,12 +14,14 @@ extension Command {
       Words that follow the name are added to the command. A name lasts as long as the session; define it in ~/.etchrc
       to have it at every prompt.
       """,
-    examples: ["alias ll lease list -l", "alias"], effects: .configures, place: .session, syntax: .definition
+    examples: ["alias ll lease list -l", "alias"], effects: .configures, output: .list, place: .session,
+    syntax: .definition
   ) { invocation in
     let session = invocation.session
     let words = invocation.words
     func show(_ name: String, _ meant: [Word]) {
-      invocation.showLine("alias \(name) \(meant.map(\.typed).joined(separator: " "))")
+      let command = meant.map(\.typed).joined(separator: " ")
+      invocation.reportRow("alias \(name) \(command)", ["alias": .text(name), "command": .text(command)])
     }
     let aliases = session.settings.aliases
     guard let name = words.first else {

@@ -1,4 +1,5 @@
 import EtcdAPI
+import ShellCore
 import ShellOutput
 import SwiftProtobuf
 import Synchronization
@@ -27,25 +28,41 @@ final class CallRecorder: Etcd {
     var onEnd: (@Sendable () -> Void)?
   }
 
-  /// The maximum number of calls, for commands that never stop writing.
-  private static let limit = 10
   /// The ID in the answer to a lease request.
   private static let lease: Int64 = 0x7e7c_6c65_6173_6521
 
-  let endpoints: [String]
+  private let knownEndpoints: [String]?
+  private let limit: Int
   private let state = Mutex(State())
 
-  init(endpoints: [String]) { self.endpoints = endpoints }
+  /// - Parameters:
+  ///   - endpoints: nil ends a command that asks for them.
+  ///   - limit: the maximum number of calls, for commands that never stop writing.
+  init(endpoints: [String]?, limit: Int = 10) { (knownEndpoints, self.limit) = (endpoints, limit) }
 
   var all: [Call] { state.withLock { $0.calls } }
 
-  /// Calls `action` as soon as no more calls are recorded.
-  func whenOver(_ action: @escaping @Sendable () -> Void) {
-    let isOver = state.withLock { state in
-      state.onEnd = action
-      return state.isOver
-    }
-    if isOver { action() }
+  var endpoints: [String] {
+    if knownEndpoints == nil { _ = end() }
+    return knownEndpoints ?? []
+  }
+
+  /// Runs a command until no more calls are recorded.
+  ///
+  /// - Throws: an error before the first call, which is in the command itself. Later ones only mean that there was no answer.
+  func rehearse(_ command: @escaping @Sendable () async throws -> Void) async throws {
+    let canceller = TaskCanceller<Void, any Error>()
+    state.withLock { $0 = State(onEnd: canceller.cancel) }
+    do {
+      // Detached from a ban on writes, such as that of `every`: these go nowhere.
+      try await canceller.start { Task.detached(operation: command) }.value
+    } catch  where canceller.isCancelled || !all.isEmpty {}
+  }
+
+  /// Ends the command, which is about to use something other than this node.
+  func end() -> EtcdError {
+    state.withLock { $0.onEnd }?()
+    return .unanswered
   }
 
   private func record(_ method: EtcdMethod, _ request: some Message, isLast: Bool) throws(EtcdError) {
@@ -53,7 +70,7 @@ final class CallRecorder: Etcd {
     let (isTaken, onEnd) = state.withLock { state in
       if state.isOver { return (false, nil as (@Sendable () -> Void)?) }
       state.calls.append(Call(method: method, wire: wire))
-      state.isOver = isLast || state.calls.count == Self.limit
+      state.isOver = isLast || state.calls.count == limit
       return (true, state.isOver ? state.onEnd : nil)
     }
     onEnd?()

@@ -17,8 +17,7 @@ extension Command {
     examples: ["every 2 status", "every 500ms get /app/port"], effects: .keepsRunning, syntax: .wrapper
   ) { invocation in
     let session = invocation.session
-    let parsed = try session.parse(Array(invocation.words.dropFirst()))
-    let effects = try session.effects(of: parsed)
+    let effects = invocation.inner?.allEffects ?? []
     let refusal = ShellError.badArguments(
       "every is for commands that only read", remedy: "repeat COUNT PAUSE COMMAND runs any command",
       at: invocation.words[1])
@@ -30,7 +29,7 @@ extension Command {
     let pause = invocation.duration(at: 0)
     @Sendable func run(on console: Console) async {
       do {
-        try await WriteBan.imposing(refusal) { try await session.run(parsed, on: console) }
+        try await WriteBan.imposing(refusal) { try await invocation.runInner(on: console) }
       } catch is ExitAfterReport {
       } catch  where !Task.isCancelled {
         console.writeErrorLine("Error: \(ShellError(any: error).text(forPerson: console.isTerminal))")
@@ -38,7 +37,7 @@ extension Command {
       console.flush()
     }
     // Other programs write to the terminal by themselves.
-    guard invocation.isForPerson, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
+    guard invocation.audience == .person, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
       return try await invocation.untilInterrupted {
         while true {
           await run(on: invocation.console)

@@ -10,16 +10,16 @@ extension Command {
       Prints each call by its name in etcd's gRPC services, with the fields of its request. If a request depends on an
       earlier response, the output ends before it.
       """,
-    examples: ["explain get --prefix /app/ --limit 10", "explain put /app/lock me --ttl 30s"], syntax: .literal
+    examples: ["explain get --prefix /app/ --limit 10", "explain put /app/lock me --ttl 30s"], output: .list,
+    syntax: .quotation
   ) { invocation in
     let session = invocation.session
     let words = invocation.words
-    let parsed = try session.parse(words)
-    let command = try session.layers(of: parsed).last!.command
+    guard let parsed = invocation.inner, let command = parsed.layers.last?.command else { return }
     guard command.place != .session, command.name != invocation.command.name else {
       throw ShellError("\(command.name) only affects this session, and sends nothing to etcd", at: words[0])
     }
-    guard try session.effects(of: parsed).isDisjoint(with: [.readsFiles, .writesFiles, .runsPrograms]) else {
+    guard parsed.allEffects.isDisjoint(with: [.readsFiles, .writesFiles, .runsPrograms]) else {
       throw ShellError(
         "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
     }
@@ -33,17 +33,10 @@ extension Command {
     ) { _ in throw ShellError("explain opens no connections") }
     rehearsal.viewpoint = invocation.viewpoint
     rehearsal.change { $0.aliases = session.settings.aliases }
-    // Detached from a ban on writes, such as that of `every`: these go nowhere.
-    let task = Task.detached { try await rehearsal.run(parsed) }
-    calls.whenOver { task.cancel() }
-    do {
-      try await task.value
-    } catch {
-      // An error before the first call is in the command itself. Later errors only mean that there was no answer.
-      if calls.all.isEmpty { throw error }
-    }
-    if calls.all.isEmpty { return invocation.showLine("\(command.name) sends no requests to etcd") }
-    for call in calls.all { invocation.showLine(call.text) }
+    rehearsal.changeVariables { $0 = session.variables }
+    try await calls.rehearse { try await rehearsal.run(parsed) }
+    if calls.all.isEmpty { return invocation.reportRow("\(command.name) sends no requests to etcd") }
+    for call in calls.all { invocation.reportRow(call.text, ["method": .text(String(call.method.path.dropFirst()))]) }
   }
 }
 

@@ -2,6 +2,7 @@ import Essentials
 import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   static let `let` = Command(
@@ -34,18 +35,37 @@ extension Command {
     func record(_ name: String, _ value: [UInt8]) -> Record { ["variable": .text(name), "value": .key(Data(value))] }
     guard let name = words.first else {
       for (name, value) in session.variables.values.sorted(by: { $0.key < $1.key }) {
-        invocation.showLine("\(name) = \(Quoting.shown(value))", as: record(name, value))
+        invocation.reportRow(record(name, value)) { invocation.console.writeLine("\(name) = \(Quoting.shown(value))") }
       }
       return
     }
-    guard words.count > 1 || name.bytes.contains(UInt8(ascii: "=")) else {
+    guard invocation.inner != nil else {
       guard let value = session.variables.values[name.text] else {
         throw ShellError(
           "there is no variable \(name.shown)", remedy: "let \(name.shown) = COMMAND makes one", at: name)
       }
-      if invocation.format == .ndjson { return invocation.show(record(name.text, value)) }
-      return invocation.console.write(value + [UInt8(ascii: "\n")])
+      return invocation.report(record(name.text, value)) { invocation.console.write(value + [UInt8(ascii: "\n")]) }
     }
-    try await session.keepResult(of: Statement(words: words))
+    try await keepResult(of: invocation, as: name)
+  }
+
+  private static func keepResult(of invocation: Invocation, as name: Word) async throws {
+    let session = invocation.session
+    let result = KeptResult(errors: session.console)
+    let output = Console(sink: result, isRedirected: true)
+    let leftOutCount = session.script.leftOut.count
+    try await invocation.runInner(on: output)
+    output.flush()
+    if session.script.leftOut.count == leftOutCount {
+      session.changeVariables { $0.keep(result.value, revision: result.revision, as: name.text) }
+    } else if !session.variables.parameters.contains(name.text) {
+      let isComputed =
+        invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.runsKeptPrograms
+      throw ShellError(
+        "a dry run has no value for \(name.text)",
+        remedy: (isComputed ? "let it run such programs with --run-let, or " : "")
+          + "give it one with -v \(name.text)=VALUE",
+        status: ExitStatus.badFeature, at: name)
+    }
   }
 }

@@ -11,15 +11,13 @@ extension Command {
     details: "The pause between runs is in seconds, or as in 500ms. Stops at the first error.",
     examples: ["repeat 3 put /app/port 8080", "repeat 2 0.1 get /app/port"], syntax: .wrapper
   ) { invocation in
-    let words = invocation.words
     let count = invocation.integer(at: 0)
-    let hasPause = invocation.command.parameterIndex(of: words[1], from: 1) == 1
+    let hasPause = invocation.command.parameterIndex(of: invocation.words[1], from: 1) == 1
     let pause = hasPause ? invocation.duration(at: 1) : .zero
-    let statement = Statement(words: Array(words.dropFirst(hasPause ? 2 : 1)))
     for run in 0..<max(0, count) {
       if run > 0, pause > .zero { try await Task.sleep(for: pause) }
       try Task.checkCancellation()
-      try await invocation.session.run(statement, on: invocation.divertedOutput)
+      try await invocation.runInner()
     }
   }
 }

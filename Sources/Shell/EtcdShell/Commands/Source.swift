@@ -1,3 +1,4 @@
+import Platform
 import ShellCore
 import ShellLanguage
 
@@ -6,21 +7,13 @@ extension Command {
     "source", group: .session, summary: "Runs the commands in a file", parameters: [Parameter("file", .file)],
     details: """
       The lines run in this session and may change its settings. Stops at the first error, unless keep-going is on
-      (:set keep-going on).
+      (:set keep-going on). A file that isn't in the working folder is looked for beside the script.
       """,
     examples: ["source setup.etch"], effects: .runsLines, place: .session
   ) { invocation in
     let word = invocation.words[0]
     let session = invocation.session
-    guard session.inputDepth < 20 else {
-      throw ShellError("\(word.shown) sources itself: 20 files are already open", at: word)
-    }
-    let reader: ScriptReader
-    do throws(ShellError) {
-      reader = try ScriptReader.file(word.text)
-    } catch {
-      throw ShellError(error.message, status: error.status, at: word)
-    }
+    let reader = try session.reader(sourcing: word)
     let status = try await ScriptRunner(
       session: session, reader: reader, output: invocation.divertedOutput, isSourced: true
     ).run()
@@ -28,5 +21,23 @@ extension Command {
       invocation.console.writeErrorLine("the rest of \(word.shown) was not run")
     }
     if status != ExitStatus.success { throw ExitAfterReport(status: status, message: session.script.lastMessage) }
+  }
+}
+
+extension Session {
+  func reader(sourcing file: Word) throws(ShellError) -> ScriptReader {
+    guard inputDepth < 20 else { throw ShellError("\(file.shown) sources itself: 20 files are already open", at: file) }
+    var path = file.text
+    if access(path, F_OK) != 0, !path.hasPrefix("/"), let script = input.scriptName,
+      let slash = script.lastIndex(of: "/"),
+      access(script[...slash] + path, F_OK) == 0
+    {
+      path = script[...slash] + path
+    }
+    do {
+      return try ScriptReader.file(path)
+    } catch {
+      throw ShellError(error.message, status: error.status, at: file)
+    }
   }
 }

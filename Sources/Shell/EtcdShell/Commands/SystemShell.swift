@@ -11,8 +11,8 @@ extension Command {
     examples: ["!ls | head -n 3"], effects: .runsPrograms, place: .session, syntax: .literal
   ) { invocation in
     invocation.console.flush()
-    let status = try await invocation.session.runInSystemShell(
-      invocation.words[0].text, [], printingOn: invocation.divertedOutput)
+    let status = try await invocation.session.run(
+      SystemLine(invocation.words[0].text), printingOn: invocation.divertedOutput)
     if status != 0 { throw ShellError("exit status \(status)", status: status) }
   }
 }

@@ -12,9 +12,7 @@ extension Command {
     let start = ContinuousClock.now
     var failure: (any Error)?
     do {
-      try await invocation.session.run(
-        Statement(words: invocation.words, isBackground: invocation.isBackground),
-        on: invocation.divertedOutput)
+      try await invocation.runInner()
     } catch {
       failure = error
     }

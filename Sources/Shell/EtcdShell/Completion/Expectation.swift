@@ -25,8 +25,8 @@ extension CommandTable {
 
   /// True after the sign of a redirection, unless the command takes the sign as a word.
   func expectsFile(at line: TypedLine, _ settings: Settings) -> Bool {
-    guard let sign = line.words.last, sign.isOperator, sign.text != "|" else { return false }
-    return redirection(in: Statement(unfinished: line.words + [Word(line.typed)]), settings) != nil
+    guard let sign = line.words.last?.sign, sign != .pipe else { return false }
+    return Line(Statement(words: line.words + [Word(line.typed)]), self, settings).tailCount > 0
   }
 
   func expectation(after words: ArraySlice<Word>, typed: [UInt8]) -> Expectation {

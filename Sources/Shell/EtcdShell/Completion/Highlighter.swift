@@ -38,23 +38,23 @@ struct Highlighter: Sendable {
     if let quote = line.openQuote { styles[quote] = Style.bad }
     for index in line.places.indices where line.isSystemSign(at: index) { styles[index] = Style.command }
     for statement in line.statements where !line.isSystemSign(at: line.range(of: statement.words[0]).lowerBound) {
-      for (word, style) in self.styles(of: statement, in: line, settings)
+      let words = statement.words.dropLast(Line(statement, table, settings).tailCount)
+      let sign = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
+      for (word, style) in sign + self.styles(of: words, in: line, settings)
       // The value of a variable may be a command or a flag.
       where style != Style.bad || variables.values.isEmpty || word.variableParts.isEmpty {
         for index in line.range(of: word) { styles[index] = style }
       }
-      if !variables.values.isEmpty { paintVariables(of: statement, in: line, settings, variables, &styles) }
+      if !variables.values.isEmpty { paintVariables(of: words, in: line, variables, &styles) }
     }
     return Self.joined(styles)
   }
 
   /// Variables in the line of another program are that program's, because its environment has more of them.
   private func paintVariables(
-    of statement: Statement, in line: ScannedLine, _ settings: Settings, _ variables: Variables,
-    _ styles: inout [String]
+    of words: ArraySlice<Word>, in line: ScannedLine, _ variables: Variables, _ styles: inout [String]
   ) {
-    let tail = table.redirection(in: statement, settings)
-    for word in statement.words[..<(tail?.index ?? statement.words.count)] where !word.variableParts.isEmpty {
+    for word in words where !word.variableParts.isEmpty {
       let range = line.range(of: word)
       for variable in line.variables where range.contains(variable.range.lowerBound) {
         let isTyped = variable.range.upperBound == line.places.count
@@ -73,12 +73,10 @@ struct Highlighter: Sendable {
   }
 
   private func styles(
-    of statement: Statement, in line: ScannedLine, _ settings: Settings
+    of words: ArraySlice<Word>, in line: ScannedLine, _ settings: Settings
   ) -> [(word: Word, style: String)] {
-    let tail = table.redirection(in: statement, settings)
-    let words = statement.words[..<(tail?.index ?? statement.words.count)]
     let meant = settings.expanded(Array(words))
-    var styles: [(Word, String)] = tail.map { [(statement.words[$0.index], Style.command)] } ?? []
+    var styles: [(Word, String)] = []
     for (index, word) in words.enumerated().prefix(Self.wordLimit) {
       let before = meant[..<(index == 0 ? 0 : index + meant.count - words.count)]
       let range = line.range(of: word)
@@ -196,7 +194,7 @@ private struct ScannedLine {
     let isAfterWords = tokenizer.place == .hereDocument || tokenizer.place == .comment
     let words = isAfterWords ? introduction : Self.words(in: tokenizer)
     guard !words.isEmpty else { return }
-    statements.append(Statement(unfinished: words))
+    statements.append(Statement(words: words))
   }
 
   /// Returns the statement that a byte ends.

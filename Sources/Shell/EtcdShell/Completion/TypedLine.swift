@@ -46,12 +46,3 @@ struct TypedLine: Sendable {
     return line
   }
 }
-
-extension Statement {
-  /// A statement whose last word may still be typed.
-  init(unfinished words: [Word]) {
-    self.init(words: words)
-    guard let index = words.dropFirst().firstIndex(where: \.isOperator) else { return }
-    tail = Tail(kind: .init(rawValue: words[index].text)!, index: index)
-  }
-}

@@ -36,5 +36,5 @@ struct FirstHelp {
     return others.filter { group in session.table.commands.contains { $0.group == group && applies($0) } }
   }
 
-  private func applies(_ command: Command) -> Bool { (try? command.check(session.node, session.mode)) != nil }
+  private func applies(_ command: Command) -> Bool { (try? Guards(of: session).checkPlace(of: command)) != nil }
 }

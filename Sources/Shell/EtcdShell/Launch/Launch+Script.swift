@@ -31,6 +31,8 @@ extension Launch {
     settings.isStrict = flags[GlobalFlags.strict]
     settings.echoes = flags[GlobalFlags.echo]
     (settings.isDryRun, settings.isAtomic) = (flags[GlobalFlags.dryRun], flags[GlobalFlags.atomic])
+    settings.runsKeptPrograms = flags[GlobalFlags.runsKeptPrograms]
+    if settings.runsKeptPrograms, !settings.isDryRun { throw .badArguments("--run-let needs --dry-run") }
     settings.batches = flags[GlobalFlags.batch]
     onlyChecks = flags[GlobalFlags.check]
     if settings.isAtomic, settings.keepsGoing {

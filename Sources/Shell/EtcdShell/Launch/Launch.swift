@@ -287,20 +287,24 @@ struct Launch: Sendable {
     }
   }
 
+  /// The single command; nil if there is none, or if it has a mistake.
+  private var command: CommandTable.Parsed? {
+    if case .oneShot(let words) = way { try? Line(Statement(words: words), table, settings).command.get() } else { nil }
+  }
+
   /// Whether standard input holds the script, or something that the command reads.
   var readsStandardInput: Bool {
     switch way {
     case .script(let sources): sources.contains(.standardInput)
-    case .oneShot(let words): (try? table.parse(words))?.effects.contains(.readsInput) ?? false
-    default: false
+    default: command?.allEffects.contains(.readsInput) ?? false
     }
   }
 
   /// True if the command uses no node, so that a missing certificate or password doesn't matter. A line that cannot be
   /// parsed won't run at all.
   var needsNoNode: Bool {
-    guard case .oneShot(let words) = way else { return false }
-    guard let parsed = try? table.parse(words) else { return true }
+    guard case .oneShot = way else { return false }
+    guard let parsed = command else { return true }
     return parsed.command.place == .offline
       || parsed.command.place == .nodeOrFile && parsed.effects.usesFiles
   }

@@ -82,7 +82,9 @@ public struct Shell: Sendable {
     let session = session(node, launch, console, .script, readers[0])
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
     return await session.haltingAtSignals {
-      let status = await session.run(script: readers, piped: piped, showing: session.show)
+      let isNodeUnasked = launch.node == .memory && launch.listenURLs.isEmpty
+      let status = await Script(in: session, piped: piped, isNodeUnasked: isNodeUnasked).run(
+        readers, showing: session.show)
       await session.end()
       return status
     }
@@ -133,7 +135,7 @@ public struct Shell: Sendable {
       credentials: launch.credentials, connection: launch.connection, findContext: Connection.ofContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
-    if let habit = launch.unmeantNode { session.doubtNode(habit) }
+    session.script.unmeantNode = launch.unmeantNode
     return session
   }
 

@@ -47,7 +47,7 @@ struct PromptLoop {
     do {
       let file = try EditedFile(Data(text.utf8), of: Data("line".utf8))
       defer { file.remove() }
-      let status = try await session.runInSystemShell(EditedFile.editor, [file.path])
+      let status = try await session.run(SystemLine(EditedFile.editor), [file.path])
       return LineStart(String(decoding: try file.read(), as: UTF8.self), isEntered: status == 0)
     } catch {
       report(error)
@@ -85,7 +85,6 @@ struct PromptLoop {
       await canceller.start {
         Task(executorPreference: session.node.executor) {
           guard let statement = try await reader.nextStatement() else { return false }
-          try session.review(statement)
           try await session.run(statement)
           return true
         }

@@ -19,7 +19,7 @@ final class SuggestionFilter: Sendable {
     if failed.withLock({ $0.contains(line) }) { return false }
     // Further lines may belong to the first command.
     guard let statement = try? Tokenizer.firstStatement(in: line) else { return false }
-    if (try? table.parse(statement, settings)) != nil { return true }
+    if case .success = Line(statement, table, settings).command { return true }
     // With the value of its variable, the line may be valid.
     return statement.words.contains { !$0.variableParts.isEmpty }
   }

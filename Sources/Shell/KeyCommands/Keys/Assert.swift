@@ -9,36 +9,45 @@ import ShellOutput
 extension Command {
   private static let within = Flag.duration("within", "try again until it holds, for this long")
   private static let fails = Flag.beforeCommand("fails", "expect the command that follows to fail")
+  private static let failsWith = Flag.textBeforeCommand("fails-with", "expect it to fail with this text in its error")
 
   package static let assertion = Command(
     "assert", group: .keys, summary: "Fails unless a comparison holds",
-    parameters: [Parameter("comparison", .text, repeated: true)], flags: [within, fails],
+    parameters: [Parameter("comparison", .text, repeated: true)], flags: [within, fails, failsWith],
     details: """
       Takes the comparisons of txn, joined by and: version, create, mod, value or lease; =, !=, < or >. A missing key has
       the version 0, and no value that could be compared. Prints nothing if they hold. Otherwise shows what it found, and
-      fails with exit status 4.
+      fails with exit status 4. Values are compared as bytes, so 10 is less than 9; number(KEY) compares them as numbers.
 
-      With --fails, the rest of the line is a command, and the assertion holds if that fails. A mistake in the command
-      itself, such as an unknown flag, stays an error.
+      With --fails, the rest of the line is a command, and the assertion holds if that fails for any reason, even a cluster
+      that doesn't answer. --fails-with names the reason. A mistake in the command itself, such as an unknown flag, stays an
+      error.
       """,
     examples: [
       "put /app/port 8080", "assert value(/app/port) = 8080 and version(/app/old) = 0",
-      "assert mod(/app/port) > 1 --within 5s", "assert --fails put /app/port 1 --if-absent",
-    ]
+      "assert mod(/app/port) > 1 --within 5s", "assert number(/app/port) > 1023",
+      "assert --fails-with 'already exists' put /app/port 1 --if-absent",
+    ], effects: .readsKeys, syntax: .comparisons
   ) { invocation in
     // An overlay shows no changes, so there is nothing to wait for.
     let limit = invocation.session.settings.holdsWritesBack ? .zero : invocation[within]
-    if invocation[fails] { return try await retrying(for: limit) { try await invocation.expectFailure() } }
-    let comparisons = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0]).map {
-      (compare: invocation.fromHere(try Comparison.parse($0)), word: $0.first)
+    if let inner = invocation.inner {
+      return try await retrying(for: limit) { try await expectFailure(of: inner, invocation) }
     }
+    if invocation.isGiven(fails) || invocation.isGiven(failsWith) {
+      throw ShellError.badArguments(
+        "assert takes either comparisons or a command", remedy: "put --fails directly before the command",
+        at: invocation.words[0])
+    }
+    let parts = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0])
+    let comparisons = try parts.map { try Comparison($0, from: invocation.viewpoint, takesNumbers: true) }
     try await retrying(for: limit) {
       do {
-        guard let (index, text, found) = try await invocation.firstUnmet(of: comparisons.map(\.compare)) else {
-          return nil
+        return try await invocation.firstUnmet(of: comparisons).map { index, found in
+          ShellError(
+            "assertion failed: \(comparisons[index].text)", cause: found, status: ExitStatus.badFeature,
+            at: parts[index].first)
         }
-        return ShellError(
-          "assertion failed: \(text)", cause: found, status: ExitStatus.badFeature, at: comparisons[index].word)
       } catch let error as EtcdError where error.isSilence && limit > .zero {
         // The cluster may be electing a leader.
         return ShellError(error)
@@ -57,58 +66,50 @@ extension Command {
       pause = min(pause * 2, .milliseconds(200))
     }
   }
+
+  private static func expectFailure(of inner: CommandTable.Parsed, _ invocation: Invocation) async throws -> ShellError?
+  {
+    let (session, name) = (invocation.session, inner.command.name)
+    // The session's own refusals say nothing about the cluster.
+    try Guards(of: session).checkAllowed(inner)
+    let leftOutCount = session.script.leftOut.count
+    do {
+      try await invocation.runInner()
+    } catch {
+      let failure = ShellError(any: error)
+      if failure.status == ExitStatus.badArguments || error is ExitRequest || Task.isCancelled { throw error }
+      let message =
+        (error as? ExitAfterReport).map { $0.message ?? "exit status \($0.status)" }
+        ?? String(failure.message.trimmingBlanks())
+      guard let expected = invocation.given(failsWith) else {
+        invocation.console.writeErrorLine("failed as asserted: \(message)")
+        return nil
+      }
+      if message.lowercased().contains(expected.lowercased()), !expected.isEmpty { return nil }
+      return ShellError(
+        "assertion failed: \(name) has failed for another reason", cause: message, status: ExitStatus.badFeature,
+        at: invocation.words[0])
+    }
+    if session.script.leftOut.count > leftOutCount { return nil }
+    return ShellError("assertion failed: \(name) has succeeded", status: ExitStatus.badFeature, at: invocation.words[0])
+  }
 }
 
 extension Invocation {
-  fileprivate func expectFailure() async throws -> ShellError? {
-    let statement = Statement(words: words, tail: tail)
-    // The session's own refusals say nothing about the cluster.
-    let parsed = try session.table.parse(statement, session.settings)
-    try session.checkAllowed(parsed)
-    let skipped = session.skippedCount
-    do {
-      try await session.run(statement, on: divertedOutput)
-    } catch {
-      let isMistake = ShellError(any: error).status == ExitStatus.badArguments
-      if isMistake || error is ExitRequest || Task.isCancelled { throw error }
-      return nil
-    }
-    if session.skippedCount > skipped { return nil }
-    return ShellError(
-      "assertion failed: \(parsed.command.name) has succeeded", status: ExitStatus.badFeature, at: words[0])
-  }
-
-  /// The comparison with its key resolved in the session's directory.
-  func fromHere(_ compare: Compare) -> Compare {
-    var compare = compare
-    compare.key = Data(viewpoint.key(Array(compare.key)))
-    return compare
-  }
-
-  /// Finds the first comparison that doesn't hold, and describes it and its key.
+  /// Finds the first comparison that doesn't hold, and describes its key.
   ///
   /// - Parameter revision: nil for the session's own.
   func firstUnmet(
-    of comparisons: [Compare], at revision: Int64? = nil
-  ) async throws(EtcdError) -> (index: Int, text: String, found: String)? {
+    of comparisons: [Comparison], at revision: Int64? = nil
+  ) async throws(EtcdError) -> (index: Int, found: String)? {
     let found = try await etcd.ranges(
-      comparisons.map { compare in .with { ($0.key, $0.revision) = (compare.key, revision ?? viewpoint.revision) } }
+      comparisons.map { one in .with { ($0.key, $0.revision) = (one.compare.key, revision ?? viewpoint.revision) } }
     ).map(\.kvs.first)
-    guard let index = comparisons.indices.first(where: { !comparisons[$0].holds(for: found[$0]) }) else { return nil }
-    let compare = comparisons[index]
-    let kv = found[index] ?? KeyValue()
-    func shown(_ bytes: Data) -> String { bytes.count > 200 ? Quoting.shown(Array(bytes)) : Quoting.quoted(bytes) }
-    let (target, expected, actual) =
-      switch compare.target {
-      case .value: ("value", shown(compare.value), shown(kv.value))
-      case .create: ("create", "\(compare.createRevision)", "\(kv.createRevision)")
-      case .mod: ("mod", "\(compare.modRevision)", "\(kv.modRevision)")
-      case .lease: ("lease", leaseText(compare.lease), leaseText(kv.lease))
-      default: ("version", "\(compare.version)", "\(kv.version)")
-      }
-    let sign = [.notEqual: "!=", .less: "<", .greater: ">"][compare.result] ?? "="
-    let subject = "\(target)(\(Quoting.quoted(compare.key)))"
-    let fact = found[index] == nil ? "there is no key \(Quoting.quoted(compare.key))" : "\(subject) is \(actual)"
-    return (index, "\(subject) \(sign) \(expected)", fact)
+    for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
+      console.writeErrorLine("warning: \(comparison.text) compares bytes; assert number(KEY) compares numbers")
+    }
+    return comparisons.indices.first { !comparisons[$0].holds(for: found[$0]) }.map {
+      ($0, comparisons[$0].fact(about: found[$0]))
+    }
   }
 }

@@ -1,6 +1,9 @@
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
+import ShellOutput
 
 /// A comparison in a transaction, as etcdctl writes it: `mod("/app/port") > "3"`.
 ///
@@ -10,14 +13,90 @@ import ShellLanguage
 ///
 /// Key and value are in double quotes, with Go's escapes. On the command line, where words have their own quotes, it is
 /// `mod(/app/port) > 3`.
-package enum Comparison {
+package struct Comparison {
+  private(set) var compare: Compare
+  /// True for `number(KEY)`, which only `assert` has: etcd compares values as bytes.
+  private var isNumeric = false
+
   package static let targets = ["version", "create", "mod", "value", "lease"]
   package static let signs = ["=", "!=", "<", ">"]
 
   package static func isSign(_ byte: UInt8) -> Bool { "=!<>".utf8.contains(byte) }
 
+  /// - Parameter viewpoint: has the directory of a relative key.
+  init(_ compare: Compare, from viewpoint: Viewpoint) {
+    self.compare = compare
+    self.compare.key = Data(viewpoint.key(Array(compare.key)))
+  }
+
+  init(_ words: ArraySlice<Word>, from viewpoint: Viewpoint, takesNumbers: Bool = false) throws(ShellError) {
+    let isNumeric = takesNumbers && words.first?.bytes.starts(with: "number(".utf8) == true
+    self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: viewpoint)
+    self.isNumeric = isNumeric
+    if isNumeric, Self.number(compare.value) == nil {
+      throw .badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
+    }
+  }
+
+  func holds(for found: KeyValue?) -> Bool { isNumeric ? holdsForNumbers(found) ?? false : compare.holds(for: found) }
+
+  /// True if both sides are numbers whose bytes have the other order, like 10 and 9.
+  func misordersNumbers(in found: KeyValue?) -> Bool {
+    guard compare.target == .value, [.less, .greater].contains(compare.result) else { return false }
+    return holdsForNumbers(found) == !holds(for: found)
+  }
+
+  /// Nil unless both sides are numbers.
+  private func holdsForNumbers(_ found: KeyValue?) -> Bool? {
+    guard let actual = found.flatMap({ Self.number($0.value) }), let expected = Self.number(compare.value) else {
+      return nil
+    }
+    let order: Compare.CompareResult = actual < expected ? .less : actual > expected ? .greater : .equal
+    return compare.result == .notEqual ? order != .equal : order == compare.result
+  }
+
+  /// The whole part is kept apart, because a `Double` can't tell large integers from their neighbours.
+  private static func number(_ value: Data) -> (Double, Int64)? {
+    let text = String(decoding: value.trimmed, as: UTF8.self)
+    guard let number = Double(text), number.isFinite else { return nil }
+    return (number, Int64(text) ?? Int64(exactly: number.rounded(.towardZero)) ?? 0)
+  }
+
+  /// `mod(/app/port) > 3`
+  var text: String {
+    let expected = KeyValue.with { kv in
+      (kv.value, kv.lease, kv.version) = (compare.value, compare.lease, compare.version)
+      (kv.createRevision, kv.modRevision) = (compare.createRevision, compare.modRevision)
+    }
+    let (subject, value) = field(of: expected)
+    return "\(subject) \([.notEqual: "!=", .less: "<", .greater: ">"][compare.result] ?? "=") \(value)"
+  }
+
+  /// `mod(/app/port) is 2`
+  func fact(about found: KeyValue?) -> String {
+    found.map(field).map { "\($0) is \($1)" } ?? "there is no key \(Quoting.quoted(compare.key))"
+  }
+
+  private func field(of kv: KeyValue) -> (subject: String, value: String) {
+    let key = Quoting.quoted(compare.key)
+    return switch compare.target {
+    case .value where SecretDetector.isSecretName(key): ("\(isNumeric ? "number" : "value")(\(key))", PasswordMask.mask)
+    case .value:
+      (
+        "\(isNumeric ? "number" : "value")(\(key))",
+        kv.value.count > 200 ? Quoting.shown(Array(kv.value)) : Quoting.quoted(kv.value)
+      )
+    case .create: ("create(\(key))", "\(kv.createRevision)")
+    case .mod: ("mod(\(key))", "\(kv.modRevision)")
+    case .lease: ("lease(\(key))", leaseText(kv.lease))
+    default: ("version(\(key))", "\(kv.version)")
+    }
+  }
+
   /// Reads a comparison from the words of a command line, with or without blanks around the operator.
-  static func parse(_ words: ArraySlice<Word>) throws(ShellError) -> Compare {
+  ///
+  /// - Parameter target: replaces the one in the words.
+  private static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
     let line = words.map(\.shown).joined(separator: " ")
     let malformed = ShellError(
       "malformed comparison: \(line)", remedy: "write it as mod(/app/port) = 3", at: words.first)
@@ -51,7 +130,7 @@ package enum Comparison {
     guard pieces.isEmpty else { throw malformed }
     do throws(ShellError) {
       return try compare(
-        String(decoding: first.bytes[..<open], as: UTF8.self), Array(first.bytes[(open + 1)..<close]),
+        target ?? String(decoding: first.bytes[..<open], as: UTF8.self), Array(first.bytes[(open + 1)..<close]),
         String(decoding: sign, as: UTF8.self), value, in: line)
     } catch {
       throw ShellError(error.message, remedy: error.remedy, at: first)

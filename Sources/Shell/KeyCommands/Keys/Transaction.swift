@@ -46,7 +46,7 @@ extension Command {
       get /app/port
 
       """,
-    ], effects: [.writesKeys, .runsLines, .readsInput],
+    ], effects: [.readsKeys, .writesKeys, .runsLines, .readsInput],
     except: { parsed in
       guard let line = try? OneLineTransaction(parsed.words) else {
         return [.writesKeys, .readsInput.when(!parsed.words.isEmpty)]
@@ -61,7 +61,9 @@ extension Command {
     var reader = TransactionReader(invocation: invocation, document: document)
     if !invocation.words.isEmpty, document == nil {
       let line = try OneLineTransaction(invocation.words)
-      for words in line.comparisons { request.compare.append(invocation.fromHere(try Comparison.parse(words))) }
+      for words in line.comparisons {
+        request.compare.append(try Comparison(words, from: invocation.viewpoint).compare)
+      }
       for words in line.success { request.success.append(try await reader.request(Array(words))) }
       for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
       return try await invocation.send(request, fails: line.fail != nil)
@@ -69,7 +71,7 @@ extension Command {
     defer { invocation.session.transactionPart = nil }
     invocation.session.transactionPart = .comparisons
     request.compare = try await reader.part("compares:") { line, reader in
-      invocation.fromHere(try Comparison.parse(line, filling: reader.filled))
+      Comparison(try Comparison.parse(line, filling: reader.filled), from: invocation.viewpoint).compare
     }
     invocation.session.transactionPart = .requests
     request.success = try await reader.part("success requests (get, put, del):") { line, reader in
@@ -88,24 +90,35 @@ extension Command {
 extension Invocation {
   /// - Parameter fails: makes a comparison that doesn't hold an error.
   fileprivate func send(_ request: TxnRequest, fails: Bool) async throws {
-    // Comparisons always see the newest revision, which would mislead a session that reads an older one.
-    let needsPresent = request.mayWrite || viewpoint.revision != 0 && !request.compare.isEmpty
     let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
     let plan = Plan(invocation: self, isWide: deletesRange)
-    if needsPresent, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
+    if request.mayWrite, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
       throw ban.refusal(of: command, session.mode)
     }
     guard try await plan.clears(.running(request, on: etcd)) else { return }
-    let response = try await etcd.txn(request)
+    let response = viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)
     try await show(.txn(response))
     guard fails, !response.succeeded else { return }
     // The requests after else may have changed the keys.
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
-    let unmet = try? await firstUnmet(of: request.compare, at: response.header.revision - (hasWritten ? 1 : 0))
+    let unmet = try? await firstUnmet(
+      of: request.comparisons, at: viewpoint.revision != 0 ? nil : response.header.revision - (hasWritten ? 1 : 0))
     throw ShellError(
-      "a comparison has failed" + (unmet.map { ": \($0.text)" } ?? ""), cause: unmet?.found,
+      "a comparison has failed" + (unmet.map { ": \(request.comparisons[$0.index].text)" } ?? ""), cause: unmet?.found,
       status: ExitStatus.badFeature)
   }
+
+  /// etcd compares at the newest revision only.
+  private func readInPast(_ request: TxnRequest) async throws -> TxnResponse {
+    let holds = try await firstUnmet(of: request.comparisons) == nil
+    var response = try await etcd.txn(.with { $0.success = holds ? request.success : request.failure })
+    response.succeeded = holds
+    return response
+  }
+}
+
+extension TxnRequest {
+  fileprivate var comparisons: [Comparison] { compare.map { Comparison($0, from: Viewpoint()) } }
 }
 
 /// Reads the lines of a transaction that follow the command.
@@ -232,7 +245,7 @@ struct TransactionReader {
           "del --dry-run cannot be part of a transaction", remedy: "txn --dry-run … shows the changes of the whole",
           at: nested.word(of: DryRun.flag))
       }
-      try parsed.refuseEmptyVariable()
+      try Guards(of: invocation.session).checkRange(of: parsed)
       operation.requestDeleteRange = try nested.deleteRequest()
     }
     return operation

@@ -22,7 +22,7 @@ extension Command {
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       invocation.console.writeErrorLine("nothing is in \(Quoting.quoted(directory)) yet")
     }
-    session.changeDirectory(to: Array(directory))
+    session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable)
   }
 
   package static let printDirectory = Command(

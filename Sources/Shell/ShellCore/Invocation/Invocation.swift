@@ -11,8 +11,8 @@ package struct Invocation: Sendable {
   package let words: [Word]
   /// The number of words before `--`, if there was one.
   package let wordsBeforeDashes: Int?
-  /// The pipe or file of the command that this one runs.
-  package let tail: Statement.Tail?
+  /// The command in the last words of a wrapper.
+  package let inner: CommandTable.Parsed?
   package let isBackground: Bool
   package let session: Session
   /// Receives the output: the session's console, or a page at the prompt.
@@ -30,15 +30,15 @@ package struct Invocation: Sendable {
   var document: JSONDocument?
 
   package init(
-    _ parsed: CommandTable.Parsed, isBackground: Bool = false, session: Session, viewpoint: Viewpoint, console: Console,
+    _ parsed: CommandTable.Parsed, session: Session, viewpoint: Viewpoint, console: Console,
     divertedOutput: Console? = nil, etcd: any Etcd
   ) {
     command = parsed.command
     words = parsed.words(from: viewpoint, withTimes: session.takesTimes)
     wordsBeforeDashes = parsed.wordsBeforeDashes
-    tail = parsed.tail
+    inner = parsed.inner
     flags = parsed.flags.resolved(from: viewpoint)
-    self.isBackground = isBackground
+    isBackground = parsed.isBackground
     self.session = session
     self.viewpoint = viewpoint
     self.console = console

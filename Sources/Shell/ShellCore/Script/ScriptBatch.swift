@@ -5,14 +5,14 @@ import ShellTerminal
 
 /// Consecutive lines that each put or delete one key, and wait to be sent together: `--batch`.
 struct ScriptBatch {
-  struct Line {
-    let statement: Statement
+  struct Write {
+    let line: Line
     fileprivate let invocation: Invocation
     fileprivate let operation: RequestOp
   }
 
   private let session: Session
-  private var lines: ArraySlice<Line> = []
+  private var lines: ArraySlice<Write> = []
   private var queue = WriteQueue()
 
   init(in session: Session) { self.session = session }
@@ -20,42 +20,39 @@ struct ScriptBatch {
   var isEmpty: Bool { lines.isEmpty }
 
   /// The first line that hasn't been sent.
-  var next: Statement? { lines.first?.statement }
+  var next: Statement? { lines.first?.line.statement }
 
-  /// Nil if the statement has to run on its own, also if it has a mistake or gets a warning.
-  func line(for statement: Statement, on output: Console?) async -> Line? {
-    let (etcd, _, settings, viewpoint) = session.position
-    guard !settings.holdsWritesBack, !settings.showsTiming, session.script[\.unmeantNode] == nil,
-      statement.tail == nil, !statement.isBackground, statement.words.last?.endsInSemicolon == false,
-      session.habits(in: statement).isEmpty,
-      let parsed = try? session.table.parse(try session.resolved(statement).words),
-      let plainWrite = parsed.command.plainWrite, parsed.effects == .writesKeys,
-      !parsed.flags.isGiven(GlobalFlags.commandTimeout)
+  /// Nil if the line has to run on its own, also if it has a mistake or gets a warning.
+  func write(of line: Line, on output: Console?) async -> Write? {
+    let (node, settings, viewpoint) = session.position
+    guard !settings.holdsWritesBack, !settings.showsTiming, session.script.unmeantNode == nil, line.habits.isEmpty,
+      case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
+      parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
     let invocation = Invocation(
-      parsed, session: session, viewpoint: viewpoint, console: output ?? session.console, etcd: ReadOnlyEtcd(etcd))
+      parsed, session: session, viewpoint: viewpoint, console: output ?? session.console, etcd: ReadOnlyEtcd(node.etcd))
     do {
-      try session.checkWrites(of: parsed, WriteBan(settings, viewpoint))
+      try Guards(session, settings, viewpoint).checkForm(of: parsed, isKept: false)
       try invocation.checkFormat()
-      return try await plainWrite(invocation).map { Line(statement: statement, invocation: invocation, operation: $0) }
+      return try await plainWrite(invocation).map { Write(line: line, invocation: invocation, operation: $0) }
     } catch {
       return nil
     }
   }
 
-  func hasRoom(for line: Line) -> Bool { queue.hasRoom(for: line.operation) }
+  func hasRoom(for write: Write) -> Bool { queue.hasRoom(for: write.operation) }
 
-  mutating func add(_ line: Line) {
+  mutating func add(_ write: Write) {
     if lines.isEmpty { lines = [] }
-    lines.append(line)
-    queue.add(line.operation)
+    lines.append(write)
+    queue.add(write.operation)
   }
 
   /// Sends the first lines.
   ///
   /// - Parameter end: called for each of them in order, with a function that prints its result or throws its error.
-  mutating func sendNext(_ end: (Statement, _ conclude: () async throws -> Void) async -> Void) async {
-    let etcd = session.fenced(session.etcd)
+  mutating func sendNext(_ end: (Line, _ conclude: () async throws -> Void) async -> Void) async {
+    let etcd = session.jobs.fence(session.etcd) ?? session.etcd
     let (count, result) = await CommandTimeout.$current.withValue(session.node.commandTimeout) {
       await queue.sendNext(on: etcd)
     }
@@ -63,11 +60,11 @@ struct ScriptBatch {
     lines.removeFirst(count)
     switch result {
     case .success(let responses):
-      for (line, response) in zip(sent, responses) {
-        record(line, response)
-        await end(line.statement) {
+      for (write, response) in zip(sent, responses) {
+        record(write, response)
+        await end(write.line) {
           let isPut = if case .responsePut = response.response { true } else { false }
-          try await line.invocation.show(
+          try await write.invocation.show(
             isPut ? .put(response.responsePut) : .deleteRange(response.responseDeleteRange))
         }
       }
@@ -77,16 +74,16 @@ struct ScriptBatch {
       var error = ShellError(await first.invocation.explained(failure))
       if count > 1 {
         let doubt =
-          "lines \(first.statement.line) to \(last.statement.line) were sent together, and all or none were written"
+          "lines \(first.line.statement.line) to \(last.line.statement.line) were sent together, and all or none were written"
         error.cause = error.cause.map { "\($0); \(doubt)" } ?? doubt
       }
-      await end(first.statement) { throw error }
+      await end(first.line) { throw error }
     }
   }
 
-  private func record(_ line: Line, _ response: ResponseOp?) {
-    if let write = RecordedWrite(title: line.invocation.command.name, of: line.operation, response) {
-      session.journal.add(write)
+  private func record(_ write: Write, _ response: ResponseOp?) {
+    if let recorded = RecordedWrite(title: write.invocation.command.name, of: write.operation, response) {
+      session.journal.add(recorded)
     }
   }
 }

@@ -55,12 +55,13 @@ package struct ScriptRunner {
           "warning: \(reader.name):\(line): not in UTF-8, and taken as it is; if the file has another encoding, save it as UTF-8"
         )
       }
-      if session.settings.batches, let line = await batch.line(for: statement, on: output) {
-        if !batch.hasRoom(for: line) { await send(&batch, &outcome) }
-        batch.add(line)
+      let line = session.line(statement)
+      if session.settings.batches, let write = await batch.write(of: line, on: output) {
+        if !batch.hasRoom(for: write) { await send(&batch, &outcome) }
+        batch.add(write)
       } else {
         if !batch.isEmpty { await send(&batch, &outcome) }
-        if !outcome.isOver, begin(statement, &outcome) { try await run(statement, &outcome) }
+        if !outcome.isOver, begin(statement, &outcome) { try await run(line, &outcome) }
       }
     }
     return outcome.status
@@ -83,8 +84,9 @@ package struct ScriptRunner {
 
   private func send(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async {
     while !outcome.isOver, let next = batch.next, begin(next, &outcome) {
-      await batch.sendNext { statement, conclude in
-        if session.settings.echoes { session.echo(statement) }
+      await batch.sendNext { line, conclude in
+        let statement = line.statement
+        echo(line)
         do {
           try await conclude()
           end(statement, with: nil, &outcome)
@@ -103,7 +105,7 @@ package struct ScriptRunner {
   private func begin(_ statement: Statement, _ outcome: inout Outcome) -> Bool {
     session.script[\.place] = (reader.name, statement.line)
     do {
-      try session.checkJobs()
+      try session.jobs.check()
     } catch {
       guard goesOn else {
         end(statement, with: error.adding(cause: Self.notRun), &outcome)
@@ -114,14 +116,18 @@ package struct ScriptRunner {
     return true
   }
 
-  private func run(_ statement: Statement, _ outcome: inout Outcome) async throws(ExitRequest) {
-    if session.settings.echoes { session.echo(statement) }
+  private func echo(_ line: Line) {
+    if session.settings.echoes { session.console.writeErrorLine(line.echo(session.table, session.settings)) }
+  }
+
+  private func run(_ line: Line, _ outcome: inout Outcome) async throws(ExitRequest) {
+    let statement = line.statement
+    echo(line)
     do {
-      try session.review(statement)
       if isStartFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
-        try await WriteBan.imposing(ShellError("not run, because an earlier line failed")) { try await run(statement) }
+        try await WriteBan.imposing(ShellError("not run, because an earlier line failed")) { try await run(line) }
       } else {
-        try await run(statement)
+        try await run(line)
       }
       end(statement, with: nil, &outcome)
     } catch let request as ExitRequest {
@@ -173,14 +179,14 @@ package struct ScriptRunner {
 
   private var goesOn: Bool { isStartFile || session.continuesAfterError }
 
-  private func run(_ statement: Statement) async throws {
-    guard let interrupts else { return try await session.run(statement, on: output) }
+  private func run(_ line: Line) async throws {
+    guard let interrupts else { return try await session.run(line, on: output) }
     let session = session
     let canceller = TaskCanceller<Void, any Error>()
     do {
       try await interrupts.handling(canceller.cancel) {
         try await canceller.start {
-          Task(executorPreference: session.node.executor) { try await session.run(statement) }
+          Task(executorPreference: session.node.executor) { try await session.run(line, on: nil) }
         }.value
       }
     } catch {

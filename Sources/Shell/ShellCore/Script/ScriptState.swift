@@ -10,10 +10,10 @@ package final class ScriptState: Sendable {
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
     var warningCount = 0
-    /// The commands and programs that a dry run has left out.
-    var skippedCount = 0
-    /// The objection to a first command on a node that wasn't meant.
+    var leftOut = LeftOutSteps()
     var unmeantNode: Habit?
+    /// True if the script runs on a node in memory only because it names no other.
+    var isNodeUnasked = false
     fileprivate var haltReason: ShellError?
   }
 
@@ -23,6 +23,17 @@ package final class ScriptState: Sendable {
   subscript<Value: Sendable>(path: WritableKeyPath<State, Value> & Sendable) -> Value {
     get { state.withLock { $0[keyPath: path] } }
     set { state.withLock { $0[keyPath: path] = newValue } }
+  }
+
+  package var leftOut: LeftOutSteps {
+    get { self[\.leftOut] }
+    set { self[\.leftOut] = newValue }
+  }
+
+  /// The objection of the first command that uses the node, unless the session has connected to another one by then.
+  package var unmeantNode: Habit? {
+    get { state.withLock { $0.unmeantNode } }
+    set { self[\.unmeantNode] = newValue }
   }
 
   /// Why the script must not go on, not even with `keep-going`: a signal, or a lost lock.

@@ -4,14 +4,12 @@ import ShellLanguage
 ///
 ///     unknown command "user joe:***"     login does not take "***"     'http://joe:***@host' is not a valid endpoint
 package struct PasswordMask {
-  static let mask = "***"
+  package static let mask = "***"
 
   private var replacements: [(secret: String, shown: String)] = []
   private var passwords: Set<String> = []
 
   private let detector: SecretDetector
-
-  package init(_ statement: Statement, table: CommandTable) { self.init(statement.words.map(\.bytes), table: table) }
 
   package init(_ bytes: some Sequence<[UInt8]>, table: CommandTable) {
     detector = SecretDetector(table: table)

@@ -147,6 +147,32 @@ package final class Jobs: Sendable {
     state.jobs.remove(at: index)
     return true
   }
+
+  // MARK: The locks of a script
+
+  /// Asks the server whether the script still holds its locks.
+  func checkLocks(on etcd: any Etcd) async throws {
+    do {
+      try await fence(etcd)?.check()
+    } catch {
+      // After `auth enable` without a user, only the jobs can notice a loss, when they renew their leases.
+      if !error.isMissingUser { throw error }
+    }
+  }
+
+  /// A node that takes writes only while the script holds its locks; nil if it has none.
+  func fence(_ etcd: any Etcd) -> FencedEtcd? {
+    let holders = holders
+    if holders.isEmpty { return nil }
+    return FencedEtcd(etcd, fences: holders.compactMap(\.fence)) { [script] lost in
+      for job in holders where job.fence?.key == lost.key { script?.halt(because: job.loss) }
+    }
+  }
+
+  /// Throws if the script was halted, or if a job has failed since the last call.
+  func check() throws(ShellError) {
+    if let failure = script?.haltReason ?? takeFailure() { throw failure }
+  }
 }
 
 extension EtcdError {

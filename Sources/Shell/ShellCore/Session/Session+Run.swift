@@ -4,101 +4,81 @@ import ShellLanguage
 import ShellTerminal
 
 extension Session {
-  /// Runs one statement.
-  ///
+  /// Reads a statement with the session's aliases and variables.
+  package func line(_ statement: Statement) -> Line {
+    var (settings, variables) = language
+    // A person who types a `$` means a variable.
+    if conventions.asksQuestions, isAttended { variables.areInUse = true }
+    return Line(statement, table, settings, variables)
+  }
+
+  /// Gives the warnings about a line, and returns its command unless it has a mistake.
+  package func review(_ line: Line) throws(ShellError) -> CommandTable.Parsed {
+    if line.assignedName != nil { changeVariables { $0.areInUse = true } }
+    for habit in line.habits { try object(to: habit) }
+    return try line.command.get()
+  }
+
   /// - Parameter other: receives the output in place of the session's console.
   package func run(_ statement: Statement, on other: Console? = nil) async throws {
-    var statement = statement
+    try await run(line(statement), on: other)
+  }
+
+  func run(_ line: Line, on other: Console?) async throws {
     do {
-      statement = try resolved(statement)
-      try await run(resolved: statement, on: other)
+      try await run(try review(line), on: other)
     } catch {
-      throw PasswordMask(statement, table: table).applied(to: error)
+      throw line.masked(error, table)
     }
-  }
-
-  private func run(resolved statement: Statement, on other: Console?) async throws {
-    var statement = statement
-    if let redirection = Redirection(statement, in: self, on: other) { return try await redirection.run() }
-    var parsed = try table.parse(statement.words)
-    if statement.tail != nil, parsed.wraps, parsed.command.readsFlags {
-      parsed.tail = statement.dropping(statement.words.count - parsed.words.count).tail
-    } else if let tail = statement.tail {
-      try replaceVariables(in: &statement.words, tail.index..<statement.words.count)
-      parsed = try table.parse(statement.words)
-    }
-    // In a transaction a semicolon ends a request.
-    if let last = statement.words.last, last.endsInSemicolon, parsed.command.readsFlags,
-      parsed.command.syntax != .requests
-    {
-      let word = PasswordMask(statement, table: table).applied(to: last.shown)
-      let message = "\(word) includes its semicolon; a command needs none at its end"
-      if settings.isStrict { throw ShellError.badArguments(message, at: last) }
-      console.writeErrorLine("warning: \(message)")
-    }
-    try await run(parsed, isBackground: statement.isBackground, on: other)
-  }
-
-  /// Replaces an alias by its command, and then the variables by their values. A program that the line names finds those
-  /// in its environment.
-  package func resolved(_ statement: Statement) throws(ShellError) -> Statement {
-    var statement = settings.expanded(statement)
-    try replaceVariables(in: &statement.words, 0..<(statement.tail?.index ?? statement.words.count))
-    return statement
-  }
-
-  /// A command and those that it wraps, from the outside in: `time put /a 1`, `put /a 1`.
-  package func layers(of parsed: CommandTable.Parsed) throws(ShellError) -> [CommandTable.Parsed] {
-    guard parsed.wraps, let words = parsed.innerWords else { return [parsed] }
-    return [parsed] + (try layers(of: try parse(words)))
-  }
-
-  /// All that a command may do, with the commands that it wraps.
-  package func effects(of parsed: CommandTable.Parsed) throws(ShellError) -> Effects {
-    try layers(of: parsed).reduce([]) { $0.union($1.effects) }
-  }
-
-  /// Parses the words of a command inside another one.
-  package func parse(_ words: [Word]) throws(ShellError) -> CommandTable.Parsed {
-    try table.parse(try resolved(Statement(words: words)).words)
   }
 
   /// - Parameters:
   ///   - viewpoint: the position to resolve keys from, if not the session's own.
   ///   - other: receives the output in place of the session's console.
-  package func run(
-    _ parsed: CommandTable.Parsed, isBackground: Bool = false, from viewpoint: Viewpoint? = nil,
-    on other: Console? = nil
+  package func run(_ parsed: CommandTable.Parsed, from viewpoint: Viewpoint? = nil, on other: Console? = nil)
+    async throws
+  {
+    let (node, settings, current) = position
+    let guards = Guards(self, settings, viewpoint ?? current)
+    let (effects, isKept) = (parsed.effects, other?.result != nil)
+    try guards.admit(parsed, effects, isKept: isKept)
+    if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) { try await guards.checkNodeIsMeant(by: parsed) }
+    if settings.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
+    if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: node.etcd) }
+    guard let redirection = parsed.redirection else {
+      return try await invoke(parsed, effects, node, guards, on: other)
+    }
+    try await redirection.run(parsed, in: self, on: other) { [self, viewpoint = guards.viewpoint] console in
+      try await invoke(parsed, effects, node, Guards(self, settings, viewpoint), on: console)
+    }
+  }
+
+  private func invoke(
+    _ parsed: CommandTable.Parsed, _ effects: Effects, _ node: (etcd: any Etcd, commandTimeout: Duration?),
+    _ guards: Guards, on other: Console?
   ) async throws {
-    let command = parsed.command
-    let (etcd, commandTimeout, settings, current) = position
-    let viewpoint = viewpoint ?? current
-    let console = other ?? console
-    let effects = parsed.effects
-    let ban = WriteBan(settings, viewpoint)
-    try checkWrites(of: parsed, ban)
-    try checkForm(of: parsed, isBackground: isBackground, isKept: console.result != nil)
-    try command.check(node, mode)
-    try checkNodeIsMeant(by: command)
-    if skips(parsed) { return }
-    if effects.contains(.runsPrograms) { try await checkLocks() }
-    let isPaged = conventions.pagesOutput && settings.isPaging && console.isTerminal && !isBackground && other == nil
+    let (settings, console) = (guards.settings, other ?? console)
+    let isPaged =
+      conventions.pagesOutput && settings.isPaging && console.isTerminal && !parsed.isBackground && other == nil
     let page = isPaged ? Page(on: console) : nil
-    let mayWrite = effects.writes || effects.contains(.runsLines) && ban == nil && !parsed.flags[DryRun.flag]
-    let isRecorded = mayWrite && conventions.keepsJournal && !effects.contains(.undoes)
-    let writable = mayWrite ? fenced(etcd) : nil
-    let recorder =
-      isRecorded
-      ? WriteRecorder(writable ?? etcd, title: command.name, isReversible: !effects.contains(.administers)) : nil
+    // The requests of a transaction aren't known before it has read them.
+    let mayWrite =
+      effects.writes
+      || effects.contains(.runsLines) && WriteBan(settings, guards.viewpoint) == nil && !parsed.flags[DryRun.flag]
+    let writable = mayWrite ? jobs.fence(node.etcd) ?? node.etcd : nil
+    let recorder = writable.flatMap { etcd in
+      guard conventions.keepsJournal, !effects.contains(.undoes) else { return WriteRecorder?.none }
+      return WriteRecorder(etcd, title: parsed.command.name, isReversible: !effects.contains(.administers))
+    }
     defer { if let write = recorder?.write { journal.add(write) } }
     let invocation = Invocation(
-      parsed, isBackground: isBackground, session: self, viewpoint: viewpoint,
+      parsed, session: self, viewpoint: guards.viewpoint,
       console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
-      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(etcd))
+      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(node.etcd))
     func runWithin(_ timeout: Duration?) async throws {
       if let timeout { return try await CommandTimeout.$current.withValue(timeout) { try await runWithin(nil) } }
       if let page {
-        try await page.run(on: node.executor) { try await invocation.run() }
+        try await page.run(on: self.node.executor) { try await invocation.run() }
       } else {
         try await invocation.run()
       }
@@ -106,9 +86,10 @@ extension Session {
     let start = settings.showsTiming ? ContinuousClock.now : nil
     var failure: (any Error)?
     do {
-      let isUnlimited = conventions.isUnlimited(command)
+      let isUnlimited = conventions.isUnlimited(parsed.command)
       try await runWithin(
-        parsed.flags.given(GlobalFlags.commandTimeout) ?? (isUnlimited ? CommandTimeout.unlimited : commandTimeout))
+        parsed.flags.given(GlobalFlags.commandTimeout) ?? (isUnlimited ? CommandTimeout.unlimited : node.commandTimeout)
+      )
     } catch {
       failure = error
     }
@@ -121,58 +102,19 @@ extension Session {
     if let took { failure = console.showTime(took, after: failure) }
     if let failure { throw failure }
   }
-
-  /// The checks of a command that need no node.
-  ///
-  /// - Parameter isKept: true if `let` keeps its output.
-  package func checkForm(of parsed: CommandTable.Parsed, isBackground: Bool, isKept: Bool) throws(ShellError) {
-    if isBackground, !parsed.command.runsInBackground {
-      throw ShellError.badArguments(
-        "\(parsed.command.name) cannot run in the background",
-        remedy: "\(table.backgroundCommands) take a trailing &; quote it if it is meant literally")
-    }
-    try checkAtomic(parsed, isKept: isKept)
-  }
-
-  func checkWrites(of parsed: CommandTable.Parsed, _ ban: WriteBan?) throws(ShellError) {
-    guard parsed.effects.writes else { return }
-    if let ban { throw ban.refusal(of: parsed.command, mode) }
-    try parsed.refuseEmptyVariable()
-  }
-
-  /// Throws if the session would refuse to run a command, or one inside it.
-  package func checkAllowed(_ parsed: CommandTable.Parsed) throws(ShellError) {
-    for layer in try layers(of: parsed) {
-      try checkWrites(of: layer, WriteBan(settings, viewpoint))
-      try layer.command.check(node, mode)
-      try checkAtomic(layer, isKept: false)
-    }
-  }
-
-  private func checkNodeIsMeant(by command: Command) throws(ShellError) {
-    guard command.group != .session, command.place != .offline, let habit = script[\.unmeantNode] else { return }
-    // A person who repeats the line means it.
-    if !settings.isStrict || isAttended { script[\.unmeantNode] = nil }
-    if node.isEmbedded { try object(to: habit) }
-  }
 }
 
-extension Command {
-  package func check(_ node: @autoclosure () -> Session.Node, _ mode: Session.Mode) throws(ShellError) {
-    switch place {
-    case .remote where node().isEmbedded:
-      throw ShellError(
-        "\(name) needs remote nodes; this is the embedded one", remedy: "connect ENDPOINTS",
-        status: ExitStatus.badFeature)
-    case .lab where node().lab == nil:
-      throw ShellError(
-        "\(name) needs an embedded cluster; this is \(node().isEmbedded ? "a single node" : node().name)",
-        remedy: "start one with: etch --nodes 5", status: ExitStatus.badFeature)
-    case .session where mode == .oneShot:
-      throw ShellError(
-        "\(name) works only at the prompt and in scripts", remedy: "etch -c '\(name) …' -c '…'",
-        status: ExitStatus.badFeature)
-    default: break
+extension Invocation {
+  /// Runs the command inside a wrapper. An alias gets the values of its variables each time.
+  ///
+  /// - Parameter other: receives the output in place of the wrapper's pipe, file or console.
+  package func runInner(on other: Console? = nil) async throws {
+    guard var inner else { preconditionFailure("\(command.name) has no command inside it") }
+    if let statement = inner.aliasUse {
+      let redirection = inner.redirection
+      inner = try session.line(statement).command.get()
+      inner.redirection = redirection
     }
+    try await session.run(inner, on: other ?? divertedOutput)
   }
 }

@@ -59,6 +59,7 @@ package final class Session: Sendable {
     var connection: Connection
     var addedMembers: [UInt64: String] = [:]
     var previousDirectory: [UInt8] = []
+    var isDirectoryInDoubt = false
     /// The clusters of the read-only contexts that this session has left, by their names.
     var guardedClusters: [String: ClusterIdentity] = [:]
     var variables = Variables()
@@ -118,9 +119,12 @@ package final class Session: Sendable {
   package var connection: Connection { state.withLock { $0.connection } }
 
   /// All that a command starts from, read at once.
-  var position: (etcd: any Etcd, commandTimeout: Duration?, Settings, Viewpoint) {
-    state.withLock { ($0.node.etcd, $0.node.commandTimeout, $0.settings, $0.viewpoint) }
+  var position: (node: (etcd: any Etcd, commandTimeout: Duration?), Settings, Viewpoint) {
+    state.withLock { (node: (etcd: $0.node.etcd, commandTimeout: $0.node.commandTimeout), $0.settings, $0.viewpoint) }
   }
+
+  /// All that a line is read with.
+  var language: (Settings, Variables) { state.withLock { ($0.settings, $0.variables) } }
 
   package func change(_ body: (inout Settings) -> Void) { state.withLock { body(&$0.settings) } }
 
@@ -133,9 +137,15 @@ package final class Session: Sendable {
   /// The directory before the last `cd`.
   package var previousDirectory: [UInt8] { state.withLock { $0.previousDirectory } }
 
-  package func changeDirectory(to directory: [UInt8]) {
-    state.withLock { ($0.previousDirectory, $0.viewpoint.directory) = ($0.viewpoint.directory, directory) }
+  /// - Parameter isInDoubt: true if an empty variable may have left out the last part of its name.
+  package func changeDirectory(to directory: [UInt8], isInDoubt: Bool = false) {
+    state.withLock { state in
+      (state.previousDirectory, state.viewpoint.directory) = (state.viewpoint.directory, directory)
+      state.isDirectoryInDoubt = isInDoubt
+    }
   }
+
+  var isDirectoryInDoubt: Bool { state.withLock { $0.isDirectoryInDoubt } }
 
   package var variables: Variables { state.withLock { $0.variables } }
 
@@ -180,9 +190,6 @@ package final class Session: Sendable {
   /// script, `5m` is a key.
   package var takesTimes: Bool { isAttended }
 
-  /// The standard input of programs that commands run.
-  package var programInput: ChildProcess.Input { mode == .script ? .nothing : .own }
-
   package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }
 
   /// Connects to other nodes, without switching to them.
@@ -191,6 +198,8 @@ package final class Session: Sendable {
     if settings.holdsWritesBack { node.etcd = ReadOnlyEtcd(node.etcd) }
     return node
   }
+
+  var overlay: OverlayEtcd? { etcd as? OverlayEtcd }
 
   /// Lays an overlay on the node in use, if writes are to be held back.
   func holdWritesBack() {
@@ -202,7 +211,7 @@ package final class Session: Sendable {
 
   /// Switches to other nodes or another user, once one of the nodes has answered. Stops the watches on the old node.
   package func connect(by connection: Connection, changesOnlyUser: Bool = false) async throws {
-    try await checkOverlayIsUnused()
+    try await HeldWrites(session: self).checkOverlayIsUnused()
     let next = try connector(connection)
     var identity = ClusterIdentity(addresses: connection.endpoints)
     do throws(EtcdError) {

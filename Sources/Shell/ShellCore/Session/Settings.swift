@@ -23,6 +23,8 @@ package struct Settings: Sendable {
   package var isDryRun = false
   /// Holds a script's writes back, to commit them in the end.
   package var isAtomic = false
+  /// Lets a dry run start the programs whose output `let` keeps.
+  package var runsKeptPrograms = false
   /// Sends consecutive writes of a script together.
   package var batches = false
   /// Colours results on a terminal.
@@ -52,13 +54,5 @@ package struct Settings: Sendable {
       return word
     }
     return placed + words.dropFirst()
-  }
-
-  package func expanded(_ statement: Statement) -> Statement {
-    if aliases.isEmpty { return statement }
-    var meant = statement
-    meant.words = expanded(statement.words)
-    meant.tail?.index += meant.words.count - statement.words.count
-    return meant
   }
 }

@@ -1,8 +1,7 @@
 import Platform
 import ShellLanguage
 
-/// The parameters of a script, and the results that `let` has kept. Until a script has one, a `$` in its lines is an ordinary character: keys and values
-/// have always been able to contain it.
+/// The parameters of a script, and the results that `let` has kept.
 package struct Variables: Sendable {
   /// Linux refuses to start a program with a longer variable.
   private static let programLimit = 100_000
@@ -11,7 +10,7 @@ package struct Variables: Sendable {
 
   /// The names that the command line has given, and no `let` since.
   package private(set) var parameters: Set<String> = []
-  /// True from the first `let` on, even if that fails.
+  /// True from the first `let` on, even if that fails. Until then, a `$` in a script is an ordinary character.
   package var areInUse = false
 
   package init() {}
@@ -36,7 +35,7 @@ package struct Variables: Sendable {
     }
   }
 
-  private func unknown(_ name: String, in word: Word) -> ShellError {
+  func unknown(_ name: String, in word: Word) -> ShellError {
     let near = NearMiss.best(for: name, among: values.keys.sorted())
     let known =
       near.map { "did you mean $\($0)?" }
@@ -70,19 +69,5 @@ package struct Variables: Sendable {
       text.drop { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "#") }.prefix(while: Word.isNameCharacter)
         .elementsEqual(name.utf8)
     }
-  }
-}
-
-extension CommandTable.Parsed {
-  /// Refuses a write to all keys that is caused by an empty variable: `del --prefix $name`.
-  package func refuseEmptyVariable() throws(ShellError) {
-    guard words.contains(where: { $0.origin == .variable }),
-      let (parameter, word) = zip(command.parameters, words).first(where: \.0.isKey), word.origin == .variable,
-      word.bytes.isEmpty || parameter.kind == .pastKey && word.bytes.lastIndex(of: UInt8(ascii: "@")) == 0,
-      command.flags.contains(where: { $0.role == .scope && flags[Flag.bool($0.name, "")] })
-    else { return }
-    throw .badArguments(
-      "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",
-      remedy: "check the `let` that sets it", at: word)
   }
 }

@@ -62,14 +62,20 @@ package final class Command: Sendable {
     case programAfterDashes
     /// Flags, and then requests with their own flags: `txn`.
     case requests
+    /// Comparisons, or a flag and then a command that this one runs: `assert`.
+    case comparisons
     /// The words are taken as they are.
     case literal
     /// The last words are a command that this one runs: `time`.
     case wrapper
     /// A wrapper that also takes the pipe after its command: `let`.
     case assignment
+    /// The last words are a command that this one only describes: `explain`.
+    case quotation
     /// The whole line is kept for later, with its variables and operators: `alias`.
     case definition
+
+    var takesCommand: Bool { self == .wrapper || self == .assignment || self == .quotation || self == .comparisons }
   }
 
   /// Where a command can run.
@@ -119,7 +125,12 @@ package final class Command: Sendable {
     maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count
   }
 
-  package var readsFlags: Bool { syntax == .usual || syntax == .programAfterDashes || syntax == .requests }
+  package var readsFlags: Bool {
+    syntax == .usual || syntax == .programAfterDashes || syntax == .requests || syntax == .comparisons
+  }
+
+  /// False for commands that work on files, or on the session itself.
+  package var needsNode: Bool { group != .session && place != .offline }
 
   /// True if the command runs the one in its last words.
   var wraps: Bool { syntax == .wrapper || syntax == .assignment }

@@ -7,7 +7,17 @@ extension CommandTable {
     package var words: [Word] = []
     package var wordsBeforeDashes: Int?
     package var flags = FlagValues()
-    var tail: Statement.Tail?
+    package var isBackground = false
+    package var redirection: Redirection?
+    /// The words as they were typed, if the first is an alias.
+    var aliasUse: Statement?
+    private var wrapped: [Parsed] = []
+
+    /// The command in the last words of a wrapper.
+    package var inner: Parsed? {
+      get { wrapped.first }
+      set { wrapped = newValue.map { [$0] } ?? [] }
+    }
 
     package init(command: Command, words: [Word] = [], flags: FlagValues = FlagValues()) {
       self.command = command
@@ -21,13 +31,27 @@ extension CommandTable {
   ///
   /// - Parameter globals: flags that every command accepts here; nil for ``commonFlags``.
   package func parse(_ words: [Word], globals: [Flag]? = nil) throws(ShellError) -> Parsed {
+    let head = try head(of: words[...], globals: globals)
+    return try parse(words[head.end...], after: head, globals: globals)
+  }
+
+  /// A command's name, and the flags before it.
+  struct Head {
+    var parsed: Parsed
+    let first: Word
+    /// The command's own flags that stand before its name, or between its two words.
+    var earlyFlags: [Word] = []
+    /// The position after the name.
+    let end: Int
+  }
+
+  func head(of words: ArraySlice<Word>, globals: [Flag]? = nil) throws(ShellError) -> Head {
     let globals = globals ?? commonFlags
     var flags = FlagValues()
-    var position = 0
-    // The command's own flags that stand before its name, or between its two words.
+    var position = words.startIndex
     var early: [Word] = []
     try skipFlags(words, &position, globals, &flags, &early)
-    guard position < words.count else { throw .badArguments("no command given", remedy: "`help` lists them") }
+    guard position < words.endIndex else { throw .noCommand }
     let first = words[position]
     position += 1
 
@@ -37,7 +61,7 @@ extension CommandTable {
     } else if case let name = fullFirst(first.text), case let family = family(name), !family.isEmpty {
       let afterFirst = (position, early)
       try skipFlags(words, &position, globals, &flags, &early)
-      let second = position < words.count ? words[position] : nil
+      let second = position < words.endIndex ? words[position] : nil
       if let second, let found = self["\(name) \(fullSecond(second.text, name))"] {
         command = found
         position += 1
@@ -46,7 +70,7 @@ extension CommandTable {
         (position, early) = afterFirst
       } else if let help = self["help"], flags[GlobalFlags.help] || program != .etch {
         // As in etcdctl, a family without a valid subcommand shows its help.
-        return Parsed(command: help, words: [first])
+        return Head(parsed: Parsed(command: help, words: [first]), first: first, end: words.endIndex)
       } else {
         throw Self.notInFamily(name, family, second, first)
       }
@@ -59,14 +83,19 @@ extension CommandTable {
       if let meant = first.plainFlag { throw Self.noPlainFlag(first, meant) }
       throw unknownCommand(first)
     }
+    return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
+  }
 
-    var parsed = Parsed(command: command, flags: flags)
-    let rest = early.isEmpty ? words[position...] : (early + words[position...])[...]
+  /// Parses the words after a command's name.
+  func parse(_ words: ArraySlice<Word>, after head: Head, globals: [Flag]? = nil) throws(ShellError) -> Parsed {
+    var parsed = head.parsed
+    let (command, first) = (parsed.command, head.first)
+    let rest = head.earlyFlags.isEmpty ? words : (head.earlyFlags + words)[...]
     if command.readsFlags {
-      try checkTyping(of: rest, flags: command.flags + globals)
-      try parsed.sort(rest, globals: globals)
+      try checkTyping(of: rest, flags: command.flags + (globals ?? commonFlags))
+      try parsed.sort(rest, globals: globals ?? commonFlags)
     } else {
-      parsed.words = Array(rest)
+      parsed.words += rest
     }
     if parsed.flags[GlobalFlags.help], let help = self["help"] {
       return Parsed(command: help, words: [Word(command.name, line: first.line, column: first.column)])
@@ -74,6 +103,19 @@ extension CommandTable {
     try parsed.checkWords(first)
     parsed.expandPaths()
     return parsed
+  }
+
+  /// True if the word is a command's name, or the first of its two words.
+  package func beginsCommand(_ word: String) -> Bool {
+    let name = fullFirst(word)
+    return self[name] != nil || !family(name).isEmpty
+  }
+
+  /// True if the words are a command's name, perhaps after flags.
+  func endsInName(_ words: ArraySlice<Word>) -> Bool {
+    guard let first = words.first, let last = words.last else { return false }
+    guard words.count == 1 || first.looksLikeFlag else { return self["\(first.text) \(last.text)"] != nil }
+    return soleCommands[last.bytes] != nil || soleCommands[Array(fullFirst(last.text).utf8)] != nil
   }
 
   /// The first word of a command as the table spells it. etcdctl accepts an unambiguous prefix, and etch any case.
@@ -107,10 +149,11 @@ extension CommandTable {
   }
 
   private func skipFlags(
-    _ words: [Word], _ position: inout Int, _ globals: [Flag], _ flags: inout FlagValues, _ early: inout [Word]
+    _ words: ArraySlice<Word>, _ position: inout Int, _ globals: [Flag], _ flags: inout FlagValues,
+    _ early: inout [Word]
   ) throws(ShellError) {
-    while position < words.count, words[position].looksLikeFlag {
-      try readEarlyFlag(words[...], &position, globals, into: &flags, others: &early)
+    while position < words.endIndex, words[position].looksLikeFlag {
+      try readEarlyFlag(words, &position, globals, into: &flags, others: &early)
     }
   }
 
@@ -141,22 +184,7 @@ extension CommandTable.Parsed {
   /// The number of words before `--`.
   package var leadingWordCount: Int { wordsBeforeDashes ?? words.count }
 
-  /// True if this line runs the command in its last words.
-  package var wraps: Bool { command.wraps || isBeforeCommand }
-
   private var isBeforeCommand: Bool { command.flags.contains { $0.role == .command && flags.isGiven($0) } }
-
-  /// The words of the command that follows the others, as in `repeat 2 1s put /a 1`. Nil if there is none.
-  package var innerWords: [Word]? {
-    if isBeforeCommand { return words }
-    var index = 0
-    for position in words.indices {
-      index = command.parameterIndex(of: words[position], from: index)
-      if command.parameters[index].kind == .command { return Array(words[position...]) }
-      index += 1
-    }
-    return nil
-  }
 
   package mutating func sort(_ rest: ArraySlice<Word>, globals: [Flag]) throws(ShellError) {
     var position = rest.startIndex
@@ -219,4 +247,8 @@ extension Command {
     guard parameters[index].isOptional, isBeforeRequired else { return index }
     return (try? parameters[index].check(word)) == nil ? index + 1 : index
   }
+}
+
+extension ShellError {
+  static let noCommand = badArguments("no command given", remedy: "`help` lists them")
 }

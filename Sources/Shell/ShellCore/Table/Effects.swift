@@ -42,7 +42,7 @@ package struct Effects: OptionSet, Sendable {
 }
 
 extension CommandTable.Parsed {
-  /// The effects of this line, without those of a command that it wraps; see ``Session/layers(of:)``.
+  /// The effects of this line, without those of a command that it wraps; see ``allEffects``.
   package var effects: Effects {
     var effects = command.effects
     if let exceptions = command.exceptions { effects.subtract(exceptions(self)) }

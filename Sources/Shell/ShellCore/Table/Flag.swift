@@ -133,6 +133,10 @@ extension Flag {
     bool(name, summary).with(.command)
   }
 
+  package static func textBeforeCommand(_ name: String, _ summary: String) -> TypedFlag<String> {
+    text(name, summary).with(.command)
+  }
+
   package static func secret(_ role: Role, _ name: String, short shorthand: Character? = nil, _ summary: String)
     -> TypedFlag<
       String

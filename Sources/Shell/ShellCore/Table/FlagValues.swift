@@ -20,6 +20,8 @@ package struct FlagValues: Sendable {
 
   package init() {}
 
+  var isEmpty: Bool { entries.isEmpty }
+
   /// The flag's value, or its default when it was not given.
   package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
 

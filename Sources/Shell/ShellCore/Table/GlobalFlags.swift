@@ -92,10 +92,11 @@ package enum GlobalFlags {
   package static let echo = Flag.bool("echo", "print each line of a script on standard error before it runs")
   package static let check = Flag.bool("check", "report the mistakes in a script, without running it or connecting")
   package static let dryRun = DryRun.described("run a script without changing anything, and print the differences")
+  package static let runsKeptPrograms = Flag.bool("run-let", "in a dry run, run the programs whose output let keeps")
   package static let atomic = Flag.bool("atomic", "make all writes of a script in one transaction, or none")
   package static let batch = Flag.bool("batch", "send consecutive put and del lines of a script together")
 
-  package static let onlyForScripts = Flag.list(echo, check, dryRun, atomic, batch)
+  package static let onlyForScripts = Flag.list(echo, check, dryRun, runsKeptPrograms, atomic, batch)
   package static let script = Flag.list(variable, strict) + onlyForScripts
 
   package static let program = launch + script

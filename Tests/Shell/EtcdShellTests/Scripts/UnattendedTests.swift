@@ -60,7 +60,7 @@ struct UnattendedTests {
   func habitAtPrompt(line: String) throws {
     let typed = ScriptReader(name: "prompt", text: [], isTyped: true)
     let session = CapturedSession(StubEtcd(), mode: .prompt, input: typed).session
-    #expect(throws: ShellError.self) { try session.review(try Tokenizer.statements(in: line)[0]) }
+    #expect(throws: ShellError.self) { try session.review(session.line(try Tokenizer.statements(in: line)[0])) }
   }
 
   @Test("A lock that expires ends the line that runs")

@@ -1,16 +1,16 @@
 import ShellLanguage
 
-extension Session {
-  /// Prints a statement before it runs. Variables keep their names, and passwords are hidden.
-  func echo(_ statement: Statement) {
+extension Line {
+  /// The line as `--echo` prints it. Variables keep their names, and passwords are hidden.
+  func echo(_ table: CommandTable, _ settings: Settings) -> String {
     let words = statement.words
-    let mask = PasswordMask(settings.expanded(statement), table: table)
+    let mask = PasswordMask(settings.expanded(words).map(\.bytes), table: table)
     var shown = words.indices.map { index in
       let word = words[index]
       if word.origin == .variable || word.references.first?.place == word.bytes.indices { return word.text }
       // `put /db/password x`
       let isValue =
-        index > 1 && !word.looksLikeFlag && !word.isOperator && word.text != "="
+        index > 1 && !word.looksLikeFlag && word.sign == nil && word.text != "="
         && table.family(words[index - 2].text).isEmpty
       let followsName = isValue && !words[index - 1].looksLikeFlag && SecretDetector.isSecretName(words[index - 1].text)
       if followsName || mask.isPassword(word) { return PasswordMask.mask }
@@ -22,6 +22,6 @@ extension Session {
       let isSecret = SecretDetector(table: table).holdsSecret(line) || SecretDetector.isSecretName(line)
       shown.replaceSubrange((words.count - 2)..., with: [isSecret ? "!" + PasswordMask.mask : line])
     }
-    console.writeErrorLine("+ " + shown.joined(separator: " ") + (statement.isBackground ? " &" : ""))
+    return "+ " + shown.joined(separator: " ") + (statement.isBackground ? " &" : "")
   }
 }

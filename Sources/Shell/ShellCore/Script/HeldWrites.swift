@@ -4,56 +4,63 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-// `--dry-run` and `--atomic`: the script runs on an overlay, which is shown or committed in the end.
-extension Session {
+/// `--dry-run` and `--atomic`: the script runs on an overlay, which is shown or committed in the end.
+package struct HeldWrites {
   package typealias ShowDifferences = @Sendable ([KeyChange], _ revisions: (old: Int64, new: Int64)) -> Void
 
-  /// The number of commands and programs that a dry run has left out so far.
-  package var skippedCount: Int { script[\.skippedCount] }
+  let session: Session
 
-  /// Throws if the script is atomic, and the command does something that no transaction can contain.
+  private var settings: Settings { session.settings }
+  private var console: Console { session.console }
+  private var script: ScriptState { session.script }
+
+  /// Decides what a dry run does with a command.
   ///
-  /// - Parameter isKept: true if `let` keeps the output. Such a program is run for its result, and not for an effect.
-  func checkAtomic(_ parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) {
-    guard settings.isAtomic else { return }
+  /// - Parameter isKept: true if `let` keeps the output.
+  /// - Returns: true if it is left out, which is reported.
+  /// - Throws: if it would read a file that an earlier step should have written.
+  func skips(_ parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) -> Bool {
     let effects = parsed.effects
-    let reason =
-      if effects.contains(.administers) {
-        "a transaction can change only keys"
-      } else if !effects.isDisjoint(with: [.keepsRunning, .waits]) {
-        "the script reads a single revision, and sees no changes"
-      } else if effects.contains(.runsPrograms), !isKept {
-        "what a program does can't be taken back"
-      } else {
-        String?.none
+    if parsed.command.passesLineOn {
+      return skips(SystemLine(parsed.words[0].text), named: "the program", isKept: isKept)
+    }
+    let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
+    if administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) {
+      script.leftOut.add(parsed, session.variables)
+      report(parsed.command.name)
+      return true
+    }
+    for file in parsed.filesToRead {
+      if script.leftOut.writes(file.text) {
+        throw ShellError(
+          "a dry run cannot read \(file.shown)", cause: "it has left out the step that writes this file",
+          remedy: "pass the value on with let NAME = COMMAND, or run that step first and the rest with --dry-run",
+          status: ExitStatus.badFeature, at: file)
       }
-    guard let reason else { return }
-    throw ShellError(
-      "\(parsed.command.name) cannot be part of an atomic script", cause: reason,
-      remedy: "run it before or after the script", status: ExitStatus.badFeature)
+      guard script.leftOut.hasPrograms else { continue }
+      let message = "\(file.shown) is read as it is now; a program that was left out may change it"
+      try session.object(to: Habit(message, remedy: nil, at: file, refusal: .never))
+    }
+    return false
   }
 
-  /// True if this is a dry run, and it leaves the command out. Says so.
-  func skips(_ parsed: CommandTable.Parsed) -> Bool {
+  /// True if this is a dry run, and it leaves the line of the system's shell out. Says so.
+  func skips(_ line: SystemLine, named name: String, isKept: Bool) -> Bool {
     guard settings.isDryRun else { return false }
-    let effects = parsed.effects
-    let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
-    guard administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) else {
-      return false
-    }
-    noteSkipped(parsed.command.passesLineOn ? "the program" : parsed.command.name)
+    if isKept, settings.runsKeptPrograms, line.files(with: session.variables).isEmpty { return false }
+    script.leftOut.add(line, session.variables)
+    report(name)
     return true
   }
 
-  func noteSkipped(_ what: String) {
-    script[\.skippedCount] += 1
+  private func report(_ step: String) {
     let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""
-    console.writeErrorLine("\(place)a dry run leaves out \(what)")
+    console.writeErrorLine("\(place)a dry run leaves out \(step)")
   }
 
   /// An overlay belongs to one connection.
   func checkOverlayIsUnused() async throws(ShellError) {
-    guard let overlay = etcd as? OverlayEtcd else { return }
+    guard let overlay = session.overlay else { return }
     let isGuarded = settings.isAtomic ? await overlay.hasRead : false
     guard await overlay.hasWritten || isGuarded else { return }
     throw ShellError(
@@ -64,15 +71,15 @@ extension Session {
   /// Shows or commits the writes that were held back.
   ///
   /// - Parameter status: that of the script so far.
-  func settleWrites(after status: Int32, _ show: ShowDifferences) async -> Int32 {
-    guard let overlay = etcd as? OverlayEtcd else { return status }
+  func settle(after status: Int32, _ show: ShowDifferences) async -> Int32 {
+    guard let overlay = session.overlay else { return status }
     let isFailed = status != ExitStatus.success
     if isFailed, settings.isAtomic || script.haltReason != nil {
       console.writeErrorLine(Self.nothingWritten)
       return status
     }
     do {
-      try await CommandTimeout.$current.withValue(node.commandTimeout) {
+      try await CommandTimeout.$current.withValue(session.node.commandTimeout) {
         if settings.isDryRun {
           try await showDifferences(in: overlay, isFailed: isFailed, show)
         } else {
@@ -82,7 +89,7 @@ extension Session {
       return status
     } catch {
       let error = ShellError(any: error)
-      console.writeErrorLine("Error: \(error.text(forPerson: isForPerson))")
+      console.writeErrorLine("Error: \(error.text(forPerson: session.isForPerson))")
       return isFailed ? status : error.status
     }
   }
@@ -95,6 +102,7 @@ extension Session {
     let counts = KeyChange.Kind.allCases.map { kind in changes.count { $0.kind == kind } }
     let summary =
       changes.isEmpty ? "change no key" : "create \(keyCount(counts[0])), overwrite \(counts[1]), delete \(counts[2])"
+    let skippedCount = script.leftOut.count
     let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(skippedCount == 1 ? "step was" : "steps were") left out"
     console.writeErrorLine("dry run: this would \(summary)\(isFailed ? ", and fail" : "")\(rest)")
   }
@@ -107,6 +115,8 @@ extension Session {
       throw ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     }
     guard let writes else { return }
+    // Output that can't be written ends the process, which must not happen after the commit.
+    console.flush()
     do {
       let revision = try await writes.commit(on: overlay.writable)
       console.writeErrorLine("\(keyCount(writes.count)) written at revision \(revision)")

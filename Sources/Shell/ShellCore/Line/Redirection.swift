@@ -1,0 +1,168 @@
+import Essentials
+import Platform
+import ShellLanguage
+import ShellTerminal
+import Synchronization
+
+/// A pipe or a file for a command's output or input.
+package enum Redirection: Sendable {
+  /// `put /app < app.json`
+  case input(Word)
+  /// `get /app | jq .port`. For `ls > list`, the line is `cat > list`.
+  case output(SystemLine, sign: Word)
+
+  var effects: Effects {
+    switch self {
+    case .input: .readsFiles
+    case .output(_, let sign): sign.sign == .pipe ? .runsPrograms : .writesFiles
+    }
+  }
+
+  /// - Parameters:
+  ///   - output: receives the output of the last program; nil for the process's own.
+  ///   - invoke: runs the command, with its output on the console that it is given.
+  func run(
+    _ parsed: CommandTable.Parsed, in session: Session, on output: Console?,
+    invoke: @escaping @Sendable (Console?) async throws -> Void
+  ) async throws {
+    switch self {
+    case .input(let file):
+      session.push(try FileInput(file, outer: session.input))
+      defer { session.pop() }
+      try await invoke(output)
+    case .output(let line, let sign):
+      let held = HeldWrites(session: session)
+      guard held.skips(line, named: sign.sign == .pipe ? "the program" : "the file", isKept: output?.result != nil)
+      else {
+        return try await Self.pipe(parsed.allEffects, to: line, sign, session, output, invoke)
+      }
+      if parsed.allEffects.writes || parsed.allEffects.contains(.runsLines) {
+        try await invoke(Console(sink: KeptResult(errors: session.console), isRedirected: true))
+      }
+    }
+  }
+
+  private static func pipe(
+    _ effects: Effects, to line: SystemLine, _ sign: Word, _ session: Session, _ output: Console?,
+    _ invoke: @escaping @Sendable (Console?) async throws -> Void
+  ) async throws {
+    let variables = try session.variables.forPrograms(in: line.text) + session.endpointVariables
+    let isStrict = session.settings.isStrict
+    session.console.flush()
+    session.console.lendTerminal()
+    defer { session.console.takeTerminalBack() }
+    // A program such as `head` may end first. As with SIGPIPE, that ends the command when it prints more, but never in the
+    // middle of a write. A watch ends at once, since its next event may never come.
+    let canceller = TaskCanceller<Void, any Error>()
+    let isEndless = effects.contains(.keepsRunning)
+    let mayEnd = !effects.writes && (!effects.contains(.runsLines) || isEndless)
+    let sink = ProgramOutput(errors: session.console) { whenLeft in
+      Pager(line.arguments(checkingPipes: isStrict), adding: variables, output: output, whenLeft: whenLeft)
+    } whenLeft: { isUnread in
+      if mayEnd, isUnread || isEndless { canceller.cancel() }
+    }
+    // A command that fails before it prints anything leaves its file as it was.
+    if sign.sign == .pipe || isEndless || effects.contains(.waits) { _ = sink.program }
+    let console = Console(sink: sink, isRedirected: true, isPlain: output?.isPlain == true && isStrict)
+    let command = canceller.start { Task(executorPreference: session.node.executor) { try await invoke(console) } }
+    let result = await withTaskCancellationHandler {
+      await command.result
+    } onCancel: {
+      command.cancel()
+    }
+    let hasProgramLeft = command.isCancelled && !Task.isCancelled
+    console.flush()
+    if !sink.hasBegun { try result.get() }
+    await sink.program.end()
+    // The program may have left the cursor in the middle of a row, where the prompt does not belong. A row of blanks only
+    // reaches the next one from there.
+    if session.mode == .prompt, session.console.isTerminal, output == nil, sign.sign == .pipe,
+      let columns = Terminal.size?.columns
+    {
+      session.console.writeRaw(String(repeating: " ", count: columns) + "\r")
+    }
+    if case .failure(let error) = result, !hasProgramLeft { throw error }
+    let status = await sink.program.status
+    guard status != ExitStatus.success else { return }
+    // The program has said why, or only means "not found", as grep does.
+    if session.mode == .prompt { throw ExitAfterReport(status: status) }
+    throw ShellError("exit status \(status)", status: status, at: sign)
+  }
+}
+
+extension Session {
+  /// The standard input of a program that a command is about to run.
+  package var programInput: ChildProcess.Input {
+    if let path = (input as? FileInput)?.path, let file = try? openForReading(path) { return .pipe(file) }
+    return mode == .script ? .nothing : .own
+  }
+}
+
+/// A file in the place of standard input. Questions still go to the person at the prompt.
+private final class FileInput: LineInput {
+  let path: String
+  private let file: OneShotInput
+  private let outer: any LineInput
+  /// `repeat` reads the value again and again.
+  private let value = Mutex<[UInt8]?>(nil)
+
+  init(_ name: Word, outer: any LineInput) throws(ShellError) {
+    (path, self.outer) = (name.text, outer)
+    do {
+      file = OneShotInput(file: InputFile(descriptor: try openForReading(path), name: path, isOwned: true)) {}
+    } catch {
+      throw ShellError(error.message, status: error.status, at: name)
+    }
+  }
+
+  var person: (any LineInput)? { outer.person }
+  var lineNumber: Int { file.lineNumber }
+
+  func nextLine(prompt: String) async throws -> [UInt8]? { try await file.nextLine(prompt: prompt) }
+  func nextSecret(prompt: String) async throws -> String? { try await outer.nextSecret(prompt: prompt) }
+
+  func remainingBytes() async throws -> [UInt8]? {
+    if let bytes = value.withLock({ $0 }) { return bytes }
+    let bytes = try await file.remainingBytes()
+    value.withLock { $0 = bytes }
+    return bytes
+  }
+}
+
+/// Gives the output of a command to a program, and its errors to the session's console.
+private final class ProgramOutput: Console.Sink {
+  private let hasLeft = Atomic(false)
+  private let started = Mutex<Pager?>(nil)
+  private let errors: Console
+  private let start: @Sendable (_ whenLeft: @escaping @Sendable () -> Void) -> Pager
+  private let whenLeft: @Sendable (_ isUnread: Bool) -> Void
+
+  /// - Parameter whenLeft: called when the program ends, and for output that comes after that.
+  init(
+    errors: Console, start: @escaping @Sendable (_ whenLeft: @escaping @Sendable () -> Void) -> Pager,
+    whenLeft: @escaping @Sendable (_ isUnread: Bool) -> Void
+  ) {
+    (self.errors, self.start, self.whenLeft) = (errors, start, whenLeft)
+  }
+
+  var hasBegun: Bool { started.withLock { $0 != nil } }
+
+  /// Starts at its first use.
+  var program: Pager {
+    started.withLock { started in
+      let program =
+        started
+        ?? start { [self] in
+          hasLeft.store(true, ordering: .relaxed)
+          whenLeft(false)
+        }
+      started = program
+      return program
+    }
+  }
+
+  func write(_ bytes: [UInt8], toErrors: Bool) {
+    if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+    if hasLeft.load(ordering: .relaxed) { whenLeft(true) } else { program.write(bytes) }
+  }
+}

@@ -1,0 +1,130 @@
+import Platform
+import ShellLanguage
+import ShellTerminal
+
+/// A line for the system's shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its pipes and the
+/// files that it writes.
+package struct SystemLine: Sendable {
+  let text: String
+  private(set) var isOnlyFile = false
+  /// The commands whose output goes into a pipe, up to the first loop or other construct that isn't plain.
+  private var pipedCommands: [Range<Int>] = []
+  /// The words after `>` and `>>`.
+  private var targets: [Word] = []
+
+  package init(_ text: String) {
+    self.text = text
+    let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
+    var (start, depth, isPlain, isEscaped) = (0, 0, true, false)
+    var (quote, target): (UInt8?, Int?)
+    for (index, byte) in bytes.enumerated() {
+      let before = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
+      if isEscaped || byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'") {
+        isEscaped.toggle()
+      } else if quote != nil || "'\"`".utf8.contains(byte) {
+        quote = quote == byte ? nil : quote ?? byte
+      } else if "()".utf8.contains(byte) {
+        depth += byte == UInt8(ascii: "(") ? 1 : -1
+      } else if depth == 0, byte == UInt8(ascii: "#"), RequestLine.isBlank(before) {
+        break
+      } else if depth == 0, " \t\n;&|<>".utf8.contains(byte) {
+        if let first = target, case let name = bytes[first..<index].trimmed, !name.isEmpty || !RequestLine.isBlank(byte)
+        {
+          let words = try? Tokenizer.firstStatement(in: "> " + String(decoding: name, as: UTF8.self))?.words
+          targets += words?.dropFirst() ?? []
+          target = nil
+        }
+        if byte == UInt8(ascii: ">") { target = index + 1 }
+        if byte == UInt8(ascii: "\n") { break }
+        // `2>&1`, `>|`
+        guard ";&|".utf8.contains(byte), !"<>".utf8.contains(before) else { continue }
+        let command = String(decoding: bytes[start..<index], as: UTF8.self)
+        let isOr = byte == UInt8(ascii: "|") && bytes[index + 1] == byte
+        // After `||`, the line deals with failures itself.
+        if isOr { pipedCommands = [] }
+        isPlain = isPlain && !isOr && !command.contains(/^\s*(if|for|while|until|case|\{|!)\s|<<|\(\s*\)/)
+        if isPlain, byte == UInt8(ascii: "|") { pipedCommands.append(start..<index) }
+        start = index + 1
+      }
+    }
+  }
+
+  /// The line that puts its input into a file.
+  init(_ sign: Statement.Tail.Operator, file text: String) {
+    // The script may have a variable named PATH.
+    self.init("command -p cat \(sign.rawValue) \(text)")
+    isOnlyFile = true
+  }
+
+  /// The files that the line writes by `>` and `>>`.
+  func files(with variables: Variables) -> [String] {
+    targets.map { word in
+      var word = word
+      try? word.replaceVariables { name, _ in variables.values[name] ?? Array(Self.environment(name)?.utf8 ?? "".utf8) }
+      return String(decoding: HomePath.expanded(word.bytes), as: UTF8.self)
+    }.filter { !$0.hasPrefix("/dev/") }
+  }
+
+  /// A variable in the name of such a file that neither etch, the environment nor the line itself sets.
+  func unknownName(in variables: Variables) -> String? {
+    let words = text.split { !$0.isLetter && !$0.isNumber && !"_${".contains($0) }
+    return targets.flatMap(\.references).map(\.name).first {
+      variables.values[$0] == nil && Self.environment($0) == nil && !words.contains($0[...])
+    }
+  }
+
+  private static func environment(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+
+  /// The arguments that run the line.
+  ///
+  /// - Parameter checksPipes: fails the line if a program in the middle of a pipe fails. `pipefail` would also fail it for
+  ///   a `grep` without a match and for a program whose reader has had enough, and not every `sh` has it.
+  func arguments(checkingPipes checksPipes: Bool) -> [String] {
+    guard checksPipes, !pipedCommands.isEmpty else { return ["sh", "-c", text] }
+    var bytes = Array(text.utf8)
+    for range in pipedCommands.reversed() {
+      let command = String(decoding: bytes[range], as: UTF8.self)
+      let answersNo = command.contains(/(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|jq -\w*e\w*)\s/)
+      let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
+      bytes.replaceSubrange(
+        range, with: " { \(command) || etch_check $? '\(name)' \(answersNo ? "1 123" : ""); } ".utf8)
+    }
+    // Each command of a pipe runs in a subshell, which can reach the line's own shell only by a signal.
+    let check = """
+      trap 'exit 1' USR1; etch_check() { case $1 in 141|"$3"|"$4") ;; \
+      *) echo "$2 has failed with status $1, in the middle of a pipe" >&2; kill -USR1 $$;; esac; };
+      """
+    return ["sh", "-c", check + String(decoding: bytes, as: UTF8.self)]
+  }
+}
+
+extension Invocation {
+  /// Runs a line in the system's shell, which takes over the terminal meanwhile.
+  ///
+  /// - Parameter arguments: available to the line as `$1` and so on.
+  /// - Returns: the exit status.
+  package func runInSystemShell(_ line: String, _ arguments: String...) async throws(ShellError) -> Int32 {
+    console.flush()
+    return try await session.run(SystemLine(line), arguments)
+  }
+}
+
+extension Session {
+  /// The addresses of an embedded node that listens, for programs. etcdctl would refuse its own variable beside the flag.
+  package var endpointVariables: [(String, String)] {
+    let urls = node.urls
+    return urls.isEmpty ? [] : [("ETCH_ENDPOINTS", urls.joined(separator: ","))]
+  }
+
+  /// - Parameter output: receives what the program prints; nil for the process's own output.
+  package func run(
+    _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
+  ) async throws(ShellError) -> Int32 {
+    let variables = try variables.forPrograms(in: line.text) + endpointVariables
+    console.lendTerminal()
+    defer { console.takeTerminalBack() }
+    return try await ChildProcess.run(
+      line.arguments(checkingPipes: settings.isStrict) + ["sh"] + arguments, adding: variables, printingOn: output,
+      withErrors: false, input: programInput, endsWhenCancelled: !conventions.survivesInterrupts)
+  }
+}

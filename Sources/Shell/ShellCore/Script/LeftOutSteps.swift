@@ -1,0 +1,51 @@
+import Platform
+import ShellLanguage
+
+/// The steps that a dry run or `--check` has left out. The files that they would have written are not to be trusted.
+package struct LeftOutSteps: Sendable {
+  package private(set) var count = 0
+  /// True if one was a program, which may write any file.
+  package private(set) var hasPrograms = false
+  private var paths: Set<String> = []
+
+  /// Adds a command with its pipe or file.
+  package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
+    if parsed.command.passesLineOn { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
+    if case .output(let line, _)? = parsed.redirection { note(line, variables) }
+    if parsed.effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { Self.path(of: $0.text) }) }
+    hasPrograms = hasPrograms || parsed.effects.contains(.runsPrograms)
+  }
+
+  mutating func add(_ line: SystemLine, _ variables: Variables) {
+    count += 1
+    note(line, variables)
+  }
+
+  private mutating func note(_ line: SystemLine, _ variables: Variables) {
+    paths.formUnion(line.files(with: variables).map(Self.path))
+    hasPrograms = hasPrograms || !line.isOnlyFile
+  }
+
+  package func writes(_ file: String) -> Bool { paths.contains(Self.path(of: file)) }
+
+  /// One name for all spellings, also of a file that doesn't exist.
+  private static func path(of file: String) -> String {
+    let file = withoutLinks(file)
+    guard let slash = file.lastIndex(of: "/") else { return withoutLinks(".") + "/" + file }
+    return withoutLinks(String(file[..<slash]) + "/") + file[slash...]
+  }
+}
+
+extension CommandTable.Parsed {
+  /// The files that the command names, as words and in flags.
+  fileprivate var files: [Word] {
+    let given = zip(command.parameters, words).filter { $0.0.kind == .file }.map(\.1)
+    return (given + flags.inOrder(command.flags.filter { $0.kind == .file }).map { Word($0.value.bytes) })
+      .filter { $0.text != "-" }
+  }
+
+  package var filesToRead: [Word] {
+    let own = effects.contains(.readsFiles) && !effects.contains(.writesFiles) ? files : []
+    return if case .input(let file)? = redirection { own + [file] } else { own }
+  }
+}

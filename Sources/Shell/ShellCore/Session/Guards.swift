@@ -1,0 +1,167 @@
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+/// Decides whether a command may run, by its effects and the session's state.
+package struct Guards {
+  let session: Session
+  let settings: Settings
+  let viewpoint: Viewpoint
+
+  package init(of session: Session) { self.init(session, session.settings, session.viewpoint) }
+
+  init(_ session: Session, _ settings: Settings, _ viewpoint: Viewpoint) {
+    (self.session, self.settings, self.viewpoint) = (session, settings, viewpoint)
+  }
+
+  /// Throws the refusals that need no node. `--check` stops here.
+  ///
+  /// - Parameter isKept: true if `let` keeps the output. Such a program is run for its result, and not for an effect.
+  package func checkForm(of parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) {
+    try checkForm(of: parsed, parsed.effects, isKept: isKept)
+  }
+
+  /// Throws if the session would refuse to run a command, or one inside it.
+  package func checkAllowed(_ parsed: CommandTable.Parsed) throws(ShellError) {
+    for layer in parsed.layers {
+      try checkForm(of: layer, isKept: false)
+      try checkPlace(of: layer.command)
+    }
+  }
+
+  /// Throws if the command must not run, and gives its warnings.
+  func admit(_ parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
+    try checkForm(of: parsed, effects, isKept: isKept)
+    if parsed.command.place != .anywhere { try checkPlace(of: parsed.command) }
+    if parsed.command.needsNode, let habit = session.script.unmeantNode {
+      // A person who repeats the line means it.
+      if !settings.isStrict || session.isAttended { session.script.unmeantNode = nil }
+      if session.node.isEmbedded { try session.object(to: habit) }
+    }
+    if effects.writes { try checkRange(of: parsed) }
+    if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
+      parsed.inner == nil, parsed.command.place != .session
+    {
+      session.console.writeErrorLine("\(parsed.command.name) is about the present, not revision \(viewpoint.revision)")
+    }
+  }
+
+  private func checkForm(of parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
+    if effects.writes, let ban = WriteBan(settings, viewpoint) { throw ban.refusal(of: parsed.command, session.mode) }
+    if parsed.isBackground, !parsed.command.runsInBackground {
+      throw ShellError.badArguments(
+        "\(parsed.command.name) cannot run in the background",
+        remedy: "\(session.table.backgroundCommands) take a trailing &; quote it if it is meant literally")
+    }
+    guard settings.isAtomic else { return }
+    let reason =
+      if !effects.isDisjoint(with: [.administers, .changesLeases]) {
+        "a transaction can change only keys"
+      } else if !effects.isDisjoint(with: [.keepsRunning, .waits]) {
+        "the script reads a single revision, and sees no changes"
+      } else if effects.contains(.runsPrograms), !isKept {
+        "what a program does can't be taken back"
+      } else {
+        String?.none
+      }
+    guard let reason else { return }
+    let flag = parsed.command.flagsWithEffects.first { $0.effects.contains(.changesLeases) }
+    throw ShellError(
+      "\(parsed.command.name)\(flag.map { " --\($0.name)" } ?? "") cannot be part of an atomic script", cause: reason,
+      remedy: "run it before or after the script", status: ExitStatus.badFeature)
+  }
+
+  package func checkPlace(of command: Command) throws(ShellError) {
+    let node = session.node
+    switch command.place {
+    case .remote where node.isEmbedded:
+      throw ShellError(
+        "\(command.name) needs remote nodes; this is the embedded one", remedy: "connect ENDPOINTS",
+        status: ExitStatus.badFeature)
+    case .lab where node.lab == nil:
+      throw ShellError(
+        "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)",
+        remedy: "start one with: etch --nodes 5", status: ExitStatus.badFeature)
+    case .session where session.mode == .oneShot:
+      throw ShellError(
+        "\(command.name) works only at the prompt and in scripts", remedy: "etch -c '\(command.name) …' -c '…'",
+        status: ExitStatus.badFeature)
+    default: break
+    }
+  }
+
+  /// Objects to a write that a variable has made wider than its author meant: `del --prefix /tenants/$name`.
+  package func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) {
+    if parsed.flags.isEmpty, parsed.command.maximumWords < .max { return }
+    let command = parsed.command
+    let isRanged = command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }
+    let words = parsed.words.indices.filter { index in
+      let parameter = command.parameters[min(index, command.parameters.count - 1)]
+      return parameter.isKey && (isRanged || parameter.isRepeated)
+    }.map { parsed.words[$0] }
+    if isRanged, let word = words.first, word.origin == .variable, word.withoutRevision.isEmpty {
+      throw .badArguments(
+        "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",
+        remedy: "check the `let` or -v that sets it", at: word)
+    }
+    for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
+      let isRelative = word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty
+      let reason =
+        if word.endsInEmptyVariable {
+          "a variable is empty"
+        } else if isRelative, session.isDirectoryInDoubt {
+          "a variable was empty in the last cd"
+        } else if isRelative, word.valueParts.contains(where: { word.bytes[$0].hasStep }) {
+          "a variable has . or .. in it"
+        } else {
+          String?.none
+        }
+      guard let reason else { continue }
+      let key =
+        word.bytes.starts(with: "--".utf8)
+        ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
+      try session.object(
+        to: Habit(
+          "\(reason), so \(command.name) applies to \(Quoting.quoted(viewpoint.key(Array(key)))) as a whole",
+          remedy: "check the `let` or -v that sets it; if this is meant, write the key without the variable", at: word))
+    }
+  }
+
+  /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health mislead.
+  func checkNodeIsMeant(by parsed: CommandTable.Parsed) async throws {
+    guard session.script[\.isNodeUnasked], session.node.isInMemory, session.journal.last == nil,
+      try await session.etcd.currentRevision() == 1
+    else { return }
+    let fact = "no cluster is named, so this is a new, empty node in memory"
+    guard parsed.effects.contains(.backsUp) else { return session.console.writeErrorLine("note: \(fact)") }
+    throw ShellError.badArguments(
+      "\(parsed.command.name) would save nothing", cause: fact,
+      remedy: "give --endpoints or --context; with --nodes 1, an empty node is saved")
+  }
+}
+
+extension Word {
+  /// True for `/tenants/$name` and `$root/` if the variable is empty, but not for `/app$suffix/`.
+  package var endsInEmptyVariable: Bool {
+    let key = withoutRevision
+    let isRoot = key.allSatisfy { $0 == DirectoryPath.separator }
+    return valueParts.contains { part in
+      part.isEmpty && part.upperBound <= key.count
+        && (isRoot || key[part.upperBound...].allSatisfy { $0 == UInt8(ascii: "*") })
+    }
+  }
+
+  fileprivate var withoutRevision: ArraySlice<UInt8> {
+    guard let sign = bytes.lastIndex(of: UInt8(ascii: "@")), !valueParts.contains(where: { $0.contains(sign) }),
+      TypedRevision(bytes[(sign + 1)...], withTimes: true) != nil
+    else { return bytes[...] }
+    return bytes[..<sign]
+  }
+}
+
+extension ArraySlice<UInt8> {
+  /// True if a segment of the path is `.` or `..`.
+  fileprivate var hasStep: Bool {
+    split(separator: DirectoryPath.separator).contains { $0.count <= 2 && $0.allSatisfy { $0 == UInt8(ascii: ".") } }
+  }
+}
