@@ -56,7 +56,7 @@ final class Stage: Sendable {
   @discardableResult
   func run(_ lines: String) async -> Outcome {
     let reader = ScriptReader(name: "script", text: Array((placed(lines) + "\n").utf8))
-    return outcome(await session.run(script: [reader], showing: session.show))
+    return outcome(await Script(in: session).run([reader], showing: session.show))
   }
 
   func placed(_ lines: String) -> String {
