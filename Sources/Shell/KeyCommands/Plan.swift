@@ -146,7 +146,8 @@ struct Plan: Sendable {
     var account = "\(keyCount(writer.writtenCount)) had been \(done)"
     if writer.unknownCount > 0 { account += ", and perhaps \(writer.unknownCount) more, which etcd has not confirmed" }
     // A revision such as -1 or 5m means another one by now.
-    let isRepeatable = !invocation.command.parameters.contains { $0.kind == .pastKey }
+    let isRepeatable =
+      !invocation.isGiven(Revision.start) && !invocation.command.parameters.contains { $0.kind == .pastKey }
     if Task.isCancelled, isRepeatable { account += "; the same line does the rest" }
     return invocation.failure(error, leaving: account)
   }

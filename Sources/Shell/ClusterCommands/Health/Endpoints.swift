@@ -63,7 +63,7 @@ extension Command {
     output: .endpoints
   ) { invocation in
     let etcd = invocation.etcd
-    let revision = try await invocation.revision(of: revision)
+    let revision = invocation[revision]
     let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointHashKV, EndpointFailure> in
       do throws(EtcdError) {
         let hash = try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint)

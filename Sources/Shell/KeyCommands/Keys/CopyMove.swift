@@ -6,23 +6,23 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  fileprivate static let prefix = Flag.scope("prefix", "all keys with this prefix, replacing it by the new one")
   fileprivate static let replacedRevision = Flag.integer(
     "if-rev", "only when the keys to replace were last modified at this revision or before; 0 when there must be none")
   private static let places = [Parameter("key", .key), Parameter("new_key", .key)]
 
   package static let cp = Command(
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
-    flags: Flag.list(prefix, replacedRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
     details: "Overwrites an existing key. The copy has no lease.",
-    examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"], effects: .writesKeys
+    examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"],
+    effects: [.readsKeys, .writesKeys]
   ) { invocation in
     try await invocation.transfer(isMove: false)
   }
 
   package static let mv = Command(
     "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: places,
-    flags: Flag.list(prefix, replacedRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
     details: """
       Overwrites an existing key. Each key moves in one transaction, together with its lease; a transaction moves as
       many keys as fit into it.
@@ -37,15 +37,19 @@ extension Invocation {
   /// Writes each key under its new name, and reports how many there were.
   fileprivate func transfer(isMove: Bool) async throws {
     let (old, new) = (Data(words[0].bytes), Data(words[1].bytes))
-    let isPrefix = self[Command.prefix]
-    if isPrefix { try refuseOverlap(old, new) }
-    if old == new { throw ShellError.badArguments("both names are the same key", at: words[1]) }
+    let isPrefix = self[Scope.prefix]
+    // Keys of the past don't change, so the copy may replace their present values.
+    let past = isMove ? 0 : viewpoint.revision
+    if isPrefix, past == 0 { try refuseOverlap(old, new) }
+    if old == new, past == 0 { throw ShellError.badArguments("both names are the same key", at: words[1]) }
     let replaced = try isGiven(Command.replacedRevision) ? count(Command.replacedRevision) : nil
     let plan = Plan(invocation: self, isWide: isPrefix)
     let revision = try await plan.baseRevision()
     let changes = ChangeSet { take in
       // Each key is guarded, so a later revision will do after a compaction.
-      var scan = KeyScan(isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), on: etcd, at: revision) {}
+      var scan = KeyScan(
+        isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), on: etcd, at: past == 0 ? revision : past
+      ) {}
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         // Without a preview, the new names are overwritten as by `put`, and need not be readable.
@@ -54,7 +58,7 @@ extension Invocation {
           let source = KeyChange(key: kv.key, old: kv)
           let target = KeyChange(
             key: name, old: targets?[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))
-          var conditions = [source.condition]
+          var conditions = past == 0 ? [source.condition] : []
           if let replaced {
             if target.old?.modRevision ?? 0 > replaced {
               throw ShellError(

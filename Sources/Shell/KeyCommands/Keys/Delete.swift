@@ -54,20 +54,19 @@ extension Command {
 
 /// The flags of `del`, which also has them in a transaction.
 enum DeleteFlags {
-  static let prefix = Flag.scope("prefix", "delete all keys with this prefix")
   static let fromKey = Flag.scope(
     "from-key", "delete all keys from this one on, in the order of bytes")
   static let previous = Flag.bool("prev-kv", "print the deleted keys with their values")
   static let range = Flag.scope(
     "range", "treat two keys as a range: delete from the first up to, not including, the second")
 
-  static let all = Flag.list(prefix, fromKey, previous, range) + Plan.flags
+  static let all = Flag.list(Scope.prefix, fromKey, previous, range) + Plan.flags
 }
 
 extension Invocation {
   /// The request of a `del`, on its own or in a transaction.
   func deleteRequest() throws(ShellError) -> DeleteRangeRequest {
-    let range = try keyRange(isPrefix: self[DeleteFlags.prefix], isFromKey: self[DeleteFlags.fromKey])
+    let range = try keyRange(isFromKey: self[DeleteFlags.fromKey])
     let isRange = self[DeleteFlags.range] || (session.conventions.deletesBetweenTwoKeys && words.count == 2)
     if words.count == 2, !isRange {
       let (first, second) = (Quoting.quoted(words[0].bytes), Quoting.quoted(words[1].bytes))

@@ -20,8 +20,7 @@ extension Command {
     examples: ["put /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
   ) { invocation in
     let key = Data(invocation.words[0].bytes)
-    let found = try await invocation.etcd.range(.with { $0.key = key })
-    let old = found.kvs.first
+    let (old, revision) = try await invocation.etcd.pair(key)
     let object = try old.flatMap { try invocation.editedObject(in: $0.value) }
     let form = object == nil ? old.flatMap { FragileForm(of: $0.value) } : nil
     let shown = object.map { Data($0.yaml()) } ?? old?.value ?? Data()
@@ -57,6 +56,12 @@ extension Command {
     if isBroken, try await !invocation.isConfirmed("the value was valid JSON, and is not any more. write it?") {
       return invocation.console.writeErrorLine("nothing was written; your text is in \(file.path)")
     }
+    let change = KeyChange(key: key, old: old, new: KeyValue(key, value, lease: old?.lease ?? 0))
+    if invocation[DryRun.flag] {
+      let plan = Plan(invocation: invocation) { invocation.show($0, between: (revision, revision + 1)) }
+      _ = try await plan.list(ChangeSet { try await $0(.guarded(change)) })
+      return invocation.console.writeErrorLine("your text is in \(file.path)")
+    }
     let request = PutRequest.with {
       ($0.key, $0.value, $0.ignoreLease) = (key, value, old != nil)
     }
@@ -69,9 +74,7 @@ extension Command {
     switch outcome {
     case .done(let response):
       file.remove()
-      let new = KeyValue.with { ($0.key, $0.value, $0.lease) = (key, value, old?.lease ?? 0) }
-      let change = KeyChange(key: key, old: old, new: new)
-      invocation.show(change, between: (found.header.revision, response.header.revision))
+      invocation.show(change, between: (revision, response.header.revision))
     case .refused(let current, let revision):
       throw ShellError(
         current == nil

@@ -24,9 +24,10 @@ extension Command {
       format for programs (-w fields, json, protobuf, ndjson).
       """,
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
+    effects: .readsKeys,
     wordsMessage: "get command needs one argument as key and an optional argument as range_end"
   ) { invocation in
-    var request = try await invocation.rangeRequest()
+    var request = try invocation.rangeRequest()
     // For a person, the number is the whole answer. etcdctl prints it in this format only.
     let isCounted = invocation.format == .simple && invocation.session.isForPerson || invocation.format == .ndjson
     let showsCount = request.countOnly && isCounted
@@ -43,17 +44,8 @@ extension Command {
     if isTable { request.keysOnly = false }
 
     let etcd = invocation.etcd
-    var (response, part) =
+    let (response, part) =
       invocation[isStreamed] ? (try await etcd.rangeInParts(request), .whole) : try await invocation.read(request)
-    // A person may type the label that `log` prints. For a script, a missing `user@2` stays missing.
-    if response.count == 0, invocation.words.count == 1, invocation.session.isAttended || invocation.isForPerson,
-      !invocation.isGiven(GetFlags.revision), !invocation[GetFlags.fromKey],
-      case (let key, let revision?) = try await invocation.keyAtRevision(invocation.words[0])
-    {
-      let range = request.rangeEnd.isEmpty ? KeyRange(key: key) : KeyRange(prefix: key)
-      (request.key, request.rangeEnd, request.revision) = (range.key, range.end, revision)
-      (response, part) = try await invocation.read(request)
-    }
     if showsCount { return invocation.showLine("\(response.count)", as: ["count": .count(response.count)]) }
     let isMissing = request.rangeEnd.isEmpty && response.count == 0
     let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
@@ -79,11 +71,8 @@ extension Command {
 
 /// The flags of `get`, which also has them in a transaction.
 enum GetFlags {
-  static let prefix = Flag.scope("prefix", "read all keys with this prefix")
   static let fromKey = Flag.scope(
     "from-key", "read all keys from this one on, in the order of bytes")
-  static let revision = Flag.revision(
-    "rev", "read the keys as they were at this revision; -3 goes three revisions back")
   static let limit = Flag.integer("limit", "read at most this many keys")
   static let order = Flag.choice("order", of: Order.self, "the direction in which to sort") { "bad sort order \($0)" }
   static let target = Flag.choice("sort-by", of: Target.self, "the field to sort by") { "bad sort target \($0)" }
@@ -98,7 +87,7 @@ enum GetFlags {
   static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error")
 
   static let all = Flag.list(
-    prefix, fromKey, revision, limit, order, target, keysOnly, countOnly, Consistency.flag, minModRevision,
+    Scope.prefix, fromKey, limit, order, target, keysOnly, countOnly, Consistency.flag, minModRevision,
     maxModRevision,
     minCreateRevision, maxCreateRevision, valueOnly, missingOK)
 
@@ -111,23 +100,17 @@ enum GetFlags {
 
 extension Invocation {
   /// The request of a `get`, on its own or in a transaction.
-  func rangeRequest() async throws -> RangeRequest {
-    let range = try keyRange(isPrefix: self[GetFlags.prefix], isFromKey: self[GetFlags.fromKey])
+  func rangeRequest() throws -> RangeRequest {
+    let range = try keyRange(isFromKey: self[GetFlags.fromKey])
     if self[GetFlags.keysOnly], self[GetFlags.countOnly] {
       throw ShellError.badArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one")
     }
     var request = RangeRequest()
     request.key = range.key
     request.rangeEnd = range.end
+    request.revision = viewpoint.revision
     // etcdctl sends negative numbers, which etcd ignores.
-    let isEtcdctl = !session.conventions.extendsArguments
-    if isEtcdctl { _ = try flags.time(of: GetFlags.revision, isAllowed: false) }
-    if !isGiven(GetFlags.revision) {
-      request.revision = viewpoint.revision
-    } else {
-      request.revision = isEtcdctl ? self[GetFlags.revision] : try await revision(of: GetFlags.revision)
-    }
-    request.limit = isEtcdctl ? self[GetFlags.limit] : try count(GetFlags.limit)
+    request.limit = !session.conventions.extendsArguments ? self[GetFlags.limit] : try count(GetFlags.limit)
     request.keysOnly = self[GetFlags.keysOnly]
     request.countOnly = self[GetFlags.countOnly]
     request.serializable = self[Consistency.flag] == .serializable

@@ -37,7 +37,7 @@ extension Command {
     if let empty = names.first(where: \.bytes.isEmpty) {
       throw ShellError.badArguments("a name is empty", remedy: "to import every key, give no name", at: empty)
     }
-    let selection = KeySelection(names.map(\.bytes))
+    let selection = invocation.selection(of: names)
     let plan = Plan(invocation: invocation)
     let isGuarded = plan.isPreviewed
     let changes = ChangeSet(isRepeatable: false) { take in

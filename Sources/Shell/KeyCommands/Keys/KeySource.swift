@@ -155,6 +155,25 @@ private struct SelectedKeys: KeyPages {
 extension KeyFile: KeyPages {}
 
 extension Invocation {
+  /// The keys that some names select. A name is a pattern, but for the session's directory and the values of variables.
+  func selection(of names: ArraySlice<Word>) -> KeySelection {
+    func isWildcard(_ byte: UInt8) -> Bool { "*?[\\".utf8.contains(byte) }
+    return KeySelection(
+      names.map { name in
+        var literal = name.valueParts
+        // Released scripts keep a whole pattern in a variable.
+        if name.origin == .variable, literal.count == 1, literal[0].upperBound == name.bytes.count {
+          if name.bytes[literal.removeFirst()].contains(where: isWildcard) {
+            console.writeErrorLine("warning: \(name.shown) comes from a variable, and is taken for a pattern")
+          }
+        }
+        if name.bytes.starts(with: viewpoint.directory) { literal.append(viewpoint.directory.indices) }
+        return name.bytes.enumerated().flatMap { index, byte in
+          isWildcard(byte) && literal.contains { $0.contains(index) } ? [UInt8(ascii: "\\"), byte] : [byte]
+        }
+      })
+  }
+
   /// Reports the names that have selected nothing. That is an error if all have: nobody should take it for a restore.
   func checkUnused(_ unused: [Word], of names: ArraySlice<Word>, in source: Word) throws(ShellError) {
     guard let first = unused.first else { return }

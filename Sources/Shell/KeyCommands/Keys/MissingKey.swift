@@ -16,10 +16,14 @@ extension Invocation {
     guard console.isTerminal, session.conventions.adaptsToTerminal else {
       return V2Error.keyNotFound(key).error(at: revision, word: words.first)
     }
-    let name = Quoting.quoted(isDirectory ? DirectoryPath.prefix(of: key) : key)
+    let name = Quoting.quoted(key)
+    let message =
+      flags[Scope.prefix]
+      ? "no key begins with \(name)"
+      : isDirectory ? "\(Quoting.quoted(DirectoryPath.prefix(of: key))) is empty" : "no key \(name)"
     let similar = (await similarKey(to: key)).map { "; \($0)" } ?? ""
     return ShellError(
-      (isDirectory ? "\(name) is empty" : "no key \(name)") + similar, status: ExitStatus.badFeature, at: words.first)
+      message + similar, status: ExitStatus.badFeature, at: words.first)
   }
 
   /// The command for keys that begin with the text before a `*`, which is an ordinary character in a key.

@@ -40,6 +40,7 @@ extension Command {
     let revision = invocation[PutFlags.ifAbsent] ? 0 : expected
     let lost = timeToLive == nil && invocation.session.isAttended ? await invocation.leaseLost(by: request) : nil
     switch try await invocation.put(request, when: revision.map { .modified($0) }, leasedFor: timeToLive) {
+    case nil: break
     case .done(let response):
       try await invocation.show(.put(response))
       if let lost {

@@ -8,12 +8,18 @@ extension Invocation {
   ///
   /// Revokes the lease if nothing was written. If that is uncertain, the lease is left to expire, because the key may
   /// be attached to it.
+  ///
+  /// - Returns: nil after a dry run of a write that would be made.
   func put(
     _ request: PutRequest, when condition: WriteCondition?, leasedFor timeToLive: Duration?
-  ) async throws -> WriteOutcome<PutResponse> {
+  ) async throws -> WriteOutcome<PutResponse>? {
+    if let timeToLive, timeToLive.wholeSeconds <= 0 {
+      throw ShellError.badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
+    }
+    if self[DryRun.flag] { return try await preview(request, when: condition) }
     guard let timeToLive else { return try await etcd.put(request, when: condition) }
     var request = request
-    request.lease = try await grantLease(for: timeToLive)
+    request.lease = try await etcd.leaseGrant(.with { $0.ttl = timeToLive.wholeSeconds }).id
     do throws(EtcdError) {
       let outcome = try await etcd.put(request, when: condition)
       if case .refused = outcome { await revoke(request.lease) }
@@ -26,16 +32,18 @@ extension Invocation {
 
   private func revoke(_ lease: Int64) async { _ = try? await etcd.leaseRevoke(.with { $0.id = lease }) }
 
-  private func grantLease(for timeToLive: Duration) async throws -> Int64 {
-    let seconds = timeToLive.wholeSeconds
-    guard seconds > 0 else {
-      throw ShellError.badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
+  private func preview(_ request: PutRequest, when condition: WriteCondition?) async throws -> WriteOutcome<
+    PutResponse
+  >? {
+    let (old, revision) = try await etcd.pair(request.key)
+    guard condition?.compare(request.key).holds(for: old) ?? true else {
+      return .refused(current: old, revision: revision)
     }
-    return try await etcd.leaseGrant(.with { $0.ttl = seconds }).id
+    if old == nil, request.ignoreValue || request.ignoreLease { throw EtcdError.keyNotFound }
+    var leases = LeaseCache(etcd: etcd)
+    guard try await leases.contains(request.lease) else { throw EtcdError.leaseNotFound }
+    let change = KeyChange(key: request.key, old: old, new: KeyValue(request.key, request.value))
+    _ = try await Plan(invocation: self).list(ChangeSet { try await $0(ChangeSet.Step(changes: [change])) })
+    return nil
   }
-}
-
-extension Duration {
-  /// A lease's time to live: etcd counts whole seconds, so a fraction is rounded up.
-  var wholeSeconds: Int64 { components.seconds + (components.attoseconds > 0 ? 1 : 0) }
 }

@@ -227,7 +227,7 @@ struct TransactionReader {
         "invalid txn request: \(line)", remedy: "a transaction can contain put, get and del", at: words[0])
     }
     let parsed = try invocation.session.table.parse(words, globals: [])
-    let nested = invocation.nested(parsed)
+    let nested = try await invocation.nested(parsed)
     var operation = RequestOp()
     switch words[0].text {
     case "put":
@@ -238,13 +238,8 @@ struct TransactionReader {
         throw ShellError("put --\(flag.name) cannot be part of a transaction", at: nested.word(of: flag))
       }
       operation.requestPut = try await nested.putRequest()
-    case "get": operation.requestRange = try await nested.rangeRequest()
+    case "get": operation.requestRange = try nested.rangeRequest()
     default:
-      if nested[DryRun.flag] {
-        throw ShellError(
-          "del --dry-run cannot be part of a transaction", remedy: "txn --dry-run … shows the changes of the whole",
-          at: nested.word(of: DryRun.flag))
-      }
       try Guards(of: invocation.session).checkRange(of: parsed)
       operation.requestDeleteRange = try nested.deleteRequest()
     }

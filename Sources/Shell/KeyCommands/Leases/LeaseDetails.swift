@@ -9,15 +9,12 @@ extension Command {
     "lease of", group: .leases, summary: "Shows the lease that a key is attached to",
     parameters: [Parameter("key", .key)],
     details: "Like `lease timetolive`, but takes the key. A key without a lease is an error, exit status 4.",
-    examples: ["put /app/lock me --ttl 60s", "lease of /app/lock"], output: .plain
+    examples: ["put /app/lock me --ttl 60s", "lease of /app/lock"], effects: .readsKeys, output: .plain
   ) { invocation in
     let word = invocation.words[0]
     // Reads the value too, because etcd 3.7 leaves out the lease with `keysOnly`.
-    let found = try await invocation.etcd.range(
-      .with { ($0.key, $0.revision) = (Data(word.bytes), invocation.viewpoint.revision) })
-    guard let kv = found.kvs.first else {
-      throw await invocation.missingKey(Data(word.bytes), at: found.header.revision)
-    }
+    let (found, revision) = try await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision)
+    guard let kv = found else { throw await invocation.missingKey(word.data, at: revision) }
     guard kv.lease != 0 else {
       throw ShellError(
         "\(word.shown) has no lease: it stays until it is deleted", remedy: "put KEY VALUE --ttl TIME gives it one",

@@ -6,8 +6,9 @@ import ShellLanguage
 import ShellTerminal
 
 extension Command {
-  private static let timeToLive = Flag.integer(
-    "ttl", default: 10, "seconds after which the lock of a dead client is released")
+  private static let timeToLive = Flag.seconds(
+    "ttl", default: 10, "time after which the lock of a dead client is released")
+  private static let term = Flag.seconds("ttl", default: 60, "time after which a dead leader is replaced")
 
   package static let lock = Command(
     "lock", group: .locks, summary: "Waits for a lock, and holds it",
@@ -43,7 +44,7 @@ extension Command {
   package static let elect = Command(
     "elect", group: .locks, summary: "Stands for an election, or follows who is elected",
     parameters: [Parameter("election-name", .key), Parameter("proposal", .value, optional: true)],
-    flags: [listens],
+    flags: [listens, term],
     details: """
       Waits until it is elected, prints its key and proposal, and stays leader until Ctrl-C. With -l, prints the
       current leader's proposal and each one that follows. With a trailing & it goes on in the background.
@@ -71,7 +72,7 @@ extension Command {
     }
     let proposal = Data(invocation.words[1].bytes)
     try await invocation.untilInterrupted {
-      try await invocation.inTurn(as: "elected in", timeToLive: 60) { recipe, name, lease in
+      try await invocation.inTurn(as: "elected in", timeToLive: invocation[term]) { recipe, name, lease in
         try await recipe.campaign(.with { ($0.name, $0.lease, $0.value) = (name, lease, proposal) })
       } then: { election, lease in
         try await invocation.holding(election.leader.key, lease, onLoss: "elect: session expired")
@@ -148,13 +149,21 @@ extension Invocation {
   }
 
   private func run(_ program: [String], holding lock: LockResponse) async throws {
-    console.flush()
-    let status = try await ChildProcess.run(
+    let status = try await run(
       program,
-      adding: session.endpointVariables + [
+      adding: [
         ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
-      ], printingOn: isBackground && session.conventions.collectsJobOutput ? console : nil, input: session.programInput)
+      ])
     if status != 0 { throw ShellError("exit status \(status)", status: status) }
+  }
+
+  /// Runs the program of `lock` or `watch`, whose output is the command's.
+  func run(_ program: [String], adding variables: [(String, String)]) async throws(ShellError) -> Int32 {
+    console.flush()
+    return try await ChildProcess.run(
+      program, adding: session.endpointVariables + variables,
+      printingOn: divertedOutput ?? (isBackground && session.conventions.collectsJobOutput ? console : nil),
+      withErrors: divertedOutput == nil, input: session.programInput)
   }
 
   /// Prints the current leader, and every new one.

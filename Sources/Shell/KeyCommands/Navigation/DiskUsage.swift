@@ -11,16 +11,16 @@ extension Command {
   package static let diskUsage = Command(
     "du", group: .navigation, summary: "Shows the size and number of keys of each entry in a directory",
     parameters: [Parameter("directory", .directory, optional: true)],
-    flags: [countOnly],
+    flags: [countOnly, Scope.prefix],
     details: """
       Prints bytes, keys and name; the directory itself comes last. The bytes are those of current keys and values,
       without the history in the backend file. Reads every value, because etcd does not report sizes; --count-only
       only counts the keys.
       """,
-    examples: ["put /app/port 8080", "du", "du /app --count-only"], output: .lines
+    examples: ["put /app/port 8080", "du", "du /app --count-only"], effects: .readsKeys, output: .lines
   ) { invocation in
     let directory = invocation.directory(at: 0)
-    let prefix = DirectoryPath.prefix(of: directory)
+    let prefix = invocation.prefix(at: 0)
     let total =
       invocation[countOnly]
       ? try await invocation.countKeys(below: prefix) : try await invocation.measureKeys(below: prefix)

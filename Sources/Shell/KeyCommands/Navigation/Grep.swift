@@ -12,15 +12,16 @@ extension Command {
   package static let grep = Command(
     "grep", group: .navigation, summary: "Finds lines in values",
     parameters: [Parameter("pattern", .text), Parameter("directory", .directory, optional: true)],
-    flags: [ignoresCase, keysOnly],
+    flags: [ignoresCase, keysOnly, Scope.prefix],
     details: """
       Prints key:line for every line that matches the pattern, a regular expression. Reads every value below the
       directory. On a terminal and with -w yaml, searches Kubernetes objects as kubectl prints them.
       """,
-    examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], output: .records
+    examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
+    output: .records
   ) { invocation in
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
-    let range = KeyRange(prefix: DirectoryPath.prefix(of: invocation.directory(at: 1)))
+    let range = KeyRange(prefix: invocation.prefix(at: 1))
     var listing = try Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
     var pages = invocation.scan(range)
     var encryptedCount = 0

@@ -16,13 +16,13 @@ extension Command {
       A directory is a prefix that ends with a slash, and is listed with the slash. The cost depends on the number of
       entries, not on the number of keys below them. With -l it reads the values, because etcd does not report sizes.
       """,
-    examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], output: .records
+    examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
   ) { invocation in
     let directory = invocation.directory(at: 0)
-    let prefix = DirectoryPath.prefix(of: directory)
+    let prefix = invocation.prefix(at: 0)
     let revision = invocation.viewpoint.revision
     var listing = try Listing(["entry"], by: invocation, isLong: invocation[isLong])
-    if invocation[isRecursive] {
+    if invocation[isRecursive] || invocation[Scope.prefix] {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       while let page = try await pages.next() { for kv in page { listing.add(kv.key) } }
     } else {
@@ -39,12 +39,8 @@ extension Command {
 
 extension Etcd {
   /// The key with exactly this name, if it exists, and the store's revision.
-  func file(_ key: Data, at revision: Int64 = 0) async throws(EtcdError) -> (KeyValue?, revision: Int64) {
-    var request = RangeRequest()
-    request.key = key
-    request.keysOnly = true
-    request.revision = revision
-    let response = try await range(request)
+  func pair(_ key: Data, at revision: Int64 = 0) async throws(EtcdError) -> (KeyValue?, revision: Int64) {
+    let response = try await range(.with { ($0.key, $0.revision) = (key, revision) })
     return (response.kvs.first, response.header.revision)
   }
 
@@ -64,7 +60,7 @@ extension Etcd {
 extension Invocation {
   /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
   func file(_ directory: Data) async throws -> Data {
-    let (file, revision) = try await etcd.file(directory, at: viewpoint.revision)
+    let (file, revision) = try await etcd.pair(directory, at: viewpoint.revision)
     guard let file else { throw await missingKey(directory, at: revision, isDirectory: true) }
     return file.key
   }

@@ -10,21 +10,22 @@ extension Command {
   package static let tree = Command(
     "tree", group: .navigation, summary: "Shows the directories and keys below a directory as a tree",
     parameters: [Parameter("directory", .directory, optional: true)],
-    flags: [depth],
-    examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], output: .lines
+    flags: [depth, Scope.prefix],
+    examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], effects: .readsKeys, output: .lines
   ) { invocation in
     let directory = invocation.directory(at: 0)
-    let prefix = DirectoryPath.prefix(of: directory)
+    let prefix = invocation.prefix(at: 0)
+    let root = prefix.lastIndex(of: DirectoryPath.separator).map { prefix[...$0] } ?? Data()
     let depth = try invocation.count(depth)
-    var outline = KeyOutline(below: prefix)
+    var outline = KeyOutline(below: root)
     var isEmpty = true
     func show(_ key: Data) {
       defer { isEmpty = false }
       // A program needs whole keys, and no layout.
       if invocation.format == .ndjson { return invocation.showKey(key) }
-      if isEmpty, !prefix.isEmpty { invocation.showKey(prefix) }
+      if isEmpty, !root.isEmpty { invocation.showKey(root) }
       for line in outline.add(key) {
-        let indentation = line.depth + (prefix.isEmpty ? 0 : 1)
+        let indentation = line.depth + (root.isEmpty ? 0 : 1)
         invocation.showKey(line.name, after: String(repeating: "  ", count: indentation))
       }
     }

@@ -39,13 +39,3 @@ extension Command {
     invocation.session.viewpoint.revision = revision
   }
 }
-
-extension ShellError {
-  fileprivate static func noRevision(_ word: Word, withTimes: Bool) -> ShellError {
-    ShellError(
-      "bad revision \"\(word.shown)\"",
-      remedy: "use a number from 1 on, -N for N revisions back, "
-        + (withTimes ? "now, or a time: 5m, 10:00" : "or now"),
-      at: word)
-  }
-}

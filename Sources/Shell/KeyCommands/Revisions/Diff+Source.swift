@@ -9,13 +9,14 @@ extension Invocation {
   func showDifferences(from name: Word, isPrefix: Bool, keysOnly: Bool) async throws {
     guard words.count == 1 else {
       throw ShellError.badArguments(
-        "with --with, diff takes one key", remedy: "a revision follows the key: \(words[0].shown)@-1", at: words[1])
+        "with --with, diff takes one key", remedy: "a revision follows the key: \(Quoting.argument(words[0].bytes))@-1",
+        at: words[1])
     }
-    let (key, revision) = try await keyAtRevision(words[0])
-    let selection = isPrefix || key.isEmpty ? KeySelection(prefix: key) : KeySelection([Array(key)])
+    let (key, revision) = (words[0].data, given(Revision.start))
+    let selected = isPrefix || key.isEmpty ? KeySelection(prefix: key) : selection(of: words[...])
     try await withKeySource(name, checksFileFirst: false) { source in
-      var old = Cursor(pages: try await source.sortedPages(of: selection))
-      var new = Cursor(pages: StoredKeys(selection, on: etcd, at: revision ?? viewpoint.revision))
+      var old = Cursor(pages: try await source.sortedPages(of: selected))
+      var new = Cursor(pages: StoredKeys(selected, on: etcd, at: revision ?? viewpoint.revision))
       var isEmpty = true
       while true {
         if old.page.isEmpty { try await old.fill() }

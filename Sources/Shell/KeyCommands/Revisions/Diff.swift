@@ -6,7 +6,6 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let prefix = Flag.scope("prefix", "compare all keys with this prefix")
   private static let keysOnly = Flag.bool(
     "keys-only", "with --prefix or --with: only the keys, each after - (removed), + (added) or ~ (changed)")
 
@@ -18,7 +17,7 @@ extension Command {
       Parameter("key", .pastKey), Parameter("from", .revision, optional: true),
       Parameter("to", .revision, optional: true),
     ],
-    flags: Flag.list(prefix, keysOnly, source, GlobalFlags.salvage) + KeyFileFlags.all,
+    flags: Flag.list(Scope.prefix, keysOnly, source, GlobalFlags.salvage) + KeyFileFlags.all,
     details: """
       With a key alone, shows its last change.
 
@@ -43,10 +42,10 @@ extension Command {
   ) { invocation in
     if let path = invocation.given(source) {
       return try await invocation.showDifferences(
-        from: Word(path), isPrefix: invocation[prefix], keysOnly: invocation[keysOnly])
+        from: Word(path), isPrefix: invocation[Scope.prefix], keysOnly: invocation[keysOnly])
     }
-    let (old, new) = try await invocation.comparedKeys(isPrefix: invocation[prefix])
-    if invocation[prefix] {
+    let (old, new) = try await invocation.comparedKeys(isPrefix: invocation[Scope.prefix])
+    if invocation[Scope.prefix] {
       guard old.key == new.key else {
         throw ShellError.badArguments("--prefix compares one prefix at two revisions", at: invocation.words[1])
       }
@@ -80,15 +79,15 @@ extension Invocation {
 
   /// Reads `K@1 K@2`, `K 1 2`, `K@1 2`, and `K@1` or `K 1` to compare with the current revision.
   fileprivate func comparedKeys(isPrefix: Bool) async throws -> (Side, Side) {
-    let (key, revision) = try await keyAtRevision(words[0])
-    var sides: [Side] = revision.map { [(key, $0)] } ?? []
+    let key = words[0].data
+    var sides: [Side] = given(Revision.start).map { [(key, $0)] } ?? []
     for word in words.dropFirst() {
       if let typed = TypedRevision(word.bytes, withTimes: takesTimes) {
         sides.append((key, try await self.revision(typed, at: word)))
       } else {
         if sides.isEmpty { sides.append((key, viewpoint.revision)) }
-        let (other, revision) = try await keyAtRevision(word)
-        sides.append((other, revision ?? viewpoint.revision))
+        let (other, revision) = try await keyAtRevision(word, of: command.parameters[1])
+        sides.append((self[Scope.directory] ? DirectoryPath.prefix(of: other) : other, revision ?? viewpoint.revision))
       }
     }
     if sides.isEmpty, !isPrefix {
@@ -98,7 +97,7 @@ extension Invocation {
     guard let first = sides.first, sides.count <= 2 else {
       throw ShellError.badArguments(
         sides.isEmpty ? "diff needs a revision" : "diff compares two revisions, and this is a third",
-        remedy: "for example diff \(isPrefix ? "--prefix " : "")\(words[0].shown)@-1", at: words.last)
+        remedy: "for example diff \(isPrefix ? "--prefix " : "")\(Quoting.argument(key))@-1", at: words.last)
     }
     return (first, sides.count == 2 ? sides[1] : (key, viewpoint.revision))
   }

@@ -5,13 +5,12 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let prefix = Flag.scope("prefix", "all keys with this prefix")
   private static let limit = Flag.integer("limit", "show only this many of the newest changes")
 
   package static let log = Command(
     "log", group: .revisions, summary: "Shows the changes of a key that are still kept",
-    parameters: [Parameter("key", .key)],
-    flags: [prefix, limit],
+    parameters: [Parameter("key", .key), .start],
+    flags: [Scope.prefix, limit],
     details: """
       The newest change comes last. The label before each, such as /app/port@3, can be given to diff and revert. The
       prompt adds the time if it was open then. The node reads its whole history for this, which takes long if it is never
@@ -20,7 +19,7 @@ extension Command {
     examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"], output: .plain
   ) { invocation in
     let limit = Int(try invocation.count(limit))
-    let range = try invocation.keyRange(isPrefix: invocation[prefix])
+    let range = try invocation.keyRange()
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
     var isEmpty = true
     var waiting: [KeyHistory.Entry] = []
@@ -30,6 +29,7 @@ extension Command {
     let clock = hasClock ? await KubernetesClock(of: invocation.etcd) : nil
     let extent = try await history.read { entry in
       isEmpty = false
+      guard entry.revision >= invocation[Revision.start] else { return }
       waiting.append(entry)
       if limit > 0 {
         if waiting.count - limit > limit { waiting.removeFirst(limit) }

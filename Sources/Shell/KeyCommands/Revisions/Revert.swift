@@ -8,13 +8,11 @@ import ShellOutput
 extension Command {
   private static let prefix = Flag.scope(
     "prefix", "all keys with this prefix, removing those that did not exist then")
-  private static let revisionFlag = Flag.revision(
-    "rev", "the revision, unless it follows the key; -3 goes three revisions back")
 
   package static let revert = Command(
     "revert", group: .revisions, summary: "Restores the values that keys had at a revision",
-    parameters: [Parameter("key", .pastKey)],
-    flags: [prefix, revisionFlag, DryRun.described("show what would change, and change nothing"), Confirmation.yes],
+    parameters: [Parameter("key", .pastKey), .start],
+    flags: [prefix, DryRun.described("show what would change, and change nothing"), Confirmation.yes],
     details: """
       With a key alone, restores its previous value, also after a deletion.
 
@@ -26,12 +24,7 @@ extension Command {
       "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
     ], effects: .writesKeys
   ) { invocation in
-    let (key, typed): (Data, Int64?) =
-      if invocation.isGiven(revisionFlag) {
-        (Data(invocation.words[0].bytes), try await invocation.revision(of: revisionFlag))
-      } else {
-        try await invocation.keyAtRevision(invocation.words[0])
-      }
+    let (key, typed) = (invocation.words[0].data, invocation.given(Revision.start))
     let isPrefix = invocation[prefix]
     if typed == 0 || typed == nil && isPrefix {
       throw ShellError.badArguments(

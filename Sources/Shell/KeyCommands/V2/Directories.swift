@@ -9,14 +9,14 @@ extension Command {
       Directories need not be created: `set /app/port 8080` is enough for /app/ to exist. This command is for scripts
       written for etcdctl v2. It fails with error 105 and exit status 4 if a directory or key of that name exists.
       """,
-    examples: ["mkdir /new"]
+    examples: ["mkdir /new"], effects: .readsKeys
   ) { invocation in
     let directory = Data(invocation.words[0].bytes)
-    let (file, revision) = try await invocation.etcd.file(directory)
+    let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
     if file != nil {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: invocation.words[0])
     }
-    if try await !invocation.etcd.isDirectoryEmpty(directory) {
+    if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: invocation.words[0])
     }
   }
@@ -28,11 +28,11 @@ extension Command {
       The counterpart of mkdir. It fails with exit status 4 if the directory is not empty (error 108) or is a key
       (error 104). `rm --recursive` removes a directory and everything in it.
       """,
-    examples: ["rmdir /new"]
+    examples: ["rmdir /new"], effects: .readsKeys
   ) { invocation in
     let directory = Data(invocation.words[0].bytes)
-    let (file, revision) = try await invocation.etcd.file(directory)
-    if try await !invocation.etcd.isDirectoryEmpty(directory) {
+    let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
+    if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.directoryNotEmpty(directory).error(
         at: revision, word: invocation.words[0], remedy: "`rm --recursive` removes a directory and everything in it")
     }

@@ -56,8 +56,8 @@ extension Command {
       throw ShellError("--with-index \(index): expected a number from 1 on", at: invocation.word(of: withIndex))
     }
     let key = Data(invocation.words[0].bytes)
-    if invocation[isRecursive] {
-      for flag in Flag.list(withValue, withIndex) { try invocation.refuseTogether(isRecursive, flag) }
+    for scope in [isRecursive, Scope.prefix] where invocation[scope] {
+      for flag in Flag.list(withValue, withIndex) { try invocation.refuseTogether(scope, flag) }
       return try await invocation.removeDirectory(key)
     }
     try await invocation.remove(key, when: condition ?? .exists)
@@ -98,6 +98,7 @@ extension Invocation {
     request.key = Data(words[0].bytes)
     request.value = Data(words[1].bytes)
     switch try await put(request, when: condition, leasedFor: given(PutFlags.timeToLive)) {
+    case nil: break
     case .done(let response):
       guard format == .simple else { return try await show(.put(response)) }
       try await show(.range(.with { $0.kvs = [.with { $0.value = request.value }] }, valueOnly: true))
@@ -127,8 +128,8 @@ extension Invocation {
 
   /// Deletes the key and everything below it, in one revision.
   fileprivate func removeDirectory(_ key: Data) async throws {
-    let below = KeyRange(prefix: DirectoryPath.prefix(of: key))
-    let ranges = key.isEmpty || key.last == DirectoryPath.separator ? [below] : [KeyRange(key: key), below]
+    let prefix = self[Scope.prefix] ? key : DirectoryPath.prefix(of: key)
+    let ranges = (prefix == key ? [] : [KeyRange(key: key)]) + [KeyRange(prefix: prefix)]
     guard try await Plan(invocation: self).clears(.deleting(ranges, on: etcd)) else { return }
     let response = try await etcd.txn(
       .with {

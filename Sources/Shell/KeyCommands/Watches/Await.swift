@@ -3,16 +3,13 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  private static let prefix = Flag.scope("prefix", "all keys with this prefix")
   private static let changeCount = Flag.integer("count", default: 1, "how many changes to wait for")
   private static let timeLimit = Flag.duration("timeout", "give up after this time")
-  private static let revision = Flag.revision(
-    "rev", "start with what happened at this revision; -3 goes three revisions back")
 
   package static let awaitChanges = Command(
     "await", group: .watches, summary: "Waits for changes of a key, and shows them",
-    parameters: [Parameter("key", .key)],
-    flags: [prefix, changeCount, timeLimit, revision],
+    parameters: [Parameter("key", .key), .start],
+    flags: [Scope.prefix, changeCount, timeLimit],
     details: """
       Like watch, but ends by itself: with success after the given number of changes, with status 5 when the time is
       up. With --rev, no change is missed between two commands.
@@ -20,8 +17,8 @@ extension Command {
     examples: ["put /jobs/1/state done", "await /jobs/1/state --rev 2 --timeout 30s"], effects: .waits, output: .plain
   ) { invocation in
     let count = Int(try invocation.count(changeCount))
-    let range = try invocation.keyRange(isPrefix: invocation[prefix])
-    let start = try await invocation.revision(of: revision)
+    let range = try invocation.keyRange()
+    let start = invocation[Revision.start]
     let stream = try await invocation.etcd.watch(
       .with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, start) })
     let timeout = invocation.given(timeLimit)

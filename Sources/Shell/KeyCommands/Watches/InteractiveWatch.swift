@@ -53,8 +53,8 @@ struct InteractiveWatch {
       parsed.words = invocation.words + parsed.words
       parsed.wordsBeforeDashes = parsed.wordsBeforeDashes.map { $0 + invocation.words.count }
     }
-    let watch = invocation.nested(parsed)
-    let (request, program) = try await watch.watchRequest()
+    let watch = try await invocation.nested(parsed)
+    let (request, program) = try watch.watchRequest()
     let stream = try await watch.openWatch(request)
     _ = try await stream.responses.next()
     return (watch, stream, program)

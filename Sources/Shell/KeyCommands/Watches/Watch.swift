@@ -10,9 +10,6 @@ import Synchronization
 extension Command {
   private static let watchesInteractively = Flag.bool(
     "interactive", short: "i", "read the watches to create from standard input")
-  fileprivate static let prefix = Flag.scope("prefix", "watch all keys with this prefix")
-  fileprivate static let revision = Flag.revision(
-    "rev", "start with what happened at this revision; -3 goes three revisions back")
   fileprivate static let previous = Flag.bool("prev-kv", "with the value that each change replaced")
   fileprivate static let progress = Flag.bool(
     "progress-notify", "let the server report its revision while nothing changes")
@@ -23,7 +20,7 @@ extension Command {
       Parameter("key", .key, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),
     ],
-    flags: [watchesInteractively, prefix, revision, previous, progress],
+    flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress],
     details: """
       Prints each event: PUT or DELETE, the key, its value. A terminal gets one line for each, with the time and the
       revision, and no more than about a screen in a second; the others are counted. Ctrl-C ends it. With a trailing &
@@ -40,7 +37,7 @@ extension Command {
     output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
   ) { invocation in
     if invocation[watchesInteractively] { return try await InteractiveWatch(invocation: invocation).run() }
-    let (request, program) = try await invocation.watchRequest()
+    let (request, program) = try invocation.watchRequest()
     let stream = try await invocation.openWatch(request)
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
 
@@ -119,7 +116,7 @@ extension Invocation {
     }
   }
 
-  func watchRequest() async throws -> (WatchCreateRequest, program: [String]) {
+  func watchRequest() throws -> (WatchCreateRequest, program: [String]) {
     let keys = wordsBeforeDashes ?? words.count
     let program = words[keys...].map(\.text)
     if wordsBeforeDashes != nil, program.isEmpty {
@@ -130,18 +127,18 @@ extension Invocation {
         "bad number of arguments", plainly: keys == 0 ? "watch needs a key" : "watch takes a key, or two for a range",
         remedy: "usage: \(command.usage); put -- before the command", at: words.last)
     }
-    if keys == 2, self[Command.prefix] {
+    if keys == 2, self[Scope.prefix] {
       throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: words[1])
     }
     let key = Data(words[0].bytes)
     let range =
       keys == 2
       ? KeyRange(key: key, end: Data(words[1].bytes))
-      : self[Command.prefix] ? KeyRange(prefix: key) : KeyRange(key: key)
+      : self[Scope.prefix] ? KeyRange(prefix: key) : KeyRange(key: key)
     var request = WatchCreateRequest()
     request.key = range.key
     request.rangeEnd = range.end
-    request.startRevision = try await revision(of: Command.revision)
+    request.startRevision = self[Revision.start]
     request.prevKv = self[Command.previous]
     request.progressNotify = self[Command.progress]
     return (request, program)
@@ -174,15 +171,13 @@ extension Invocation {
     }
     guard !program.isEmpty else { return }
     for event in response.events {
-      console.flush()
-      let status = try await ChildProcess.run(
+      let status = try await run(
         program,
-        adding: session.endpointVariables + [
+        adding: [
           ("ETCD_WATCH_REVISION", "\(response.header.revision)"),
           ("ETCD_WATCH_EVENT_TYPE", GoValue.quoted(event.type.name.utf8)),
           ("ETCD_WATCH_KEY", GoValue.quoted(event.kv.key)), ("ETCD_WATCH_VALUE", GoValue.quoted(event.kv.value)),
-        ],
-        printingOn: isBackground && session.conventions.collectsJobOutput ? console : nil, input: session.programInput)
+        ])
       if status != 0 { throw ShellError("command \"\(program.joined(separator: " "))\" exited with status \(status)") }
     }
   }

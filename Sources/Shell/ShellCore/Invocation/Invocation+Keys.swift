@@ -6,10 +6,9 @@ import ShellLanguage
 extension Invocation {
   /// The range that the first words name, by the rules that etcdctl's `get` and `del` share.
   ///
-  /// - Parameters:
-  ///   - isPrefix: true with `--prefix`.
-  ///   - isFromKey: true with `--from-key`.
-  package func keyRange(isPrefix: Bool, isFromKey: Bool = false) throws(ShellError) -> KeyRange {
+  /// - Parameter isFromKey: true with `--from-key`.
+  package func keyRange(isFromKey: Bool = false) throws(ShellError) -> KeyRange {
+    let isPrefix = self[Scope.prefix]
     if isPrefix, isFromKey {
       throw .badArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one")
     }
@@ -24,9 +23,12 @@ extension Invocation {
     if isPrefix { return KeyRange(prefix: key) }
     return isFromKey ? KeyRange(from: key) : KeyRange(key: key)
   }
-}
 
-extension Invocation {
+  /// The beginning of all keys that a directory stands for: its name with a slash, or as it is with `--prefix`.
+  package func prefix(at index: Int) -> Data {
+    self[Scope.prefix] ? directory(at: index) : DirectoryPath.prefix(of: directory(at: index))
+  }
+
   /// The name that means this key in the session's directory, for a person. A script gets the key itself.
   ///
   ///     in /app/     /app/port  ->  port        /web  ->  /web
@@ -84,24 +86,6 @@ extension Invocation {
     return revision
   }
 
-  /// The flag's revision, counted back from the newest if it is negative.
-  package func revision(of flag: TypedFlag<Int64>) async throws -> Int64 {
-    if let time = try flags.time(of: flag, isAllowed: takesTimes), let word = word(of: flag) {
-      return try await revision(at: time, word)
-    }
-    let number = self[flag]
-    guard number < 0, number != .min, let word = word(of: flag) else { return try count(flag) }
-    return try await revision(.before(-number), at: word)
-  }
-
-  /// Splits a word such as `/app/port@812`. The revision is nil if the word has none.
-  ///
-  /// If the key itself ends like that, another revision has to follow: `mail@7@now`.
-  package func keyAtRevision(_ word: Word) async throws -> (key: Data, revision: Int64?) {
-    guard let (key, typed) = word.splitAtRevision(withTimes: takesTimes) else { return (Data(word.bytes), nil) }
-    return (Data(key), try await revision(typed, at: word))
-  }
-
   /// The node for commands that list keys. A person who may read only some of them gets those, and is told so.
   package var listedEtcd: any Etcd {
     guard session.isAttended || isForPerson, let user = session.connection.user else { return etcd }
@@ -127,6 +111,13 @@ extension Word {
     guard let sign = bytes.lastIndex(of: UInt8(ascii: "@")) else { return nil }
     return TypedRevision(bytes[(sign + 1)...], withTimes: withTimes).map { (Array(bytes[..<sign]), $0) }
   }
+
+  /// Cuts the word's end or replaces its beginning, and moves the parts that variables have filled along.
+  mutating func rewrite(to new: [UInt8]) {
+    let shift = bytes.starts(with: new) ? 0 : new.count - bytes.count
+    valueParts = valueParts.map { ($0.lowerBound + shift..<$0.upperBound + shift).clamped(to: new.indices) }
+    bytes = new
+  }
 }
 
 extension CommandTable.Parsed {
@@ -141,15 +132,14 @@ extension CommandTable.Parsed {
     return words.enumerated().map { index, word in
       guard index < end else { return word }
       var word = word
-      switch command.parameters[min(index, command.parameters.count - 1)].kind {
-      case .key: word.bytes = viewpoint.key(word.bytes)
-      case .revision where TypedRevision(word.bytes, withTimes: withTimes) != nil: break
-      case .pastKey, .revision:
-        let key = word.splitAtRevision(withTimes: withTimes)?.key ?? word.bytes
-        word.bytes = viewpoint.key(key) + word.bytes[key.count...]
-      case .directory: word.bytes = viewpoint.directory(word.bytes)
-      default: break
-      }
+      let kind = command.parameters[min(index, command.parameters.count - 1)].kind
+      let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: withTimes) != nil
+      guard [.key, .pastKey, .revision, .directory].contains(kind), !isRevision else { return word }
+      // A revision must not hide the steps before it: `..@3`.
+      let mayHaveRevision = kind == .pastKey || kind == .revision || withTimes && command.spellings != nil
+      let name = (mayHaveRevision ? word.splitAtRevision(withTimes: withTimes)?.key : nil) ?? word.bytes
+      let isDirectory = kind == .directory && !flags[Scope.prefix]
+      word.rewrite(to: (isDirectory ? viewpoint.directory(name) : viewpoint.key(name)) + word.bytes[name.count...])
       return word
     }
   }

@@ -8,7 +8,7 @@ import ShellTerminal
 package struct Invocation: Sendable {
   package let command: Command
   /// The positional words. Keys and directories are already resolved from the session's directory.
-  package let words: [Word]
+  package internal(set) var words: [Word]
   /// The number of words before `--`, if there was one.
   package let wordsBeforeDashes: Int?
   /// The command in the last words of a wrapper.
@@ -17,10 +17,10 @@ package struct Invocation: Sendable {
   package let session: Session
   /// Receives the output: the session's console, or a page at the prompt.
   package let console: Console
-  /// The session's position when the command was typed.
-  package let viewpoint: Viewpoint
+  /// The session's position when the command was typed, at the revision that the line names if it reads keys.
+  package internal(set) var viewpoint: Viewpoint
   /// All flags, for commands that pass them on.
-  package let flags: FlagValues
+  package internal(set) var flags: FlagValues
   private let release = ServerRelease()
   /// The pipe, file or view that gets the output, for a command that runs another one; nil if there is none.
   package let divertedOutput: Console?
@@ -47,9 +47,15 @@ package struct Invocation: Sendable {
   }
 
   /// A command inside this one, such as a request in a transaction.
-  package func nested(_ parsed: CommandTable.Parsed) -> Invocation {
-    Invocation(
+  package func nested(_ parsed: CommandTable.Parsed) async throws -> Invocation {
+    if parsed.flags[DryRun.flag] {
+      throw ShellError(
+        "\(parsed.command.name) --dry-run cannot be part of a transaction",
+        remedy: "txn --dry-run … shows the changes of the whole", at: parsed.flags.word(of: DryRun.flag))
+    }
+    let nested = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
+    return try await parsed.command.spellings?.reduced(nested) ?? nested
   }
 
   package func run() async throws {

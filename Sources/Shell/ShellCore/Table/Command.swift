@@ -20,6 +20,7 @@ package final class Command: Sendable {
   package let effects: Effects
   let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
   let flagsWithEffects: [Flag]
+  let spellings: Spellings?
   /// The kind of result, which decides the formats that the command takes.
   package let output: CommandOutput.Kind
   package let place: Place
@@ -107,7 +108,8 @@ package final class Command: Sendable {
     self.group = group
     self.summary = summary
     self.parameters = parameters
-    self.flags = flags.map(\.flag)
+    let ownFlags = flags.map(\.flag)
+    self.flags = ownFlags.completed(for: parameters, effects)
     self.details = details
     self.examples = examples
     let readsFiles = !effects.contains(.writesFiles) && parameters.contains { $0.kind == .file }
@@ -119,8 +121,13 @@ package final class Command: Sendable {
     self.syntax = syntax
     self.runsInBackground = runsInBackground
     self.wordsMessage = wordsMessage
-    self.plainWrite = plainWrite
-    self.run = run
+    spellings = Spellings(own: ownFlags, all: self.flags)
+    if let spellings {
+      self.plainWrite = plainWrite.map { write in { @Sendable in try await write(try await spellings.reduced($0)) } }
+      self.run = { try await run(try await spellings.reduced($0)) }
+    } else {
+      (self.plainWrite, self.run) = (plainWrite, run)
+    }
     minimumWords = parameters.count { !$0.isOptional }
     maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count
   }

@@ -28,6 +28,8 @@ package struct Flag: Sendable {
     case scope
     /// At a prompt, also takes a time.
     case revision
+    /// A duration that etcd takes in whole seconds.
+    case seconds
     /// The words after it are a command that this one runs.
     case command
   }
@@ -145,7 +147,12 @@ extension Flag {
     text(name, short: shorthand, summary).with(role)
   }
 
-  /// Read it with ``Invocation/revision(of:)``.
+  /// A lease's time to live: a number of seconds as in etcdctl, or any duration.
+  package static func seconds(_ name: String, default fallback: Int64, _ summary: String) -> TypedFlag<Int64> {
+    typed(name, nil, .duration, "\(fallback)", summary, fallback, nil) { $0.integer }.with(.seconds)
+  }
+
+  /// The command's body gets a number for each spelling.
   package static func revision(_ name: String, _ summary: String) -> TypedFlag<Int64> {
     integer(name, summary).with(.revision)
   }

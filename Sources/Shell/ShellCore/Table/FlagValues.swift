@@ -1,5 +1,4 @@
 import GoText
-import Keyspace
 import ShellLanguage
 
 /// The flags given to one command, each checked against its kind.
@@ -11,8 +10,8 @@ package struct FlagValues: Sendable {
     case bytes([UInt8])
     /// As typed; which key it names depends on the session's directory. See ``resolved(from:)``.
     case key([UInt8])
-    /// A time in the place of a revision, and the error for it where no times are known.
-    case time(ClockTime, refusal: ShellError)
+    /// A revision that is no number, and the error for it where only numbers are known.
+    case revision(TypedRevision, refusal: ShellError)
   }
 
   /// In the order typed; of a flag given twice, the last counts.
@@ -40,13 +39,13 @@ package struct FlagValues: Sendable {
     return entries.last { $0.name == name }?.word
   }
 
-  /// The time that was given in the place of a revision; nil for a number. Ask this before reading the number.
-  package func time(of flag: TypedFlag<Int64>, isAllowed: Bool) throws(ShellError) -> ClockTime? {
-    guard case .time(let time, let refusal)? = entries.last(where: { $0.name == flag.flag.name })?.value else {
+  /// The time or `now` that was given in the place of a revision; nil for a number. Ask this before reading the number.
+  func revision(of flag: TypedFlag<Int64>, isAllowed: (TypedRevision) -> Bool) throws(ShellError) -> TypedRevision? {
+    guard case .revision(let typed, let refusal)? = entries.last(where: { $0.name == flag.flag.name })?.value else {
       return nil
     }
-    if !isAllowed { throw refusal }
-    return time
+    guard isAllowed(typed) else { throw refusal }
+    return typed
   }
 
   /// Every value of a flag that may be repeated.
@@ -104,10 +103,17 @@ package struct FlagValues: Sendable {
         throw refuse("strconv.ParseBool: parsing \"\(shown)\": invalid syntax", remedy: "expected true or false")
       }
       return .bool(value)
+    case .duration where flag.role == .seconds:
+      if let duration = Numbers.duration(text) { return .integer(duration.wholeSeconds) }
+      return .integer(
+        try Numbers.integer(text) { _ in
+          refuse(
+            "strconv.ParseInt: parsing \"\(shown)\": invalid syntax", remedy: "expected a duration such as 10 or 1m30s")
+        })
     case .integer:
-      if flag.role == .revision, case .time(let time)? = TypedRevision(bytes, withTimes: true) {
+      if flag.role == .revision, Int64(text) == nil, let typed = TypedRevision(bytes, withTimes: true) {
         let reason = "strconv.ParseInt: parsing \"\(shown)\": invalid syntax"
-        return .time(time, refusal: refuse(reason, remedy: "expected a number; only a prompt knows times"))
+        return .revision(typed, refusal: refuse(reason, remedy: "expected a number; only a prompt knows times"))
       }
       return .integer(
         try Numbers.integer(text) { reason in
@@ -141,6 +147,11 @@ package struct FlagValues: Sendable {
     case .text: return .bytes(bytes)
     }
   }
+}
+
+extension Duration {
+  /// A lease's time to live: etcd counts whole seconds, so a fraction is rounded up.
+  package var wholeSeconds: Int64 { components.seconds + (components.attoseconds > 0 ? 1 : 0) }
 }
 
 /// The payloads, as ``TypedFlag`` reads them. ``FlagValues`` makes only values of the flag's own kind.

@@ -9,6 +9,8 @@ package struct Parameter: Sendable {
   package let isRepeated: Bool
   /// True if a password may follow the name, after a colon or by mistake.
   private(set) var isAccount = false
+  /// True for ``start``.
+  private(set) var isStart = false
 
   /// The kind of word, which decides how it is checked and completed.
   package enum Kind: Sendable, Equatable {
@@ -16,7 +18,7 @@ package struct Parameter: Sendable {
     case key
     /// A prefix that ends with a slash, which may be left out. Completed like a key.
     case directory
-    /// A key, or a key at a revision: `/app/port@812`.
+    /// A key, or a key at a revision, also in a script: `/app/port@812`.
     case pastKey
     /// A revision (`812`, `-3`, `now`), or a key at a revision.
     case revision
@@ -66,6 +68,16 @@ package struct Parameter: Sendable {
     return parameter
   }
 
+  /// The revision after a key that a command starts from, and which can also be given as `KEY@3` or `--rev 3`.
+  package static var start: Parameter {
+    var parameter = Parameter("revision", .revision, optional: true)
+    parameter.isStart = true
+    return parameter
+  }
+
+  /// True if the word is a prefix even without `--prefix`.
+  var isPrefix: Bool { kind == .key && name == "prefix" }
+
   /// True if the word names a key, perhaps at a revision.
   var isKey: Bool { kind == .key || kind == .pastKey }
 
@@ -77,6 +89,14 @@ package struct Parameter: Sendable {
 }
 
 extension ShellError {
+  package static func noRevision(_ word: Word, withTimes: Bool) -> ShellError {
+    ShellError(
+      "bad revision \"\(word.shown)\"",
+      remedy: "use a number from 1 on, -N for N revisions back, "
+        + (withTimes ? "now, or a time: 5m, 10:00" : "or now"),
+      at: word)
+  }
+
   /// - Parameter what: the beginning of etcdctl's message.
   static func badLease(_ what: String, _ word: Word, _ shown: String) -> ShellError {
     .badArguments(
@@ -101,6 +121,8 @@ extension Parameter {
       }
     case .duration:
       guard Numbers.duration(word.text) != nil else { throw refuse("expected a duration such as 5s, 1m30s or 500ms") }
+    case .revision where isStart:
+      guard TypedRevision(word.bytes, withTimes: true) != nil else { throw .noRevision(word, withTimes: false) }
     // A single choice is a part of the command's grammar, which the command explains itself.
     case .choice(let choices) where choices.count > 1:
       guard choices.contains(word.text) else { throw refuse("expected one of \(choices.joined(separator: ", "))") }

@@ -1,0 +1,39 @@
+/// `--dry-run`: shows what a command would write. With this flag, a command also runs in a read-only session.
+package enum DryRun {
+  package static let flag = described("list the keys to create (+), overwrite (~) and delete (-), and change nothing")
+
+  package static func described(_ summary: String) -> TypedFlag<Bool> { Flag.bool("dry-run", summary) }
+}
+
+/// The two ways to name many keys. A command's body gets `-r X` as `--prefix X/`, unless it has a `-r` of its own.
+package enum Scope {
+  package static let prefix = Flag.scope("prefix", "all keys with this prefix")
+  package static let directory = Flag.scope("recursive", short: "r", "all keys below this directory")
+}
+
+/// `--rev`. A command's body gets every spelling of a revision as a number.
+package enum Revision {
+  /// Becomes the revision of ``Invocation/viewpoint``.
+  package static let read = Flag.revision(
+    "rev", "read the keys as they were at this revision; -3 goes three revisions back")
+  /// For commands about changes. Read it with ``Invocation/given(_:)``; 0 is `now`.
+  package static let start = Flag.revision("rev", "start from this revision; -3 goes three revisions back")
+}
+
+extension [Flag] {
+  /// Adds the flags that follow from a command's parameters and effects, and from its other flags.
+  func completed(for parameters: [Parameter], _ effects: Effects) -> [Flag] {
+    var implied: [Flag] = []
+    let scopes = Flag.list(Scope.prefix, Scope.directory)
+    if parameters.contains(where: \.isPrefix) || scopes.contains(where: hasScope) { implied += scopes }
+    if effects.contains(.readsKeys) {
+      implied.append(Revision.read.flag)
+    } else if parameters.first?.isKey == true, parameters.contains(where: { $0.kind == .revision }) {
+      implied.append(Revision.start.flag)
+    }
+    if effects.contains(.writesKeys) { implied.append(DryRun.flag.flag) }
+    return self + implied.filter { flag in !contains { $0.name == flag.name } }
+  }
+
+  func hasScope(_ flag: Flag) -> Bool { contains { $0.role == .scope && $0.name == flag.name } }
+}
