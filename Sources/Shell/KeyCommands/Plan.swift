@@ -12,6 +12,19 @@ struct Plan: Sendable {
   /// The flags of every command that writes many keys.
   static let flags = Flag.list(DryRun.flag, Confirmation.yes)
 
+  /// The changes that were made, and the last revision that they took.
+  struct Outcome {
+    var summary: ChangeSet.Summary
+    var revision: Int64?
+
+    var fields: Record {
+      [
+        "created": .count(summary[.create].count), "overwritten": .count(summary[.overwrite].count),
+        "deleted": .count(summary[.delete].count), "revision": revision.map { .count($0) } ?? .nothing,
+      ]
+    }
+  }
+
   let invocation: Invocation
   /// False if the line names each key, so that a question would tell nothing new.
   var isWide = true
@@ -27,9 +40,9 @@ struct Plan: Sendable {
   func baseRevision() async throws(EtcdError) -> Int64 { isPreviewed ? try await invocation.etcd.currentRevision() : 0 }
 
   /// - Parameter done: the action in the past tense, such as `moved`.
-  /// - Returns: the summary of what was written, or shown in a dry run; nil if the user declined.
-  func carryOut(_ changes: ChangeSet, as done: String) async throws -> ChangeSet.Summary? {
-    if isDryRun { return try await list(changes) }
+  /// - Returns: nil after a dry run, or if the user declined.
+  func carryOut(_ changes: ChangeSet, as done: String) async throws -> Outcome? {
+    if try await rehearses(changes) { return nil }
     guard isPreviewed else { return try await write(changes, as: done) }
     let (summary, same) = try await survey(changes)
     return try await isConfirmed(summary) ? try await write(same, as: done, total: summary.stepCount) : nil
@@ -41,10 +54,7 @@ struct Plan: Sendable {
   func clears(_ preview: @autoclosure () -> ChangeSet) async throws -> Bool {
     guard isPreviewed else { return true }
     let preview = preview()
-    if isDryRun {
-      _ = try await list(preview)
-      return false
-    }
+    if try await rehearses(preview) { return false }
     var agreed: Set<Int> = []
     let summary: ChangeSet.Summary
     do {
@@ -66,15 +76,21 @@ struct Plan: Sendable {
 
   // MARK: The stages
 
-  func list(_ changes: ChangeSet) async throws -> ChangeSet.Summary {
-    let summary = try await changes.walk { step in
-      for change in step.changes {
-        if let show { show(change) } else { invocation.showKey(of: change) }
-      }
-    }
-    if invocation.isForPerson { invocation.console.writeErrorLine("this would \(summary.text)") }
+  /// Shows the changes, if this is a dry run.
+  @discardableResult
+  func rehearses(_ changes: ChangeSet) async throws -> Bool {
+    guard isDryRun else { return false }
+    let outcome = try await list(changes)
+    // Scripts take each line of ndjson for a key.
+    if invocation.format == .json { invocation.report(outcome.fields + ["dry run": .flag(true)]) {} }
+    if invocation.audience == .person { invocation.console.writeErrorLine("this would \(outcome.summary.text)") }
+    return true
+  }
+
+  func list(_ changes: ChangeSet) async throws -> Outcome {
+    let summary = try await changes.walk { step in step.changes.forEach(show ?? Differences(invocation).showKey) }
     showRemarks(of: summary)
-    return summary
+    return Outcome(summary: summary)
   }
 
   func survey(
@@ -97,26 +113,34 @@ struct Plan: Sendable {
   func write(
     _ changes: ChangeSet, as done: String, total: Int? = nil,
     didWrite: @escaping @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void = { _, _ in }
-  ) async throws -> ChangeSet.Summary {
+  ) async throws -> Outcome {
     try await invocation.accountingForSignals {
       let progress = ProgressBar(on: invocation.console, total: total)
       var writer = ChangeWriter(etcd: invocation.etcd) { steps, revision in
         didWrite(steps, revision)
         progress.advance(by: steps.count)
       }
+      var largest = ChangeSet.Step()
       do {
-        let summary = try await changes.walk { try await writer.add($0) }
+        let summary = try await changes.walk { step in
+          if step.size > largest.size { largest = step }
+          try await writer.add(step)
+        }
         try await writer.flush()
         progress.end()
-        if let revisions = writer.revisions, revisions.count > 1, !invocation.session.settings.holdsWritesBack {
+        let revisions = invocation.session.settings.holdsWritesBack ? nil : writer.revisions
+        if let revisions, revisions.count > 1 {
           invocation.console.writeErrorLine(
             "written in revisions \(revisions.lowerBound) to \(revisions.upperBound), since the keys did not fit into one transaction"
           )
         }
         showRemarks(of: summary)
-        return summary
-      } catch {
+        return Outcome(summary: summary, revision: revisions?.upperBound)
+      } catch var error {
         progress.end()
+        if let refusal = error as? EtcdError, refusal.isTooLarge, let kv = largest.changes.first?.new {
+          error = ShellError(refusal).rewording { "\($0): \(Quoting.quoted(kv.key)) has \(kv.value.count) bytes" }
+        }
         throw await failure(error, of: writer, done)
       }
     }
@@ -173,7 +197,7 @@ extension ChangeSet.Sample {
 
 extension ChangeSet.Summary {
   /// `create 3 keys, overwrite 1, delete 86`
-  fileprivate var text: String {
+  var text: String {
     let parts = KeyChange.Kind.allCases.filter { self[$0].count > 0 }.enumerated().map { index, kind in
       "\(kind.rawValue) \(index == 0 ? keyCount(self[kind].count) : String(self[kind].count))"
     }

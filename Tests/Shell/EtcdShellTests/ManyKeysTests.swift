@@ -103,7 +103,9 @@ struct ManyKeysTests {
       let end = min(line.count, start + .random(in: 0...2, using: &random))
       line.replaceSubrange(start..<end, with: signs.shuffled(using: &random).prefix(.random(in: 0...1, using: &random)))
       guard let quick = line.withUnsafeBytes({ ExportedLine($0)?.pair }) else { continue }
-      var text = KeyFileText(ScriptReader(name: "a test", text: []), named: "a test") { Issue.record("warns: \($0)") }
+      var text = KeyFileText(ScriptReader(name: "a test", text: []), named: "a test", refusesIncomplete: false) {
+        Issue.record("warns: \($0)")
+      }
       var records = KeyRecords()
       #expect(try records.keys(in: Document(json: line), &text) == [quick], "\(String(decoding: line, as: UTF8.self))")
     }
@@ -113,7 +115,9 @@ struct ManyKeysTests {
   func lineOfError() async throws {
     let line = #"{"key":"/a","value":"1","create_revision":2,"mod_revision":7,"version":3}"# + "\n"
     let text = Array((String(repeating: line, count: 40) + #"{"key":"/b"}"# + "\n").utf8)
-    var file = KeyFile(ScriptReader(name: "f", text: text), named: "f", as: nil, below: Data()) { _ in }
+    var file = KeyFile(
+      KeyFileText(ScriptReader(name: "f", text: text), named: "f", refusesIncomplete: false) { _ in }, as: nil,
+      below: Data(), in: Data())
     let error = await #expect(throws: ShellError.self) { try await file.next() }
     #expect(error?.message == "line 41 of f has no value")
   }

@@ -54,8 +54,13 @@ struct CSVFile {
     }
     for (index, name) in header.names.enumerated() where index != header.key && index != header.value && !name.isEmpty {
       if name == "key" || name == "value" { throw text.flaw("has two columns named \(name)", line: start + 1) }
-      text.warn(
-        "has the unknown column \(Quoting.shown(Array(name.utf8))), which is left out", kind: name, line: start + 1)
+      let what = "has the unknown column \(Quoting.shown(Array(name.utf8))), which is left out"
+      // Without these, keys would never expire. Other columns are comments.
+      if name == "ttl" || name == "lease" {
+        try text.reportGap(what, line: start + 1)
+      } else {
+        text.warn(what, kind: name, line: start + 1)
+      }
     }
     var file = CSVFile(rest: bytes[(lines[start].endIndex + 1)...], delimiter: header.delimiter, line: start + 2)
     var list = KeyList()

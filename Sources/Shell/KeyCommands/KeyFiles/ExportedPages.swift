@@ -16,6 +16,8 @@ struct ExportedPages {
   private let etcd: any Etcd
   private let format: ExportFormat
   private let warn: (String) -> Void
+  /// The warning for an export of no keys, whose prefix may be mistyped.
+  private let emptiness: String?
   private var pages: KeyScan
   /// The leases that have been written already.
   private var leases: Set<Int64> = []
@@ -26,9 +28,11 @@ struct ExportedPages {
   private var telling: [Document.Member] = []
 
   init(
-    of prefix: Data, on etcd: any Etcd, at revision: Int64, as format: ExportFormat, warn: @escaping (String) -> Void
+    of prefix: Data, on etcd: any Etcd, at revision: Int64, as format: ExportFormat, expectsKeys: Bool,
+    warn: @escaping (String) -> Void
   ) {
     (self.etcd, self.format, self.warn) = (etcd, format, warn)
+    emptiness = expectsKeys ? "no key begins with \(Quoting.quoted(prefix))" : nil
     pages = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision)
   }
 
@@ -48,8 +52,25 @@ struct ExportedPages {
     return (Document.map(page.map { Document.Member($0.key, .text($0.value)) }).yaml, page.count)
   }
 
+  /// Passes on all lines, to a reader that has the first ones before the last are known.
+  ///
+  /// - Parameter marksCut: after a failure, adds a line that no parser takes, so that a part can't pass for the whole.
+  mutating func stream(marksCut: Bool, to write: ([UInt8]) async throws -> Void) async throws {
+    var hasWritten = false
+    do {
+      while let page = try await next() {
+        try await write(page.lines)
+        hasWritten = true
+      }
+    } catch {
+      if marksCut, hasWritten { try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8)) }
+      throw error
+    }
+  }
+
   private mutating func end() -> [UInt8] {
     isAtEnd = true
+    if isEmpty, let emptiness { warn(emptiness) }
     if format == .ndjson { return [] }
     if leasedCount > 0 { warn("a map has no leases, so \(keyCount(leasedCount)) would never expire after an import") }
     if KeyRecords.isRecord(.map(telling)) {

@@ -7,9 +7,13 @@ import ShellLanguage
 
 /// Reads the keys of a file or pipe in any ``KeyFileFormat``. Records are read as they come; the other formats whole.
 struct KeyFile {
+  /// The default of etcd's `--max-request-bytes`.
+  static let valueMax = 1536 << 10
+
   private var text: KeyFileText
   private let requested: KeyFileFormat?
   private let prefix: Data
+  private let directory: Data
   private var isStarted = false
   private var records = KeyRecords()
   /// Read, but not returned yet.
@@ -23,13 +27,9 @@ struct KeyFile {
   /// - Parameters:
   ///   - format: nil to tell it from the name and the first lines.
   ///   - prefix: the directory to put the keys below; empty to take them as they are.
-  ///   - warn: receives what was assumed or left out, each kind once.
-  init(
-    _ input: any LineInput, named name: String, as format: KeyFileFormat?, below prefix: Data,
-    warn: @escaping (String) -> Void
-  ) {
-    text = KeyFileText(input, named: name, warn: warn)
-    (requested, self.prefix) = (format, prefix)
+  ///   - directory: the session's, for the names in a map or table if there is no prefix. Records have whole keys.
+  init(_ text: KeyFileText, as format: KeyFileFormat?, below prefix: Data, in directory: Data) {
+    (self.text, requested, self.prefix, self.directory) = (text, format, prefix, prefix.isEmpty ? directory : Data())
   }
 
   /// Returns the next keys; nil at the end.
@@ -75,17 +75,39 @@ struct KeyFile {
 
   /// Returns any number of keys; nil at the end.
   private mutating func read() async throws -> [KeyValue]? {
+    let keys = try await parse()
+    for kv in keys ?? [] where kv.value.count > Self.valueMax {
+      let message =
+        "\(text.name) gives \(Quoting.quoted(kv.key)) \(kv.value.count) bytes; by default, etcd refuses more than 1.5 MiB"
+      text.warnOfWhole(message, kind: message)
+    }
+    return keys
+  }
+
+  /// A name that begins with the directory is a whole key, as `export` wrote it there.
+  private func inDirectory(_ keys: [KeyValue]) -> [KeyValue] {
+    if directory.isEmpty { return keys }
+    return keys.map { kv in
+      kv.key.first == DirectoryPath.separator || kv.key.starts(with: directory)
+        ? kv : KeyValue(directory + kv.key, kv.value)
+    }
+  }
+
+  private mutating func parse() async throws -> [KeyValue]? {
     if isStarted { return try await text.nextJSON().map { try records.keys(in: $0, &text) } }
     isStarted = true
-    guard let head = try await text.head() else { return nil }
+    guard let head = try await text.head() else {
+      try text.reportGap("is empty", line: nil)
+      return nil
+    }
     guard let format = requested ?? KeyFileFormat(name: text.name, head: head) else {
       throw text.error(
         "the format of \(text.name) can't be told from its name or its first lines",
         remedy: "name it with --format: \(KeyFileFormat.allCases.map(\.rawValue).joined(separator: ", "))")
     }
     switch format {
-    case .env: return try EnvFile.keys(in: await text.rest(), &text)
-    case .csv: return try CSVFile.keys(in: await text.rest(), &text)
+    case .env: return inDirectory(try EnvFile.keys(in: await text.rest(), &text))
+    case .csv: return inDirectory(try CSVFile.keys(in: await text.rest(), &text))
     case .yaml: return try keys(inYAML: await text.rest())
     case .ndjson: return []
     case .json:
@@ -95,7 +117,7 @@ struct KeyFile {
       if try await text.nextJSON() != nil {
         throw text.flaw("follows a map of keys", cause: "a file has one map, or records with a key and a value")
       }
-      return try KeyMap.keys(in: [first], &text)
+      return inDirectory(try KeyMap.keys(in: [first], &text))
     }
   }
 
@@ -106,7 +128,9 @@ struct KeyFile {
     } catch {
       throw text.flaw("is not YAML", cause: error.text, line: error.place?.line)
     }
-    guard documents.count == 1, documents[0].items != nil else { return try KeyMap.keys(in: documents, &text) }
+    guard documents.count == 1, documents[0].items != nil else {
+      return inDirectory(try KeyMap.keys(in: documents, &text))
+    }
     return try records.keys(in: documents[0], &text)
   }
 }

@@ -12,13 +12,15 @@ struct KeyFileText {
   let name: String
   private let input: any LineInput
   private let warn: (String) -> Void
+  private let refusesIncomplete: Bool
   private var warnings: Set<String> = []
   /// Lines that ``head()`` has read, with their numbers.
   private var ahead: ArraySlice<(number: Int, bytes: [UInt8])> = []
   /// The line that the last JSON value began in.
-  private var line = 1
+  private(set) var line = 1
 
-  init(_ input: any LineInput, named name: String, warn: @escaping (String) -> Void) {
+  init(_ input: any LineInput, named name: String, refusesIncomplete: Bool, warn: @escaping (String) -> Void) {
+    self.refusesIncomplete = refusesIncomplete
     (self.input, self.name, self.warn) = (input, name == "-" ? "standard input" : name, warn)
   }
 
@@ -63,7 +65,7 @@ struct KeyFileText {
     guard ahead.isEmpty else { return false }
     var hasTaken = false
     input.takeLinesAtHand { bytes in
-      guard let line = ExportedLine(bytes) else { return false }
+      guard bytes.count <= KeyFile.valueMax, let line = ExportedLine(bytes) else { return false }
       take(line)
       hasTaken = true
       return true
@@ -131,7 +133,19 @@ struct KeyFileText {
 
   /// - Parameter kind: only the first warning of a kind is shown.
   mutating func warn(_ what: String, kind: String, line: Int? = nil) {
-    guard warnings.insert(kind).inserted else { return }
-    warn("line \(line ?? self.line) of \(name) \(what)".escapingControls)
+    warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
+  }
+
+  mutating func warnOfWhole(_ message: String, kind: String) {
+    if warnings.insert(kind).inserted { warn(message.escapingControls) }
+  }
+
+  /// Warns that something is missing from the file, or can't be imported. Strict mode refuses that.
+  ///
+  /// - Parameter line: nil if the message is about the whole file.
+  mutating func reportGap(_ what: String, line: Int?) throws(ShellError) {
+    let message = (line.map { "line \($0) of " } ?? "") + "\(name) \(what)"
+    if refusesIncomplete { throw error(message, remedy: KeyFileFlags.remedyForGap) }
+    warnOfWhole(message, kind: what)
   }
 }

@@ -81,7 +81,7 @@ struct KeyRecords {
     let count = response["count"]?.string.flatMap { Int($0) } ?? 0
     if count > records.count || response["more"]?.meaning == .bool(true) {
       let share = count > records.count ? "\(records.count) of \(count) keys" : "a part of the keys"
-      text.warn("has only \(share), as after `get --limit`", kind: "part")
+      try text.reportGap("has only \(share), as after `get --limit`", line: text.line)
     }
     var keys: [KeyValue] = []
     for record in records { if let kv = try key(in: record, isBase64: true, &text) { keys.append(kv) } }

@@ -17,7 +17,7 @@ extension Command {
     examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"],
     effects: [.readsKeys, .writesKeys]
   ) { invocation in
-    try await invocation.transfer(isMove: false)
+    try await Transfer(invocation: invocation).run(isMove: false)
   }
 
   package static let mv = Command(
@@ -29,31 +29,34 @@ extension Command {
       """,
     examples: ["put /app/port 8080", "mv /app/port /app/http-port", "mv --prefix /app/ /web/"], effects: .writesKeys
   ) { invocation in
-    try await invocation.transfer(isMove: true)
+    try await Transfer(invocation: invocation).run(isMove: true)
   }
 }
 
-extension Invocation {
+/// The work of `cp` and `mv`.
+private struct Transfer {
+  let invocation: Invocation
+
   /// Writes each key under its new name, and reports how many there were.
-  fileprivate func transfer(isMove: Bool) async throws {
-    let (old, new) = (Data(words[0].bytes), Data(words[1].bytes))
-    let isPrefix = self[Scope.prefix]
+  func run(isMove: Bool) async throws {
+    let (old, new) = (Data(invocation.words[0].bytes), Data(invocation.words[1].bytes))
+    let isPrefix = invocation[Scope.prefix]
     // Keys of the past don't change, so the copy may replace their present values.
-    let past = isMove ? 0 : viewpoint.revision
+    let past = isMove ? 0 : invocation.viewpoint.revision
     if isPrefix, past == 0 { try refuseOverlap(old, new) }
-    if old == new, past == 0 { throw ShellError.badArguments("both names are the same key", at: words[1]) }
-    let replaced = try isGiven(Command.replacedRevision) ? count(Command.replacedRevision) : nil
-    let plan = Plan(invocation: self, isWide: isPrefix)
+    if old == new, past == 0 { throw ShellError.badArguments("both names are the same key", at: invocation.words[1]) }
+    let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
+    let plan = Plan(invocation: invocation, isWide: isPrefix)
     let revision = try await plan.baseRevision()
     let changes = ChangeSet { take in
       // Each key is guarded, so a later revision will do after a compaction.
       var scan = KeyScan(
-        isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), on: etcd, at: past == 0 ? revision : past
+        isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), on: invocation.etcd, at: past == 0 ? revision : past
       ) {}
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         // Without a preview, the new names are overwritten as by `put`, and need not be readable.
-        let targets = revision == 0 ? nil : try await etcd.pairs(of: names, at: revision)
+        let targets = revision == 0 ? nil : try await invocation.etcd.pairs(of: names, at: revision)
         for (kv, name) in zip(page, names) {
           let source = KeyChange(key: kv.key, old: kv)
           let target = KeyChange(
@@ -74,11 +77,12 @@ extension Invocation {
           try await take(ChangeSet.Step(changes: isMove ? [target, source] : [target], conditions: conditions))
         }
       }
-      if scan.count == 0 { throw await missingKey(old, at: scan.revision) }
+      if scan.count == 0 { throw await invocation.missingKey(old, at: scan.revision) }
     }
     let done = isMove ? "moved" : "copied"
-    guard let summary = try await plan.carryOut(changes, as: done), !plan.isDryRun else { return }
-    showLine("\(keyCount(summary.stepCount)) \(done)", as: ["keys": .count(summary.stepCount)])
+    guard let outcome = try await plan.carryOut(changes, as: done) else { return }
+    let moved = outcome.summary.stepCount
+    invocation.report("\(keyCount(moved)) \(done)", ["keys": .count(moved)] + outcome.fields)
   }
 
   private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {
@@ -89,6 +93,6 @@ extension Invocation {
       "one prefix includes keys of the other",
       remedy: isNested
         ? "go in two steps, by way of a prefix outside both" : "end both with a slash, as in /app/ /app2/",
-      at: words[1])
+      at: invocation.words[1])
   }
 }

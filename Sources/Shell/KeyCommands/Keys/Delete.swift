@@ -24,7 +24,7 @@ extension Command {
     let range = KeyRange(key: request.key, end: request.rangeEnd)
     var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)
     // Scripts read the bare keys.
-    if !invocation.isForPerson { plan.show = { invocation.showKey($0.key) } }
+    if invocation.audience != .person { plan.show = { Differences(invocation).showKey(of: $0, after: "") } }
     guard try await plan.clears(.deleting([range], on: invocation.etcd)) else { return }
     if invocation.words.count == 2, !invocation[DeleteFlags.range] {
       // Only etcdctl takes two keys for a range without being told.
@@ -34,7 +34,7 @@ extension Command {
     }
     let response = try await invocation.etcd.deleteRange(request)
     try await invocation.show(.deleteRange(response))
-    guard invocation.isForPerson else { return }
+    guard invocation.audience == .person else { return }
     if response.deleted > 0 {
       if invocation.session.conventions.givesAdvice {
         invocation.console.writeErrorLine("undo brings \(response.deleted == 1 ? "it" : "them") back")
@@ -48,7 +48,7 @@ extension Command {
 
   private static func plainDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try invocation.deleteRequest()
-    return request.rangeEnd.isEmpty && !invocation.isForPerson ? .with { $0.requestDeleteRange = request } : nil
+    return request.rangeEnd.isEmpty && invocation.audience != .person ? .with { $0.requestDeleteRange = request } : nil
   }
 }
 
@@ -73,7 +73,8 @@ extension Invocation {
       throw .badArguments(
         "del takes one key, and \(second) is a second one",
         cause: "etcdctl would delete every key from \(first) up to, not including, \(second)",
-        remedy: "`del --range \(first) \(second)` for that, or `del \(first)` and `del \(second)` for the two keys",
+        remedy: "`del --range \(Quoting.arguments(words))` for that, or `del \(Quoting.argument(words[0].bytes))` and "
+          + "`del \(Quoting.argument(words[1].bytes))` for the two keys",
         at: words[1])
     }
     if isRange, words.count < 2 {

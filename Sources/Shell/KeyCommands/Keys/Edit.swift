@@ -21,7 +21,9 @@ extension Command {
   ) { invocation in
     let key = Data(invocation.words[0].bytes)
     let (old, revision) = try await invocation.etcd.pair(key)
-    let object = try old.flatMap { try invocation.editedObject(in: $0.value) }
+    let object = try old.flatMap {
+      try editedObject(in: $0.value, of: invocation.words[0], decodes: invocation.decodesValues)
+    }
     let form = object == nil ? old.flatMap { FragileForm(of: $0.value) } : nil
     let shown = object.map { Data($0.yaml()) } ?? old?.value ?? Data()
     let file = try EditedFile(shown, of: key)
@@ -58,8 +60,8 @@ extension Command {
     }
     let change = KeyChange(key: key, old: old, new: KeyValue(key, value, lease: old?.lease ?? 0))
     if invocation[DryRun.flag] {
-      let plan = Plan(invocation: invocation) { invocation.show($0, between: (revision, revision + 1)) }
-      _ = try await plan.list(ChangeSet { try await $0(.guarded(change)) })
+      let plan = Plan(invocation: invocation) { Differences(invocation).show($0, between: (revision, revision + 1)) }
+      try await plan.rehearses(ChangeSet { try await $0(.guarded(change)) })
       return invocation.console.writeErrorLine("your text is in \(file.path)")
     }
     let request = PutRequest.with {
@@ -74,7 +76,7 @@ extension Command {
     switch outcome {
     case .done(let response):
       file.remove()
-      invocation.show(change, between: (revision, response.header.revision))
+      Differences(invocation).show(change, between: (revision, response.header.revision))
     case .refused(let current, let revision):
       throw ShellError(
         current == nil
@@ -86,15 +88,12 @@ extension Command {
   }
 }
 
-extension Invocation {
-  /// The Kubernetes object to edit as YAML; nil if the value is edited as it is stored.
-  fileprivate func editedObject(in value: Data) throws(ShellError) -> KubernetesObject? {
-    if let object = KubernetesObject(value) { return object.isJSON && !decodesValues ? nil : object }
-    guard FragileForm(of: value) == .kubernetes else { return nil }
-    let what =
-      EncryptedValue(value).map { "is \($0.description)" }
-      ?? "holds a Kubernetes object in a form that cannot be read here"
-    throw ShellError(
-      "\(words[0].shown) \(what)", remedy: "change it with kubectl", status: ExitStatus.badFeature, at: words[0])
-  }
+/// The Kubernetes object to edit as YAML; nil if the value is edited as it is stored.
+private func editedObject(in value: Data, of key: Word, decodes: Bool) throws(ShellError) -> KubernetesObject? {
+  if let object = KubernetesObject(value) { return object.isJSON && !decodes ? nil : object }
+  guard FragileForm(of: value) == .kubernetes else { return nil }
+  let what =
+    EncryptedValue(value).map { "is \($0.description)" }
+    ?? "holds a Kubernetes object in a form that cannot be read here"
+  throw ShellError("\(key.shown) \(what)", remedy: "change it with kubectl", status: ExitStatus.badFeature, at: key)
 }

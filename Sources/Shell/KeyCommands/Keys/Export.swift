@@ -10,15 +10,17 @@ import ShellTerminal
 extension Command {
   private static let format = Flag.choice(
     "format", default: ExportFormat.ndjson, "json and yaml write a map of keys and values, without leases")
+  private static let allowsEmpty = Flag.bool("allow-empty", "replace the file even if no key has the prefix")
 
   package static let export = Command(
     "export", group: .keys, summary: "Writes all keys with a prefix to a file, for import",
     parameters: [Parameter("prefix", .key), Parameter("file", .file, optional: true)],
-    flags: [format],
+    flags: [format, allowsEmpty],
     details: """
       Writes one line of JSON per key, as `get --prefix -w ndjson` does, all at one revision. A line before the first
       key of each lease records its time to live. Without a file, or with -, prints the lines. The file gets its name
-      only when it is complete; pipes and devices get the lines as they come.
+      only when it is complete; pipes and devices get the lines as they come. An export of no keys doesn't
+      replace a file that has some.
 
       --format json and --format yaml write a map for people to edit. Only YAML can hold values that are not text.
       """,
@@ -28,18 +30,16 @@ extension Command {
   ) { invocation in
     var pages = ExportedPages(
       of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,
-      as: invocation[format]
+      as: invocation[format], expectsKeys: !invocation[allowsEmpty]
     ) { invocation.console.writeErrorLine("warning: \($0)") }
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
     if name == "-" || name == "/dev/stdout" {
-      while let page = try await pages.next() { invocation.console.write(page.lines) }
-      return
+      return try await pages.stream(marksCut: invocation.audience != .person) { invocation.console.write($0) }
     }
     if let device = try await OutputDevice(name) {
       defer { device.close() }
-      while let page = try await pages.next() { try await device.write(page.lines) }
-      return
+      return try await pages.stream(marksCut: true) { try await device.write($0) }
     }
     let path = withoutLinks(name)
     let disk = PosixDisk()
@@ -50,6 +50,12 @@ extension Command {
       defer { file.close() }
       var (size, count) = (0, 0)
       while let page = try await pages.next() {
+        // A map without keys is `{}` and a line feed.
+        if pages.total == 0, !invocation[allowsEmpty], (try? PeekedFile(path).size) ?? 0 > 3 {
+          throw ShellError(
+            "\(invocation.words[1].shown) has content, and this export has no keys", cause: "the file is left as it is",
+            remedy: "check the prefix; --allow-empty empties the file", at: invocation.words[0])
+        }
         try file.write(page.lines, at: size)
         size += page.lines.count
         count += page.count
@@ -59,7 +65,9 @@ extension Command {
       try file.sync()
       try disk.rename(path + ".part", to: path)
       try disk.syncDirectory(PosixDisk.folder(of: path))
-      invocation.showLine("\(keyCount(count)) exported at revision \(pages.revision)")
+      invocation.report(
+        "\(keyCount(count)) exported at revision \(pages.revision)",
+        ["keys": .count(count), "revision": .count(pages.revision)])
       if !invocation.isGiven(format), name.hasSuffix(".yaml") || name.hasSuffix(".yml") {
         invocation.console.writeErrorLine("warning: the file has lines of JSON; --format yaml writes YAML")
       }

@@ -4,6 +4,7 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 import ShellOutput
+import StoredValues
 
 extension Command {
   private static let isStreamed = Flag.bool(
@@ -29,7 +30,7 @@ extension Command {
   ) { invocation in
     var request = try invocation.rangeRequest()
     // For a person, the number is the whole answer. etcdctl prints it in this format only.
-    let isCounted = invocation.format == .simple && invocation.session.isForPerson || invocation.format == .ndjson
+    let isCounted = invocation.format == .simple && invocation.audience.hasPerson || invocation.printsFields
     let showsCount = request.countOnly && isCounted
     if request.countOnly, invocation.format != .fields, !showsCount {
       throw ShellError.badArguments(
@@ -43,10 +44,12 @@ extension Command {
     // A table has sizes and leases. With `keysOnly`, no release sends the former, and etcd 3.7 not the latter.
     if isTable { request.keysOnly = false }
 
-    let etcd = invocation.etcd
+    let (etcd, reader) = (invocation.etcd, RangeReader(invocation: invocation))
     let (response, part) =
-      invocation[isStreamed] ? (try await etcd.rangeInParts(request), .whole) : try await invocation.read(request)
-    if showsCount { return invocation.showLine("\(response.count)", as: ["count": .count(response.count)]) }
+      invocation[isStreamed] ? (try await etcd.rangeInParts(request), .whole) : try await reader.read(request)
+    if showsCount {
+      return invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }
+    }
     let isMissing = request.rangeEnd.isEmpty && response.count == 0
     let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
     if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
@@ -58,14 +61,17 @@ extension Command {
     }
     // A program or a file gets the value alone, so that it can be read as JSON, or put back as it was.
     let isPlain = invocation.format == .simple && !invocation.isHex && !request.keysOnly
-    if invocation.console.isRedirected, isPlain, request.rangeEnd.isEmpty, !invocation[GetFlags.valueOnly] {
+    if invocation.audience.isPipe, isPlain, request.rangeEnd.isEmpty, !invocation[GetFlags.valueOnly] {
       guard let kv = response.kvs.first else { return }
+      if invocation.audience.hasPerson, invocation.console.result == nil, KubernetesObject(kv.value)?.isJSON == false {
+        invocation.console.writeErrorLine("these are the stored bytes; -w yaml prints the object as kubectl does")
+      }
       invocation.console.result?.take(kv)
       return invocation.console.write([UInt8](kv.value))
     }
     let isValueOnly = invocation[GetFlags.valueOnly] || invocation.format == .yaml && request.rangeEnd.isEmpty
     try await invocation.show(.range(response, valueOnly: isValueOnly, keysOnly: request.keysOnly), part: part)
-    if invocation.session.isForPerson, invocation.words.count == 2 { try await invocation.warnOfLeftOutEnd(request) }
+    if invocation.audience.hasPerson, invocation.words.count == 2 { try await reader.warnOfLeftOutEnd(request) }
   }
 }
 
@@ -78,7 +84,7 @@ enum GetFlags {
   static let target = Flag.choice("sort-by", of: Target.self, "the field to sort by") { "bad sort target \($0)" }
   static let keysOnly = Flag.bool("keys-only", "leave out the values")
   static let countOnly = Flag.bool(
-    "count-only", "print only how many keys there are (in a script with -w fields or ndjson)")
+    "count-only", "print only how many keys there are (in a script with -w fields, json or ndjson)")
   static let minModRevision = Flag.integer("min-mod-rev", "leave out keys modified before this revision")
   static let maxModRevision = Flag.integer("max-mod-rev", "leave out keys modified after this revision")
   static let minCreateRevision = Flag.integer("min-create-rev", "leave out keys created before this revision")
@@ -135,46 +141,6 @@ extension Invocation {
     return request
   }
 
-  /// Reads a plain range in pages, so that no size meets the time limit. They are printed on the way, unless a table or
-  /// a variable needs them all.
-  ///
-  /// - Returns: the part of the response that is left to print.
-  fileprivate func read(_ request: RangeRequest) async throws -> (RangeResponse, RangePart) {
-    let plain = RangeRequest.with {
-      ($0.key, $0.rangeEnd, $0.revision, $0.keysOnly) = (
-        request.key, request.rangeEnd, request.revision, request.keysOnly
-      )
-    }
-    guard !request.rangeEnd.isEmpty, request == plain, session.conventions.readsInPages else {
-      return (try await etcd.range(request), .whole)
-    }
-    let printsPages = format != .table && console.result == nil
-    let range = KeyRange(key: request.key, end: request.rangeEnd)
-    var scan = KeyScan(range, on: etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
-    var (response, isFirst) = (RangeResponse(), true)
-    while let page = try await scan.next() {
-      response.header = scan.header ?? ResponseHeader()
-      response.kvs += page
-      guard printsPages else { continue }
-      try await show(
-        .range(response, valueOnly: self[GetFlags.valueOnly], keysOnly: request.keysOnly),
-        part: RangePart(isFirst: isFirst, isLast: false))
-      (response.kvs, isFirst) = ([], false)
-    }
-    (response.header, response.count) = (scan.header ?? ResponseHeader(), Int64(scan.count))
-    return (response, RangePart(isFirst: isFirst, isLast: true))
-  }
-
-  /// Warns that two words are a range. A user who means two keys gets only the first, and may not notice.
-  fileprivate func warnOfLeftOutEnd(_ request: RangeRequest) async throws {
-    let end = try await etcd.range(
-      .with { ($0.key, $0.countOnly, $0.revision) = (request.rangeEnd, true, request.revision) })
-    guard end.count > 0 else { return }
-    let (first, second) = (Quoting.quoted(words[0].bytes), Quoting.quoted(words[1].bytes))
-    console.writeErrorLine(
-      "\(second) ends the range, and is left out; `get \(first)` and `get \(second)` show both keys")
-  }
-
   /// The lowest and the highest revision, of which 0 is no limit.
   private func bounds(
     _ lowest: TypedFlag<Int64>, _ highest: TypedFlag<Int64>
@@ -186,5 +152,51 @@ extension Invocation {
         remedy: "no key lies between them; exchange the two", status: ExitStatus.badFeature, at: word(of: lowest))
     }
     return (low, high)
+  }
+}
+
+/// Reads the keys of a `get` outside a transaction.
+private struct RangeReader {
+  let invocation: Invocation
+
+  /// Reads a plain range in pages, so that no size meets the time limit. They are printed on the way, unless a table or
+  /// a variable needs them all.
+  ///
+  /// - Returns: the part of the response that is left to print.
+  func read(_ request: RangeRequest) async throws -> (RangeResponse, RangePart) {
+    let plain = RangeRequest.with {
+      ($0.key, $0.rangeEnd, $0.revision, $0.keysOnly) = (
+        request.key, request.rangeEnd, request.revision, request.keysOnly
+      )
+    }
+    guard !request.rangeEnd.isEmpty, request == plain, invocation.session.conventions.readsInPages else {
+      return (try await invocation.etcd.range(request), .whole)
+    }
+    let printsPages = invocation.format != .table && invocation.console.result == nil
+    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    var scan = KeyScan(range, on: invocation.etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
+    var (response, isFirst) = (RangeResponse(), true)
+    while let page = try await scan.next() {
+      response.header = scan.header ?? ResponseHeader()
+      response.kvs += page
+      guard printsPages else { continue }
+      try await invocation.show(
+        .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
+        part: RangePart(isFirst: isFirst, isLast: false))
+      (response.kvs, isFirst) = ([], false)
+    }
+    (response.header, response.count) = (scan.header ?? ResponseHeader(), Int64(scan.count))
+    return (response, RangePart(isFirst: isFirst, isLast: true))
+  }
+
+  /// Warns that two words are a range. A user who means two keys gets only the first, and may not notice.
+  func warnOfLeftOutEnd(_ request: RangeRequest) async throws {
+    let end = try await invocation.etcd.range(
+      .with { ($0.key, $0.countOnly, $0.revision) = (request.rangeEnd, true, request.revision) })
+    guard end.count > 0 else { return }
+    let (first, second) = (Quoting.argument(invocation.words[0].bytes), Quoting.argument(invocation.words[1].bytes))
+    invocation.console.writeErrorLine(
+      "\(Quoting.quoted(invocation.words[1].bytes)) ends the range, and is left out; `get \(first)` and `get \(second)` show both keys"
+    )
   }
 }

@@ -9,7 +9,7 @@ extension Command {
   package static let `import` = Command(
     "import", group: .keys, summary: "Puts the keys from a file, a backup or another cluster",
     parameters: [Parameter("file", .file), Parameter("name", .key, optional: true, repeated: true)],
-    flags: Plan.flags + KeyFileFlags.all + Flag.list(GlobalFlags.salvage),
+    flags: Plan.flags + KeyFileFlags.all + Flag.list(KeyFileFlags.allowsIncomplete, GlobalFlags.salvage),
     details: """
       Skips keys that already have the same value, so an interrupted import can simply be run again. Keys that are not
       in the file are left alone. A lease that has ended is granted anew, with the time to live from the file. Reads
@@ -40,7 +40,7 @@ extension Command {
     let selection = invocation.selection(of: names)
     let plan = Plan(invocation: invocation)
     let isGuarded = plan.isPreviewed
-    let changes = ChangeSet(isRepeatable: false) { take in
+    var changes = ChangeSet(isRepeatable: false) { take in
       try await invocation.withKeySource(file) { source in
         var keys = source.pages(of: selection)
         var importing = Import(on: invocation.etcd, isGuarded: isGuarded, hasDistinctKeys: keys.hasDistinctKeys)
@@ -52,10 +52,19 @@ extension Command {
         try invocation.checkUnused(unused.map(\.element), of: names, in: file)
       }
     }
-    guard let summary = try await plan.carryOut(changes, as: "imported") else { return }
-    let counts =
-      "\(summary[.create].count) new, \(summary[.overwrite].count) changed, \(summary.idleCount) the same already"
-    invocation.showLine("\(keyCount(summary.stepCount + summary.idleCount)): \(counts)")
+    // A name that selects nothing shows only at the end, and must fail the line before anything is written.
+    if invocation.refusesIncomplete, names.count > 1, !isGuarded { changes = try await plan.survey(changes).changes }
+    guard let outcome = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: "imported")
+    else { return }
+    let (summary, count) = (outcome.summary, outcome.summary.stepCount + outcome.summary.idleCount)
+    if !plan.isDryRun || invocation.audience != .person {
+      invocation.report(
+        "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed, \(summary.idleCount) the same already",
+        ["keys": .count(count), "unchanged": .count(summary.idleCount)] + outcome.fields + [
+          "dry run": .flag(plan.isDryRun)
+        ])
+    }
+    if plan.isDryRun { invocation.console.writeErrorLine("this would \(summary.text)") }
   }
 }
 

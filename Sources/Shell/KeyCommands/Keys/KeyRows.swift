@@ -18,7 +18,7 @@ struct KeyRows {
     // The other columns and the borders.
     let ages = invocation.knownAges
     let taken = keyWidth + (kvs.contains { $0.lease != 0 } ? 46 : 35) + (ages == nil ? 0 : 6)
-    let free = invocation.isForPerson ? Terminal.size.map { $0.columns - taken } ?? 30 : 30
+    let free = invocation.audience == .person ? Terminal.size.map { $0.columns - taken } ?? 30 : 30
     let width = min(max(free, Self.beginnings.lowerBound), Self.beginnings.upperBound)
     return Records(
       ["key", "size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + ["beginning"],

@@ -174,11 +174,11 @@ extension Invocation {
       })
   }
 
-  /// Reports the names that have selected nothing. That is an error if all have: nobody should take it for a restore.
+  /// Reports the names that have selected nothing. That is an error if all have, and in strict mode.
   func checkUnused(_ unused: [Word], of names: ArraySlice<Word>, in source: Word) throws(ShellError) {
     guard let first = unused.first else { return }
     let message = "\(source.shown) has no key at or below \(unused.map(\.shown).joined(separator: " or "))"
-    guard unused.count == names.count else { return console.writeErrorLine("warning: \(message)") }
+    guard unused.count == names.count || refusesIncomplete else { return console.writeErrorLine("warning: \(message)") }
     throw ShellError(
       message, remedy: "a name ends at a slash; add * for all keys that begin with it", at: first)
   }

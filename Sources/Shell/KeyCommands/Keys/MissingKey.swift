@@ -13,7 +13,7 @@ extension Invocation {
   ///   - revision: the store's, for the text of etcdctl v2.
   ///   - isDirectory: true if keys below this name were expected.
   func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
-    guard console.isTerminal, session.conventions.adaptsToTerminal else {
+    guard audience == .person else {
       return V2Error.keyNotFound(key).error(at: revision, word: words.first)
     }
     let name = Quoting.quoted(key)
@@ -34,9 +34,21 @@ extension Invocation {
       ($0.key, $0.rangeEnd, $0.revision, $0.countOnly) = (range.key, range.end, viewpoint.revision, true)
     }
     guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
-    let (prefix, argument) = (Quoting.quoted(key.dropLast()), Quoting.argument(key.dropLast()))
-    return
-      "\(keyCount(Int(count))) \(count == 1 ? "begins" : "begin") with \(prefix): \(command.name) --prefix \(argument)"
+    let verb = count == 1 ? "begins" : "begin"
+    return "\(keyCount(Int(count))) \(verb) with \(Quoting.quoted(key.dropLast())): \(line(forPrefix: key.dropLast()))"
+  }
+
+  /// The line that applies this command to a prefix, or reads the prefix if the command takes none.
+  private func line(forPrefix prefix: Data) -> String {
+    let index = command.parameters.firstIndex { [.key, .pastKey, .directory].contains($0.kind) }
+    guard command.flags.contains(where: { $0.role == .scope }), let index, index < words.count else {
+      return "get --prefix \(Quoting.argument(prefix))"
+    }
+    var words = words
+    words[index].bytes = Array(prefix)
+    let needsRevision = command.parameters[index].kind == .pastKey && !isGiven(Revision.start)
+    let revision = flags.given(Revision.start) ?? (needsRevision ? -1 : nil)
+    return "\(command.name) --prefix \(revision.map { "--rev \($0) " } ?? "")\(Quoting.arguments(words))"
   }
 
   /// Tells a person who has named a directory where a key was meant.
@@ -46,7 +58,7 @@ extension Invocation {
       (try? await etcd.pairs(of: [key]).isEmpty) == true
     else { return }
     console.writeErrorLine(
-      "\(Quoting.quoted(key)) is a directory; for its keys: \(command.name) --prefix \(Quoting.argument(directory))")
+      "\(Quoting.quoted(key)) is a directory; for its keys: \(line(forPrefix: directory))")
   }
 
   /// Finds the directory of the same name, or a name that differs only in its first or last slash.
@@ -78,5 +90,13 @@ extension Invocation {
       }
     }
     return nil
+  }
+}
+
+extension Quoting {
+  /// Several words in a line to type, after the command and its flags.
+  static func arguments(_ words: [Word]) -> String {
+    let dashes = words.contains { $0.bytes.first == UInt8(ascii: "-") } ? ["--"] : []
+    return (dashes + words.map { quoted($0.bytes) }).joined(separator: " ")
   }
 }

@@ -43,7 +43,7 @@ extension Invocation {
     var leases = LeaseCache(etcd: etcd)
     guard try await leases.contains(request.lease) else { throw EtcdError.leaseNotFound }
     let change = KeyChange(key: request.key, old: old, new: KeyValue(request.key, request.value))
-    _ = try await Plan(invocation: self).list(ChangeSet { try await $0(ChangeSet.Step(changes: [change])) })
+    try await Plan(invocation: self).rehearses(ChangeSet { try await $0(ChangeSet.Step(changes: [change])) })
     return nil
   }
 }

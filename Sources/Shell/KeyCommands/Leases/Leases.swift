@@ -55,6 +55,7 @@ extension Command {
     output: .plain, wordsMessage: "lease timetolive command needs lease ID as argument"
   ) { invocation in
     let keys = invocation[withKeys]
+    invocation.noteThatPresentIsRead()
     let response = try await invocation.orBadConnection {
       try await invocation.etcd.leaseTimeToLive(
         .with {
@@ -73,6 +74,7 @@ extension Command {
     flags: [isLong],
     examples: ["lease list", "lease list -l"]
   ) { invocation in
+    invocation.noteThatPresentIsRead()
     if invocation[isLong] { return try await invocation.listLeaseDetails() }
     let response = try await invocation.orBadConnection {
       try await invocation.etcd.leaseLeases(LeaseLeasesRequest())
@@ -117,7 +119,7 @@ extension Command {
         invocation.console.flush()
       }
     }
-    if invocation.format == .simple { invocation.showLine("lease \(leaseText(id)) expired or revoked.") }
+    if invocation.format == .simple { invocation.report("lease \(leaseText(id)) expired or revoked.") }
   }
 }
 

@@ -27,14 +27,14 @@ extension Command {
     except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, output: .plain, runsInBackground: true,
     wordsMessage: "lock takes a lock name argument and an optional command to execute"
   ) { invocation in
-    let timeToLive = invocation[timeToLive]
+    let (contender, timeToLive) = (Contender(invocation: invocation), invocation[timeToLive])
     let program = invocation.words.dropFirst().map(\.text)
     try await invocation.untilInterrupted {
-      try await invocation.inTurn(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
+      try await contender.inTurn(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
         try await recipe.lock(.with { ($0.name, $0.lease) = (name, lease) })
       } then: { lock, lease in
-        if program.isEmpty { return try await invocation.holding(lock.key, lease, onLoss: "session expired") }
-        return (.program, { try await invocation.run(program, holding: lock, lease) })
+        if program.isEmpty { return try await contender.holding(lock.key, lease, onLoss: "session expired") }
+        return (.program, { try await contender.run(program, holding: lock, lease) })
       }
     }
   }
@@ -53,6 +53,7 @@ extension Command {
     except: { .administers.when($0.flags[listens]) }, output: .plain, runsInBackground: true,
     wordsMessage: "elect takes one election name argument and an optional proposal argument"
   ) { invocation in
+    let contender = Contender(invocation: invocation)
     guard invocation.words.count > 1 else {
       let name = invocation.words[0].shown
       guard invocation[listens] else {
@@ -62,45 +63,50 @@ extension Command {
       }
       if invocation.isBackground {
         return invocation.session.jobs.start("watching the election \(name)") { _ in
-          try await invocation.observeElection()
+          try await contender.observeElection()
         }
       }
-      return try await invocation.untilInterrupted { try await invocation.observeElection() }
+      return try await invocation.untilInterrupted { try await contender.observeElection() }
     }
     if invocation[listens] {
       throw ShellError.badArguments("proposal given but -l is set", at: invocation.words[1])
     }
     let proposal = Data(invocation.words[1].bytes)
     try await invocation.untilInterrupted {
-      try await invocation.inTurn(as: "elected in", timeToLive: invocation[term]) { recipe, name, lease in
+      try await contender.inTurn(as: "elected in", timeToLive: invocation[term]) { recipe, name, lease in
         try await recipe.campaign(.with { ($0.name, $0.lease, $0.value) = (name, lease, proposal) })
       } then: { election, lease in
-        try await invocation.holding(election.leader.key, lease, onLoss: "elect: session expired")
+        try await contender.holding(election.leader.key, lease, onLoss: "elect: session expired")
       }
     }
   }
 }
 
-extension Invocation {
+/// A client in the queue of a lock or an election.
+private struct Contender {
+  let invocation: Invocation
+
   /// The work to do with a lock or an election that has been won.
-  fileprivate typealias Use = (role: Job.Role, run: @Sendable () async throws -> Void)
+  typealias Use = (role: Job.Role, run: @Sendable () async throws -> Void)
 
   /// Waits for a turn at the lock or election that the first word names, uses it, and gives it back. With a trailing `&`,
   /// it is used in the background.
   ///
   /// - Parameter title: describes the background job, before the name.
-  fileprivate func inTurn<Turn: Sendable>(
+  func inTurn<Turn: Sendable>(
     as title: String, timeToLive: Int64, _ wait: (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
     then begin: (Turn, KeptLease) async throws -> Use
   ) async throws {
-    let lease = try await KeptLease(etcd, timeToLive: timeToLive)
+    let lease = try await KeptLease(invocation.etcd, timeToLive: timeToLive)
     let use: Use
     do {
-      use = try await begin(try await wait(LockRecipe(etcd), Data(words[0].bytes), lease.id), lease)
+      use = try await begin(
+        try await wait(LockRecipe(invocation.etcd), Data(invocation.words[0].bytes), lease.id), lease)
     } catch {
       await lease.revoke()
-      guard Task.isCancelled, session.mode == .oneShot else { throw error }
-      throw ShellError("context canceled", cause: "interrupted while \(command.name) was waiting for its turn")
+      guard Task.isCancelled, invocation.session.mode == .oneShot else { throw error }
+      throw ShellError(
+        "context canceled", cause: "interrupted while \(invocation.command.name) was waiting for its turn")
     }
     @Sendable func run() async throws {
       do {
@@ -111,18 +117,18 @@ extension Invocation {
       }
       await lease.revoke()
     }
-    guard isBackground else { return try await run() }
-    session.jobs.start("\(title) \(words[0].shown)", as: use.role) { _ in try await run() }
+    guard invocation.isBackground else { return try await run() }
+    invocation.session.jobs.start("\(title) \(invocation.words[0].shown)", as: use.role) { _ in try await run() }
   }
 
   /// Prints the key. Its use is to wait until the lease is lost, or until the user interrupts it, which is the usual end.
-  fileprivate func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> Use {
-    let own = try await etcd.range(.with { $0.key = key })
+  func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> Use {
+    let own = try await invocation.etcd.range(.with { $0.key = key })
     // `campaign` doesn't check whether the lease has ended meanwhile.
     guard let kv = own.kvs.first else { throw EtcdError.sessionExpired }
     // A lock's key has no value, and a person needs no empty line for it.
-    try await show(.range(own, keysOnly: isForPerson && kv.value.isEmpty))
-    console.flush()
+    try await invocation.show(.range(own, keysOnly: invocation.audience == .person && kv.value.isEmpty))
+    invocation.console.flush()
     return (
       .holder(Fence(kv)),
       {
@@ -133,8 +139,8 @@ extension Invocation {
   }
 
   /// In a script, the program is ended if the lock is lost. etcdctl lets it go on.
-  fileprivate func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
-    guard session.conventions.stopsWithJobs else { return try await run(program, holding: lock) }
+  func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
+    guard invocation.session.conventions.stopsWithJobs else { return try await run(program, holding: lock) }
     let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) ran")
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { try await run(program, holding: lock) }
@@ -145,11 +151,11 @@ extension Invocation {
       try await group.next()
       group.cancelAll()
     }
-    if try await etcd.range(.with { $0.key = lock.key }).kvs.isEmpty { throw loss }
+    if try await invocation.etcd.range(.with { $0.key = lock.key }).kvs.isEmpty { throw loss }
   }
 
   private func run(_ program: [String], holding lock: LockResponse) async throws {
-    let status = try await run(
+    let status = try await invocation.run(
       program,
       adding: [
         ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
@@ -157,6 +163,18 @@ extension Invocation {
     if status != 0 { throw ShellError("exit status \(status)", status: status) }
   }
 
+  /// Prints the current leader, and every new one.
+  func observeElection() async throws {
+    var leaders = LockRecipe(invocation.etcd).observe(.with { $0.name = Data(invocation.words[0].bytes) })
+    defer { leaders.cancel() }
+    while true {
+      try await invocation.show(.range(try await leaders.next()))
+      invocation.console.flush()
+    }
+  }
+}
+
+extension Invocation {
   /// Runs the program of `lock` or `watch`, whose output is the command's.
   func run(_ program: [String], adding variables: [(String, String)]) async throws(ShellError) -> Int32 {
     console.flush()
@@ -164,15 +182,5 @@ extension Invocation {
       program, adding: session.endpointVariables + variables,
       printingOn: divertedOutput ?? (isBackground && session.conventions.collectsJobOutput ? console : nil),
       withErrors: divertedOutput == nil, input: session.programInput)
-  }
-
-  /// Prints the current leader, and every new one.
-  fileprivate func observeElection() async throws {
-    var leaders = LockRecipe(etcd).observe(.with { $0.name = Data(words[0].bytes) })
-    defer { leaders.cancel() }
-    while true {
-      try await show(.range(try await leaders.next()))
-      console.flush()
-    }
   }
 }

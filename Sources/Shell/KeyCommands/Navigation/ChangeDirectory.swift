@@ -2,6 +2,7 @@ import Essentials
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   package static let changeDirectory = Command(
@@ -29,6 +30,7 @@ extension Command {
     "pwd", group: .navigation, summary: "Prints the current directory",
     details: "An empty line is the top, where keys are taken as typed.", examples: ["pwd"], place: .session
   ) { invocation in
-    invocation.showKey(Data(invocation.viewpoint.directory))
+    let directory = Data(invocation.viewpoint.directory)
+    invocation.report(["key": .key(directory)]) { invocation.console.writeLine(invocation.shownKey(directory)) }
   }
 }

@@ -21,11 +21,11 @@ extension Command {
   ) { invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
+    let meter = Meter(invocation: invocation)
     let total =
-      invocation[countOnly]
-      ? try await invocation.countKeys(below: prefix) : try await invocation.measureKeys(below: prefix)
-    if total.keys == 0, !prefix.isEmpty { return invocation.showKey(try await invocation.file(directory)) }
-    invocation.show(total, of: prefix.isEmpty ? nil : prefix)
+      invocation[countOnly] ? try await meter.countKeys(below: prefix) : try await meter.measureKeys(below: prefix)
+    if total.keys == 0, !prefix.isEmpty { return invocation.reportRow(key: try await invocation.file(directory)) }
+    meter.show(total, of: prefix.isEmpty ? nil : prefix)
   }
 }
 
@@ -36,11 +36,14 @@ private struct Usage {
   var bytes: Int64?
 }
 
-extension Invocation {
-  fileprivate func measureKeys(below prefix: Data) async throws -> Usage {
+/// Reports the usage of each entry, and returns the total.
+private struct Meter {
+  let invocation: Invocation
+
+  func measureKeys(below prefix: Data) async throws -> Usage {
     var total = Usage(bytes: 0)
     var entry: (name: Data, usage: Usage)?
-    var pages = scan(KeyRange(prefix: prefix))
+    var pages = invocation.scan(KeyRange(prefix: prefix))
     while let page = try await pages.next() {
       for kv in page {
         let name = DirectoryPath.entry(of: kv.key, below: prefix).name
@@ -58,10 +61,10 @@ extension Invocation {
     return total
   }
 
-  fileprivate func countKeys(below prefix: Data) async throws -> Usage {
+  func countKeys(below prefix: Data) async throws -> Usage {
     var total = Usage()
-    let etcd = listedEtcd
-    var level = DirectoryLister(below: prefix, on: etcd, at: viewpoint.revision)
+    let etcd = invocation.listedEtcd
+    var level = DirectoryLister(below: prefix, on: etcd, at: invocation.viewpoint.revision)
     var entries: [Data] = []
     func count() async throws {
       if entries.isEmpty { return }
@@ -91,15 +94,16 @@ extension Invocation {
   /// Prints units and aligned columns for a person, and plain numbers for a program.
   ///
   /// - Parameter entry: nil for the whole store.
-  fileprivate func show(_ usage: Usage, of entry: Data?) {
-    if format == .ndjson {
-      let bytes = usage.bytes.map(Records.Field.size) ?? .nothing
-      return show(["key": .key(entry ?? Data()), "keys": .count(usage.keys), "bytes": bytes] as Record)
+  func show(_ usage: Usage, of entry: Data?) {
+    let bytes = usage.bytes.map(Records.Field.size) ?? .nothing
+    invocation.reportRow(["key": .key(entry ?? Data()), "keys": .count(usage.keys), "bytes": bytes]) {
+      let isAligned = invocation.audience == .person
+      let numbers = [usage.bytes.map { isAligned ? sizeText($0) : "\($0)" }, "\(usage.keys)"].compactMap(\.self)
+      let columns = numbers.map {
+        isAligned ? String(repeating: " ", count: max(0, 8 - $0.count)) + $0 + "  " : $0 + "\t"
+      }
+      invocation.console.writeLine(
+        entry.map { invocation.shownKey(invocation.nameHere($0)) } ?? Data("total".utf8), after: columns.joined())
     }
-    let numbers = [usage.bytes.map { console.isTerminal ? sizeText($0) : "\($0)" }, "\(usage.keys)"].compactMap(\.self)
-    let columns = numbers.map { text in
-      console.isTerminal ? String(repeating: " ", count: max(0, 8 - text.count)) + text + "  " : text + "\t"
-    }
-    if let entry { showKey(nameHere(entry), after: columns.joined()) } else { showLine(columns.joined() + "total") }
   }
 }

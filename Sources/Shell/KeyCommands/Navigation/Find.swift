@@ -27,7 +27,7 @@ extension Command {
       prefix = Data(invocation.viewpoint.directory(invocation.words[0].bytes))
       if invocation[Scope.directory] || !invocation[Scope.prefix] { prefix = DirectoryPath.prefix(of: prefix) }
     }
-    var listing = try Listing(["key"], by: invocation)
+    var listing = Listing(["key"], by: invocation)
     let head = pattern.head
     // A pattern for whole keys may need only some of the directory's keys.
     let range = KeyRange(prefix: head.starts(with: prefix) ? head : prefix)

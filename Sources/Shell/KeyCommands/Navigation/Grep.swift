@@ -15,25 +15,27 @@ extension Command {
     flags: [ignoresCase, keysOnly, Scope.prefix],
     details: """
       Prints key:line for every line that matches the pattern, a regular expression. Reads every value below the
-      directory. On a terminal and with -w yaml, searches Kubernetes objects as kubectl prints them.
+      directory. Searches Kubernetes objects both as kubectl prints them and as they are stored.
       """,
     examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
     output: .records
   ) { invocation in
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
     let range = KeyRange(prefix: invocation.prefix(at: 1))
-    var listing = try Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
+    var listing = Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
     var pages = invocation.scan(range)
     var encryptedCount = 0
+    let decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
+    let prefersStored = invocation.format != .yaml && !invocation.audience.hasPerson
     while let page = try await pages.next() {
       for kv in page {
         if EncryptedValue(kv.value) != nil { encryptedCount += 1 }
-        for line in pattern.lines(in: kv.value, decodes: invocation.decodesValues) {
+        for line in pattern.lines(in: kv.value, decodes: decodes, prefersStored: prefersStored) {
           if invocation[keysOnly] {
             listing.add(kv.key)
             break
           }
-          listing.add([.key(kv.key), .key(line)]) { $0.showLine(line, of: kv.key) }
+          listing.add([.key(kv.key), .key(line)]) { write(line, of: kv.key, for: $0) }
         }
       }
     }
@@ -45,18 +47,10 @@ extension Command {
   }
 }
 
-extension Invocation {
-  fileprivate func showLine(_ line: Data, of key: Data) {
-    guard console.isTerminal, !isHex else {
-      let (key, line) = (written(key), written(line))
-      return console.write { output in
-        key.withUnsafeBytes { output += $0 }
-        output.append(UInt8(ascii: ":"))
-        line.withUnsafeBytes { output += $0 }
-        output.append(UInt8(ascii: "\n"))
-      }
-    }
-    let name = terminalStyle.paint(Quoting.quoted(nameHere(key)), TerminalStyle.key)
-    console.writeRaw("\(name):\(Quoting.pastable(line))\n")
+private func write(_ line: Data, of key: Data, for invocation: Invocation) {
+  guard invocation.audience == .person, !invocation.isHex else {
+    return invocation.console.writeLine(invocation.written(key) + [UInt8(ascii: ":")] + invocation.written(line))
   }
+  let name = invocation.terminalStyle.paint(Quoting.quoted(invocation.nameHere(key)), TerminalStyle.key)
+  invocation.console.writeRaw("\(name):\(Quoting.pastable(line))\n")
 }

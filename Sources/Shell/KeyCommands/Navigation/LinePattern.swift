@@ -53,11 +53,14 @@ struct LinePattern {
   }
 
   /// The lines of a value that match.
-  func lines(in value: Data, decodes: Bool) -> [Data] {
-    guard decodes, let object = KubernetesObject(value) else { return lines(in: value) }
+  ///
+  /// - Parameter prefersStored: true for a script, which gets an object's stored lines if any of them match.
+  func lines(in value: Data, decodes: Bool, prefersStored: Bool = false) -> [Data] {
+    let stored = lines(in: value)
+    guard decodes, stored.isEmpty || !prefersStored, let object = KubernetesObject(value) else { return stored }
     let found = lines(in: Data(object.yaml()))
     // kubectl leaves out the managed fields, and prints secrets in Base64.
-    return found.isEmpty && !lines(in: value).isEmpty ? [Data("(matches only as it is stored)".utf8)] : found
+    return found.isEmpty && !stored.isEmpty ? [Data("(matches only as it is stored)".utf8)] : found
   }
 
   private func lines(in text: Data) -> [Data] {

@@ -3,6 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   private static let isRecursive = Flag.scope("recursive", short: "r", "list every key below the directory")
@@ -21,7 +22,7 @@ extension Command {
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let revision = invocation.viewpoint.revision
-    var listing = try Listing(["entry"], by: invocation, isLong: invocation[isLong])
+    var listing = Listing(["entry"], by: invocation, isLong: invocation[isLong])
     if invocation[isRecursive] || invocation[Scope.prefix] {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       while let page = try await pages.next() { for kv in page { listing.add(kv.key) } }
@@ -58,6 +59,9 @@ extension Etcd {
 }
 
 extension Invocation {
+  /// Reports a key or directory as one of many, quoted for a person to paste back.
+  func reportRow(key: Data) { reportRow(["key": .key(key)]) { console.writeLine(shownKey(key)) } }
+
   /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
   func file(_ directory: Data) async throws -> Data {
     let (file, revision) = try await etcd.pair(directory, at: viewpoint.revision)

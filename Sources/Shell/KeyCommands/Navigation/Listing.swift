@@ -17,20 +17,18 @@ struct Listing {
   ///   - names: the fields of a record.
   ///   - isLong: adds what is known about each key. The records have one field then, the key.
   ///   - hasLinesInYAML: true if that format applies to the values that the command reads, and not to its results.
-  init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false)
-    throws(ShellError)
-  {
+  init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false) {
     self.invocation = invocation
     self.isLong = isLong
     hasLines = (hasLinesInYAML && invocation.format == .yaml || invocation.format == .simple) && !isLong
     records = Records(names)
   }
 
-  mutating func add(_ key: Data) { add([.key(key)]) { $0.showKey($0.nameHere(key)) } }
+  mutating func add(_ key: Data) { add([.key(key)]) { $0.reportRow(key: $0.nameHere(key)) } }
 
-  mutating func add(_ record: [Records.Field], _ showLine: (Invocation) -> Void) {
+  mutating func add(_ record: [Records.Field], _ look: (Invocation) -> Void) {
     isEmpty = false
-    if hasLines { showLine(invocation) } else { records.rows.append(record) }
+    if hasLines { look(invocation) } else { records.rows.append(record) }
   }
 
   func end() async throws {

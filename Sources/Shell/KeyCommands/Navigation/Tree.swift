@@ -3,6 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   private static let depth = Flag.integer("depth", short: "L", "descend at most this many levels")
@@ -21,12 +22,12 @@ extension Command {
     var isEmpty = true
     func show(_ key: Data) {
       defer { isEmpty = false }
-      // A program needs whole keys, and no layout.
-      if invocation.format == .ndjson { return invocation.showKey(key) }
-      if isEmpty, !root.isEmpty { invocation.showKey(root) }
-      for line in outline.add(key) {
-        let indentation = line.depth + (root.isEmpty ? 0 : 1)
-        invocation.showKey(line.name, after: String(repeating: "  ", count: indentation))
+      invocation.reportRow(["key": .key(key)]) {
+        if isEmpty, !root.isEmpty { invocation.console.writeLine(invocation.shownKey(root)) }
+        for line in outline.add(key) {
+          let indentation = String(repeating: "  ", count: line.depth + (root.isEmpty ? 0 : 1))
+          invocation.console.writeLine(invocation.shownKey(line.name), after: indentation)
+        }
       }
     }
     if depth > 0 {
@@ -35,7 +36,7 @@ extension Command {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       while let page = try await pages.next() { for kv in page { show(kv.key) } }
     }
-    if isEmpty, !prefix.isEmpty { invocation.showKey(try await invocation.file(directory)) }
+    if isEmpty, !prefix.isEmpty { invocation.reportRow(key: try await invocation.file(directory)) }
   }
 }
 

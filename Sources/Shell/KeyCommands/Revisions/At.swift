@@ -2,6 +2,7 @@ import Essentials
 import EtcdAPI
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   package static let at = Command(
@@ -20,7 +21,7 @@ extension Command {
     guard let word = invocation.words.first else {
       let revision = invocation.viewpoint.revision
       let shown = revision == 0 ? try await etcd.currentRevision() : revision
-      return invocation.showLine("\(shown)", as: ["revision": .count(shown)])
+      return invocation.report(["revision": .count(shown)]) { invocation.console.writeLine("\(shown)") }
     }
     guard let typed = TypedRevision(word.bytes, withTimes: invocation.takesTimes) else {
       throw ShellError.noRevision(word, withTimes: invocation.takesTimes)

@@ -4,19 +4,20 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 
-extension Invocation {
+extension Comparer {
   /// Shows how the keys of the first word differ from those of a source, which is the old side.
   func showDifferences(from name: Word, isPrefix: Bool, keysOnly: Bool) async throws {
-    guard words.count == 1 else {
+    guard invocation.words.count == 1 else {
       throw ShellError.badArguments(
-        "with --with, diff takes one key", remedy: "a revision follows the key: \(Quoting.argument(words[0].bytes))@-1",
-        at: words[1])
+        "with --with, diff takes one key",
+        remedy: "a revision follows the key: \(Quoting.argument(invocation.words[0].bytes))@-1",
+        at: invocation.words[1])
     }
-    let (key, revision) = (words[0].data, given(Revision.start))
-    let selected = isPrefix || key.isEmpty ? KeySelection(prefix: key) : selection(of: words[...])
-    try await withKeySource(name, checksFileFirst: false) { source in
+    let (key, revision) = (invocation.words[0].data, invocation.given(Revision.start))
+    let selected = isPrefix || key.isEmpty ? KeySelection(prefix: key) : invocation.selection(of: invocation.words[...])
+    try await invocation.withKeySource(name, checksFileFirst: false) { source in
       var old = Cursor(pages: try await source.sortedPages(of: selected))
-      var new = Cursor(pages: StoredKeys(selected, on: etcd, at: revision ?? viewpoint.revision))
+      var new = Cursor(pages: StoredKeys(selected, on: invocation.etcd, at: revision ?? invocation.viewpoint.revision))
       var isEmpty = true
       while true {
         if old.page.isEmpty { try await old.fill() }
@@ -26,10 +27,11 @@ extension Invocation {
         if old.skipKeys(sameIn: &new) { continue }
         let change = KeyChange(key: key, old: old.take(key), new: new.take(key))
         if keysOnly {
-          showKey(of: change)
+          Differences(invocation).showKey(of: change)
         } else {
-          let there = shownKey(key) + Array(" in \(name.shown)".utf8)
-          show(change, named: (there, shownKey(key, at: (new.pages as? StoredKeys)?.revision)))
+          let there = invocation.shownKey(key) + Array(" in \(name.shown)".utf8)
+          Differences(invocation).show(
+            change, named: (there, invocation.shownKey(key, at: (new.pages as? StoredKeys)?.revision)))
         }
       }
       // A mistyped name would look like one without differences.

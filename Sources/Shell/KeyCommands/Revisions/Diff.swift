@@ -41,10 +41,11 @@ extension Command {
     ], output: .differences
   ) { invocation in
     if let path = invocation.given(source) {
-      return try await invocation.showDifferences(
+      return try await Comparer(invocation: invocation).showDifferences(
         from: Word(path), isPrefix: invocation[Scope.prefix], keysOnly: invocation[keysOnly])
     }
-    let (old, new) = try await invocation.comparedKeys(isPrefix: invocation[Scope.prefix])
+    let (old, new) = try await Comparer(invocation: invocation).sides(isPrefix: invocation[Scope.prefix])
+    let differences = Differences(invocation)
     if invocation[Scope.prefix] {
       guard old.key == new.key else {
         throw ShellError.badArguments("--prefix compares one prefix at two revisions", at: invocation.words[1])
@@ -53,13 +54,13 @@ extension Command {
       while let some = try await changes.next() {
         for change in some {
           if invocation[keysOnly] {
-            invocation.showKey(of: change)
+            differences.showKey(of: change)
           } else {
-            invocation.show(change, between: changes.revisions)
+            differences.show(change, between: changes.revisions)
           }
         }
       }
-      if changes.isEmpty { invocation.warnOfEmptyPrefix(old.key) }
+      if changes.isEmpty { differences.warnOfEmptyPrefix(old.key) }
       return
     }
     let responses = try await invocation.etcd.ranges(
@@ -70,87 +71,43 @@ extension Command {
     if change.old == nil, change.new == nil {
       throw await invocation.missingKey(old.key, at: revisions.0)
     }
-    if !change.isNone { invocation.show(change, between: revisions) }
+    if !change.isNone { differences.show(change, between: revisions) }
   }
 }
 
-extension Invocation {
-  fileprivate typealias Side = (key: Data, revision: Int64)
+/// Finds the two sides of a `diff`.
+struct Comparer {
+  let invocation: Invocation
 
-  /// Reads `K@1 K@2`, `K 1 2`, `K@1 2`, and `K@1` or `K 1` to compare with the current revision.
-  fileprivate func comparedKeys(isPrefix: Bool) async throws -> (Side, Side) {
-    let key = words[0].data
-    var sides: [Side] = given(Revision.start).map { [(key, $0)] } ?? []
-    for word in words.dropFirst() {
-      if let typed = TypedRevision(word.bytes, withTimes: takesTimes) {
-        sides.append((key, try await self.revision(typed, at: word)))
+  typealias Side = (key: Data, revision: Int64)
+
+  /// Reads what follows the first key and its revision: another revision, another key, or nothing for the present.
+  func sides(isPrefix: Bool) async throws -> (Side, Side) {
+    let key = invocation.words[0].data
+    var sides: [Side] = invocation.given(Revision.start).map { [(key, $0)] } ?? []
+    for word in invocation.words.dropFirst() {
+      if let typed = TypedRevision(word.bytes, withTimes: invocation.takesTimes) {
+        sides.append((key, try await invocation.revision(typed, at: word)))
       } else {
-        if sides.isEmpty { sides.append((key, viewpoint.revision)) }
-        let (other, revision) = try await keyAtRevision(word, of: command.parameters[1])
-        sides.append((self[Scope.directory] ? DirectoryPath.prefix(of: other) : other, revision ?? viewpoint.revision))
+        if sides.isEmpty { sides.append((key, invocation.viewpoint.revision)) }
+        let (other, revision) = try await invocation.keyAtRevision(word, of: invocation.command.parameters[1])
+        sides.append(
+          (
+            invocation[Scope.directory] ? DirectoryPath.prefix(of: other) : other,
+            revision ?? invocation.viewpoint.revision
+          ))
       }
     }
     if sides.isEmpty, !isPrefix {
-      let now = viewpoint.revision == 0 ? try await etcd.currentRevision() : viewpoint.revision
-      sides = [(key, try await revisionOfPreviousValue(of: key, at: now)), (key, now)]
+      let now =
+        invocation.viewpoint.revision == 0 ? try await invocation.etcd.currentRevision() : invocation.viewpoint.revision
+      sides = [(key, try await invocation.revisionOfPreviousValue(of: key, at: now)), (key, now)]
     }
     guard let first = sides.first, sides.count <= 2 else {
       throw ShellError.badArguments(
         sides.isEmpty ? "diff needs a revision" : "diff compares two revisions, and this is a third",
-        remedy: "for example diff \(isPrefix ? "--prefix " : "")\(Quoting.argument(key))@-1", at: words.last)
+        remedy: "for example diff \(isPrefix ? "--prefix " : "")\(Quoting.argument(key))@-1", at: invocation.words.last)
     }
-    return (first, sides.count == 2 ? sides[1] : (key, viewpoint.revision))
-  }
-
-  /// Without this, a mistyped prefix would look like one without changes.
-  func warnOfEmptyPrefix(_ prefix: Data) {
-    console.writeErrorLine("no key begins with \(Quoting.quoted(prefix)) at either revision")
-  }
-
-  /// Prints the key of a change, after its sign.
-  func showKey(of change: KeyChange) {
-    showKey(change.key, after: change.kind.sign, as: ["change": .text(change.kind.rawValue), "key": .key(change.key)])
-  }
-
-  /// Prints a change like `diff -u`.
-  func show(_ change: KeyChange, between revisions: (old: Int64, new: Int64)) {
-    let key = { (kv: KeyValue?) in kv?.key ?? change.key }
-    show(change, named: (shownKey(key(change.old), at: revisions.old), shownKey(key(change.new), at: revisions.new)))
-  }
-
-  func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
-    if format == .ndjson { return console.write(change.record.jsonLine) }
-    func show(_ sign: String, _ text: Data, _ color: String? = nil) {
-      guard console.isTerminal else { return showLine(text, after: sign) }
-      let line = sign + Quoting.pastable(text)
-      console.writeRaw((color.map { terminalStyle.paint(line, $0) } ?? line) + "\n")
-    }
-    for (kv, sign, name) in [(change.old, "--- ", names.old), (change.new, "+++ ", names.new)] {
-      guard let kv else { continue }
-      let lease = change.old?.lease == change.new?.lease || kv.lease == 0 ? "" : " lease \(leaseText(kv.lease))"
-      show(sign, name + Array(lease.utf8), TerminalStyle.heading)
-    }
-    let (old, new) = LineDifference.comparable(change.old?.value, change.new?.value, decodes: decodesValues)
-    for line in LineDifference.lines(from: old, to: new) {
-      switch line {
-      case .removed(let text): show("-", written(text), TerminalStyle.bad)
-      case .added(let text): show("+", written(text), TerminalStyle.good)
-      case .kept(let text): show(" ", written(text))
-      case .skipped(let old, let new): show("@@ ", Data("-\(old) +\(new) @@".utf8), TerminalStyle.dim)
-      }
-    }
-  }
-}
-
-extension KeyChange {
-  fileprivate var record: Record {
-    func value(_ kv: KeyValue?) -> Records.Field { kv.map { .key($0.value) } ?? .nothing }
-    func lease(_ kv: KeyValue?) -> Records.Field {
-      kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing
-    }
-    return [
-      "change": .text(kind.rawValue), "key": .key(key), "value": value(new), "lease": lease(new),
-      "prev value": value(old), "prev lease": lease(old),
-    ]
+    return (first, sides.count == 2 ? sides[1] : (key, invocation.viewpoint.revision))
   }
 }

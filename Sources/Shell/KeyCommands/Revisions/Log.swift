@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
@@ -25,8 +26,9 @@ extension Command {
     var waiting: [KeyHistory.Entry] = []
     if invocation.takesTimes { invocation.session.noteRevision(try await invocation.etcd.currentRevision()) }
     let hasClock =
-      invocation.takesTimes && invocation.isForPerson && range.key.starts(with: KubernetesClock.prefix)
+      invocation.takesTimes && invocation.audience == .person && range.key.starts(with: KubernetesClock.prefix)
     let clock = hasClock ? await KubernetesClock(of: invocation.etcd) : nil
+    let printer = HistoryPrinter(invocation: invocation)
     let extent = try await history.read { entry in
       isEmpty = false
       guard entry.revision >= invocation[Revision.start] else { return }
@@ -34,11 +36,11 @@ extension Command {
       if limit > 0 {
         if waiting.count - limit > limit { waiting.removeFirst(limit) }
       } else if clock == nil || waiting.count == 100 {
-        try await invocation.show(waiting, clock)
+        try await printer.show(waiting, clock)
         waiting = []
       }
     }
-    try await invocation.show(waiting.suffix(limit > 0 ? limit : .max), clock)
+    try await printer.show(waiting.suffix(limit > 0 ? limit : .max), clock)
     if extent.compacted != 0 {
       invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted")
     }
@@ -47,14 +49,17 @@ extension Command {
   }
 }
 
-extension Invocation {
+/// Prints the entries of `log`, with their times if those are known.
+private struct HistoryPrinter {
+  let invocation: Invocation
+
   /// - Parameter clock: knows the times of revisions from before this session.
-  fileprivate func show(
+  func show(
     _ entries: some Collection<KeyHistory.Entry>, _ clock: KubernetesClock?
-  ) async throws(ShellError) {
+  ) async throws {
     var times: [Int64: String] = [:]
-    if takesTimes, isForPerson {
-      let known = session.revisionTimes
+    if invocation.takesTimes, invocation.audience == .person {
+      let known = invocation.session.revisionTimes
       for entry in entries { times[entry.kv.modRevision] = known.text(of: entry.kv.modRevision) }
       // A compacted revision can't be read.
       let others = entries.filter { $0.revision == $0.kv.modRevision && times[$0.revision] == nil }
@@ -64,28 +69,18 @@ extension Invocation {
     for entry in entries { try await show(entry, time: times[entry.kv.modRevision]) }
   }
 
-  private func show(_ entry: KeyHistory.Entry, time: String?) async throws(ShellError) {
-    guard format == .simple else {
-      return try await show(
-        .watch(
-          .with {
-            $0.header.revision = entry.revision
-            $0.events = [
-              .with {
-                $0.type = entry.type
-                $0.kv = entry.kv
-              }
-            ]
-          }))
+  private func show(_ entry: KeyHistory.Entry, time: String?) async throws {
+    let event = Event.with { ($0.type, $0.kv) = (entry.type, entry.kv) }
+    try await invocation.show(.watch(.with { ($0.header.revision, $0.events) = (entry.revision, [event]) })) {
+      let name = invocation.shownKey(entry.kv.key, at: entry.revision)
+      if invocation.audience == .person {
+        let key = invocation.terminalStyle.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key)
+        let when = time.map { invocation.terminalStyle.paint("  \($0)", TerminalStyle.dim) } ?? ""
+        invocation.console.writeRaw("\(key) \(entry.type.name)\(when)\n")
+      } else {
+        invocation.console.writeLine(name + Array(" \(entry.type.name)".utf8))
+      }
+      if entry.type == .put { try await invocation.show(.range(.with { $0.kvs = [entry.kv] }, valueOnly: true)) }
     }
-    let name = shownKey(entry.kv.key, at: entry.revision)
-    if isForPerson {
-      let key = terminalStyle.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key)
-      let when = time.map { terminalStyle.paint("  \($0)", TerminalStyle.dim) } ?? ""
-      console.writeRaw("\(key) \(entry.type.name)\(when)\n")
-    } else {
-      showLine(name + Array(" \(entry.type.name)".utf8))
-    }
-    if entry.type == .put { try await show(.range(.with { $0.kvs = [entry.kv] }, valueOnly: true)) }
   }
 }

@@ -34,19 +34,12 @@ extension Command {
     }
     let now = try await invocation.etcd.currentRevision()
     let revision = if let typed { typed } else { try await invocation.revisionOfPreviousValue(of: key, at: now) }
-    let plan = Plan(invocation: invocation, isWide: isPrefix) { invocation.show($0, between: (now, revision)) }
-    let changes = invocation.reverting(key, isPrefix: isPrefix, from: now, to: revision)
-    let done = "reverted to revision \(revision)"
-    guard let count = try await plan.carryOut(changes, as: done)?.stepCount, !plan.isDryRun else { return }
-    invocation.showLine(count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(done)")
-  }
-}
-
-extension Invocation {
-  fileprivate func reverting(_ key: Data, isPrefix: Bool, from now: Int64, to revision: Int64) -> ChangeSet {
-    ChangeSet { take in
-      var changes = KeyChanges(isPrefix ? KeyRange(prefix: key) : KeyRange(key: key), on: etcd, from: now, to: revision)
-      var leases = LeaseCache(etcd: etcd)
+    let plan = Plan(invocation: invocation, isWide: isPrefix) {
+      Differences(invocation).show($0, between: (now, revision))
+    }
+    let changes = ChangeSet { take in
+      var changes = KeyChanges(try invocation.keyRange(), on: invocation.etcd, from: now, to: revision)
+      var leases = LeaseCache(etcd: invocation.etcd)
       while let some = try await changes.next() {
         for var change in some {
           let hasLease = try await leases.contains(change.new?.lease ?? 0)
@@ -55,7 +48,14 @@ extension Invocation {
         }
       }
       guard changes.isEmpty else { return }
-      if isPrefix { warnOfEmptyPrefix(key) } else { throw await missingKey(key, at: now) }
+      guard isPrefix else { throw await invocation.missingKey(key, at: now) }
+      Differences(invocation).warnOfEmptyPrefix(key)
     }
+    let done = "reverted to revision \(revision)"
+    guard let outcome = try await plan.carryOut(changes, as: done) else { return }
+    let count = outcome.summary.stepCount
+    invocation.report(
+      count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(done)",
+      ["keys": .count(count), "reverted to": .count(revision)] + outcome.fields)
   }
 }

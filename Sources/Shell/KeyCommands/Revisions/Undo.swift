@@ -34,7 +34,7 @@ extension Command {
           : "undo --partial takes back the writes that were confirmed")
     }
     do {
-      try await invocation.takeBack(write)
+      try await takeBack(write, by: invocation)
     } catch let error as EtcdError where error.isCompacted {
       throw ShellError(
         "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
@@ -43,31 +43,27 @@ extension Command {
   }
 }
 
-extension Invocation {
-  fileprivate func takeBack(_ write: RecordedWrite) async throws {
-    let journal = session.journal
-    let reversal = Reversal(of: write, in: journal, on: etcd, isPartial: self[Command.isPartial])
-    let changes = ChangeSet { take in
-      do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal { throw ShellError(refusal) }
-    }
-    let plan = Plan(invocation: self)
-    if plan.isDryRun {
-      _ = try await plan.list(changes)
-      return
-    }
-    // Every key is checked before the first is written.
-    let (planned, checked) = try await plan.survey(changes)
-    let isAsked = asks && planned.stepCount > 1
-    if isAsked, try await !plan.isConfirmed(planned, lead: "take back \(write.title): ") { return }
-    let summary = try await plan.write(checked, as: "taken back", total: planned.stepCount) {
-      journal.noteRestored($0, at: $1)
-    }
-    journal.removeLast()
-    if !isAsked { for line in summary.lines { showLine(line) } }
-    showLine(
-      write.commits.isEmpty
-        ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(summary.stepCount))")
+private func takeBack(_ write: RecordedWrite, by invocation: Invocation) async throws {
+  let journal = invocation.session.journal
+  let reversal = Reversal(of: write, in: journal, on: invocation.etcd, isPartial: invocation[Command.isPartial])
+  let changes = ChangeSet { take in
+    do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal { throw ShellError(refusal) }
   }
+  let plan = Plan(invocation: invocation)
+  if try await plan.rehearses(changes) { return }
+  // Every key is checked before the first is written.
+  let (planned, checked) = try await plan.survey(changes)
+  let isAsked = invocation.asks && planned.stepCount > 1
+  if isAsked, try await !plan.isConfirmed(planned, lead: "take back \(write.title): ") { return }
+  let outcome = try await plan.write(checked, as: "taken back", total: planned.stepCount) {
+    journal.noteRestored($0, at: $1)
+  }
+  journal.removeLast()
+  if !isAsked { outcome.summary.lines.forEach(invocation.announce) }
+  let count = outcome.summary.stepCount
+  invocation.report(
+    write.commits.isEmpty ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(count))",
+    ["command": .text(write.title), "keys": .count(count)] + outcome.fields)
 }
 
 extension ShellError {

@@ -19,8 +19,9 @@ extension Command {
     details: "Fails with exit status 4 if a condition does not hold (error 101) or the key is missing (error 100).",
     examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys, output: .plain
   ) { invocation in
-    try invocation.refuseSetting()
-    try await invocation.write(try invocation.condition(value: swapWithValue, index: swapWithIndex))
+    let writer = V2Writer(invocation: invocation)
+    try writer.refuseSetting()
+    try await writer.write(try writer.condition(value: swapWithValue, index: swapWithIndex))
   }
 
   package static let mk = Command(
@@ -29,7 +30,7 @@ extension Command {
     details: "Fails with error 105 and exit status 4 if the key exists.", examples: ["mk /app/id 17"],
     effects: .writesKeys, output: .plain
   ) { invocation in
-    try await invocation.write(.modified(0))
+    try await V2Writer(invocation: invocation).write(.modified(0))
   }
 
   package static let update = Command(
@@ -37,7 +38,7 @@ extension Command {
     flags: [PutFlags.timeToLive], details: "Fails with error 100 and exit status 4 if the key is missing.",
     examples: ["set /app/port 8080", "update /app/port 8081"], effects: .writesKeys, output: .plain
   ) { invocation in
-    try await invocation.write(.exists)
+    try await V2Writer(invocation: invocation).write(.exists)
   }
 
   private static let isRecursive = Flag.scope("recursive", short: "r", "remove the directory and everything in it")
@@ -51,101 +52,106 @@ extension Command {
     details: "Prints the value that the key had. Fails with error 100 and exit status 4 if the key is missing.",
     examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain
   ) { invocation in
-    let condition = try invocation.condition(value: withValue, index: withIndex)
+    let writer = V2Writer(invocation: invocation)
+    let condition = try writer.condition(value: withValue, index: withIndex)
     if let index = invocation.given(withIndex), index < 1 {
       throw ShellError("--with-index \(index): expected a number from 1 on", at: invocation.word(of: withIndex))
     }
     let key = Data(invocation.words[0].bytes)
     for scope in [isRecursive, Scope.prefix] where invocation[scope] {
-      for flag in Flag.list(withValue, withIndex) { try invocation.refuseTogether(scope, flag) }
-      return try await invocation.removeDirectory(key)
+      for flag in Flag.list(withValue, withIndex) { try writer.refuseTogether(scope, flag) }
+      return try await writer.removeDirectory(key)
     }
-    try await invocation.remove(key, when: condition ?? .exists)
+    try await writer.remove(key, when: condition ?? .exists)
   }
 }
 
-extension Invocation {
+/// Writes and removes keys with the conditions, errors and output of etcdctl v2.
+private struct V2Writer {
+  let invocation: Invocation
+
   /// Refuses `set readonly on` from a person: it would print `on`, and protect nothing.
-  fileprivate func refuseSetting() throws(ShellError) {
-    guard session.isAttended else { return }
+  func refuseSetting() throws(ShellError) {
+    guard invocation.session.isAttended else { return }
     for setting in Setting.all
-    where words[0].bytes == viewpoint.key(Array(setting.name.utf8)) && setting.values.contains(words[1].text) {
-      let rest = "\(setting.name) \(words[1].text)"
+    where invocation.words[0].bytes == invocation.viewpoint.key(Array(setting.name.utf8))
+      && setting.values.contains(invocation.words[1].text)
+    {
+      let rest = "\(setting.name) \(invocation.words[1].text)"
       throw .badArguments(
         "set writes keys, and \(setting.name) is a setting", remedy: ":set \(rest), or for a key: put \(rest)",
-        at: words[0])
+        at: invocation.words[0])
     }
   }
 
   /// The condition from one of two flags; nil if neither was given.
-  fileprivate func condition(
+  func condition(
     value: TypedFlag<[UInt8]>, index: TypedFlag<Int64>
   ) throws(ShellError) -> WriteCondition? {
     try refuseTogether(value, index)
-    if let revision = given(index) { return .modified(revision) }
-    return given(value).map { .value(Data($0)) }
+    if let revision = invocation.given(index) { return .modified(revision) }
+    return invocation.given(value).map { .value(Data($0)) }
   }
 
   /// Throws if both flags were given.
-  fileprivate func refuseTogether(_ first: any CommandFlag, _ second: any CommandFlag) throws(ShellError) {
-    guard isGiven(first), isGiven(second) else { return }
-    throw .badArguments("--\(first.flag.name) and --\(second.flag.name) cannot be combined", at: word(of: second))
+  func refuseTogether(_ first: any CommandFlag, _ second: any CommandFlag) throws(ShellError) {
+    guard invocation.isGiven(first), invocation.isGiven(second) else { return }
+    throw .badArguments(
+      "--\(first.flag.name) and --\(second.flag.name) cannot be combined", at: invocation.word(of: second))
   }
 
   /// Writes the key if the condition holds, and prints the value; otherwise throws.
-  fileprivate func write(_ condition: WriteCondition?) async throws {
+  func write(_ condition: WriteCondition?) async throws {
     var request = PutRequest()
-    request.key = Data(words[0].bytes)
-    request.value = Data(words[1].bytes)
-    switch try await put(request, when: condition, leasedFor: given(PutFlags.timeToLive)) {
+    request.key = Data(invocation.words[0].bytes)
+    request.value = Data(invocation.words[1].bytes)
+    switch try await invocation.put(request, when: condition, leasedFor: invocation.given(PutFlags.timeToLive)) {
     case nil: break
     case .done(let response):
-      guard format == .simple else { return try await show(.put(response)) }
-      try await show(.range(.with { $0.kvs = [.with { $0.value = request.value }] }, valueOnly: true))
+      try await invocation.show(.put(response)) {
+        try await invocation.show(.range(.with { $0.kvs = [.with { $0.value = request.value }] }, valueOnly: true))
+      }
     case .refused(let current, let revision):
-      throw condition!.failure(of: request.key, current).error(at: revision, word: words[0])
+      throw condition!.failure(of: request.key, current).error(at: revision, word: invocation.words[0])
     }
   }
 
-  fileprivate func remove(_ key: Data, when condition: WriteCondition) async throws {
+  func remove(_ key: Data, when condition: WriteCondition) async throws {
     let preview = TxnRequest.with {
       ($0.compare, $0.success) = ([condition.compare(key)], [KeyChange(key: key).operation])
     }
-    guard try await Plan(invocation: self, isWide: false).clears(.running(preview, on: etcd)) else { return }
-    switch try await etcd.delete(key, when: condition) {
+    guard try await Plan(invocation: invocation, isWide: false).clears(.running(preview, on: invocation.etcd)) else {
+      return
+    }
+    switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
-      guard format == .simple else { return try await show(.deleteRange(response)) }
-      console.write("PrevNode.Value: ")
-      try await show(.range(.with { $0.kvs = response.prevKvs }, valueOnly: true))
-    case .refused(let current, let revision):
-      if current == nil, try await !etcd.isDirectoryEmpty(key) {
-        throw V2Error.notAFile(key).error(
-          at: revision, word: words[0], remedy: "`rm --recursive` removes a directory and everything in it")
+      try await invocation.show(.deleteRange(response)) {
+        invocation.console.write("PrevNode.Value: ")
+        try await invocation.show(.range(.with { $0.kvs = response.prevKvs }, valueOnly: true))
       }
-      throw condition.failure(of: key, current).error(at: revision, word: words[0])
+    case .refused(let current, let revision):
+      if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {
+        throw V2Error.notAFile(key).error(
+          at: revision, word: invocation.words[0], remedy: "`rm --recursive` removes a directory and everything in it")
+      }
+      throw condition.failure(of: key, current).error(at: revision, word: invocation.words[0])
     }
   }
 
   /// Deletes the key and everything below it, in one revision.
-  fileprivate func removeDirectory(_ key: Data) async throws {
-    let prefix = self[Scope.prefix] ? key : DirectoryPath.prefix(of: key)
+  func removeDirectory(_ key: Data) async throws {
+    let prefix = invocation[Scope.prefix] ? key : DirectoryPath.prefix(of: key)
     let ranges = (prefix == key ? [] : [KeyRange(key: key)]) + [KeyRange(prefix: prefix)]
-    guard try await Plan(invocation: self).clears(.deleting(ranges, on: etcd)) else { return }
-    let response = try await etcd.txn(
+    guard try await Plan(invocation: invocation).clears(.deleting(ranges, on: invocation.etcd)) else { return }
+    let response = try await invocation.etcd.txn(
       .with {
         $0.success = ranges.map { range in
           .with { $0.requestDeleteRange = .with { ($0.key, $0.rangeEnd) = (range.key, range.end) } }
         }
       })
     let deleted = response.responses.reduce(0) { $0 + $1.responseDeleteRange.deleted }
-    if deleted == 0 { throw V2Error.keyNotFound(key).error(at: response.header.revision, word: words[0]) }
-    guard format != .simple else { return }
-    try await show(
-      .deleteRange(
-        .with {
-          $0.header = response.header
-          $0.deleted = deleted
-        }))
+    if deleted == 0 { throw V2Error.keyNotFound(key).error(at: response.header.revision, word: invocation.words[0]) }
+    try await invocation.show(.deleteRange(.with { ($0.header, $0.deleted) = (response.header, deleted) })) {}
   }
 }
 

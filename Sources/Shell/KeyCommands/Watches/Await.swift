@@ -39,7 +39,9 @@ extension Command {
       while seen < count, var response = try await stream.responses.next() {
         response.events = Array(response.events.prefix(count - seen))
         seen += response.events.count
-        if response.canceled || !response.events.isEmpty { try await invocation.showWatch(response, running: []) }
+        if response.canceled || !response.events.isEmpty {
+          try await Watch(invocation: invocation).show(response, running: [])
+        }
         invocation.console.flush()
       }
     } onCancel: {

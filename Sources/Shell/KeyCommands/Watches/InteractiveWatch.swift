@@ -45,7 +45,7 @@ struct InteractiveWatch {
     invocation.console.writeErrorLine("Invalid command \(line) (\(reason))")
   }
 
-  private func begin(_ words: [Word]) async throws -> (Invocation, WatchStream, program: [String]) {
+  private func begin(_ words: [Word]) async throws -> (Watch, WatchStream, program: [String]) {
     let session = invocation.session
     var parsed = try session.table.parse(words)
     if parsed.leadingWordCount == 0 {
@@ -53,9 +53,9 @@ struct InteractiveWatch {
       parsed.words = invocation.words + parsed.words
       parsed.wordsBeforeDashes = parsed.wordsBeforeDashes.map { $0 + invocation.words.count }
     }
-    let watch = try await invocation.nested(parsed)
-    let (request, program) = try watch.watchRequest()
-    let stream = try await watch.openWatch(request)
+    let watch = Watch(invocation: try await invocation.nested(parsed))
+    let (request, program) = try watch.request()
+    let stream = try await watch.open(request)
     _ = try await stream.responses.next()
     return (watch, stream, program)
   }

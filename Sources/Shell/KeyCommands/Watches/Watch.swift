@@ -4,6 +4,7 @@ import GoText
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 import ShellTerminal
 import Synchronization
 
@@ -37,26 +38,27 @@ extension Command {
     output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
   ) { invocation in
     if invocation[watchesInteractively] { return try await InteractiveWatch(invocation: invocation).run() }
-    let (request, program) = try invocation.watchRequest()
-    let stream = try await invocation.openWatch(request)
+    let watch = Watch(invocation: invocation)
+    let (request, program) = try watch.request()
+    let stream = try await watch.open(request)
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
 
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
     let title = "watching \(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
-    if invocation.isForPerson, request.rangeEnd.isEmpty { await invocation.warnOfDirectory(request.key) }
+    if invocation.audience == .person, request.rangeEnd.isEmpty { await invocation.warnOfDirectory(request.key) }
     if invocation.isBackground {
       let number = Mutex(0)
-      let limit = invocation.eventLimit(running: program) { number.withLock { $0 } }
+      let limit = watch.eventLimit(running: program) { number.withLock { $0 } }
       let range = KeyRange(key: request.key, end: request.rangeEnd)
       invocation.session.jobs.startWatch(title, stream, of: range, from: start) { response, job in
         number.withLock { $0 = job }
-        try await invocation.showWatch(response, running: program, job: job, within: limit)
+        try await watch.show(response, running: program, job: job, within: limit)
       }
       return
     }
     // The person at the prompt waits, even if a file gets the events.
-    if invocation.session.isForPerson { invocation.console.writeErrorLine("\(title); Ctrl-C ends it") }
-    try await invocation.follow(stream, running: program)
+    if invocation.audience.hasPerson { invocation.console.writeErrorLine("\(title); Ctrl-C ends it") }
+    try await watch.follow(stream, running: program)
   }
 }
 
@@ -65,18 +67,21 @@ extension ShellError {
     "watch is canceled by the server", status: ExitStatus.interrupted)
 }
 
-extension Invocation {
+/// Opens the watch that a line asks for, and prints its events.
+struct Watch {
+  let invocation: Invocation
+
   /// Opens a watch. If the server refuses it, reports that as the watch's end, as etcdctl does.
-  func openWatch(_ request: WatchCreateRequest) async throws -> WatchStream {
+  func open(_ request: WatchCreateRequest) async throws -> WatchStream {
     do throws(EtcdError) {
-      return try await etcd.watch(request)
+      return try await invocation.etcd.watch(request)
     } catch {
       guard let reason = error.watchCancelReason else { throw error }
       var refusal = WatchResponse()
       refusal.canceled = true
       refusal.cancelReason = reason
       do {
-        try await showWatch(refusal, running: [])
+        try await show(refusal, running: [])
       } catch var ended as ShellError {
         (ended.cause, ended.remedy) = (error.cause, error.remedy)
         throw ended
@@ -89,12 +94,12 @@ extension Invocation {
   ///
   /// - Parameter showsProgress: true if the user asks for progress while the watch runs.
   func follow(_ stream: WatchStream, running program: [String], showsProgress: Bool = false) async throws {
-    console.flush()
+    invocation.console.flush()
     let limit = eventLimit(running: program)
     try await withTaskCancellationHandler {
       while let response = try await stream.responses.next() {
-        try await showWatch(response, running: program, showsProgress: showsProgress, within: limit)
-        console.flush()
+        try await show(response, running: program, showsProgress: showsProgress, within: limit)
+        invocation.console.flush()
       }
     } onCancel: {
       stream.cancel()
@@ -106,61 +111,63 @@ extension Invocation {
   /// The limit for a person who reads the events; nil if a program gets them.
   ///
   /// - Parameter job: returns the number of a background watch.
-  fileprivate func eventLimit(running program: [String], job: (@Sendable () -> Int)? = nil) -> EventLimit? {
-    guard isForPerson, program.isEmpty, format == .simple else { return nil }
-    let console = console
+  func eventLimit(running program: [String], job: (@Sendable () -> Int)? = nil) -> EventLimit? {
+    guard invocation.audience == .person, program.isEmpty, invocation.format == .simple else { return nil }
     return EventLimit { skipped in
       let number = job.map { "[\($0())] " } ?? ""
-      console.writeLine("\(number)\(ClockTime.now) and \(skipped) more \(skipped == 1 ? "change" : "changes")")
-      console.flush()
+      invocation.console.writeLine(
+        "\(number)\(ClockTime.now) and \(skipped) more \(skipped == 1 ? "change" : "changes")")
+      invocation.console.flush()
     }
   }
 
-  func watchRequest() throws -> (WatchCreateRequest, program: [String]) {
-    let keys = wordsBeforeDashes ?? words.count
-    let program = words[keys...].map(\.text)
-    if wordsBeforeDashes != nil, program.isEmpty {
-      throw ShellError.badArguments("bad number of arguments (found separator --, but no commands)", at: words.last)
+  func request() throws -> (WatchCreateRequest, program: [String]) {
+    let keys = invocation.wordsBeforeDashes ?? invocation.words.count
+    let program = invocation.words[keys...].map(\.text)
+    if invocation.wordsBeforeDashes != nil, program.isEmpty {
+      throw ShellError.badArguments(
+        "bad number of arguments (found separator --, but no commands)", at: invocation.words.last)
     }
     guard (1...2).contains(keys) else {
       throw ShellError.badArguments(
         "bad number of arguments", plainly: keys == 0 ? "watch needs a key" : "watch takes a key, or two for a range",
-        remedy: "usage: \(command.usage); put -- before the command", at: words.last)
+        remedy: "usage: \(invocation.command.usage); put -- before the command", at: invocation.words.last)
     }
-    if keys == 2, self[Scope.prefix] {
-      throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: words[1])
+    if keys == 2, invocation[Scope.prefix] {
+      throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: invocation.words[1])
     }
-    let key = Data(words[0].bytes)
+    let key = Data(invocation.words[0].bytes)
     let range =
       keys == 2
-      ? KeyRange(key: key, end: Data(words[1].bytes))
-      : self[Scope.prefix] ? KeyRange(prefix: key) : KeyRange(key: key)
+      ? KeyRange(key: key, end: Data(invocation.words[1].bytes))
+      : invocation[Scope.prefix] ? KeyRange(prefix: key) : KeyRange(key: key)
     var request = WatchCreateRequest()
     request.key = range.key
     request.rangeEnd = range.end
-    request.startRevision = self[Revision.start]
-    request.prevKv = self[Command.previous]
-    request.progressNotify = self[Command.progress]
+    request.startRevision = invocation[Revision.start]
+    request.prevKv = invocation[Command.previous]
+    request.progressNotify = invocation[Command.progress]
     return (request, program)
   }
 
   /// - Parameter job: the number of a background watch.
-  func showWatch(
+  func show(
     _ response: WatchResponse, running program: [String], job: Int? = nil, showsProgress: Bool = false,
     within limit: EventLimit? = nil
   ) async throws {
     if response.canceled {
       let reason =
         response.compactRevision == 0 ? response.cancelReason : EtcdError.compacted.message
-      console.writeErrorLine("watch was canceled (\(reason))")
+      invocation.console.writeErrorLine("watch was canceled (\(reason))")
     } else if response.events.isEmpty {
       // Prints progress only if it was requested. A job also requests it for itself.
-      guard showsProgress || flags[Command.progress] else { return }
+      guard showsProgress || invocation.flags[Command.progress] else { return }
       let revision = response.header.revision
-      showLine("progress notify: \(revision)", as: ["progress": .count(revision)])
+      invocation.report(["progress": .count(revision)]) { invocation.console.writeLine("progress notify: \(revision)") }
     }
     let shown = limit?.shortened(response) ?? response
-    try await show(.watch(shown, lead: isForPerson ? (job.map { "[\($0)] " } ?? "") + "\(ClockTime.now) " : ""))
+    try await invocation.show(
+      .watch(shown, lead: invocation.audience == .person ? (job.map { "[\($0)] " } ?? "") + "\(ClockTime.now) " : ""))
     if response.canceled {
       var error = ShellError.watchEnded
       if response.compactRevision > 0 {
@@ -171,7 +178,7 @@ extension Invocation {
     }
     guard !program.isEmpty else { return }
     for event in response.events {
-      let status = try await run(
+      let status = try await invocation.run(
         program,
         adding: [
           ("ETCD_WATCH_REVISION", "\(response.header.revision)"),

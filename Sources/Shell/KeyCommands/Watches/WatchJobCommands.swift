@@ -8,12 +8,11 @@ extension Command {
     details: "watch, lock, elect and lease keep-alive start one when & follows.",
     examples: ["watch --prefix /app/ &", "watches"], output: .list, place: .session
   ) { invocation in
-    guard invocation.format != .ndjson else {
-      return try invocation.show(
-        Records(["job", "title"], rows: invocation.session.jobs.all.map { [.count($0.number), .text($0.title)] }))
+    for job in invocation.session.jobs.all {
+      invocation.reportRow(["job": .count(job.number), "title": .text(job.title)]) {
+        invocation.console.writeLine("[\(job.number)] \(job.title)")
+      }
     }
-    // Written at once, because the jobs print at the same time.
-    invocation.console.write(invocation.session.jobs.all.map { "[\($0.number)] \($0.title)\n" }.joined())
   }
 
   package static let foreground = Command(

@@ -33,7 +33,7 @@ extension Invocation {
   ///
   ///     in /app/     /app/port  ->  port        /web  ->  /web
   package func nameHere(_ key: Data) -> Data {
-    guard isForPerson, key.starts(with: viewpoint.directory) else { return key }
+    guard audience == .person, key.starts(with: viewpoint.directory) else { return key }
     let name = key.dropFirst(viewpoint.directory.count)
     return !name.isEmpty && viewpoint.key(Array(name)) == Array(key) ? Data(name) : key
   }
@@ -43,7 +43,7 @@ extension Invocation {
 
   /// The times of revisions, for a column with the age of each key. Nil in scripts, or if no time is known.
   package var knownAges: RevisionTimes? {
-    guard takesTimes, isForPerson, format == .simple || format == .table else { return nil }
+    guard takesTimes, audience == .person, format == .simple || format == .table else { return nil }
     let times = session.revisionTimes
     return times.hasTimes ? times : nil
   }
@@ -86,9 +86,14 @@ extension Invocation {
     return revision
   }
 
+  /// For leases and locks, of which etcd keeps no history.
+  package func noteThatPresentIsRead() {
+    if viewpoint.revision != 0 { console.writeErrorLine("as of now, and not of revision \(viewpoint.revision)") }
+  }
+
   /// The node for commands that list keys. A person who may read only some of them gets those, and is told so.
   package var listedEtcd: any Etcd {
-    guard session.isAttended || isForPerson, let user = session.connection.user else { return etcd }
+    guard session.isAttended || audience == .person, let user = session.connection.user else { return etcd }
     return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
   }
 

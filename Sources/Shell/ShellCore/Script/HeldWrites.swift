@@ -112,6 +112,9 @@ package struct HeldWrites {
     do {
       writes = try await overlay.transaction()
     } catch {
+      let error =
+        error.isCompacted
+        ? error.explained(cause: "the history was compacted while the script ran", remedy: "run it again") : error
       throw ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     }
     guard let writes else { return }
