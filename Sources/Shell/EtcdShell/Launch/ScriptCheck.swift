@@ -84,7 +84,7 @@ struct ScriptCheck {
       mistakes.append(error)
     }
     let unguessed = mistakes.first { mistake in
-      guard let error = mistake as? ShellError, !line.isHabit(error) else { return true }
+      guard let error = mistake as? ShellError, !line.isCertain(error) else { return true }
       // A made-up value may have caused it.
       return !guessed.contains { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }
     }
@@ -111,8 +111,10 @@ struct ScriptCheck {
     }
     let input = layers.compactMap(\.redirection).first { if case .input = $0 { true } else { false } }
     let runsAnywhere = parsed.command.needsNode && parsed.command.place == .anywhere
+    // Made-up data has no format.
+    let parsesInput = effects.contains([.readsInput, .readsFiles]) && input == nil
     if runsAnywhere || effects.contains(.configures), effects.isDisjoint(with: [.writesFiles, .runsPrograms]),
-      !isFileUnknown
+      !isFileUnknown, !parsesInput
     {
       parsed.redirection = input
       // `put /color #ff0000` has lost its value to a comment, and doesn't mean standard input.

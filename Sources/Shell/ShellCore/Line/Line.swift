@@ -18,6 +18,7 @@ package struct Line: Sendable {
   /// The variable that the line sets, also if its command has a mistake.
   package let assignedName: String?
   let habits: [Habit]
+  private let isVariableMissing: Bool
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]
 
@@ -35,12 +36,12 @@ package struct Line: Sendable {
       command = .failure(error)
       tailCount = reader.tailCount ?? statement.words.dropFirst().drop { $0.sign == nil }.count
     }
-    self.statement = statement
+    (self.statement, isVariableMissing) = (statement, reader.isVariableMissing)
     (assignedName, habits, words) = (reader.assignedName, reader.habits, reader.words)
   }
 
-  /// True if the error is the refusal of one of the line's habits.
-  package func isHabit(_ error: ShellError) -> Bool { habits.contains { $0.message == error.message } }
+  /// True if the line has this mistake whatever the values of its variables are.
+  package func isCertain(_ error: ShellError) -> Bool { isVariableMissing || habits.contains { $0.message == error.message } }
 
   /// The error without the line's passwords.
   package func masked(_ error: any Error, _ table: CommandTable) -> any Error {

@@ -11,6 +11,7 @@ struct LineReader {
   private var filledCount = 0
   private(set) var tailCount: Int?
   private(set) var assignedName: String?
+  private(set) var isVariableMissing = false
   var habits: [Habit] = []
 
   /// Each wrapper takes some of the stack.
@@ -246,7 +247,12 @@ struct LineReader {
     } else if word.template == .jsonWithGaps {
       throw .badArguments("only strict mode replaces variables in JSON", remedy: ":set strict on", at: word)
     }
-    if variables.areInUse { try variables.replace(in: &word, keepingJSON: settings.isStrict) }
+    do {
+      if variables.areInUse { try variables.replace(in: &word, keepingJSON: settings.isStrict) }
+    } catch {
+      isVariableMissing = true
+      throw error
+    }
   }
 }
 
