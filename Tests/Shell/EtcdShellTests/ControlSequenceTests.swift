@@ -38,7 +38,7 @@ struct ControlSequenceTests {
   /// Every command that only reads, with words that lead it to those names.
   private static var lines: [String] {
     let reading = CommandTable.standard.commands.filter {
-      $0.effects.isEmpty && [.anywhere, .remote].contains($0.place)
+      $0.effects.isSubset(of: .readsKeys) && [.anywhere, .remote].contains($0.place)
     }
     let fromTable = reading.compactMap { command -> String? in
       let words = command.parameters.filter { !$0.isOptional || $0.kind == .directory }.map { parameter -> String? in

@@ -115,6 +115,12 @@ struct SpellingTests {
     #expect(whole.keys == "/app/a=2 /app/b=1" && whole.errors.contains("taken for a pattern"))
   }
 
+  @Test("log and diff end at the revision of at")
+  func history() async throws {
+    let after = try await Aftermath("at 3\nlog /app/a\ndiff /app/a 2")
+    #expect(after.output == "/app/a@2 PUT\n1\n" && after.errors == "")
+  }
+
   @Test("let keeps the output of the program of a lock")
   func lockOutput() async throws {
     #expect(try await Aftermath("let x = lock /l echo hi\necho got $x").output == "got hi\n")

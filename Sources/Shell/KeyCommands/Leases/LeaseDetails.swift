@@ -20,7 +20,6 @@ extension Command {
         "\(word.shown) has no lease: it stays until it is deleted", remedy: "put KEY VALUE --ttl TIME gives it one",
         status: ExitStatus.badFeature, at: word)
     }
-    invocation.noteThatPresentIsRead()
     let response = try await invocation.etcd.leaseTimeToLive(.with { $0.id = kv.lease })
     try await invocation.show(.leaseTimeToLive(response, keys: false))
   }

@@ -55,7 +55,6 @@ extension Command {
     output: .plain, wordsMessage: "lease timetolive command needs lease ID as argument"
   ) { invocation in
     let keys = invocation[withKeys]
-    invocation.noteThatPresentIsRead()
     let response = try await invocation.orBadConnection {
       try await invocation.etcd.leaseTimeToLive(
         .with {
@@ -74,7 +73,6 @@ extension Command {
     flags: [isLong],
     examples: ["lease list", "lease list -l"]
   ) { invocation in
-    invocation.noteThatPresentIsRead()
     if invocation[isLong] { return try await invocation.listLeaseDetails() }
     let response = try await invocation.orBadConnection {
       try await invocation.etcd.leaseLeases(LeaseLeasesRequest())

@@ -18,7 +18,6 @@ extension Command {
     examples: ["locks", "locks /locks/backup"], output: .records
   ) { invocation in
     let etcd = invocation.etcd
-    invocation.noteThatPresentIsRead()
     let names: [Data]
     if let word = invocation.words.first {
       names = [Data(word.bytes)]

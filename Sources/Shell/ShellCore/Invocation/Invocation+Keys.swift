@@ -86,11 +86,6 @@ extension Invocation {
     return revision
   }
 
-  /// For leases and locks, of which etcd keeps no history.
-  package func noteThatPresentIsRead() {
-    if viewpoint.revision != 0 { console.writeErrorLine("as of now, and not of revision \(viewpoint.revision)") }
-  }
-
   /// The node for commands that list keys. A person who may read only some of them gets those, and is told so.
   package var listedEtcd: any Etcd {
     guard session.isAttended || audience == .person, let user = session.connection.user else { return etcd }

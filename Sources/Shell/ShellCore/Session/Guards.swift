@@ -40,7 +40,7 @@ package struct Guards {
     }
     if effects.writes { try checkRange(of: parsed) }
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
-      parsed.inner == nil, parsed.command.place != .session
+      parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory
     {
       session.console.writeErrorLine("\(parsed.command.name) is about the present, not revision \(viewpoint.revision)")
     }

@@ -142,6 +142,9 @@ package final class Command: Sendable {
   /// True if the command runs the one in its last words.
   var wraps: Bool { syntax == .wrapper || syntax == .assignment }
 
+  /// True for `log` and `diff`, which start at `--rev` and end at the revision of `at`.
+  var readsHistory: Bool { effects.isEmpty && parameters.contains { $0.kind == .revision } }
+
   /// True if the word is a flag of this command. `-3` isn't if the command takes revisions.
   package func takesAsFlag(_ word: Word) -> Bool {
     guard word.looksLikeFlag else { return false }
