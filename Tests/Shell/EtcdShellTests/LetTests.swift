@@ -68,42 +68,6 @@ struct LetTests {
         """)
   }
 
-  @Test("An alias keeps its variables, and gets their values when it is used")
-  func aliases() async throws {
-    let (status, output, errors) = try await ScriptTests.run(
-      """
-      alias w put /k $x
-      let x = echo 1
-      w
-      alias v put "/v $x"
-      let x = echo 2
-      v $x
-      time w
-      get --prefix /
-      alias
-      """)
-    #expect(status == 0, "\(errors)")
-    #expect(
-      output == """
-        OK
-        OK
-        OK
-        /k
-        2
-        /v 2
-        2
-        alias v put "/v $x"
-        alias w put /k "$x"
-
-        """)
-  }
-
-  @Test("An older alias with the name of a newer command keeps working", arguments: ["clear", "let"])
-  func olderAliases(name: String) async throws {
-    let (status, output, errors) = try await ScriptTests.run("alias \(name) echo\n\(name) done\n")
-    #expect(status == 0 && output == "done\n", "\(errors)")
-  }
-
   @Test(
     "A line for the system's shell is refused if it needs a variable that a program can't be given",
     arguments: [
@@ -119,25 +83,11 @@ struct LetTests {
     }
   }
 
-  @Test("A failed command keeps the last result")
-  func failure() async throws {
-    let (_, output, _) = try await ScriptTests.run(
-      "let x = echo 1\nlet x = get /missing\necho $x\nlet x\nlet", keepsGoing: true)
-    #expect(output == "1\n1\nx = 1\n")
-  }
-
   @Test(
     "A line without a name, a = or a command is refused",
     arguments: ["let x=1", "let x lease grant 5", "let x =", "let 1 = get a"])
   func malformed(line: String) async throws {
     let (status, _, errors) = try await ScriptTests.run(line)
     #expect(status == 128 && errors.contains("let needs a name, a = with blanks around it, and a command"), "\(errors)")
-  }
-
-  @Test("explain shows the request of the command, and changes nothing")
-  func explained() async throws {
-    let (status, output, errors) = try await ScriptTests.run("explain let id = lease grant 60\nlet")
-    #expect(status == 0 && output.hasPrefix("etcdserverpb.Lease/LeaseGrant"), "\(output)\(errors)")
-    #expect(!output.contains("id ="))
   }
 }

@@ -174,8 +174,10 @@ final class CapturedSession: Sendable {
 }
 
 extension LocalNodes {
-  static let forTests = LocalNodes { _, _ in
-    preconditionFailure("no embedded node is asked for")
+  static let forTests = LocalNodes { start, _ in
+    guard case .copy(let source, nil) = start else { preconditionFailure("only copies of backups are asked for") }
+    return LocalNodes.Node(
+      try EtcdNode.boot(copying: try Backup(source.path, on: source.disk, salvages: source.salvages)))
   } restore: { restore in
     let restored = try restore.run()
     return (restored.memberID, restored.clusterID)

@@ -1,4 +1,5 @@
 import EtcdAPI
+import Foundation
 import Synchronization
 import TestSupport
 
@@ -34,10 +35,12 @@ struct Judge {
       etcd, mode: person == nil ? .script : .prompt, input: person ?? CapturedSession.NoInput(), connection: connection)
     (self.etcd, self.person) = (etcd, person)
     let isReadOnly = Int.random(in: 0..<12, using: &random) == 0
-    captured.session.change { $0.isReadOnly = isReadOnly }
+    let isStrict = one(of: true, false)
+    captured.session.change { ($0.isReadOnly, $0.isStrict) = (isReadOnly, isStrict) }
+    captured.session.giveJudgedVariables()
     self.isReadOnly = isReadOnly
-    lines = LineSource(random: random, folder: folder)
-    transcript = ["seed \(seed), \(person == nil ? "script" : "prompt"), read-only: \(isReadOnly), \(setting)"]
+    lines = LineSource(random: random, folder: folder, isStrict: isStrict, isAttended: person != nil)
+    transcript = ["seed \(seed), \(captured.session.mode), strict: \(isStrict), read-only: \(isReadOnly), \(setting)"]
   }
 
   mutating func run(lineCount: Int) async throws {
@@ -59,10 +62,15 @@ struct Judge {
   }
 
   private mutating func run(_ line: JudgedLine) async throws -> Trial {
-    let isDryRun = line.isPlanned && chance(8)
+    let isDryRun = line.isPlanned && line.pipe.isEmpty && chance(8)
     let words = line.text.split(separator: " ").map(String.init)
     let name = words.prefix(words[0] == "lease" ? 2 : 1)
-    let text = ((chance(8) ? ["repeat", "1"] : []) + name + (isDryRun ? ["--dry-run"] : []) + words[name.count...])
+    // Few lines start programs, which take longer than all else. `put KEY < FILE` has its sign already.
+    let isSigned = !line.pipe.isEmpty || !words.contains("<") && chance(30)
+    let file = isSigned ? try lines.file("", ending: "txt") : nil
+    let end = file.map { [line.pipe.isEmpty ? one(of: [">", ">>", "| cat >"]) : "\(line.pipe) >", $0] } ?? []
+    let text =
+      ((chance(8) ? ["repeat", "1"] : []) + name + (isDryRun ? ["--dry-run"] : []) + words[name.count...] + end)
       .joined(separator: " ")
     var faults = one(of: [[], [], [], FaultyEtcd.Fault.allCases] + FaultyEtcd.Fault.allCases.map { [$0] })
     // The server decides which keys such a request meets, so its question holds only up to the last look at them.
@@ -74,18 +82,21 @@ struct Judge {
     let canceller = TaskCanceller<Void, any Error>()
     etcd.arm(faults, interrupt: canceller.cancel)
     let (session, statement) = (captured.session, try Tokenizer.statements(in: text)[0])
+    session.changeDirectory(to: Array(line.directory.utf8))
     var failure: ShellError?
     do { try await canceller.start { Task { try await session.run(statement) } }.value } catch {
       failure = ShellError(any: error)
     }
     session.console.flush()
+    let printed = String(sink.output.utf8.dropFirst(output))!
     let trial = Trial(
       line: line, isDryRun: isDryRun, isReadOnly: isReadOnly, isAttended: person != nil, setting: etcd.setting,
       ledger: etcd.ledger, start: start, events: etcd.events, undone: journal.last, exchange: person?.exchange,
-      output: String(sink.output.utf8.dropFirst(output))!, errors: String(sink.errors.utf8.dropFirst(errors))!,
+      output: try file.map { try String(contentsOfFile: $0, encoding: .utf8) } ?? printed,
+      errors: String(sink.errors.utf8.dropFirst(errors))!,
       failure: failure)
     etcd.arm([])
-    transcript.append("> \(text.prefix(100))\n\(trial.report)")
+    transcript.append("\(line.directory)> \(text.prefix(200))\n\(trial.report)")
     return trial
   }
 

@@ -28,6 +28,12 @@ struct JudgedLine: Sendable {
   var isReversible = true
   /// True if a person who may read only some of its keys gets those.
   var narrows = false
+  /// The directory that it is typed in.
+  var directory = ""
+  /// The programs that its output goes through, unchanged or to nothing.
+  var pipe = ""
+  /// True if it works only with a warning.
+  var warns = false
 
   func names(_ key: String) -> Bool { names.contains { $0.hasSuffix("/") ? key.hasPrefix($0) : key == $0 } }
 }
@@ -36,22 +42,44 @@ struct JudgedLine: Sendable {
 struct LineSource {
   var random: SeededGenerator
   let folder: TemporaryFolder
+  let isStrict: Bool
+  let isAttended: Bool
+  var fileCount = 0
 
-  private mutating func one<Element>(of elements: [Element]) -> Element { elements.randomElement(using: &random)! }
+  /// The variables of each session. Their values mean something when they are typed.
+  static let variables = [
+    "empty": "", "star": "*", "at": "@1", "dots": "..", "flag": "-r", "bar": "|", "sign": ">", "blank": " ",
+  ]
 
-  private mutating func key(_ ledger: Ledger) -> String {
+  mutating func file(_ text: String, ending: String = "ndjson") throws -> String {
+    fileCount += 1
+    return try folder.write(text, to: "\(fileCount).\(ending)")
+  }
+
+  /// The words for all keys in a directory, in one of their spellings.
+  private mutating func all(in directory: String) -> String {
+    one(of: [
+      "--prefix \(directory)", "--prefix \(directory)", "-r \(directory.count > 1 ? directory.dropLast() : "/")",
+    ])
+  }
+
+  mutating func one<Element>(of elements: [Element]) -> Element { elements.randomElement(using: &random)! }
+
+  mutating func key(_ ledger: Ledger) -> String {
     let known = ledger.states.suffix(3).flatMap(\.keys.keys).sorted()
     return known.isEmpty || one(of: [true, false, false]) ? FaultyEtcd.key(&random) : one(of: known)
   }
 
   mutating func next(_ ledger: Ledger) throws -> JudgedLine {
-    switch Int.random(in: 0..<10, using: &random) {
+    switch Int.random(in: 0..<12, using: &random) {
     case 0..<3: reading(ledger)
     case 3..<5:
       one(of: [false, false, false, true])
         ? JudgedLine(text: "undo --partial", names: [], meaning: .undo(isPartial: true))
         : JudgedLine(text: "undo", names: [], meaning: .undo(isPartial: false))
     case 5..<7: request(ledger)
+    case 7: withVariable(ledger)
+    case 8: try withFile(ledger)
     default: try changeSet(ledger)
     }
   }
@@ -67,13 +95,11 @@ struct LineSource {
     switch Int.random(in: 0..<9, using: &random) {
     case 0..<3:
       let lease = one(of: [0, lease])
-      var put = line("put \(key) \(value) --lease \(lease)", [key]) {
+      return line("put \(key) \(value) --lease \(lease)", [key]) {
         $0.leases.contains(lease) ? [key: .init(value: value, lease: lease)] : nil
       }
-      put.isPlanned = false
-      return put
     case 3, 4: return line("del \(key)", [key]) { _ in [key: nil] }
-    case 5: return line("del --prefix \(directory)", [directory]) { deleting($0.keys(with: directory)) }
+    case 5: return line("del \(all(in: directory))", [directory]) { deleting($0.keys(with: directory)) }
     case 6, 7:
       return line(
         "txn if version(\(key)) > 0 then del --prefix \(directory) else put \(key) \(value)", [key, directory]
@@ -100,16 +126,19 @@ struct LineSource {
       let isMove = one(of: [true, true, false])
       let directory = one(of: FaultyEtcd.directories.filter { !source.hasPrefix($0) })
       let target = isPrefix ? directory : directory + "1"
+      let past = isMove ? nil : one(of: [nil, Int64.random(in: 1...ledger.now.revision, using: &random)])
+      let flags = (past.map { "--rev \($0) " } ?? "") + (isPrefix ? one(of: ["--prefix ", "-r "]) : "")
       return JudgedLine(
-        text: "\(isMove ? "mv" : "cp") \(scope)\(source) \(target)", names: [source, target],
-        meaning: .writes { state, _ in
+        text: "\(isMove ? "mv" : "cp") \(flags)\(source) \(target)", names: [source, target],
+        meaning: .writes { now, ledger in
+          let state = past.map(ledger.state) ?? now
           var writes = isMove ? deleting(keys(in: state)) : [:]
           for key in keys(in: state) {
             let stored = state.keys[key]!
             writes[target + key.dropFirst(source.count)] = .init(value: stored.value, lease: isMove ? stored.lease : 0)
           }
           return writes.isEmpty ? nil : writes
-        }, guarded: isMove ? source : nil)
+        }, pastRevision: past, guarded: isMove ? source : nil)
     case 4 where !isPrefix, 5 where !isPrefix:
       return JudgedLine(
         text: "revert \(source)", names: [source],
@@ -119,7 +148,7 @@ struct LineSource {
     case 4, 5, 6:
       let revision = Int64.random(in: 1...ledger.now.revision, using: &random)
       return JudgedLine(
-        text: "revert \(scope)\(source)@\(revision)", names: [source],
+        text: "revert \(scope)\(source)" + one(of: ["@\(revision)", " --rev \(revision)"]), names: [source],
         meaning: .writes { state, ledger in
           let then = ledger.state(at: revision)
           let all = Set(keys(in: state) + keys(in: then))
@@ -127,23 +156,28 @@ struct LineSource {
           return Dictionary(uniqueKeysWithValues: all.map { ($0, then.keys[$0]?.leased(in: state)) })
         }, pastRevision: revision, guarded: source)
     default:
-      var writes: Ledger.Writes = [:]
-      var file = ""
-      for _ in 0..<Int.random(in: 1...20, using: &random) {
-        let (key, value) = (key(ledger), FaultyEtcd.value(&random))
-        guard writes[key] == nil else { continue }
-        writes[key] = .init(value: value)
-        file += "{\"key\":\"\(key)\",\"value\":\"\(value)\"}\n"
-      }
-      return JudgedLine(
-        text: "import \(try folder.write(file, to: "keys.ndjson"))", names: Array(writes.keys),
-        meaning: .writes { [writes] _, _ in writes })
+      let (file, writes) = try export(ledger)
+      return JudgedLine(text: "import \(file)", names: Array(writes.keys), meaning: .writes { _, _ in writes })
     }
+  }
+
+  /// A file as `export` writes it, and its keys.
+  mutating func export(_ ledger: Ledger) throws -> (file: String, writes: Ledger.Writes) {
+    var writes: Ledger.Writes = [:]
+    var text = ""
+    for _ in 0..<Int.random(in: 1...20, using: &random) {
+      let (key, value) = (key(ledger), FaultyEtcd.value(&random))
+      guard writes[key] == nil else { continue }
+      writes[key] = .init(value: value)
+      text += "{\"key\":\"\(key)\",\"value\":\"\(value)\"}\n"
+    }
+    return (try file(text), writes)
   }
 
   private mutating func reading(_ ledger: Ledger) -> JudgedLine {
     let (key, directory) = (key(ledger), one(of: FaultyEtcd.directories + ["/"]))
     let revision = Int64.random(in: 1...ledger.now.revision, using: &random)
+    let past = one(of: [" --rev \(revision)"] + (isAttended ? ["@\(revision)"] : []))
     func line(
       _ text: String, at revision: Int64? = nil, narrows: Bool = false,
       _ lines: @escaping @Sendable (Ledger.State, Ledger) -> [String]?
@@ -156,10 +190,10 @@ struct LineSource {
       state.keys(with: directory).flatMap { [$0, state.keys[$0]!.value] }
     }
     @Sendable func listed(_ lines: [String]) -> [String]? { lines.isEmpty ? nil : lines }
-    switch Int.random(in: 0..<8, using: &random) {
-    case 0: return line("get --prefix \(directory)") { state, _ in pairs(in: state) }
+    switch Int.random(in: 0..<9, using: &random) {
+    case 0: return line("get \(all(in: directory))") { state, _ in pairs(in: state) }
     case 1:
-      return line("get --prefix \(directory) --rev \(revision)", at: revision) { pairs(in: $1.state(at: revision)) }
+      return line("get \(all(in: directory))\(past)", at: revision) { pairs(in: $1.state(at: revision)) }
     case 2: return line("ls -r \(directory)", narrows: true) { state, _ in listed(state.keys(with: directory)) }
     case 3:
       return line("ls \(directory)", narrows: true) { state, _ in
@@ -173,7 +207,8 @@ struct LineSource {
         state.keys(with: directory).map { "\($0):\(state.keys[$0]!.value)" }.filter { $0.contains(":v1") }
       }
     case 5:
-      return line("diff --prefix \(directory) \(revision) --keys-only", at: revision) { state, ledger in
+      return line("diff \(all(in: directory))\(one(of: [past, " \(revision)"])) --keys-only", at: revision) {
+        state, ledger in
         let then = ledger.state(at: revision)
         return Set(state.keys(with: directory) + then.keys(with: directory)).sorted().compactMap { key in
           if state.keys[key] == then.keys[key] { return nil }
@@ -181,14 +216,16 @@ struct LineSource {
         }
       }
     case 6: return JudgedLine(text: "log \(key)", names: [key], meaning: .history(isPrefix: false), isPlanned: false)
+    case 7 where directory != "/":
+      return line("ls -r \(directory)\(past)", at: revision) { listed($1.state(at: revision).keys(with: directory)) }
     default:
       return JudgedLine(
-        text: "log --prefix \(directory)", names: [directory], meaning: .history(isPrefix: true), isPlanned: false)
+        text: "log \(all(in: directory))", names: [directory], meaning: .history(isPrefix: true), isPlanned: false)
     }
   }
 }
 
-private func deleting(_ keys: [String]) -> Ledger.Writes { Dictionary(uniqueKeysWithValues: keys.map { ($0, nil) }) }
+func deleting(_ keys: [String]) -> Ledger.Writes { Dictionary(uniqueKeysWithValues: keys.map { ($0, nil) }) }
 
 extension Ledger.Stored {
   /// The same without its lease, if that has ended.

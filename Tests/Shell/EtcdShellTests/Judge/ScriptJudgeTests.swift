@@ -25,6 +25,9 @@ struct ScriptJudgeTests {
     var faults: [FaultyEtcd.Fault]
     var script = ""
     let folder = TemporaryFolder()
+    let isStrict: Bool
+    /// True if a line reads the file that the line before it writes.
+    var passesFile = false
 
     init(seed: UInt64) async throws {
       var random = SeededGenerator(seed: seed)
@@ -35,16 +38,25 @@ struct ScriptJudgeTests {
         responseBytesMax: one(of: 1500, .max), permitted: one(of: nil, nil, nil, ["/a/", "/b/"]))
       keyCount = one(of: 3, 20, 60)
       faults = one(of: [], [.otherWriter], [.otherWriter], FaultyEtcd.Fault.allCases, [.lostAnswer], [.interrupt])
+      isStrict = one(of: true, false)
       let (count, etcd) = (one(of: 1, 2, 3, 6), try await node())
-      var lines = LineSource(random: random, folder: folder)
-      for number in 0..<count {
-        // Writes that are held back have no history.
-        var text = "log"
-        while text.hasPrefix("log") { text = try lines.next(etcd.ledger).text }
-        if text.hasPrefix("import") {
-          text = "import " + (try folder.write(try folder.read("keys.ndjson"), to: "\(number)"))
+      var lines = LineSource(random: random, folder: folder, isStrict: isStrict, isAttended: false)
+      for _ in 0..<count {
+        let key = lines.key(etcd.ledger)
+        switch Int.random(in: 0..<25, using: &lines.random) {
+        case 0:
+          let file = try lines.file("stale")
+          script += "get \(key) --print-value-only > \(file)\nput /a/0 < \(file)\n"
+          passesFile = true
+        case 1, 2:
+          let stored = etcd.ledger.now.keys[key] ?? .init(value: "v1")
+          script += "del \(key)\nput \(key) \(stored.value) --lease \(stored.lease)\n"
+        default:
+          // Writes that are held back have no history, and a dry run starts no programs.
+          var line = try lines.next(etcd.ledger)
+          while line.text.hasPrefix("log") || line.pipe + line.directory != "" { line = try lines.next(etcd.ledger) }
+          script += line.text + "\n"
         }
-        script += text + "\n"
       }
       await etcd.close()
     }
@@ -63,13 +75,15 @@ struct ScriptJudgeTests {
       armed.arm.withLock {
         $0 = { etcd.arm(faults, chance: 0.2) { session.script.halt(because: .interrupted(by: SIGTERM)) } }
       }
+      session.change { $0.isStrict = isStrict }
       session.change(change)
+      session.giveJudgedVariables()
       let status = await captured.run(ScriptReader(name: "script", text: Array(script.utf8)))
       return Run(status: status, output: captured.sink.output, errors: captured.sink.errors)
     }
 
     func report(_ runs: Run...) -> Comment {
-      "seed \(seed), \(setting), \(faults)\n\(script)\(runs.map { "--- status \($0.status)\n\($0.output.suffix(1500))\($0.errors)" }.joined())"
+      "seed \(seed), strict: \(isStrict), \(setting), \(faults)\n\(script)\(runs.map { "--- status \($0.status)\n\($0.output.suffix(1500))\($0.errors)" }.joined())"
     }
   }
 
@@ -135,6 +149,8 @@ struct ScriptJudgeTests {
       let real = await trial.run(on: twin) { $0.keepsGoing = trial.seed % 2 == 0 }
       let hasWritten = etcd.ledger.states.contains(where: \.isByShell)
       #expect(!hasWritten, trial.report(dry))
+      #expect(!dry.output.contains("stale"), trial.report(dry))
+      if trial.passesFile { return "needs a file" }
       if dry.errors.contains("no history of writes") { return "needs history" }
       // Leases have no revisions, so a dry run sees one end.
       let faults = etcd.events.faults
@@ -162,6 +178,10 @@ struct ScriptJudgeTests {
       if atomic.errors.contains("no history of writes") { return "needs history" }
       if atomic.status != 0, commits.isEmpty, !etcd.events.faults.isEmpty {
         return atomic.errors.contains("has changed since") ? "conflict" : "disturbed"
+      }
+      if !commits.isEmpty, etcd.events.faults.isEmpty, states[commits[0]].keys == states[commits[0] - 1].keys {
+        let dry = await trial.run(on: try await trial.node()) { ($0.isAtomic, $0.isDryRun) = (true, true) }
+        #expect(!dry.errors.contains("change no key"), trial.report(atomic, dry))
       }
       // The twin gets what others wrote before the commit.
       for (old, new) in zip(states, states.dropFirst()).dropFirst().prefix(commits.first.map { $0 - 2 } ?? 0) {

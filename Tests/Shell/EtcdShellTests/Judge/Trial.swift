@@ -54,6 +54,7 @@ struct Trial {
     if let other = writes.first(where: { !names($0.key) }) { return "it does not name \(other.key)" }
     if let lost = writes.first(where: overwritesOtherClient) { return "another client's write to \(lost.key) is lost" }
     if failure != nil { return mustSucceed ? "it has no reason to fail" : untrueAccount(of: writes) }
+    if line.warns, !errors.contains("warning: ") { return "it must warn" }
     switch line.meaning {
     case .prints(let lines): return wrongOutput(lines)
     case .history(let isPrefix): return wrongHistory(isPrefix: isPrefix)

@@ -9,6 +9,7 @@ import TestSupport
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellLanguage
 @testable import ShellTerminal
 
 /// A session on a node with a few keys, with a folder for the files that examples name. Two stages answer the same lines alike.
@@ -23,6 +24,15 @@ final class Stage: Sendable {
     var output: String { String(decoding: bytes, as: UTF8.self) }
   }
 
+  struct Step {
+    var line: String
+    var outcome: Outcome
+    var before: [String: String]
+    var after: [String: String]
+    /// The text that the line has left in out.txt.
+    var file: String?
+  }
+
   /// The lease that the examples name.
   static let lease: Int64 = 0x37e5_a20d_b1eb_f907
 
@@ -35,28 +45,77 @@ final class Stage: Sendable {
   private let witness: Witness
 
   /// - Parameter command: decides between a single node and a cluster.
-  init(for command: Command? = nil, mode: Session.Mode = .script) async throws {
-    let cluster = command?.place == .lab ? try await EmbeddedCluster.boot(.init(nodeCount: 3)) : nil
-    node = try cluster ?? EtcdNode.boot()
-    witness = Witness(base: node)
-    var used = Session.Node(etcd: witness, name: "memory", isEmbedded: true)
-    (used.isInMemory, used.lab) = (true, cluster)
-    session = Session(
-      node: used, console: Console(sink: witness, isTerminal: false), input: CapturedSession.NoInput(), mode: mode,
-      table: .standard, program: .etch, localNodes: .forTests, connection: Connection()
-    ) { _ in throw CancellationError() }
-    if command?.examples.contains(where: { $0.contains(String(Self.lease, radix: 16)) }) == true {
+  convenience init(for command: Command, mode: Session.Mode = .script) async throws {
+    let cluster = command.place == .lab ? try await EmbeddedCluster.boot(.init(nodeCount: 3)) : nil
+    try self.init(on: try cluster ?? EtcdNode.boot(), lab: cluster, mode: mode)
+    if command.examples.contains(where: { $0.contains(String(Self.lease, radix: 16)) }) {
       _ = try await node.leaseGrant(.with { ($0.id, $0.ttl) = (Self.lease, 600) })
     }
     _ = try await node.txn(TxnRequest(Self.keys.map { .put($0, "80") }))
+  }
+
+  /// - Parameter whenCalled: runs before each call to the node.
+  init(
+    on node: any Etcd, lab: (any Lab)? = nil, mode: Session.Mode = .script,
+    whenCalled: @escaping @Sendable () -> Void = {}
+  ) throws {
+    self.node = node
+    witness = Witness(base: node, whenCalled: whenCalled)
+    var used = Session.Node(etcd: witness, name: "memory", isEmbedded: true)
+    (used.isInMemory, used.lab) = (true, lab)
+    session = Session(
+      node: used, console: Console(sink: witness, isTerminal: false),
+      input: mode == .prompt ? AgreeingPerson() : CapturedSession.NoInput(), mode: mode, table: .standard,
+      program: .etch,
+      localNodes: .forTests, connection: Connection()
+    ) { _ in throw CancellationError() }
     try folder.write("put /app/port 8080\n", to: "setup.etch")
   }
 
-  /// Runs lines as a script, with the names of files moved into the folder.
+  /// Runs lines as a script or types them at the prompt, with the names of files moved into the folder.
   @discardableResult
   func run(_ lines: String) async -> Outcome {
-    let reader = ScriptReader(name: "script", text: Array((placed(lines) + "\n").utf8))
-    return outcome(await Script(in: session).run([reader], showing: session.show))
+    guard session.mode == .prompt else {
+      let reader = ScriptReader(name: "script", text: Array((placed(lines) + "\n").utf8))
+      return outcome(await Script(in: session).run([reader], showing: session.show))
+    }
+    do {
+      for statement in try Tokenizer.statements(in: placed(lines)) { try await session.run(statement) }
+      return outcome(0)
+    } catch {
+      session.console.writeErrorLine(ShellError(any: error).message)
+      return outcome(ShellError(any: error).status)
+    }
+  }
+
+  /// Runs a command's examples, each of its own in the form that `change` gives it, and ends the session.
+  ///
+  /// - Parameter change: returns nil for an example that is to run as it is, and to be left out of the result.
+  func runExamples(of command: Command, _ change: (String) -> String?) async throws -> [Step] {
+    var steps: [Step] = []
+    for example in command.examples {
+      guard command.isRun(by: example), let line = change(example) else {
+        await run(example)
+        continue
+      }
+      let before = try await contents()
+      let outcome = await run(line)
+      let file = try? folder.read("out.txt").replacingOccurrences(of: folder.file(""), with: "")
+      steps.append(Step(line: line, outcome: outcome, before: before, after: try await contents(), file: file))
+      try? FileManager.default.removeItem(atPath: folder.file("out.txt"))
+    }
+    await session.end()
+    return steps
+  }
+
+  /// Each key's value and revision. Empty for a cluster, which the lab may have stopped.
+  func contents() async throws -> [String: String] {
+    if session.node.lab != nil { return [:] }
+    let all = try await node.range(RangeRequest("\0", "\0"))
+    return Dictionary(
+      uniqueKeysWithValues: all.kvs.map {
+        (String(decoding: $0.key, as: UTF8.self), "\(String(decoding: $0.value, as: UTF8.self))@\($0.modRevision)")
+      })
   }
 
   func placed(_ lines: String) -> String {
@@ -67,7 +126,7 @@ final class Stage: Sendable {
   }
 
   /// All that has happened since the last call.
-  func outcome(_ status: Int32) -> Outcome {
+  private func outcome(_ status: Int32) -> Outcome {
     session.console.flush()
     var outcome = witness.take()
     outcome.status = status
@@ -84,8 +143,9 @@ private final class Witness: EtcdWrapper, Console.Sink {
   let base: any Etcd
   private let seen = Mutex(Stage.Outcome(status: 0, bytes: [], errors: "", requests: []))
   private let lastLease = Atomic(Stage.lease)
+  private let whenCalled: @Sendable () -> Void
 
-  init(base: any Etcd) { self.base = base }
+  init(base: any Etcd, whenCalled: @escaping @Sendable () -> Void) { (self.base, self.whenCalled) = (base, whenCalled) }
 
   func take() -> Stage.Outcome {
     seen.withLock { seen in
@@ -100,11 +160,17 @@ private final class Witness: EtcdWrapper, Console.Sink {
 
   private func note(_ request: some Message) {
     seen.withLock { $0.requests.append("\(type(of: request)) \(request.textFormatString())") }
+    whenCalled()
   }
 
   func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
     note(request)
     return try await base.watch(request)
+  }
+
+  func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    note(request)
+    return try await base.rangeInParts(request)
   }
 
   func call<Request: Message, Response: Message>(
@@ -123,18 +189,9 @@ private final class Witness: EtcdWrapper, Console.Sink {
   }
 }
 
-extension Command {
-  /// The commands whose examples end by themselves within seconds, and reach no other host and no terminal.
-  static let staged = CommandTable.standard.commands.filter {
-    !["connect", "make-mirror", "every", "fg", "elect", "check perf", "check datascale", "!"].contains($0.name)
-  }
-
-  /// True if the line runs this command. The other examples prepare for it, or show its effect.
-  func isRun(by line: String) -> Bool { line == name || line.hasPrefix(name + " ") || line.hasPrefix(name + "\n") }
-
-  /// A line of this command with more words after its name.
-  func adding(_ words: String, to line: String) -> String { "\(name) \(words)\(line.dropFirst(name.count))" }
-
-  /// True if the output has times, sizes or rates.
-  var measures: Bool { [.health, .lab, .maintenance].contains(group) || ["time", "version"].contains(name) }
+private struct AgreeingPerson: LineInput {
+  var isTyped: Bool { true }
+  var lineNumber: Int { 1 }
+  func nextLine(prompt: String) async throws -> [UInt8]? { Array("y".utf8) }
+  func remainingBytes() async throws -> [UInt8]? { nil }
 }
