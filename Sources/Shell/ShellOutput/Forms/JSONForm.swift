@@ -1,5 +1,8 @@
+import Essentials
 import EtcdAPI
 import GoText
+import ProtobufWire
+import SwiftProtobuf
 
 /// `-w json`: the output of Go's encoding/json for etcd's structs: one line, base64 for bytes, plain numbers for IDs,
 /// and no zero fields where the struct's tag omits them.
@@ -7,6 +10,8 @@ struct JSONForm {
   /// Writes the IDs of members in hexadecimal: since etcdctl 3.7 in all member commands, and before in `member list` only.
   var hex = false
   var release = MinorVersion.etcd35
+
+  private var hasHexIDs: Bool { hex && release >= .etcd37 }
 
   func write(_ output: CommandOutput, to out: inout ByteWriter) {
     switch output {
@@ -21,20 +26,18 @@ struct JSONForm {
     case .endpointStatus(let endpoints):
       out.json(endpoints) { entry, json in
         json.string("Endpoint", entry.endpoint)
-        json.object("Status") { json in
-          json.status(entry.status)
-          if entry.isDetailed { json.details(entry.status) }
+        var status = entry.status
+        // etch sends the fields of etcd 3.6 even where it answers as 3.5.
+        if !entry.isDetailed {
+          (status.storageVersion, status.dbSizeQuota) = ("", 0)
+          status.clearDowngradeInfo()
         }
+        json.object("Status") { $0.fields(of: status) }
       }
     case .endpointHashKV(let endpoints):
       out.json(endpoints) { entry, json in
         json.string("Endpoint", entry.endpoint)
-        json.object("HashKV") {
-          $0.header(entry.hash.hasHeader, entry.hash.header)
-          $0.nonzero("hash", Int64(entry.hash.hash))
-          $0.nonzero("compact_revision", entry.hash.compactRevision)
-          $0.nonzero("hash_revision", entry.hash.hashRevision)
-        }
+        json.object("HashKV") { $0.fields(of: entry.hash) }
       }
     case .records(let records) where records.isSingle: out.json { $0.fields(records.rows[0], of: records) }
     case .records(let records): out.json(records.rows) { row, json in json.fields(row, of: records) }
@@ -90,44 +93,12 @@ struct JSONForm {
       json.headerFields(response.header)
       json.array("leases", response.leases) { lease, json in json.number("id", lease.id) }
 
-    case .memberList(let response, _): members(response.header, response.members, to: &json)
-    case .memberAdd(let response): members(response.header, adding: response.member, response.members, to: &json)
-    case .memberRemove(_, let response): members(response.header, response.members, to: &json)
-    case .memberUpdate(_, let response): members(response.header, response.members, to: &json)
-    case .memberPromote(_, let response): members(response.header, response.members, to: &json)
+    case .memberAdd(let response) where hasHexIDs: json.hexMembers(response.header, response.members, response.member)
+    case .memberList(let response, _) where hasHexIDs: json.hexMembers(response.header, response.members)
+    case .memberRemove(_, let response) where hasHexIDs: json.hexMembers(response.header, response.members)
+    case .memberUpdate(_, let response) where hasHexIDs: json.hexMembers(response.header, response.members)
+    case .memberPromote(_, let response) where hasHexIDs: json.hexMembers(response.header, response.members)
 
-    case .authStatus(let response):
-      json.header(response.hasHeader, response.header)
-      if response.enabled { json.bool("enabled", true) }
-      json.nonzero("authRevision", response.authRevision)
-    case .userGet(_, let response):
-      json.header(response.hasHeader, response.header)
-      if !response.roles.isEmpty { json.strings("roles", response.roles) }
-    case .userList(let response):
-      json.header(response.hasHeader, response.header)
-      if !response.users.isEmpty { json.strings("users", response.users) }
-    case .roleGet(_, let response):
-      json.header(response.hasHeader, response.header)
-      if !response.perm.isEmpty {
-        json.array("perm", response.perm) { permission, json in json.permission(permission) }
-      }
-    case .roleList(let response):
-      json.header(response.hasHeader, response.header)
-      if !response.roles.isEmpty { json.strings("roles", response.roles) }
-    case .accessChange(_, let header): json.header(true, header)
-
-    case .alarm(let response):
-      json.header(response.hasHeader, response.header)
-      if !response.alarms.isEmpty {
-        json.array("alarms", response.alarms) { alarm, json in
-          json.nonzero("memberID", alarm.memberID)
-          json.nonzero("alarm", Int64(alarm.alarm.rawValue))
-        }
-      }
-    case .moveLeader(_, _, let response): json.header(response.hasHeader, response.header)
-    case .downgrade(_, let response):
-      json.header(response.hasHeader, response.header)
-      if !response.version.isEmpty { json.string("version", response.version) }
     case .snapshotStatus(let status):
       json.number("hash", Int64(status.hash))
       json.number("revision", status.revision)
@@ -138,25 +109,8 @@ struct JSONForm {
       json.number("hash", Int64(hash.hash))
       json.number("hashRevision", hash.hashRevision)
       json.number("compactRevision", hash.compactRevision)
-    case .endpointHealth, .endpointStatus, .endpointHashKV, .records: preconditionFailure("lists are no objects")
+    default: json.fields(of: ProtobufForm.message(of: output))
     }
-  }
-
-  private func members(
-    _ header: ResponseHeader, adding added: Member? = nil, _ members: [Member], to json: inout JSONObject
-  ) {
-    guard hex, release >= .etcd37 else {
-      json.header(true, header)
-      if let added { json.object("member") { $0.member(added) } }
-      return json.members(members)
-    }
-    json.object("header") { json in
-      json.hexIDs(header)
-      json.nonzero("revision", header.revision)
-      json.nonzero("raft_term", header.raftTerm)
-    }
-    if let added { json.object("member") { $0.member(added, hex: true) } }
-    json.array("members", members) { member, json in json.member(member, hex: true) }
   }
 
   /// etcdctl up to 3.6 writes this object by hand: it has every field, and up to 3.5 its own spelling of `clientURLs`.
@@ -178,7 +132,7 @@ struct JSONForm {
   }
 }
 
-// MARK: etcd's messages, field by field
+// MARK: Messages that come by the thousand, or that etcdctl doesn't write by their schema
 
 extension JSONObject {
   fileprivate mutating func header(_ isPresent: Bool, _ header: ResponseHeader) {
@@ -247,46 +201,46 @@ extension JSONObject {
     if event.hasPrevKv { object("prev_kv") { $0.pair(event.prevKv) } }
   }
 
-  fileprivate mutating func permission(_ permission: AuthPermission) {
-    nonzero("permType", Int64(permission.permType.rawValue))
-    if !permission.key.isEmpty { bytes("key", permission.key) }
-    if !permission.rangeEnd.isEmpty { bytes("range_end", permission.rangeEnd) }
+  fileprivate mutating func hexMembers(_ header: ResponseHeader, _ members: [Member], _ added: Member? = nil) {
+    func write(_ member: Member, to json: inout JSONObject) {
+      var rest = member
+      rest.id = 0
+      json.string("ID", memberText(member.id))
+      json.fields(of: rest)
+    }
+    object("header") { json in
+      json.hexIDs(header)
+      json.nonzero("revision", header.revision)
+      json.nonzero("raft_term", header.raftTerm)
+    }
+    if let added { object("member") { write(added, to: &$0) } }
+    array("members", members, write)
+  }
+}
+
+// MARK: Any other message
+
+extension JSONObject {
+  /// Go's names are those of the schema, and it omits the fields that protobuf does.
+  fileprivate mutating func fields(of message: some Message) {
+    fields(in: message.withEncodedBytes { Array($0) }[...], as: type(of: message).protoMessageName)
   }
 
-  fileprivate mutating func members(_ members: [Member]) {
-    if !members.isEmpty { array("members", members) { member, json in json.member(member) } }
-  }
-
-  fileprivate mutating func member(_ member: Member, hex: Bool = false) {
-    if hex { string("ID", memberText(member.id)) } else { nonzero("ID", member.id) }
-    if !member.name.isEmpty { string("name", member.name) }
-    if !member.peerUrls.isEmpty { strings("peerURLs", member.peerUrls) }
-    if !member.clientUrls.isEmpty { strings("clientURLs", member.clientUrls) }
-    if member.isLearner { bool("isLearner", true) }
-  }
-
-  fileprivate mutating func status(_ status: StatusResponse) {
-    header(status.hasHeader, status.header)
-    if !status.version.isEmpty { string("version", status.version) }
-    nonzero("dbSize", status.dbSize)
-    nonzero("leader", status.leader)
-    nonzero("raftIndex", status.raftIndex)
-    nonzero("raftTerm", status.raftTerm)
-    nonzero("raftAppliedIndex", status.raftAppliedIndex)
-    if !status.errors.isEmpty { strings("errors", status.errors) }
-    nonzero("dbSizeInUse", status.dbSizeInUse)
-    if status.isLearner { bool("isLearner", true) }
-  }
-
-  /// What etcd 3.6 added to the status.
-  fileprivate mutating func details(_ status: StatusResponse) {
-    if !status.storageVersion.isEmpty { string("storageVersion", status.storageVersion) }
-    nonzero("dbSizeQuota", status.dbSizeQuota)
-    guard status.hasDowngradeInfo else { return }
-    object("downgradeInfo") { json in
-      if status.downgradeInfo.enabled { json.bool("enabled", true) }
-      if !status.downgradeInfo.targetVersion.isEmpty {
-        json.string("targetVersion", status.downgradeInfo.targetVersion)
+  private mutating func fields(in wire: ArraySlice<UInt8>, as type: String) {
+    guard let message = ProtobufFields(wire) else { return }
+    for field in MessageSchema.etcd.messages[type] ?? [] {
+      let values = field.values(in: message)
+      let parts = values.compactMap { if case .bytes(let bytes) = $0 { bytes } else { nil } }
+      switch (field.kind, values.last) {
+      case (.message(let type), _?) where field.isRepeated: array(field.name, parts) { $1.fields(in: $0, as: type) }
+      case (.message(let type), .bytes(let wire)): object(field.name) { $0.fields(in: wire, as: type) }
+      case (.string, _?) where field.isRepeated: strings(field.name, parts.map { String(decoding: $0, as: UTF8.self) })
+      case (.string, .bytes(let wire)): text(field.name, Data(wire))
+      case (.bytes, .bytes(let wire)): bytes(field.name, Data(wire))
+      case (.bool, _?): bool(field.name, true)
+      case (.uint64, .number(let value)): nonzero(field.name, value)
+      case (_, .number(let value)): nonzero(field.name, Int64(bitPattern: value))
+      default: break
       }
     }
   }

@@ -7,43 +7,45 @@ import SwiftProtobuf
 /// header's marshalling. Scripts that parse this output expect it.
 struct ProtobufForm {
   func write(_ output: CommandOutput, to out: inout ByteWriter) {
-    let message: any Message
+    Self.message(of: output).withEncodedBytes { out.raw(Array($0)) }
+  }
+
+  static func message(of output: CommandOutput) -> any Message {
     switch output {
-    case .range(let response, _, _): message = response
-    case .put(let response): message = response
-    case .deleteRange(let response): message = response
-    case .txn(let response): message = response
+    case .range(let response, _, _): response
+    case .put(let response): response
+    case .deleteRange(let response): response
+    case .txn(let response): response
     case .watch(let response, _):
-      message = WatchResponse.with {
+      WatchResponse.with {
         if response.hasHeader { $0.header = response.header }
         $0.events = response.events
         $0.compactRevision = response.compactRevision
         $0.canceled = response.canceled
         $0.created = response.created
       }
-    case .leaseGrant(let response): message = response.header
-    case .leaseKeepAlive(let response): message = response.header
-    case .leaseTimeToLive(let response, _): message = response.header
-    case .leaseLeases(let response): message = response.header
-    case .memberList(let response, _): message = response
-    case .memberAdd(let response): message = response
-    case .memberRemove(_, let response): message = response
-    case .memberUpdate(_, let response): message = response
-    case .memberPromote(_, let response): message = response
-    case .authStatus(let response): message = response
-    case .userGet(_, let response): message = response
-    case .userList(let response): message = response
-    case .roleGet(_, let response): message = response
-    case .roleList(let response): message = response
+    case .leaseGrant(let response): response.header
+    case .leaseKeepAlive(let response): response.header
+    case .leaseTimeToLive(let response, _): response.header
+    case .leaseLeases(let response): response.header
+    case .memberList(let response, _): response
+    case .memberAdd(let response): response
+    case .memberRemove(_, let response): response
+    case .memberUpdate(_, let response): response
+    case .memberPromote(_, let response): response
+    case .authStatus(let response): response
+    case .userGet(_, let response): response
+    case .userList(let response): response
+    case .roleGet(_, let response): response
+    case .roleList(let response): response
     // All of these responses consist of a header only, so that any of them has the same encoding.
-    case .accessChange(_, let header): message = AuthRoleAddResponse.with { $0.header = header }
-    case .alarm(let response): message = response
-    case .moveLeader(_, _, let response): message = response
-    case .downgrade(_, let response): message = response
+    case .accessChange(_, let header): AuthRoleAddResponse.with { $0.header = header }
+    case .alarm(let response): response
+    case .moveLeader(_, _, let response): response
+    case .downgrade(_, let response): response
     case .leaseRevoke, .endpointHealth, .endpointStatus, .endpointHashKV, .snapshotStatus, .fileHash, .records:
       preconditionFailure("refused by OutputFormat.check")
     }
-    message.withEncodedBytes { out.raw(Array($0)) }
   }
 
   /// Writes a part of a response. Messages that follow each other are read as one.
