@@ -1,6 +1,7 @@
 import Essentials
 import ShellCore
 import ShellLanguage
+import ShellOutput
 import ShellTerminal
 
 extension Command {
@@ -15,7 +16,7 @@ extension Command {
       Reads only what the screen shows, so that it is as quick with millions of keys. The size of a large directory is
       estimated from its first keys.
       """,
-    examples: ["browse", "browse /app"], effects: .keepsRunning
+    examples: ["browse", "browse /app"], effects: [.readsKeys, .keepsRunning]
   ) { invocation in
     let session = invocation.session
     let loop = try ScreenLoop<Browser>(for: invocation, remedy: "`ls` and `tree` print the keys")
@@ -33,7 +34,7 @@ extension Command {
         let command = left.isDirectory(selection) ? "ls" : "get"
         session.input.suggest("\(command) \(Quoting.argument(selection))")
       } else {
-        invocation.showKey(selection)
+        invocation.report(["key": .key(selection)]) { invocation.console.writeLine(invocation.shownKey(selection)) }
       }
     }
   }

@@ -1,5 +1,6 @@
 import EtcdAPI
 import ShellCore
+import ShellOutput
 
 extension Command {
   package static let authEnable = Command(
@@ -25,7 +26,7 @@ extension Command {
     } catch  where error.message == EtcdError.rootUserMissing {
       throw error.explained(remedy: "user add root")
     }
-    invocation.showLine("Authentication Enabled")
+    invocation.report("Authentication Enabled", ["enabled": .flag(true)])
   }
 
   package static let authDisable = Command(
@@ -34,7 +35,7 @@ extension Command {
     wordsMessage: "auth disable command does not accept any arguments"
   ) { invocation in
     _ = try await invocation.etcd.authDisable(AuthDisableRequest())
-    invocation.showLine("Authentication Disabled")
+    invocation.report("Authentication Disabled", ["enabled": .flag(false)])
   }
 
   package static let authStatus = Command(

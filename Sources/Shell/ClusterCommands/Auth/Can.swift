@@ -4,6 +4,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   private static let prefix = Flag.scope("prefix", "every key with this prefix")
@@ -42,7 +43,7 @@ extension Command {
     }
     await invocation.warnIfAuthenticationIsDisabled()
     let answer = question.answer(for: user, with: names, roles)
-    invocation.showLine(answer.text, as: ["permitted": .flag(answer.isYes), "text": .text(answer.text)])
+    invocation.report(answer.text, ["permitted": .flag(answer.isYes)])
     if !answer.isYes { throw ExitAfterReport(status: ExitStatus.error) }
   }
 }

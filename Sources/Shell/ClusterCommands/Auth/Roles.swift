@@ -137,6 +137,6 @@ extension Invocation {
 
   /// Bytes as part of a sentence.
   fileprivate func shown(_ bytes: Data) -> String {
-    isForPerson ? terminalStyle.text(ofKey: bytes) : String(decoding: bytes, as: UTF8.self)
+    audience == .person ? terminalStyle.text(ofKey: bytes) : String(decoding: bytes, as: UTF8.self)
   }
 }

@@ -1,6 +1,7 @@
 import EtcdAPI
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   fileprivate static let isInteractive = Flag.bool(
@@ -21,7 +22,7 @@ extension Command {
     examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
     output: .plain, wordsMessage: "user add command requires user name as its argument"
   ) { invocation in
-    let request = try await invocation.userAddRequest()
+    let request = try await NewPassword(invocation: invocation).userAddRequest()
     do {
       let response = try await invocation.etcd.userAdd(request)
       try await invocation.show(.accessChange("User \(request.name) created", response.header))
@@ -53,7 +54,7 @@ extension Command {
     let response = try await invocation.etcd.userGet(.with { $0.name = name })
     guard isDetailed else { return try await invocation.show(.userGet(name: name, response)) }
     // etcdctl prints the name as text in every format.
-    invocation.showLine("User: \(name)", as: ["user": .text(name)])
+    invocation.report(["user": .text(name)]) { invocation.console.writeLine("User: \(name)") }
     for role in response.roles {
       invocation.announce("")
       try await invocation.show(.roleGet(name: role, try await invocation.etcd.roleGet(.with { $0.role = role })))
@@ -77,7 +78,7 @@ extension Command {
     let name = invocation.words[0].text
     let given = invocation.given(newPassword)
     if given?.isEmpty == true { throw ShellError.badArguments("empty password", at: invocation.word(of: newPassword)) }
-    let password = if let given { given } else { try await invocation.newPassword(of: name) }
+    let password = if let given { given } else { try await NewPassword(invocation: invocation).read(for: name) }
     let response = try await invocation.etcd.userChangePassword(
       .with {
         $0.name = name
@@ -119,37 +120,43 @@ extension Command {
   }
 }
 
-extension Invocation {
-  private var isAddingUser: Bool { command.name == Command.userAdd.name }
+/// Gets a new password from the line, the terminal or the input.
+private struct NewPassword {
+  let invocation: Invocation
+  private var session: Session { invocation.session }
 
-  fileprivate func userAddRequest() async throws -> AuthUserAddRequest {
+  private var isAddingUser: Bool { invocation.command.name == Command.userAdd.name }
+
+  func userAddRequest() async throws -> AuthUserAddRequest {
     var request = AuthUserAddRequest()
-    request.name = words[0].text
+    request.name = invocation.words[0].text
     request.options = AuthUserAddOptions()
-    if self[Command.noPassword] {
+    if invocation[Command.noPassword] {
       request.options.noPassword = true
-    } else if !self[Command.newPassword].isEmpty {
-      request.password = self[Command.newPassword]
+    } else if !invocation[Command.newPassword].isEmpty {
+      request.password = invocation[Command.newPassword]
     } else if let colon = request.name.firstIndex(of: ":") {
       request.password = String(request.name[request.name.index(after: colon)...])
       request.name = String(request.name[..<colon])
-      if request.name.isEmpty { throw ShellError.badArguments("empty user name is not allowed", at: words[0]) }
+      if request.name.isEmpty {
+        throw ShellError.badArguments("empty user name is not allowed", at: invocation.words[0])
+      }
     } else {
-      request.password = try await newPassword(of: request.name)
+      request.password = try await read(for: request.name)
     }
     return request
   }
 
   /// Asks for a password twice, or reads the next word of the input with `--interactive=false`.
-  fileprivate func newPassword(of user: String) async throws -> String {
-    if !self[Command.isInteractive] {
+  func read(for user: String) async throws -> String {
+    if !invocation[Command.isInteractive] {
       let input = try await session.input.data()
       if input.isTyped { return try await input.nextSecret(prompt: "") ?? "" }
       // Input that never came must not leave an account that anyone can open.
       guard let line = try await input.nextLine(prompt: "") else {
         throw ShellError.badArguments(
           "empty password", cause: "standard input is empty",
-          remedy: isAddingUser ? "for a user without a password, give --no-password" : nil, at: words[0])
+          remedy: isAddingUser ? "for a user without a password, give --no-password" : nil, at: invocation.words[0])
       }
       let text = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first ?? ""
       var word = Word(String(text), line: input.lineNumber)
@@ -166,10 +173,12 @@ extension Invocation {
         "empty password",
         remedy: isAddingUser
           ? "type one, or give --new-user-password PASSWORD, or --no-password for a user identified by a certificate"
-          : "type one, or give --interactive=false and the password on standard input", at: words[0])
+          : "type one, or give --interactive=false and the password on standard input", at: invocation.words[0])
     }
     let repeated = try await session.input.nextSecret(prompt: "Type password of \(user) again for confirmation: ")
-    guard repeated == password else { throw ShellError.badArguments("given passwords are different", at: words[0]) }
+    guard repeated == password else {
+      throw ShellError.badArguments("given passwords are different", at: invocation.words[0])
+    }
     return password
   }
 }

@@ -19,13 +19,15 @@ extension Command {
       // Not linearizable, because the list is needed most when quorum is lost.
       members = try await etcd.memberList(MemberListRequest()).members
     } catch {
-      invocation.showLine("cluster may be unhealthy: failed to list members")
+      invocation.report("cluster may be unhealthy: failed to list members", ["verdict": .text("unknown")])
       var failure = ShellError(any: error)
       failure.status = ExitStatus.interrupted
       throw failure
     }
     let checks = await askAll(members) { await etcd.check($0, of: members) }
-    for check in checks { invocation.showLine(check.line) }
+    for (member, check) in zip(members, checks) {
+      invocation.reportRow(check.line, ["id": .text(memberText(member.id)), "healthy": .flag(check.isHealthy)])
+    }
     let healthy = zip(members, checks).count { !$0.isLearner && $1.isHealthy }
     let voters = members.count { !$0.isLearner }
     let verdict: String
@@ -34,7 +36,7 @@ extension Command {
     } else {
       verdict = healthy >= voters / 2 + 1 ? "degraded" : "unhealthy"
     }
-    invocation.showLine("cluster is \(verdict)")
+    invocation.report("cluster is \(verdict)", ["verdict": .text(verdict)])
     if verdict != "healthy" {
       let ill = checks.count { !$0.isHealthy }
       throw ShellError(

@@ -14,20 +14,21 @@ extension Invocation {
   var examiner: Examiner {
     session.examiner(through: etcd, metricsURLs: self[MetricsURLs.flag].split(separator: ",").map(String.init))
   }
-
-  /// Prints the members, how many of them may fail, and the verdict.
-  func showReport(_ diagnosis: Diagnosis) throws {
-    let members = diagnosis.members(isForProgram: false)
-    try show(isForPerson ? members.forPerson : members.forPipe)
-    announce("")
-    if let spare = diagnosis.spareMembers, diagnosis.observation.members.count > 1 {
-      showLine(spare == 1 ? "1 more member may fail" : "\(spare == 0 ? "no" : "\(spare)") more members may fail")
-    }
-    showLine(console.fitted(diagnosis.text))
-  }
 }
 
 extension Diagnosis {
+  /// Prints the members, how many of them may fail, and the verdict.
+  func show(for invocation: Invocation) throws {
+    let (members, console) = (members(isForProgram: false), invocation.console)
+    try invocation.show(invocation.audience == .person ? members.forPerson : members.forPipe)
+    console.writeLine("")
+    if let spare = spareMembers, observation.members.count > 1 {
+      console.writeLine(
+        spare == 1 ? "1 more member may fail" : "\(spare == 0 ? "no" : "\(spare)") more members may fail")
+    }
+    console.writeLine(console.fitted(text))
+  }
+
   /// One row for each endpoint, and for each member that none names.
   ///
   /// - Parameter isForProgram: adds the state, and keeps `leader` to true and false.

@@ -16,7 +16,7 @@ extension Command {
     examples: ["endpoint health"], effects: .judgesHealth, output: .endpoints
   ) { invocation in
     let etcd = invocation.etcd
-    let results = try await invocation.eachEndpoint { await etcd.health(of: $0) }
+    let results = await askAll(try await invocation.endpoints()) { await etcd.health(of: $0) }
     if invocation.format == .simple {
       for health in results {
         guard let error = health.error else { continue }
@@ -41,17 +41,11 @@ extension Command {
     examples: ["endpoint status"], output: .endpoints
   ) { invocation in
     let etcd = invocation.etcd
-    let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointStatus, EndpointFailure> in
-      do throws(EtcdError) {
-        return .success(
-          EndpointStatus(endpoint: endpoint, status: try await etcd.status(StatusRequest(), at: endpoint)))
-      } catch {
-        return .failure(EndpointFailure(endpoint: endpoint, error: error))
-      }
+    let (statuses, failure) = try await askEndpoints(for: "status", invocation) { endpoint async throws(EtcdError) in
+      EndpointStatus(endpoint: endpoint, status: try await etcd.status(StatusRequest(), at: endpoint))
     }
-    let failures = invocation.reportFailures("status", of: results)
-    try await invocation.show(.endpointStatus(results.compactMap { try? $0.get() }))
-    if let failure = failures.last { throw failure }
+    try await invocation.show(.endpointStatus(statuses))
+    if let failure { throw failure }
   }
 
   private static let revision = Flag.revision("rev", "hash up to this revision instead of the newest")
@@ -64,16 +58,9 @@ extension Command {
   ) { invocation in
     let etcd = invocation.etcd
     let revision = invocation[revision]
-    let results = try await invocation.eachEndpoint { endpoint -> Result<EndpointHashKV, EndpointFailure> in
-      do throws(EtcdError) {
-        let hash = try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint)
-        return .success(EndpointHashKV(endpoint: endpoint, hash: hash))
-      } catch {
-        return .failure(EndpointFailure(endpoint: endpoint, error: error))
-      }
+    var (hashes, failure) = try await askEndpoints(for: "hash", invocation) { endpoint async throws(EtcdError) in
+      EndpointHashKV(endpoint: endpoint, hash: try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint))
     }
-    let failures = invocation.reportFailures("hash", of: results)
-    var hashes = results.compactMap { try? $0.get() }
     // etch sends this field of 3.6, but scripts expect the columns of 3.5 unless a later release is among the endpoints.
     let releases = await askAll(hashes.filter { $0.hash.hashRevision != 0 }.map(\.endpoint)) { endpoint in
       try? await MinorVersion(etcd.status(StatusRequest(), at: endpoint).version)
@@ -87,7 +74,7 @@ extension Command {
       invocation.console.writeErrorLine(
         "warning: these hashes cover different revisions, so they can't be compared; \(other)")
     }
-    if let failure = failures.last { throw failure }
+    if let failure { throw failure }
   }
 }
 
@@ -95,10 +82,22 @@ enum EndpointFlags {
   static let cluster = Flag.bool("cluster", "ask every member, not only the endpoints given")
 }
 
-/// An endpoint that did not answer.
-struct EndpointFailure: Error, Sendable {
-  var endpoint: String
-  var error: EtcdError
+/// Asks every endpoint at once, and says on standard error which didn't answer.
+///
+/// - Returns: the answers in the order of the endpoints, and the last failure.
+private func askEndpoints<Answer: Sendable>(
+  for subject: String, _ invocation: Invocation, _ ask: @escaping @Sendable (String) async throws(EtcdError) -> Answer
+) async throws -> (answers: [Answer], failure: ShellError?) {
+  let endpoints = try await invocation.endpoints()
+  let results = await askAll(endpoints) { endpoint in
+    await outcome { () async throws(EtcdError) in try await ask(endpoint) }
+  }
+  var failure: ShellError?
+  for case (let endpoint, .failure(let error)) in zip(endpoints, results) {
+    invocation.console.writeErrorLine("Failed to get the \(subject) of endpoint \(endpoint) (\(error.message))")
+    failure = ShellError(error)
+  }
+  return (results.compactMap { try? $0.get() }, failure)
 }
 
 extension Etcd {
@@ -144,24 +143,5 @@ extension Invocation {
     } catch {
       throw ShellError(error).rewording { "failed to fetch endpoints from etcd cluster member list: \($0)" }
     }
-  }
-
-  /// Asks every endpoint at once, and returns the answers in the order of the endpoints.
-  fileprivate func eachEndpoint<Answer: Sendable>(
-    _ ask: @escaping @Sendable (String) async -> Answer
-  ) async throws -> [Answer] {
-    await askAll(try await endpoints(), ask)
-  }
-
-  /// Reports on standard error which endpoints didn't answer.
-  fileprivate func reportFailures<Answer>(_ what: String, of results: [Result<Answer, EndpointFailure>]) -> [ShellError]
-  {
-    var failures: [ShellError] = []
-    for case .failure(let failure) in results {
-      console.writeErrorLine(
-        "Failed to get the \(what) of endpoint \(failure.endpoint) (\(failure.error.message))")
-      failures.append(ShellError(failure.error))
-    }
-    return failures
   }
 }

@@ -19,15 +19,11 @@ extension Command {
     examples: ["health 0.1s"], effects: .judgesHealth, output: .records
   ) { invocation in
     let duration = invocation.words.isEmpty ? .seconds(5) : invocation.duration(at: 0)
-    if invocation.isForPerson, duration > .seconds(1) {
+    if invocation.audience == .person, duration > .seconds(1) {
       invocation.console.writeErrorLine("watching for \(GoValue.text(duration))")
     }
     let diagnosis = Diagnosis(try await invocation.examiner.study(for: duration))
-    switch invocation.format {
-    case .simple: try invocation.showReport(diagnosis)
-    case .table: try invocation.show(Records(diagnosis.findings))
-    default: try invocation.show(diagnosis.record)
-    }
+    try invocation.show(diagnosis.record, asTable: Records(diagnosis.findings)) { try diagnosis.show(for: invocation) }
     if diagnosis.monitorStatus != 0 { throw ExitAfterReport(status: diagnosis.monitorStatus) }
   }
 }

@@ -12,11 +12,8 @@ extension Command {
       """,
     examples: ["raft"], output: .records
   ) { invocation in
-    if let lab = invocation.session.node.lab {
-      try invocation.show(Records(lab.members))
-    } else {
-      try await invocation.showRaftOfEndpoints()
-    }
+    if let lab = invocation.session.node.lab { return try invocation.show(Records(lab.members)) }
+    try invocation.show(try await Records(raftOf: invocation.etcd))
   }
 }
 
@@ -33,12 +30,9 @@ extension Records {
       ])
     }
   }
-}
 
-extension Invocation {
-  /// Shows the Raft status that each remote member reports.
-  fileprivate func showRaftOfEndpoints() async throws {
-    let etcd = etcd
+  /// The Raft status that each remote member reports.
+  fileprivate init(raftOf etcd: any Etcd) async throws {
     let members = try await etcd.memberList(MemberListRequest()).members
     // Members may advertise addresses that cannot be reached from here, so prefer the endpoints in use.
     let known = await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0) }.compactMap { $0 }
@@ -49,7 +43,7 @@ extension Invocation {
       }
       return nil
     }
-    var records = Records(["member", "role", "term", "commit", "applied"])
+    self.init(["member", "role", "term", "commit", "applied"])
     for (member, status) in zip(members, statuses) {
       let role =
         switch status {
@@ -58,11 +52,10 @@ extension Invocation {
         case _ where member.isLearner: "learner"
         default: "follower"
         }
-      records.rows.append([
+      rows.append([
         .text(member.name.isEmpty ? memberText(member.id) : member.name), .text(role), .number(status?.raftTerm),
         .number(status?.raftIndex), .number(status?.raftAppliedIndex),
       ])
     }
-    try show(records)
   }
 }

@@ -20,10 +20,8 @@ extension Command {
   ) { invocation in
     let diagnosis = Diagnosis(await invocation.examiner.examine())
     try Task.checkCancellation()
-    switch invocation.format {
-    case .simple: try invocation.showReport(diagnosis)
-    case .table: try invocation.show(diagnosis.members(isForProgram: false))
-    default: try invocation.show(diagnosis.membersWithFindings)
+    try invocation.show(diagnosis.membersWithFindings, asTable: diagnosis.members(isForProgram: false)) {
+      try diagnosis.show(for: invocation)
     }
     if diagnosis.verdict != .healthy { throw ExitAfterReport(status: ExitStatus.interrupted) }
   }

@@ -27,46 +27,45 @@ extension Command {
   ) { invocation in
     let interval = invocation.words.isEmpty ? .seconds(2) : invocation.duration(at: 0)
     let count = try invocation.isGiven(tableCount) ? invocation.count(tableCount) : nil
-    let fillsScreen = count == nil && invocation.isForPerson && invocation.format == .simple && LineEditor.isPossible()
+    let fillsScreen =
+      count == nil && invocation.audience == .person && invocation.format == .simple && LineEditor.isPossible()
     try await invocation.untilInterrupted {
       if fillsScreen {
-        try await invocation.showLoad(every: interval)
+        try await showLoad(every: interval, invocation)
       } else {
-        try await invocation.showTables(every: interval, times: count ?? .max)
+        try await showTables(every: interval, times: count ?? .max, invocation)
       }
     }
   }
 }
 
-extension Invocation {
-  fileprivate func showTables(every interval: Duration, times count: Int64) async throws {
-    var last = try await examiner.load(after: nil)
-    var remarks: [String] = []
-    for _ in 0..<count {
-      try await Task.sleep(for: interval)
-      let next = try await examiner.load(after: last)
-      let activities = MemberActivity.all(from: last, to: next)
-      try show(MemberActivity.records(activities, isForProgram: format == .json || format == .ndjson))
-      let current = Diagnosis(next).remarks
-      for remark in current where !remarks.contains(remark) { console.writeErrorLine(remark) }
-      console.flush()
-      (last, remarks) = (next, current)
-    }
+private func showTables(every interval: Duration, times count: Int64, _ invocation: Invocation) async throws {
+  var last = try await invocation.examiner.load(after: nil)
+  var remarks: [String] = []
+  for _ in 0..<count {
+    try await Task.sleep(for: interval)
+    let next = try await invocation.examiner.load(after: last)
+    let activities = MemberActivity.all(from: last, to: next)
+    try invocation.show(MemberActivity.records(activities, isForProgram: [.json, .ndjson].contains(invocation.format)))
+    let current = Diagnosis(next).remarks
+    for remark in current where !remarks.contains(remark) { invocation.console.writeErrorLine(remark) }
+    invocation.console.flush()
+    (last, remarks) = (next, current)
   }
+}
 
-  fileprivate func showLoad(every interval: Duration) async throws {
-    let loop = try ScreenLoop<LoadView>(for: self, remedy: "top --count 1 prints a table")
-    let examiner = examiner
-    // Shows an error in place of an empty screen.
-    let first = try await examiner.load(after: nil)
-    _ = try await loop.run(LoadView(place: session.node.shortName, interval: GoValue.text(interval), first)) {
-      request, answer in
-      do {
-        try await Task.sleep(for: interval)
-        answer(.success(try await examiner.load(after: request.last)))
-      } catch {
-        answer(.failure(ShellError(any: error)))
-      }
+private func showLoad(every interval: Duration, _ invocation: Invocation) async throws {
+  let loop = try ScreenLoop<LoadView>(for: invocation, remedy: "top --count 1 prints a table")
+  let examiner = invocation.examiner
+  // Shows an error in place of an empty screen.
+  let first = try await examiner.load(after: nil)
+  _ = try await loop.run(LoadView(place: invocation.session.node.shortName, interval: GoValue.text(interval), first)) {
+    request, answer in
+    do {
+      try await Task.sleep(for: interval)
+      answer(.success(try await examiner.load(after: request.last)))
+    } catch {
+      answer(.failure(ShellError(any: error)))
     }
   }
 }

@@ -12,7 +12,27 @@ extension Command {
       """,
     examples: ["lab status"], output: .records, place: .lab
   ) { invocation in
-    try await invocation.showLabStatus()
+    let (lab, etcd) = (try LabControl(invocation: invocation).lab, invocation.etcd)
+    let members = lab.members
+    let hashes = await askAll(members) { member in
+      member.condition == .up ? try? await etcd.hashKV(HashKVRequest(), at: member.name) : nil
+    }
+    var records = Records(["node", "state", "role", "term", "commit", "revision", "hash"])
+    for (member, hash) in zip(members, hashes) {
+      let raftStatus = member.raftStatus
+      records.rows.append([
+        .text(member.name.isEmpty ? memberText(member.id) : member.name), .text(member.condition.rawValue),
+        raftStatus.map { .text($0.role.rawValue) } ?? .nothing, .number(raftStatus?.term),
+        .number(raftStatus?.committed),
+        .number(hash.map { UInt64($0.header.revision) }), hash.map { .text(String($0.hash, radix: 16)) } ?? .nothing,
+      ])
+    }
+    try invocation.show(records) {
+      try invocation.show(records)
+      let quorum = lab.quorum
+      invocation.console.writeLine("\(quorum.isReached ? "quorum" : "no quorum"): \(quorum)")
+      for fault in lab.faults { invocation.console.writeLine(fault.text) }
+    }
   }
 
   package static let labStop = onNodes(
@@ -47,13 +67,16 @@ extension Command {
   ) -> Command {
     Command(
       "lab \(verb)", group: .lab, summary: summary, parameters: [Parameter("node", .node, repeated: true)],
-      details: details, examples: examples, place: .lab
+      details: details, examples: examples, output: .list, place: .lab
     ) { invocation in
+      let control = LabControl(invocation: invocation)
       // A member that was added by another client gets its name when it is started.
       let isNaming = verb == "start"
       var names: [String] = []
-      for word in invocation.words { names.append(isNaming ? word.text : try await invocation.node(word)) }
-      for (name, word) in zip(names, invocation.words) { try await invocation.perform(action(name), at: word) }
+      for word in invocation.words { names.append(isNaming ? word.text : try await control.node(word)) }
+      for (name, word) in zip(names, invocation.words) {
+        try await control.perform(action(name), ["node": .text(name)], at: word)
+      }
     }
   }
 
@@ -66,7 +89,10 @@ extension Command {
       """,
     examples: ["lab partition node-1,node-2|node-3", "lab partition node-1"], place: .lab
   ) { invocation in
-    try await invocation.perform(.partition(try await invocation.groups()), at: invocation.words[0])
+    let control = LabControl(invocation: invocation)
+    let groups = try await control.groups()
+    try await control.perform(
+      .partition(groups), ["groups": .texts(groups.map { $0.joined(separator: ",") })], at: invocation.words[0])
   }
 
   private static let route = [Parameter("from", .node), Parameter("to", .node)]
@@ -77,8 +103,11 @@ extension Command {
     details: "Does not affect the other direction. A time of 0s ends the delay.",
     examples: ["lab delay node-1 node-2 200ms"], place: .lab
   ) { invocation in
-    let (from, to) = try await invocation.route()
-    try await invocation.perform(.delay(invocation.duration(at: 2), from: from, to: to), at: invocation.words[0])
+    let control = LabControl(invocation: invocation)
+    let (from, to) = try await control.route()
+    try await control.perform(
+      .delay(invocation.duration(at: 2), from: from, to: to), ["from": .text(from), "to": .text(to)],
+      at: invocation.words[0])
   }
 
   package static let labDrop = Command(
@@ -87,12 +116,14 @@ extension Command {
     details: "Does not affect the other direction. A share of 0 ends the loss.",
     examples: ["lab drop node-1 node-2 30%"], place: .lab
   ) { invocation in
-    let (from, to) = try await invocation.route()
+    let control = LabControl(invocation: invocation)
+    let (from, to) = try await control.route()
     let word = invocation.words[2]
     guard let share = Percent.share(word.text) else {
       throw ShellError("bad percent \"\(word.shown)\": expected a share such as 30%", at: word)
     }
-    try await invocation.perform(.drop(share, from: from, to: to), at: invocation.words[0])
+    try await control.perform(
+      .drop(share, from: from, to: to), ["from": .text(from), "to": .text(to)], at: invocation.words[0])
   }
 
   package static let labDisk = Command(
@@ -101,8 +132,9 @@ extension Command {
     details: "Each fsync takes this much longer. A time of 0s ends the delay.", examples: ["lab disk node-1 200ms"],
     place: .lab
   ) { invocation in
-    let word = invocation.words[0]
-    try await invocation.perform(.slowDisk(try invocation.node(word), by: invocation.duration(at: 1)), at: word)
+    let (control, word) = (LabControl(invocation: invocation), invocation.words[0])
+    let node = try await control.node(word)
+    try await control.perform(.slowDisk(node, by: invocation.duration(at: 1)), ["node": .text(node)], at: word)
   }
 
   package static let labHeal = Command(
@@ -110,7 +142,7 @@ extension Command {
     details: "Ends the partition, every delay and every loss. Nodes that are down stay down.", examples: ["lab heal"],
     place: .lab
   ) { invocation in
-    try await invocation.perform(.heal, at: nil)
+    try await LabControl(invocation: invocation).perform(.heal, at: nil)
   }
 
   package static let labTimeline = Command(
@@ -121,34 +153,38 @@ extension Command {
   ) { invocation in
     let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))
     var records = Records(["seconds", "event"])
-    for event in try invocation.lab.timeline.suffix(count) {
+    for event in try LabControl(invocation: invocation).lab.timeline.suffix(count) {
       records.rows.append([.text(Timing.seconds(event.time)), .text(event.kind.text)])
     }
     try invocation.show(records)
   }
 }
 
-extension Invocation {
+/// Reads the nodes that a line names, and acts on them.
+private struct LabControl {
+  let invocation: Invocation
+  private var words: [Word] { invocation.words }
+
   var lab: any Lab {
     get throws(ShellError) {
-      guard let lab = session.node.lab else { throw ShellError("there is no embedded cluster any more") }
+      guard let lab = invocation.session.node.lab else { throw ShellError("there is no embedded cluster any more") }
       return lab
     }
   }
 
   /// Performs the action, and prints it.
-  fileprivate func perform(_ action: LabAction, at word: Word?) async throws {
+  func perform(_ action: LabAction, _ fields: Record = [:], at word: Word?) async throws {
     let lab = try lab
     do throws(EtcdError) {
       try await lab.perform(action)
     } catch {
       throw ShellError(error.message, cause: error.cause, remedy: error.remedy, at: word)
     }
-    showLine(action.text)
+    invocation.report(action.text, fields)
   }
 
   /// Checks that a word names a node, and returns the name. `leader` stands for the node that leads.
-  fileprivate func node(_ word: Word, _ name: String? = nil) async throws -> String {
+  func node(_ word: Word, _ name: String? = nil) async throws -> String {
     let name = name ?? word.text
     let names = try lab.members.map(\.name).filter { !$0.isEmpty }
     if names.contains(name) { return name }
@@ -172,14 +208,14 @@ extension Invocation {
     }
   }
 
-  fileprivate func route() async throws -> (from: String, to: String) {
+  func route() async throws -> (from: String, to: String) {
     let (from, to) = (try await node(words[0]), try await node(words[1]))
     if from == to { throw ShellError("\(from) sends no messages to itself", remedy: "name another node", at: words[1]) }
     return (from, to)
   }
 
   /// Reads groups such as `a,b|c`, with optional blanks.
-  fileprivate func groups() async throws -> [[String]] {
+  func groups() async throws -> [[String]] {
     var groups: [[String]] = [[]]
     var seen: Set<String> = []
     for word in words {
@@ -196,29 +232,5 @@ extension Invocation {
       throw ShellError("a group without a node", remedy: "for example lab partition a,b|c,d,e", at: words[0])
     }
     return groups
-  }
-
-  fileprivate func showLabStatus() async throws {
-    let lab = try lab
-    let etcd = etcd
-    let members = lab.members
-    let hashes = await askAll(members) { member in
-      member.condition == .up ? try? await etcd.hashKV(HashKVRequest(), at: member.name) : nil
-    }
-    var records = Records(["node", "state", "role", "term", "commit", "revision", "hash"])
-    for (member, hash) in zip(members, hashes) {
-      let raftStatus = member.raftStatus
-      records.rows.append([
-        .text(member.name.isEmpty ? memberText(member.id) : member.name), .text(member.condition.rawValue),
-        raftStatus.map { .text($0.role.rawValue) } ?? .nothing, .number(raftStatus?.term),
-        .number(raftStatus?.committed),
-        .number(hash.map { UInt64($0.header.revision) }), hash.map { .text(String($0.hash, radix: 16)) } ?? .nothing,
-      ])
-    }
-    try show(records)
-    guard format == .simple else { return }
-    let quorum = lab.quorum
-    showLine("\(quorum.isReached ? "quorum" : "no quorum"): \(quorum)")
-    for fault in lab.faults { showLine(fault.text) }
   }
 }

@@ -11,8 +11,9 @@ extension Command {
     details: benchDetails("Each call writes one of 10,000 keys."), examples: ["bench put --total 200"],
     effects: .administers, output: .records
   ) { invocation in
-    let value = invocation.benchValue
-    try await invocation.bench("puts") { prefix in
+    let bench = Benchmark(invocation: invocation)
+    let value = bench.value
+    try await bench.run("puts") { prefix in
       { etcd, number async throws(EtcdError) in
         _ = try await etcd.put(.with { ($0.key, $0.value) = (prefix.key(number), value) })
       }
@@ -29,9 +30,10 @@ extension Command {
     details: benchDetails("1,000 keys are written first; each call reads one of them."),
     examples: ["bench get --total 200"], effects: .administers, output: .records
   ) { invocation in
-    let (etcd, value) = (invocation.etcd, invocation.benchValue)
+    let bench = Benchmark(invocation: invocation)
+    let (etcd, value) = (invocation.etcd, bench.value)
     let isSerializable = invocation[consistency] == .serializable
-    try await invocation.bench("gets") { prefix in
+    try await bench.run("gets") { prefix in
       let writing = Load(clients: 50, count: 1000) { etcd, number async throws(EtcdError) in
         _ = try await etcd.put(.with { ($0.key, $0.value) = (prefix.key(number), value) })
       }
@@ -51,8 +53,9 @@ extension Command {
     details: benchDetails("Each call writes one key if it does not exist, another one if it does, and reads both."),
     examples: ["bench txn --total 200"], effects: .administers, output: .records
   ) { invocation in
-    let value = invocation.benchValue
-    try await invocation.bench("transactions") { prefix in
+    let bench = Benchmark(invocation: invocation)
+    let value = bench.value
+    try await bench.run("transactions") { prefix in
       { etcd, number async throws(EtcdError) in
         let (one, other) = (prefix.key(number), prefix.key(number + 1))
         func operations(writing key: Data) -> [RequestOp] {
@@ -78,9 +81,9 @@ extension Command {
       "Each client watches and writes its own key; a call lasts from sending the write to its event."),
     examples: ["bench watch --total 200"], effects: .administers, output: .records
   ) { invocation in
-    let value = invocation.benchValue
-    let clients = invocation.benchClients
-    try await invocation.bench("events") { prefix in
+    let bench = Benchmark(invocation: invocation)
+    let (value, clients) = (bench.value, bench.clients)
+    try await bench.run("events") { prefix in
       let watches = WatchedKeys()
       for number in 0..<clients { watches.add(try await WatchedKey(prefix.key(number), on: invocation.etcd)) }
       return { _, _ async throws(EtcdError) in
@@ -117,45 +120,38 @@ struct BenchPrefix: Sendable {
   func key(_ number: Int) -> Data { prefix + Data(String(10_000 + number % 10_000).utf8) }
 }
 
-extension Invocation {
-  fileprivate var benchClients: Int { Int(clamping: self[BenchFlags.clients]) }
+private struct Benchmark: Sendable {
+  let invocation: Invocation
 
-  fileprivate var benchValue: Data {
-    Data(repeating: UInt8(ascii: "x"), count: min(max(0, Int(self[BenchFlags.valueSize])), 1 << 20))
+  var clients: Int { Int(clamping: invocation[BenchFlags.clients]) }
+
+  var value: Data {
+    Data(repeating: UInt8(ascii: "x"), count: min(max(0, Int(invocation[BenchFlags.valueSize])), 1 << 20))
   }
 
   /// Runs the calls that `prepare` returns, and shows how long they took.
-  fileprivate func bench(
+  func run(
     _ noun: String,
     _ prepare:
       @escaping @Sendable (BenchPrefix) async throws ->
       @Sendable (any Etcd, Int) async throws(EtcdError) -> Void
   ) async throws {
-    let total = Int(clamping: try count(BenchFlags.total))
-    let clients = benchClients
-    guard total > 0, (1...10_000).contains(clients), (0...1 << 20).contains(self[BenchFlags.valueSize]) else {
+    let total = Int(clamping: try invocation.count(BenchFlags.total))
+    guard total > 0, (1...10_000).contains(clients), (0...1 << 20).contains(invocation[BenchFlags.valueSize]) else {
       throw ShellError.badArguments("--total must be 1 or more, --clients 1 to 10000, --val-size at most 1 MiB")
     }
-    let prefix = try await emptyPrefix(BenchFlags.prefix, quote: "'")
-    guard try await isLoadConfirmed("\(total) calls") else { return }
-    let (etcd, console) = (etcd, console)
-    try await cleaningUp(prefix) {
-      let call = try await prepare(BenchPrefix(prefix: prefix))
+    let test = try await LoadTest(invocation, under: BenchFlags.prefix)
+    guard try await test.isConfirmed("\(total) calls") else { return }
+    let (etcd, console) = (invocation.etcd, invocation.console)
+    try await test.run {
+      let call = try await prepare(BenchPrefix(prefix: test.prefix))
       let bar = ProgressBar(on: console, total: total)
       defer { bar.end() }
       return try await Load(clients: clients, count: total, call: call).run(on: etcd) { bar.advance() }
     } then: { figures in
-      try show(figures, of: noun, clients)
+      let latencies = LatencyReport(figures)
+      try invocation.show(latencies.records) { console.write(latencies.text(noun, clients: clients)) }
+      if figures.latencies.isEmpty { throw ShellError("no call was answered") }
     }
-  }
-
-  private func show(_ figures: Load.Figures, of noun: String, _ clients: Int) throws {
-    let report = LatencyReport(figures)
-    if format == .simple {
-      console.write(report.text(noun, clients: clients))
-    } else {
-      try show(report.records)
-    }
-    if figures.latencies.isEmpty { throw ShellError("no call was answered") }
   }
 }

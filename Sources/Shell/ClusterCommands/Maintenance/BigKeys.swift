@@ -13,11 +13,12 @@ extension Command {
   package static let bigKeys = Command(
     "bigkeys", group: .maintenance, summary: "Lists the keys with the largest values",
     parameters: [Parameter("prefix", .key, optional: true)], flags: [listedKeys],
-    details: "Reads every value, or those with the prefix, because etcd does not report sizes.",
-    examples: ["put /app/port 8080", "bigkeys --limit 3"], output: .records
+    details:
+      "Reads every value in the current directory, or those with the prefix, because etcd does not report sizes.",
+    examples: ["put /app/port 8080", "bigkeys --limit 3"], effects: .readsKeys, output: .records
   ) { invocation in
     let limit = Int(clamping: try invocation.count(listedKeys))
-    let range = KeyRange(prefix: Data(invocation.words.first?.bytes ?? []))
+    let range = KeyRange(prefix: Data(invocation.words.first?.bytes ?? invocation.viewpoint.directory))
     var pages = invocation.scan(range)
     var largest: [(size: Int, kv: KeyValue)] = []
     var (count, size) = (0, 0)
@@ -39,6 +40,7 @@ extension Command {
       Records(
         ["key", "size", "mod revision"],
         rows: largest.map { [.key($0.kv.key), .size(Int64($0.size)), .count($0.kv.modRevision)] }))
-    invocation.console.writeErrorLine("seen: \(count) keys, \(sizeText(Int64(size))) with their values")
+    invocation.console.writeErrorLine(
+      "seen: \(keyCount(count)), \(sizeText(Int64(size))) with \(count == 1 ? "its value" : "their values")")
   }
 }

@@ -21,14 +21,14 @@ extension Command {
       """,
     examples: ["check perf --load m"], effects: .administers
   ) { invocation in
-    let (limit, clients) = invocation.load(of: [(150, 50), (1000, 200), (8000, 500), (15000, 1000)])
-    let prefix = try await invocation.emptyPrefix(CheckFlags.performancePrefix, quote: "'")
+    let (limit, clients) = [(150, 50), (1000, 200), (8000, 500), (15000, 1000)][invocation[CheckFlags.load].rank]
+    let test = try await LoadTest(invocation, under: CheckFlags.performancePrefix)
     let seconds = 60
-    guard try await invocation.isLoadConfirmed("\(limit * seconds) writes within \(seconds) seconds") else { return }
+    guard try await test.isConfirmed("\(limit * seconds) writes within \(seconds) seconds") else { return }
     let check = LoadCheck(
-      clients: clients, rate: limit, duration: .seconds(seconds), prefix: prefix, keySize: 256, valueSize: 1024)
+      clients: clients, rate: limit, duration: .seconds(seconds), prefix: test.prefix, keySize: 256, valueSize: 1024)
     let etcd = invocation.etcd
-    try await invocation.cleaningUp(prefix) {
+    try await test.run {
       let bar = ProgressBar(on: invocation.console, total: seconds)
       let ticking = Task {
         while !Task.isCancelled {
@@ -42,7 +42,7 @@ extension Command {
       }
       return try await check.run(on: etcd)
     } then: { figures in
-      try invocation.judge(figures, limit: limit)
+      try test.judge(figures, limit: limit)
     }
   }
 
@@ -56,27 +56,28 @@ extension Command {
       """,
     examples: ["check datascale --load s"], effects: .administers, place: .remote
   ) { invocation in
-    let (count, clients) = invocation.load(of: [
-      (10_000, 50), (100_000, 200), (1_000_000, 500), (3_000_000, 1000),
-    ])
-    let prefix = try await invocation.emptyPrefix(CheckFlags.datascalePrefix, quote: "")
-    guard try await invocation.isLoadConfirmed("\(count) writes") else { return }
-    let check = LoadCheck(clients: clients, count: count, prefix: prefix, keySize: 512, valueSize: 512)
-    let before = try await invocation.residentMemory("before")
-    invocation.showLine(
+    let (count, clients) = [(10_000, 50), (100_000, 200), (1_000_000, 500), (3_000_000, 1000)][
+      invocation[CheckFlags.load].rank]
+    let test = try await LoadTest(invocation, under: CheckFlags.datascalePrefix, quote: "")
+    guard try await test.isConfirmed("\(count) writes") else { return }
+    let check = LoadCheck(clients: clients, count: count, prefix: test.prefix, keySize: 512, valueSize: 512)
+    let before = try await test.residentMemory("before")
+    invocation.announce(
       "Start data scale check for work load [\(count) key-value pairs, 1024 bytes per key-value, "
         + "\(clients) concurrent clients].")
     let etcd = invocation.etcd
-    try await invocation.cleaningUp(prefix) {
+    try await test.run {
       let bar = ProgressBar(on: invocation.console, total: count)
       defer { bar.end() }
       let figures = try await check.run(on: etcd) { bar.advance() }
-      return (figures, try await invocation.residentMemory("after"))
+      return (figures, try await test.residentMemory("after"))
     } then: { (result: (figures: LoadCheck.Figures, memory: Double)) in
       let (figures, after) = result
-      if !figures.errors.isEmpty { throw invocation.printErrors(figures) }
+      if !figures.errors.isEmpty { throw test.printErrors(figures) }
       let megabytes = decimal((after - before) / 1_048_576, places: 2)
-      invocation.showLine("PASS: Approximate system memory used : \(megabytes) MB.")
+      invocation.report(
+        "PASS: Approximate system memory used : \(megabytes) MB.",
+        ["passed": .flag(true), "keys": .count(count), "memory": .size(Int64(after - before))])
     }
   }
 }
@@ -96,30 +97,25 @@ private enum CheckFlags {
     Flag.list(load, prefix, compacts, defragments, Confirmation.yes)
   }
 
-  enum Load: String, FlagChoice { case s, small, m, medium, l, large, xl, xLarge }
+  enum Load: String, FlagChoice {
+    case s, small, m, medium, l, large, xl, xLarge
+
+    /// From 0 to 3; each size has two names.
+    var rank: Int { Array(Self.allCases).firstIndex(of: self)! / 2 }
+  }
 }
 
-extension Invocation {
-  /// Chooses one of four loads by `--load`.
-  fileprivate func load(of loads: [(limit: Int, clients: Int)]) -> (limit: Int, clients: Int) {
-    switch self[CheckFlags.load] {
-    case .s, .small: loads[0]
-    case .m, .medium: loads[1]
-    case .l, .large: loads[2]
-    case .xl, .xLarge: loads[3]
-    }
-  }
+/// A load on keys under a prefix that nothing else uses.
+struct LoadTest: Sendable {
+  let invocation: Invocation
+  let prefix: Data
+  private var etcd: any Etcd { invocation.etcd }
 
-  /// The prefix to write under. Throws if any key has it already.
-  func emptyPrefix(_ flag: TypedFlag<Data>, quote: String) async throws -> Data {
-    let prefix = self[flag]
+  /// Throws if any key has the flag's prefix already.
+  init(_ invocation: Invocation, under flag: TypedFlag<Data>, quote: String = "'") async throws {
+    (self.invocation, prefix) = (invocation, invocation[flag])
     let range = KeyRange(prefix: prefix)
-    let found = try await etcd.range(
-      .with {
-        $0.key = range.key
-        $0.rangeEnd = range.end
-        $0.limit = 1
-      })
+    let found = try await etcd.range(.with { ($0.key, $0.rangeEnd, $0.limit) = (range.key, range.end, 1) })
     if !found.kvs.isEmpty {
       let shown = String(decoding: prefix, as: UTF8.self)
       // Only the default prefix is known to hold nothing but the keys of an earlier run.
@@ -132,18 +128,25 @@ extension Invocation {
         "prefix \"\(shown)\" has keys. Delete with \(quote)etcdctl del --prefix \(shown)\(quote) first",
         status: ExitStatus.invalidInput)
     }
-    return prefix
+  }
+
+  /// Asks before a remote cluster is put under load.
+  func isConfirmed(_ load: String) async throws -> Bool {
+    let node = invocation.session.node
+    if node.isEmbedded { return true }
+    return try await invocation.isConfirmed(
+      "this makes \(load) to \(node.name): its clients wait longer, and its database grows. continue?")
   }
 
   /// Runs a check, then deletes the keys with the prefix and does what `--auto-compact` and `--auto-defrag` ask for,
   /// even if the check fails or is interrupted.
-  func cleaningUp<Result: Sendable>(
-    _ prefix: Data, _ check: @escaping @Sendable () async throws -> Result, then judge: (Result) throws -> Void
+  func run<Result: Sendable>(
+    _ check: @escaping @Sendable () async throws -> Result, then judge: (Result) throws -> Void
   ) async throws {
     let found = Mutex<Result?>(nil)
     var failure: (any Error)?
     do {
-      try await untilInterrupted {
+      try await invocation.untilInterrupted {
         let result = try await check()
         found.withLock { $0 = result }
       }
@@ -151,48 +154,40 @@ extension Invocation {
       failure = error
     }
     // Runs in a new task, because this one may have been cancelled.
-    try await Task { try await cleanUp(prefix) }.value
+    try await Task { try await cleanUp() }.value
     if let failure { throw failure }
     guard let result = found.withLock({ $0 }) else { throw CancellationError() }
     try judge(result)
   }
 
-  private func cleanUp(_ prefix: Data) async throws {
+  private func cleanUp() async throws {
     let range = KeyRange(prefix: prefix)
     let deleted: DeleteRangeResponse
     do throws(EtcdError) {
-      deleted = try await etcd.deleteRange(
-        .with {
-          $0.key = range.key
-          $0.rangeEnd = range.end
-        })
+      deleted = try await etcd.deleteRange(.with { ($0.key, $0.rangeEnd) = (range.key, range.end) })
     } catch {
-      return showLine("FAIL: Cleanup failed during key deletion: ERROR(\(error.message))")
+      return invocation.reportRow("FAIL: Cleanup failed during key deletion: ERROR(\(error.message))")
     }
     // `bench` cleans up here as well, and doesn't have these flags.
-    if flags[CheckFlags.compacts] {
+    if invocation.flags[CheckFlags.compacts] {
       let revision = deleted.header.revision
-      showLine("Compacting with revision \(revision)")
-      _ = try await etcd.compact(
-        .with {
-          $0.revision = revision
-          $0.physical = true
-        })
-      showLine("Compacted with revision \(revision)")
+      invocation.announce("Compacting with revision \(revision)")
+      _ = try await etcd.compact(.with { ($0.revision, $0.physical) = (revision, true) })
+      invocation.announce("Compacted with revision \(revision)")
     }
-    if flags[CheckFlags.defragments] {
+    if invocation.flags[CheckFlags.defragments] {
       for endpoint in etcd.endpoints {
-        showLine("Defragmenting \"\(endpoint)\"")
+        invocation.announce("Defragmenting \"\(endpoint)\"")
         _ = try await etcd.defragment(DefragmentRequest(), at: endpoint)
-        showLine("Defragmented \"\(endpoint)\"")
+        invocation.announce("Defragmented \"\(endpoint)\"")
       }
     }
   }
 
   fileprivate func printErrors(_ figures: LoadCheck.Figures) -> ExitAfterReport {
-    showLine("FAIL: too many errors")
+    invocation.report("FAIL: too many errors", ["passed": .flag(false)])
     for (error, count) in figures.errors.sorted(by: { $0.key < $1.key }) {
-      showLine("FAIL: ERROR(\(error)) -> \(count)")
+      invocation.reportRow("FAIL: ERROR(\(error)) -> \(count)", ["error": .text(error), "count": .count(count)])
     }
     return ExitAfterReport(status: ExitStatus.error)
   }
@@ -201,7 +196,7 @@ extension Invocation {
     var passes = figures.errors.isEmpty
     if !passes { _ = printErrors(figures) }
     func line(_ isGood: Bool, _ good: String, _ bad: String) {
-      showLine(isGood ? "PASS: \(good)" : bad)
+      invocation.reportRow(isGood ? "PASS: \(good)" : bad)
       passes = passes && isGood
     }
     let rate = Int(figures.perSecond) + 1
@@ -212,7 +207,12 @@ extension Invocation {
     line(figures.slowest <= 0.5, "Slowest request took \(slowest)s", "Slowest request took too long: \(slowest)s")
     let deviation = decimal(figures.deviation, places: 6)
     line(figures.deviation <= 0.1, "Stddev is \(deviation)s", "Stddev too high: \(deviation)s")
-    showLine(passes ? "PASS" : "FAIL")
+    invocation.report(
+      passes ? "PASS" : "FAIL",
+      [
+        "passed": .flag(passes), "per_second": .count(rate), "slowest_ms": .decimal(figures.slowest * 1000),
+        "deviation_ms": .decimal(figures.deviation * 1000),
+      ])
     if !passes { throw ExitAfterReport(status: ExitStatus.error) }
   }
 

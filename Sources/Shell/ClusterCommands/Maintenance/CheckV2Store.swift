@@ -35,6 +35,6 @@ extension Command {
         remedy: "with etcd 3.5, move these keys and their clients to the v3 API; then delete the v2 keys, and wait for "
           + "its next snapshot")
     }
-    invocation.showLine("No custom content found in both v2store and WAL records.")
+    invocation.report("No custom content found in both v2store and WAL records.")
   }
 }

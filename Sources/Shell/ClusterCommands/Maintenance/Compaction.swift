@@ -1,6 +1,7 @@
 import EtcdAPI
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   private static let isPhysical = Flag.bool("physical", "return only when the old revisions are gone from the database")
@@ -29,6 +30,6 @@ extension Command {
       // A ``ShellError`` isn't explained further. An `EtcdError` would get a remedy that only makes sense for reads.
       throw ShellError(error)
     }
-    invocation.showLine("compacted revision \(revision)", as: ["compacted": .count(revision)])
+    invocation.report("compacted revision \(revision)", ["compacted": .count(revision)])
   }
 }

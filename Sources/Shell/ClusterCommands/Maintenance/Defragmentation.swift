@@ -7,13 +7,14 @@ import ShellOutput
 
 extension Command {
   private static let defragmentedFolder = Flag.file(
-    "data-dir", "defragment a data folder that no running etcd uses")
+    "data-dir", "defragment a data folder that no running etcd uses"
+  ).adding(.writesFiles)
 
   package static let defrag = Command(
     "defrag", group: .maintenance, summary: "Returns the unused space of databases to the disk",
     flags: [EndpointFlags.cluster, defragmentedFolder, GlobalFlags.lockTimeout],
     details: "Defragments one member after another, because a member does not answer meanwhile.", examples: ["defrag"],
-    effects: .administers, place: .nodeOrFile
+    effects: .administers, output: .list, place: .nodeOrFile
   ) { invocation in
     if invocation.session.conventions.needsDataFolder { try invocation.require(defragmentedFolder) }
     let folder = invocation[defragmentedFolder]
@@ -24,6 +25,7 @@ extension Command {
       }
       do {
         let (before, after) = try await OfflineBackend(folder: folder, until: invocation.lockDeadline).rewrite()
+        invocation.reportRow(["folder": .text(folder), "size_before": .count(before), "size": .count(after)]) {}
         return invocation.console.writeErrorLine(
           "finished defragmenting directory \(folder): \(sizeText(Int64(before))) became \(sizeText(Int64(after)))")
       } catch {
@@ -41,7 +43,7 @@ extension Command {
         let start = ContinuousClock.now
         _ = try await invocation.etcd.defragment(DefragmentRequest(), at: endpoint)
         let took = await invocation.serverRelease >= .etcd36 ? ". took \(GoValue.text(.now - start))" : ""
-        invocation.showLine("Finished defragmenting etcd member[\(endpoint)]\(took)")
+        invocation.reportRow("Finished defragmenting etcd member[\(endpoint)]\(took)", ["endpoint": .text(endpoint)])
       } catch {
         failures += 1
         invocation.console.writeErrorLine("Failed to defragment etcd member[\(endpoint)] (\(error.message))")

@@ -17,9 +17,7 @@ extension Command {
       its members runs etch.
       """,
     examples: ["downgrade validate 3.5"], output: .memberChange, wordsMessage: noVersion
-  ) { invocation in
-    try await invocation.downgrade(.validate)
-  }
+  ) { try await downgrade(.validate, $0) }
 
   package static let downgradeEnable = Command(
     "downgrade enable", group: .maintenance, summary: "Begins to downgrade the cluster to the release before its own",
@@ -30,51 +28,46 @@ extension Command {
       one runs the older release. Save a snapshot first.
       """,
     examples: ["downgrade enable 3.5"], effects: .administers, output: .memberChange, wordsMessage: noVersion
-  ) { invocation in
-    try await invocation.downgrade(.enable)
-  }
+  ) { try await downgrade(.enable, $0) }
 
   package static let downgradeCancel = Command(
     "downgrade cancel", group: .maintenance, summary: "Cancels the downgrade that was begun",
     details: "Members that already run the older release have to be replaced by newer ones again.",
     examples: ["downgrade cancel"], effects: .administers, output: .memberChange
-  ) { invocation in
-    try await invocation.downgrade(.cancel)
-  }
+  ) { try await downgrade(.cancel, $0) }
 }
 
-extension Invocation {
-  fileprivate func downgrade(_ action: DowngradeRequest.DowngradeAction) async throws {
-    let version = words.first?.text ?? ""
-    if action != .cancel, version.isEmpty {
-      throw ShellError.badArguments("target version not provided", remedy: "usage: \(command.usage)", at: words.first)
-    }
-    if action != .cancel { try await checkMembers(forDowngradeTo: version) }
-    let response = try await etcd.downgrade(.with { ($0.action, $0.version) = (action, version) })
-    try await show(.downgrade(action, response))
+private func downgrade(_ action: DowngradeRequest.DowngradeAction, _ invocation: Invocation) async throws {
+  let version = invocation.words.first?.text ?? ""
+  if action != .cancel, version.isEmpty {
+    throw ShellError.badArguments(
+      "target version not provided", remedy: "usage: \(invocation.command.usage)", at: invocation.words.first)
   }
+  if action != .cancel { try await checkMembers(forDowngradeTo: version, invocation) }
+  let response = try await invocation.etcd.downgrade(.with { ($0.action, $0.version) = (action, version) })
+  try await invocation.show(.downgrade(action, response))
+}
 
-  /// etcd approves a downgrade without asking the other members, and it never begins if one of them runs etch.
-  private func checkMembers(forDowngradeTo version: String) async throws {
-    let etcd = etcd
-    let members = try await etcd.memberList(MemberListRequest()).members
-    guard members.count > 1 else { return }
-    let request = DowngradeRequest.with { ($0.action, $0.version) = (.validate, version) }
-    let refusals = await askAll(members) { member -> EtcdError? in
-      guard let address = etcd.addresses(of: member, among: members).first else {
-        return EtcdError(.unavailable, "it has not been started yet")
-      }
-      do throws(EtcdError) { _ = try await etcd.call(RPCs.downgrade, request, at: address) } catch { return error }
-      return nil
+/// etcd approves a downgrade without asking the other members, and it never begins if one of them runs etch.
+private func checkMembers(forDowngradeTo version: String, _ invocation: Invocation) async throws {
+  let etcd = invocation.etcd
+  let members = try await etcd.memberList(MemberListRequest()).members
+  guard members.count > 1 else { return }
+  let request = DowngradeRequest.with { ($0.action, $0.version) = (.validate, version) }
+  let refusals = await askAll(members) { member -> EtcdError? in
+    guard let address = etcd.addresses(of: member, among: members).first else {
+      return EtcdError(.unavailable, "it has not been started yet")
     }
-    for case (let member, let refusal?) in zip(members, refusals) {
-      let name = member.name.isEmpty ? memberText(member.id) : member.name
-      if refusal.message == EtcdError.downgradeUnsupported.message {
-        throw ShellError(refusal).rewording { _ in "\(name) runs etch" }
-      }
-      if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {
-        console.writeErrorLine("warning: it is unknown whether \(name) can be downgraded: \(refusal.message)")
-      }
+    do throws(EtcdError) { _ = try await etcd.call(RPCs.downgrade, request, at: address) } catch { return error }
+    return nil
+  }
+  for case (let member, let refusal?) in zip(members, refusals) {
+    let name = member.name.isEmpty ? memberText(member.id) : member.name
+    if refusal.message == EtcdError.downgradeUnsupported.message {
+      throw ShellError(refusal).rewording { _ in "\(name) runs etch" }
+    }
+    if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {
+      invocation.console.writeErrorLine("warning: it is unknown whether \(name) can be downgraded: \(refusal.message)")
     }
   }
 }

@@ -23,20 +23,30 @@ extension Command {
       the next one's turn. Exit status 0 means that writes work.
       """,
     examples: ["fix nospace"], effects: .administers
-  ) { invocation in
-    var seen = await invocation.examiner.examine()
+  ) { try await SpaceFix(invocation: $0).run() }
+}
+
+/// Carries out a ``SpaceRepair``.
+private struct SpaceFix {
+  let invocation: Invocation
+  private var etcd: any Etcd { invocation.etcd }
+  private var console: Console { invocation.console }
+  private var examiner: Examiner { invocation.examiner }
+
+  func run() async throws {
+    var seen = await examiner.examine()
     try Task.checkCancellation()
-    guard seen.isShortOfSpace else { return try invocation.showNothingToFix(Diagnosis(seen)) }
+    guard seen.isShortOfSpace else { return try showNothingToFix(Diagnosis(seen)) }
     try SpaceRepair.checkSafety(Diagnosis(seen))
-    try await invocation.checkMayDefragment()
-    seen.contents = try? await Contents(of: invocation.etcd)
+    try await checkMayDefragment()
+    seen.contents = try? await Contents(of: etcd)
     let plan = try SpaceRepair(Diagnosis(seen))
-    invocation.showSteps(of: plan, disarms: seen.isRaised(.nospace))
-    if invocation[DryRun.flag] { return }
+    showSteps(of: plan, disarms: seen.isRaised(.nospace))
+    if invocation[DryRun.flag] { return invocation.report(["needed": .flag(true)]) {} }
     guard try await invocation.isConfirmed("run these?") else { return }
 
-    try await invocation.makeRoom(plan)
-    let after = await invocation.examiner.look()
+    try await makeRoom(plan)
+    let after = await examiner.look()
     let (old, new) = (sizeText(seen.largestDatabase), sizeText(after.largestDatabase))
     if let fullest = after.fullest, let fullness = fullest.fullness, fullness >= Limits.quotaFault {
       throw ShellError(
@@ -45,27 +55,31 @@ extension Command {
           + (after.isRaised(.nospace) ? "; the alarm stays, as it would return" : ""),
         remedy: SpaceRepair.keysRemedy(seen.contents))
     }
-    try await invocation.allowWrites()
-    invocation.showLine("the database had \(old) and has \(new) now")
-    var last = try await invocation.lookOnceDisarmed()
+    try await allowWrites()
+    invocation.announce("the database had \(old) and has \(new) now")
+    var last = try await lookOnceDisarmed()
     last.contents = seen.contents
-    invocation.showLine(Diagnosis(last).text)
+    let diagnosis = Diagnosis(last)
+    invocation.report(
+      diagnosis.text,
+      [
+        "needed": .flag(true), "size_before": .size(seen.largestDatabase), "size": .size(after.largestDatabase),
+        "verdict": .text(diagnosis.verdict.rawValue),
+      ])
   }
-}
 
-extension Invocation {
   /// "Nothing to fix" is a claim, too.
-  fileprivate func showNothingToFix(_ diagnosis: Diagnosis) throws {
+  private func showNothingToFix(_ diagnosis: Diagnosis) throws {
     guard diagnosis.observation.alarms != nil, !diagnosis.observation.serving.isEmpty else {
       let finding = diagnosis.findings.first
       throw ShellError("cannot tell whether a database is full", cause: finding?.text, remedy: finding?.remedy)
     }
-    showLine("there is no alarm NOSPACE: nothing to fix")
+    invocation.report("there is no alarm NOSPACE: nothing to fix", ["needed": .flag(false)])
     for sentence in diagnosis.omissions.sentences { console.writeErrorLine(sentence) }
   }
 
   /// etcd lets any user compact, but only root defragment. A hash needs the same right, and one of the future costs nothing.
-  fileprivate func checkMayDefragment() async throws {
+  private func checkMayDefragment() async throws {
     do throws(EtcdError) {
       _ = try await etcd.call(RPCs.hashKV, .with { $0.revision = .max })
     } catch {
@@ -74,24 +88,24 @@ extension Invocation {
     }
   }
 
-  fileprivate func showSteps(of plan: SpaceRepair, disarms: Bool) {
+  private func showSteps(of plan: SpaceRepair, disarms: Bool) {
     for warning in plan.warnings { console.writeErrorLine("warning: \(warning)") }
     console.writeErrorLine("compaction \(plan.revision) --physical \(SpaceRepair.timeoutFlag)  # drop old revisions")
     for member in plan.members {
-      let place = session.node.isEmbedded ? "" : "--endpoints \(member.endpoint) "
+      let place = invocation.session.node.isEmbedded ? "" : "--endpoints \(member.endpoint) "
       let role = member.isLeader == true && plan.members.count > 1 ? ", the leader" : ""
       console.writeErrorLine("defrag \(place)\(SpaceRepair.timeoutFlag)  # \(member.name)\(role)")
     }
     if disarms { console.writeErrorLine("alarm disarm  # allow writes again") }
   }
 
-  fileprivate func makeRoom(_ plan: SpaceRepair) async throws {
+  private func makeRoom(_ plan: SpaceRepair) async throws {
     var waiting = plan.members
     var seen = await examiner.look(.routine)
     // The question may have been open for long.
     try SpaceRepair.checkSafety(Diagnosis(seen))
     try await compact(to: plan.revision, at: nil)
-    showLine("compacted revision \(plan.revision)")
+    invocation.reportRow("compacted revision \(plan.revision)", ["compacted": .count(plan.revision)])
     while !waiting.isEmpty {
       let member = waiting.remove(at: waiting.firstIndex { $0.member != seen.leader?.member } ?? 0)
       do throws(EtcdError) {
@@ -100,7 +114,8 @@ extension Invocation {
         try await patiently { () async throws(EtcdError) in
           _ = try await etcd.defragment(DefragmentRequest(), at: member.endpoint)
         }
-        showLine("Finished defragmenting etcd member[\(member.endpoint)]")
+        invocation.reportRow(
+          "Finished defragmenting etcd member[\(member.endpoint)]", ["endpoint": .text(member.endpoint)])
         console.flush()
         seen = try await lookOnceWorking(plan.members)
       } catch {
@@ -141,10 +156,10 @@ extension Invocation {
     }
   }
 
-  fileprivate func allowWrites() async throws {
+  private func allowWrites() async throws {
     // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
     let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms.filter { $0.alarm == .nospace }
-    if !alarms.isEmpty { try await show(.alarm(try await etcd.disarm(alarms))) }
+    if !alarms.isEmpty { try await invocation.show(.alarm(try await etcd.disarm(alarms))) }
     // This put never happens, but the members check their quota for it all the same.
     let key = Data("health".utf8)
     let trial = TxnRequest.with {
@@ -161,7 +176,7 @@ extension Invocation {
   }
 
   /// Some members learn a moment later that the alarm is gone.
-  fileprivate func lookOnceDisarmed() async throws -> Observation {
+  private func lookOnceDisarmed() async throws -> Observation {
     for _ in 0..<20 {
       let seen = await examiner.look()
       if !seen.isRaised(.nospace) { return seen }

@@ -14,15 +14,15 @@ extension Command {
     parameters: [Parameter("prefix", .key, optional: true)],
     flags: [listedKeys, revisionCount],
     details: """
-      Counts the changes of each key in the newest revisions, as far back as they have not been compacted. Does not
-      count reads, because etcd does not report them.
+      Counts the changes of each key in the current directory, or with the prefix, in the newest revisions, as far back as
+      they have not been compacted. Does not count reads, because etcd does not report them.
       """,
-    examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys"], output: .records
+    examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys"], effects: .readsKeys, output: .records
   ) { invocation in
     let limit = Int(clamping: try invocation.count(listedKeys))
     let depth = try invocation.count(revisionCount)
-    let history = try await RecentChanges.read(depth, from: invocation.etcd)
-    let prefix = invocation.words.first?.bytes ?? []
+    let history = try await RecentChanges.read(depth, upTo: invocation.viewpoint.revision, from: invocation.etcd)
+    let prefix = invocation.words.first?.bytes ?? invocation.viewpoint.directory
     let changes = history.changes.filter { $0.key.starts(with: prefix) }.sorted { one, other in
       one.value.count == other.value.count
         ? one.key.lexicographicallyPrecedes(other.key) : one.value.count > other.value.count
@@ -46,17 +46,17 @@ struct RecentChanges {
 
   /// Replays the newest revisions of all keys. A watch on a prefix wouldn't do: if the last revision changed another
   /// key, nothing would mark the end.
-  static func read(_ depth: Int64, from etcd: any Etcd) async throws -> RecentChanges {
-    let all = KeyRange.all
-    let now = try await etcd.range(
-      .with {
-        $0.key = all.key
-        $0.rangeEnd = all.end
-        $0.countOnly = true
-      }
-    ).header.revision
+  ///
+  /// - Parameter revision: the last one to read; 0 for the newest.
+  static func read(_ depth: Int64, upTo revision: Int64, from etcd: any Etcd) async throws -> RecentChanges {
+    // etcd refuses a revision that is compacted, or hasn't happened yet.
+    let request = RangeRequest.with {
+      ($0.key, $0.rangeEnd, $0.countOnly, $0.revision) = (KeyRange.all.key, KeyRange.all.end, true, revision)
+    }
+    let newest = try await etcd.range(request).header.revision
+    let last = revision == 0 ? newest : revision
     // Reads at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.
-    var history = RecentChanges(first: max(2, now - max(2, depth) + 1), last: now)
+    var history = RecentChanges(first: max(2, last - max(2, depth) + 1), last: last)
     while history.first <= history.last, let oldest = try await history.replay(from: etcd) {
       history.first = oldest
       if oldest >= history.last { break }

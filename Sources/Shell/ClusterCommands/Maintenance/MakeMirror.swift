@@ -2,6 +2,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   package static let makeMirror = Command(
@@ -35,12 +36,12 @@ extension Command {
       throw ShellError.badArguments(
         "--max-txn-ops must be 1 or more", at: invocation.word(of: MirrorFlags.operationsMax))
     }
-    let destination = try await invocation.openDestination()
+    let destination = try await openDestination(invocation)
     let mirror = Mirror(
       from: invocation.etcd, prefix, startingAt: start, to: destination, destinationPrefix,
       operationsMax: operationsMax)
     do {
-      try await invocation.untilInterrupted { try await invocation.run(mirror) }
+      try await invocation.untilInterrupted { try await follow(mirror, invocation) }
     } catch {
       await destination.close()
       throw error
@@ -75,51 +76,49 @@ private enum MirrorFlags {
     password)
 }
 
-extension Invocation {
-  fileprivate func openDestination() async throws -> any Etcd {
-    var connection = session.connection.withoutCredentials()
-    connection.endpoints = Connection.endpoints(in: words[0].text)
-    if connection.endpoints.isEmpty {
-      throw ShellError.badArguments("no endpoint in \"\(words[0].shown)\"", at: words[0])
-    }
-    connection.certificateFile = given(MirrorFlags.certificateFile)
-    connection.keyFile = given(MirrorFlags.keyFile)
-    connection.caFile = given(MirrorFlags.authorityFile)
-    connection.allowsPlaintext = self[MirrorFlags.allowsPlaintext]
-    if !self[MirrorFlags.user].isEmpty { connection.setUser(self[MirrorFlags.user]) }
-    connection.password = given(MirrorFlags.password) ?? connection.password
-    if let user = connection.user, connection.password == nil {
-      connection.password = try await session.input.nextSecret(prompt: "Destination Password: ")
-      if connection.password == nil {
-        throw ShellError.badArguments(
-          "user \(user) has no password", remedy: "give --dest-user \(user):PASSWORD or --dest-password")
-      }
-    }
-    let destination = try session.open(connection).etcd
-    if let context = await session.readOnlyContext(guarding: destination) {
-      await destination.close()
-      throw ShellError(
-        "the destination is the cluster of the read-only context \(context)",
-        remedy: "if that is meant, run `etch make-mirror` outside this session", status: ExitStatus.badFeature,
-        at: words[0])
-    }
-    return destination
+private func openDestination(_ invocation: Invocation) async throws -> any Etcd {
+  let (session, word) = (invocation.session, invocation.words[0])
+  var connection = session.connection.withoutCredentials()
+  connection.endpoints = Connection.endpoints(in: word.text)
+  if connection.endpoints.isEmpty {
+    throw ShellError.badArguments("no endpoint in \"\(word.shown)\"", at: word)
   }
-
-  /// Runs the mirror, and prints its progress.
-  fileprivate func run(_ mirror: Mirror) async throws {
-    let console = console
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { try await mirror.run() }
-      group.addTask {
-        while true {
-          try await Task.sleep(for: .seconds(30))
-          showLine("\(mirror.count)", as: ["keys": .count(mirror.count)])
-          console.flush()
-        }
-      }
-      defer { group.cancelAll() }
-      try await group.next()
+  connection.certificateFile = invocation.given(MirrorFlags.certificateFile)
+  connection.keyFile = invocation.given(MirrorFlags.keyFile)
+  connection.caFile = invocation.given(MirrorFlags.authorityFile)
+  connection.allowsPlaintext = invocation[MirrorFlags.allowsPlaintext]
+  if !invocation[MirrorFlags.user].isEmpty { connection.setUser(invocation[MirrorFlags.user]) }
+  connection.password = invocation.given(MirrorFlags.password) ?? connection.password
+  if let user = connection.user, connection.password == nil {
+    connection.password = try await session.input.nextSecret(prompt: "Destination Password: ")
+    if connection.password == nil {
+      throw ShellError.badArguments(
+        "user \(user) has no password", remedy: "give --dest-user \(user):PASSWORD or --dest-password")
     }
+  }
+  let destination = try session.open(connection).etcd
+  if let context = await session.readOnlyContext(guarding: destination) {
+    await destination.close()
+    throw ShellError(
+      "the destination is the cluster of the read-only context \(context)",
+      remedy: "if that is meant, run `etch make-mirror` outside this session", status: ExitStatus.badFeature,
+      at: word)
+  }
+  return destination
+}
+
+/// Runs the mirror, and prints its progress.
+private func follow(_ mirror: Mirror, _ invocation: Invocation) async throws {
+  try await withThrowingTaskGroup(of: Void.self) { group in
+    group.addTask { try await mirror.run() }
+    group.addTask {
+      while true {
+        try await Task.sleep(for: .seconds(30))
+        invocation.report(["keys": .count(mirror.count)]) { invocation.console.writeLine("\(mirror.count)") }
+        invocation.console.flush()
+      }
+    }
+    defer { group.cancelAll() }
+    try await group.next()
   }
 }

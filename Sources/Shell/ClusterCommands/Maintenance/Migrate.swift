@@ -1,6 +1,7 @@
 import EtcdAPI
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   private static let folder = Flag.file("data-dir", "the data folder of a stopped member")
@@ -37,6 +38,8 @@ extension Command {
       let migration = StorageMigration(meta: try backend.meta())
       let meta = try migration.meta(of: target, isForced: invocation[isForced])
       if let meta { try backend.rewrite(newMeta: meta) }
+      invocation.report(["folder": .text(invocation[folder]), "version": .text(typed), "changed": .flag(meta != nil)]) {
+      }
       invocation.console.writeErrorLine(
         "\(invocation[folder]) \(meta == nil ? "already had" : "now has") the form of etcd \(typed)")
     } catch {

@@ -17,10 +17,8 @@ extension Command {
       --bump-revision 1000000000 --mark-compacted, so that revisions never decrease and watches begin anew.
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
-    effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument"
-  ) { invocation in
-    try invocation.restoreSnapshot()
-  }
+    effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
+    run: restoreSnapshot)
 }
 
 private enum RestoreFlags {
@@ -49,56 +47,58 @@ private enum RestoreFlags {
     folder, logFolder, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize)
 }
 
+private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
+  if invocation.session.conventions.pointsToEtcdutl {
+    invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
+  }
+  if invocation.session.conventions.needsDataFolder { try invocation.require(RestoreFlags.folder) }
+  let path = invocation.words[0].text
+  let name = invocation[RestoreFlags.name]
+  let folder = invocation[RestoreFlags.folder].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.folder]
+  let logFolder =
+    invocation[RestoreFlags.logFolder].isEmpty ? "\(folder)/member/wal" : invocation[RestoreFlags.logFolder]
+  let initialMembers = try initialMembers(name, invocation)
+  let revisionBump = try invocation.count(RestoreFlags.revisionBump)
+  guard invocation[RestoreFlags.marksCompacted] == (revisionBump > 0) else {
+    throw .badArguments(
+      "--mark-compacted required if --bump-revision > 0", remedy: "give both, or neither",
+      at: invocation.word(of: RestoreFlags.revisionBump) ?? invocation.word(of: RestoreFlags.marksCompacted))
+  }
+  let identity: (memberID: UInt64, clusterID: UInt64)
+  do {
+    try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
+    identity = try invocation.session.localNodes.restore(
+      SnapshotRestore(
+        snapshot: path, folder: folder, logFolder: logFolder, name: name, initialMembers: initialMembers,
+        clusterToken: invocation[RestoreFlags.clusterToken], revisionBump: revisionBump))
+  } catch let error as DiskError {
+    // etcdctl exits with status 1 here, unlike for other file errors.
+    throw ShellError(error.description, remedy: error.remedy)
+  } catch {
+    throw ShellError(any: error)
+  }
+  let (member, cluster) = (memberText(identity.memberID), memberText(identity.clusterID))
+  invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
+  invocation.console.writeErrorLine(
+    "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
+}
+
+/// The members in `--initial-cluster`, checked by etcd's rules.
+private func initialMembers(_ name: String, _ invocation: Invocation) throws(ShellError) -> [InitialMember] {
+  var checked = RestoreFlags.peerURLs
+  do throws(EtcdError) {
+    let advertised = invocation[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
+    let own = try EtcdURL.ofMember(advertised)
+    checked = RestoreFlags.cluster
+    let cluster = try InitialCluster(invocation[RestoreFlags.cluster])
+    try cluster.check(name, advertising: own)
+    return cluster.initialMembers
+  } catch {
+    throw ShellError(error.message, remedy: error.remedy, at: invocation.word(of: checked))
+  }
+}
+
 extension Invocation {
-  fileprivate func restoreSnapshot() throws(ShellError) {
-    if session.conventions.pointsToEtcdutl {
-      console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
-    }
-    if session.conventions.needsDataFolder { try require(RestoreFlags.folder) }
-    let path = words[0].text
-    let name = self[RestoreFlags.name]
-    let folder = self[RestoreFlags.folder].isEmpty ? "\(name).etcd" : self[RestoreFlags.folder]
-    let logFolder = self[RestoreFlags.logFolder].isEmpty ? "\(folder)/member/wal" : self[RestoreFlags.logFolder]
-    let initialMembers = try initialMembers(name)
-    let revisionBump = try count(RestoreFlags.revisionBump)
-    guard self[RestoreFlags.marksCompacted] == (revisionBump > 0) else {
-      throw .badArguments(
-        "--mark-compacted required if --bump-revision > 0", remedy: "give both, or neither",
-        at: word(of: RestoreFlags.revisionBump) ?? word(of: RestoreFlags.marksCompacted))
-    }
-    let identity: (memberID: UInt64, clusterID: UInt64)
-    do {
-      try SnapshotFile(path: path).check(skippingHash: self[RestoreFlags.skipsHash])
-      identity = try session.localNodes.restore(
-        SnapshotRestore(
-          snapshot: path, folder: folder, logFolder: logFolder, name: name, initialMembers: initialMembers,
-          clusterToken: self[RestoreFlags.clusterToken], revisionBump: revisionBump))
-    } catch let error as DiskError {
-      // etcdctl exits with status 1 here, unlike for other file errors.
-      throw ShellError(error.description, remedy: error.remedy)
-    } catch {
-      throw ShellError(any: error)
-    }
-    console.writeErrorLine(
-      "restored \(path) into \(folder): member \(memberText(identity.memberID)) "
-        + "of cluster \(memberText(identity.clusterID))")
-  }
-
-  /// The members in `--initial-cluster`, checked by etcd's rules.
-  private func initialMembers(_ name: String) throws(ShellError) -> [InitialMember] {
-    var checked = RestoreFlags.peerURLs
-    do throws(EtcdError) {
-      let advertised = self[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
-      let own = try EtcdURL.ofMember(advertised)
-      checked = RestoreFlags.cluster
-      let cluster = try InitialCluster(self[RestoreFlags.cluster])
-      try cluster.check(name, advertising: own)
-      return cluster.initialMembers
-    } catch {
-      throw ShellError(error.message, remedy: error.remedy, at: word(of: checked))
-    }
-  }
-
   /// Throws if a flag is missing that etcdutl requires.
   func require(_ flag: any CommandFlag) throws(ShellError) {
     if isGiven(flag) { return }

@@ -2,6 +2,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   package static let snapshotSave = Command(
@@ -10,7 +11,7 @@ extension Command {
     details: """
       Writes to FILE.part, checks the SHA-256 at its end, and only then renames it to FILE, so that FILE is always
       complete. With -, writes to standard output; pipes and devices get the snapshot as it comes. Check the exit status
-      then.
+      then. A snapshot always has the newest revision, so this is refused while `at` shows an earlier one.
       """,
     examples: ["snapshot save backup.db"], effects: [.backsUp, .writesFiles],
     wordsMessage: "snapshot save expects one argument"
@@ -21,6 +22,17 @@ extension Command {
     if isStandardOutput, invocation.console.isTerminal {
       throw ShellError.badArguments(
         "a snapshot is binary, and standard output is a terminal", remedy: "name a file", at: invocation.words[0])
+    }
+    let revision = invocation.viewpoint.revision
+    if revision != 0, try await revision != invocation.etcd.currentRevision() {
+      // Reverting every key is for a copy, not for a cluster in use.
+      let remedy =
+        invocation.session.node.isInMemory
+        ? "for a snapshot of that revision's keys, run `at now` and `revert --prefix '' --rev \(revision)` first"
+        : "run `at now` first; or `export '' keys.ndjson` saves the keys of that revision"
+      throw ShellError(
+        "a snapshot has the newest revision, and this session reads revision \(revision)", remedy: remedy,
+        status: ExitStatus.badFeature)
     }
     var endpoints = invocation.etcd.endpoints
     // An embedded cluster has one set of data, so any node will do.
@@ -35,6 +47,7 @@ extension Command {
         remedy: "name one: --endpoints \(endpoints[0])", status: ExitStatus.interrupted)
     }
     let version: String
+    var saved: SnapshotFile?
     do {
       let stream = try await invocation.etcd.snapshot(SnapshotRequest(), at: endpoints[0])
       version = try await withTaskCancellationHandler {
@@ -43,6 +56,7 @@ extension Command {
           defer { device.close() }
           return try await SnapshotFile.receive(stream, device.write)
         }
+        saved = SnapshotFile(path: path)
         return try await SnapshotFile(path: path).write(stream)
       } onCancel: {
         stream.cancel()
@@ -53,8 +67,16 @@ extension Command {
       throw failure
     }
     if isStandardOutput { return }
-    invocation.showLine("Snapshot saved at \(path)")
-    if !version.isEmpty { invocation.showLine("Server version \(version)") }
+    // This reads the file again, so it is left to the formats that print it.
+    func fields() -> Record {
+      let status = try? saved?.status()
+      return [
+        "file": .text(path), "revision": status.map { .count($0.revision) } ?? .nothing,
+        "size": status.map { .size($0.totalSize) } ?? .nothing,
+      ]
+    }
+    invocation.report("Snapshot saved at \(path)", fields())
+    if !version.isEmpty { invocation.announce("Server version \(version)") }
   }
 }
 

@@ -4,6 +4,7 @@ import GoText
 import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 extension Command {
   fileprivate static let peerURLs = Flag.text(
@@ -23,7 +24,7 @@ extension Command {
     let isSerializable = invocation[Consistency.flag] == .serializable
     let response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
     // etcdctl's formats don't show the leader, so don't request it for them.
-    let needsLeader = invocation.isForPerson || [.ndjson, .yaml].contains(invocation.format)
+    let needsLeader = invocation.audience == .person || [.ndjson, .yaml].contains(invocation.format)
     let leader = needsLeader ? await etcd.leader() : nil
     try await invocation.show(.memberList(response, leader: leader ?? 0))
   }
@@ -39,7 +40,7 @@ extension Command {
     examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
     effects: .administers, output: .memberChange, wordsMessage: "member name not provided"
   ) { invocation in
-    try await invocation.addMember()
+    try await MemberAddition(invocation: invocation).run()
   }
 
   package static let memberRemove = Command(
@@ -92,7 +93,7 @@ extension Command {
     wordsMessage: "move-leader command needs 1 argument"
   ) { invocation in
     let target = try await invocation.member(at: 0)
-    try await invocation.checkLeaderIsGiven()
+    if !invocation.session.conventions.helpsWithMembers { try await invocation.etcd.checkLeaderIsGiven() }
     let from = await invocation.etcd.leader() ?? 0
     let response = try await invocation.etcd.transferLeadership(to: target)
     try await invocation.show(.moveLeader(from: from, to: target, response))
@@ -111,6 +112,18 @@ extension Etcd {
       else { throw error }
       return known
     }
+  }
+
+  /// Refuses `move-leader` under the name etcdctl if no endpoint is the leader's: scripts depend on that. Our own shell finds
+  /// the leader by itself.
+  fileprivate func checkLeaderIsGiven() async throws {
+    for endpoint in endpoints {
+      let status = try? await status(StatusRequest(), at: endpoint)
+      if let status, status.leader == status.header.memberID { return }
+    }
+    throw ShellError.badArguments(
+      "no leader endpoint given at [\(endpoints.joined(separator: " "))]",
+      remedy: "name the leader with --endpoints; `endpoint status --cluster` shows which it is")
   }
 
   /// The leader's ID, from the first endpoint that knows it.
@@ -149,19 +162,6 @@ extension Invocation {
       }, at: words[index])
   }
 
-  /// Refuses `move-leader` under the name etcdctl if no endpoint is the leader's: scripts depend on that. Our own shell finds
-  /// the leader by itself.
-  fileprivate func checkLeaderIsGiven() async throws {
-    if session.conventions.helpsWithMembers { return }
-    for endpoint in etcd.endpoints {
-      let status = try? await etcd.status(StatusRequest(), at: endpoint)
-      if let status, status.leader == status.header.memberID { return }
-    }
-    throw ShellError.badArguments(
-      "no leader endpoint given at [\(etcd.endpoints.joined(separator: " "))]",
-      remedy: "name the leader with --endpoints; `endpoint status --cluster` shows which it is")
-  }
-
   /// The addresses from `--peer-urls`, or from the second word.
   fileprivate func peerURLs() throws(ShellError) -> [String] {
     let given = given(Command.peerURLs) ?? (words.count > 1 ? words[1].text : "")
@@ -182,11 +182,17 @@ extension Invocation {
     }
     return urls
   }
+}
 
-  fileprivate func addMember() async throws {
-    let urls = try peerURLs()
-    let name = words[0].text
-    let isLearner = self[Command.isLearner]
+private struct MemberAddition {
+  let invocation: Invocation
+  private var session: Session { invocation.session }
+  private var console: Console { invocation.console }
+
+  func run() async throws {
+    let urls = try invocation.peerURLs()
+    let name = invocation.words[0].text
+    let isLearner = invocation[Command.isLearner]
     let response = try await addWhenHealthy(
       .with {
         $0.peerUrls = urls
@@ -194,18 +200,21 @@ extension Invocation {
       })
     session.node.lab?.name(response.member.id, name)
     session.nameMember(response.member.id, name)
-    let isV2Style = !isGiven(Command.peerURLs)
-    guard format == .simple else { return try await show(.memberAdd(response)) }
-    if isV2Style {
-      showLine("Added member named \(name) with ID \(memberText(response.member.id)) to cluster")
-    } else {
-      try await show(.memberAdd(response))
-    }
+    try await invocation.show(.memberAdd(response)) { try await showSettings(of: name, at: urls, response) }
+  }
 
+  private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {
+    func showVariable(_ name: String, _ value: String) { console.writeLine("\(name)=\(GoValue.quoted(value))") }
+    let isV2Style = !invocation.isGiven(Command.peerURLs)
+    if isV2Style {
+      console.writeLine("Added member named \(name) with ID \(memberText(response.member.id)) to cluster")
+    } else {
+      try await invocation.show(.memberAdd(response))
+    }
     let cluster = response.members.flatMap { member in
       member.peerUrls.map { "\(member.id == response.member.id ? name : member.name)=\($0)" }
     }
-    announce("")
+    console.writeLine("")
     showVariable("ETCD_NAME", name)
     showVariable("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ","))
     if !isV2Style { showVariable("ETCD_INITIAL_ADVERTISE_PEER_URLS", urls.joined(separator: ",")) }
@@ -221,7 +230,7 @@ extension Invocation {
     var explained: String?
     while true {
       do throws(EtcdError) {
-        return try await etcd.memberAdd(request)
+        return try await invocation.etcd.memberAdd(request)
       } catch {
         guard let reason = reasonToWait(after: error) else { throw error }
         if reason != explained {
@@ -243,8 +252,6 @@ extension Invocation {
     default: nil
     }
   }
-
-  private func showVariable(_ name: String, _ value: String) { showLine("\(name)=\(GoValue.quoted(value))") }
 
   /// Warns that the cluster needs the new member for quorum. It counts as soon as it is added, even before it runs: a
   /// cluster of one cannot write until then.

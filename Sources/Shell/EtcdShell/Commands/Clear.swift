@@ -5,7 +5,7 @@ extension Command {
   static let clear = Command(
     "clear", group: .session, summary: "Clears the screen, as Ctrl-L does", examples: ["clear"], place: .session
   ) { invocation in
-    guard invocation.isForPerson, LineEditor.isPossible() else { return }
-    if invocation.format != .ndjson { invocation.console.writeRaw("\u{1b}[H\u{1b}[2J") }
+    guard invocation.audience == .person, !invocation.printsFields, LineEditor.isPossible() else { return }
+    invocation.console.writeRaw("\u{1b}[H\u{1b}[2J")
   }
 }

@@ -41,7 +41,7 @@ extension Command {
     for member in try await etcd.memberList(.with { $0.linearizable = true }).members {
       let id = memberText(member.id)
       let peers = member.peerUrls.joined(separator: ",")
-      invocation.showLine(
+      invocation.reportRow(
         member.name.isEmpty
           ? "\(id)[unstarted]: peerURLs=\(peers)"
           : "\(id): name=\(member.name) peerURLs=\(peers) clientURLs=\(member.clientUrls.joined(separator: ",")) "
@@ -55,7 +55,7 @@ extension Command {
   ) { invocation in
     let id = try await invocation.member(at: 0)
     _ = try await invocation.etcd.memberRemove(.with { $0.id = id })
-    invocation.showLine("Removed member \(memberText(id)) from cluster")
+    invocation.report("Removed member \(memberText(id)) from cluster")
   }
 
   fileprivate static let memberUpdatedLine = Command(
@@ -70,13 +70,13 @@ extension Command {
         $0.id = id
         $0.peerUrls = urls
       })
-    invocation.showLine("Updated member with ID \(memberText(id)) in cluster")
+    invocation.report("Updated member with ID \(memberText(id)) in cluster")
   }
 
   fileprivate static let version2 = Command(
     "version", group: .session, summary: "Prints the version of etcdctl", examples: ["version"]
   ) { invocation in
-    invocation.showLine("etcdctl version: \(EtcdRelease.version)\nAPI version: 2")
+    invocation.report("etcdctl version: \(EtcdRelease.version)\nAPI version: 2")
   }
 
   fileprivate static let unsupported: [Command] = [

@@ -19,6 +19,6 @@ extension Command {
     let serveFlags = session.program == .etch ? session.localNodes.serveFlags() : []
     let text = script.text(session.table, serveFlags: serveFlags)
     // A profile sources this, whatever format its variables choose.
-    if invocation.isGiven(GlobalFlags.format) { invocation.showText(text) } else { invocation.console.write(text) }
+    if invocation.isGiven(GlobalFlags.format) { invocation.report(page: text) } else { invocation.console.write(text) }
   }
 }

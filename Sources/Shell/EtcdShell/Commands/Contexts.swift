@@ -34,7 +34,7 @@ extension Command {
     let contexts = try session.contexts()
     guard let word = invocation.words.first else {
       // Scripts may count the columns.
-      let hasMarks = invocation.isForPerson
+      let hasMarks = invocation.audience == .person
       var records = Records(["context", "endpoints", "user"] + (hasMarks ? ["read-only"] : []))
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
         records.rows.append(

@@ -11,7 +11,7 @@ extension Command {
     // Without frames, a program that drives a script finds the end of an answer by a line that it has echoed.
     let session = invocation.session
     let isMark = session.mode == .script && !session.settings.showsFrames && !invocation.isGiven(GlobalFlags.format)
-    if invocation.format == .ndjson, !isMark { return invocation.showLine(Data(line.dropLast())) }
+    if invocation.printsFields, !isMark { return invocation.report(["text": .key(Data(line.dropLast()))]) {} }
     // A script may colour its own text. A variable may hold a server's.
     let isForeign =
       invocation.console.isTerminal

@@ -1,6 +1,7 @@
 import LineEditing
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   static let history = Command(
@@ -12,7 +13,7 @@ extension Command {
 
       The lines are in ~/.etch_history, or in the file that ETCH_HISTORY names. If that is empty, none are saved.
       """,
-    examples: ["history 20"], place: .session
+    examples: ["history 20"], output: .list, place: .session
   ) { invocation in
     guard let file = invocation.session.historyFile else {
       throw ShellError(
@@ -29,7 +30,8 @@ extension Command {
     }
     for (index, entry) in entries.enumerated().suffix(count) {
       let lines = entry.split(separator: "\n", omittingEmptySubsequences: false)
-      invocation.showLine("\(index + 1)  \(lines.joined(separator: "\n   "))")
+      invocation.reportRow(
+        "\(index + 1)  \(lines.joined(separator: "\n   "))", ["number": .count(index + 1), "line": .text(entry)])
     }
   }
 }

@@ -11,6 +11,6 @@ extension Command {
     if isOneShot, table.program == .etch {
       text += "\nTo start a prompt or a script\n" + HelpPage.table(of: GlobalFlags.program)
     }
-    invocation.showText(invocation.console.fitted(text))
+    invocation.report(page: invocation.console.fitted(text))
   }
 }

@@ -1,5 +1,6 @@
 import EtcdAPI
 import ShellCore
+import ShellOutput
 
 extension Command {
   static let version = Command(
@@ -7,11 +8,12 @@ extension Command {
     place: .offline
   ) { invocation in
     let program = invocation.session.program
+    let fields: Record = ["version": .text(Version.etch), "api_version": .text(EtcdRelease.api)]
     guard program != .etch else {
-      return invocation.showLine("etch version: \(Version.etch)\nAPI version: \(EtcdRelease.api)")
+      return invocation.report("etch version: \(Version.etch)\nAPI version: \(EtcdRelease.api)", fields)
     }
     // The first lines are those that scripts parse.
-    invocation.showLine("\(program.rawValue) version: \(EtcdRelease.version)\nAPI version: \(EtcdRelease.api)")
-    invocation.showLine("etch version: \(Version.etch)")
+    invocation.report("\(program.rawValue) version: \(EtcdRelease.version)\nAPI version: \(EtcdRelease.api)")
+    invocation.report("etch version: \(Version.etch)")
   }
 }

@@ -14,16 +14,16 @@ extension Command {
   ) { invocation in
     let session = invocation.session
     let words = invocation.words
-    func show(_ setting: Setting) {
-      let value = setting.read(session.settings)
-      invocation.showLine("\(setting.name) \(value)", as: ["setting": .text(setting.name), "value": .text(value)])
+    func fields(of setting: Setting) -> Record {
+      ["setting": .text(setting.name), "value": .text(setting.read(session.settings))]
     }
+    func print(_ setting: Setting) { invocation.console.writeLine("\(setting.name) \(setting.read(session.settings))") }
     guard let name = words.first else {
-      for setting in Setting.all { show(setting) }
+      for setting in Setting.all { invocation.reportRow(fields(of: setting)) { print(setting) } }
       return
     }
     let setting = Setting.all.first { $0.name == name.text }!
-    guard words.count > 1 else { return show(setting) }
+    guard words.count > 1 else { return invocation.report(fields(of: setting)) { print(setting) } }
     guard setting.values.contains(words[1].text) else {
       throw ShellError(
         "bad value \"\(words[1].shown)\" for \(setting.name): expected one of \(setting.values.joined(separator: ", "))",

@@ -1,4 +1,5 @@
 import ShellCore
+import ShellOutput
 import ShellTerminal
 
 extension Command {
@@ -12,18 +13,19 @@ extension Command {
     if session.program != .etch,
       let page = EtcdctlHelp(table: session.table, program: session.program).text(for: invocation.words)
     {
-      return invocation.showText(page)
+      return invocation.report(page: page)
     }
     if invocation.words.count == 1, let page = ManualPage.named(invocation.words[0].text) {
       let width = invocation.console.isTerminal ? min(Terminal.size?.columns ?? 80, 100) : 80
-      if invocation.format == .ndjson { return invocation.showText(page.markdown) }
-      return invocation.console.writeRaw(page.text(width: width, style: invocation.terminalStyle))
+      return invocation.report(["text": .text(page.markdown)]) {
+        invocation.console.writeRaw(page.text(width: width, style: invocation.terminalStyle))
+      }
     }
-    let isBrief = invocation.console.isTerminal && invocation.format != .ndjson
+    let isBrief = invocation.console.isTerminal && !invocation.printsFields
     let page =
       isBrief && invocation.words.isEmpty
       ? FirstHelp(session: session).text
       : try HelpPage(table: session.table, listsCommonFlags: !isBrief).text(for: invocation.words)
-    invocation.showText(invocation.console.fitted(page))
+    invocation.report(page: invocation.console.fitted(page))
   }
 }

@@ -37,13 +37,6 @@ extension Invocation {
     return try await isConfirmed("\(loss). continue?")
   }
 
-  /// Asks before a remote cluster is put under load.
-  package func isLoadConfirmed(_ load: String) async throws -> Bool {
-    if session.node.isEmbedded { return true }
-    return try await isConfirmed(
-      "this makes \(load) to \(session.node.name): its clients wait longer, and its database grows. continue?")
-  }
-
   /// The person to ask; nil in scripts and with `--yes`.
   private var person: (any LineInput)? {
     session.conventions.asksQuestions && !flags[Confirmation.yes] ? session.input.person : nil

@@ -29,8 +29,18 @@ extension Invocation {
   /// Prints records in the chosen format.
   package func show(_ records: Records) throws(ShellError) { try write(.records(records), by: outputWriter) }
 
+  /// The same for a command that has its own look in the simple format, and perhaps other columns in a table.
+  package func show(_ records: Records, asTable table: Records? = nil, simply look: () throws -> Void) throws {
+    if format == .simple { try look() } else { try show(format == .table ? table ?? records : records) }
+  }
+
+  /// A response that follows a report becomes rows of the same document.
   private func write(_ output: CommandOutput, part: RangePart = .whole, by writer: OutputWriter) throws(ShellError) {
     var out = ByteWriter()
+    if let document, document.isBegun {
+      NDJSONForm().write(output, to: &out)
+      return out.bytes.split(separator: UInt8(ascii: "\n")).forEach(document.add(row:))
+    }
     do { try writer.write(output, part: part, to: &out) } catch { throw ShellError(error) }
     if writer.escapesControls { console.writeRaw(out.bytes) } else { console.write(out.bytes) }
   }
@@ -59,8 +69,11 @@ extension Invocation {
 
   package func reportRow(_ fields: @autoclosure () -> Record, look: () throws -> Void) rethrows {
     guard printsFields else { return try look() }
-    if let document { document.add(row: fields()) } else { console.write(fields().jsonLine) }
+    if let document { document.add(row: fields().json) } else { console.write(fields().jsonLine) }
   }
+
+  /// Reports a text of whole lines, such as a page of help.
+  package func report(page: String) { report(["text": .text(page)]) { console.write(page) } }
 
   /// Prints a heading, or a step on the way to the result. `-w json` leaves it out.
   package func announce(_ line: String) {

@@ -7,7 +7,7 @@ extension ScreenLoop {
   /// - Parameter remedy: the commands that do without one.
   package convenience init(for invocation: Invocation, remedy: String) throws(ShellError) {
     let session = invocation.session
-    guard session.console.isTerminal, !invocation.console.isRedirected, LineEditor.isPossible() else {
+    guard session.console.isTerminal, !invocation.audience.isPipe, LineEditor.isPossible() else {
       throw ShellError(
         "\(invocation.command.name) needs a terminal that can move its cursor", remedy: remedy,
         status: ExitStatus.badFeature)

@@ -13,17 +13,19 @@ package final class JSONDocument: Sendable {
 
   package init(on console: Console, isArray: Bool) { (self.console, self.isArray) = (console, isArray) }
 
-  package func add(row: Record) {
+  package var isBegun: Bool { state.withLock { $0.hasRows || $0.result != nil } }
+
+  package func add(row json: some Sequence<UInt8>) {
     state.withLock { state in
-      console.write(Array((state.hasRows ? "," : isArray ? "[" : "{\"rows\":[").utf8) + row.json)
+      console.write(Array((state.hasRows ? "," : isArray ? "[" : "{\"rows\":[").utf8) + json)
       state.hasRows = true
     }
   }
 
   /// An earlier result becomes a row.
   package func add(result: Record) {
-    if isArray { return add(row: result) }
-    if let earlier = state.withLock({ exchange(&$0.result, with: result) }) { add(row: earlier) }
+    if isArray { return add(row: result.json) }
+    if let earlier = state.withLock({ exchange(&$0.result, with: result) }) { add(row: earlier.json) }
   }
 
   /// - Parameter isComplete: false after an error, when an empty list would be a wrong answer.
