@@ -101,21 +101,6 @@ extension Invocation {
     isComplete = true
   }
 
-  // MARK: To be replaced by the above
-
-  package var isForPerson: Bool { audience == .person }
-  package func showLine(_ text: String, as record: @autoclosure () -> Record? = nil) {
-    report(record() ?? ["text": .text(text)]) { console.writeLine(text) }
-  }
-  package func showLine(_ bytes: Data, after lead: String = "") {
-    report(["text": .key(Data(lead.utf8) + bytes)]) { console.writeLine(bytes, after: lead) }
-  }
-  package func showText(_ text: String) { report(["text": .text(text)]) { console.write(text) } }
-  package func show(_ record: Record) { reportRow(record) {} }
-  package func showKey(_ key: Data, after lead: String = "", as record: @autoclosure () -> Record? = nil) {
-    reportRow(record() ?? ["key": .key(key)]) { console.writeLine(shownKey(key), after: lead) }
-  }
-
   // MARK: The look of keys and values
 
   /// A key with its revision: `/app/port@812`.
