@@ -33,6 +33,10 @@ extension EditLoop {
     add("etch-next-history", "Show the next entry that begins with what was before the cursor") { line, _ in
       EditLoop.of(line!).showHistory(by: 1)
     }
+    add("etch-search-prev", "Search the history backward") { line, _ in EditLoop.of(line!).searchHistory(backward: true)
+    }
+    add("etch-search-next", "Search the history forward") { line, _ in EditLoop.of(line!).searchHistory(backward: false)
+    }
     add("etch-last-word", "Insert the last word of the previous entry") { line, _ in
       EditLoop.of(line!).insertLastWord()
     }
@@ -73,8 +77,7 @@ extension EditLoop {
       binding = line[..<cursor].contains("\n") ? .previousLine : .previousHistory
     case .down:
       let (line, cursor) = lineAndCursor()
-      let end = Self.status(in: line) ?? line.count
-      binding = line[..<end].dropFirst(cursor).contains("\n") ? .nextLine : .nextHistory
+      binding = line[cursor...].contains("\n") ? .nextLine : .nextHistory
     default: binding = KeyBinding(key)!
     }
     return wchar_t(binding.rawValue)

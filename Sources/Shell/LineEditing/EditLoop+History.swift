@@ -34,7 +34,7 @@ extension EditLoop {
     }
     let current = historyWalk.flatMap { $0.position < entries.count ? $0 : nil }
     let next: HistoryWalk?
-    if endsSearch, let found = entries.lastIndex(of: String(String.UnicodeScalarView(text))) {
+    if let found = endedSearch?.current.position, found < entries.count {
       // Shows the neighbours of the entry that was found.
       next = neighbour(of: newWalk(from: found), by: step)
     } else if let current, current.shown == text {

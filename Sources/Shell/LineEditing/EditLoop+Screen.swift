@@ -53,14 +53,15 @@ extension EditLoop {
     content.continuation = Cell.cells(sgr: prompt.continuation)
     content.right = Cell.cells(sgr: prompt.rightText)
     (content.line, content.cursor) = lineAndCursor()
-    if prompt.isForCommand, content.line.count <= Self.highlightedLength {
-      let command = content.line[..<(Self.status(in: content.line) ?? content.line.count)]
-      let highlights = configuration.highlighter(String(String.UnicodeScalarView(command)))
+    if Self.isQuestion(content.line) {
+      content.status = 0
+    } else if prompt.isForCommand, content.line.count <= Self.highlightedLength {
+      let highlights = configuration.highlighter(String(String.UnicodeScalarView(content.line)))
       if !highlights.isEmpty { content.styles = Highlight.styles(of: content.line, highlights) }
     }
-    if let status = Self.status(in: content.line) {
-      content.status = status
-      content.line.replaceSubrange((status + 1)..., with: Self.plainStatus(content.line[(status + 1)...]))
+    if let historySearch {
+      content.status = content.line.count
+      content.line += "\n\(historySearch.status)".unicodeScalars
     }
     return content
   }
@@ -77,22 +78,9 @@ extension EditLoop {
       .map { Unicode.Scalar(UInt32(bitPattern: $0)) ?? "\u{fffd}" }
   }
 
-  /// The position of libedit's status text in the line during a search: `\nbck:word` after the line (`bck?` if nothing
-  /// was found), or instead of it `\n/word` and `\n?word` in vi, and `\n: word` for a command.
-  static func status(in line: [Unicode.Scalar]) -> Int? {
-    guard let newline = line.lastIndex(of: "\n") else { return nil }
-    let status = line[(newline + 1)...]
-    if newline == 0, let first = status.first, "/?:".unicodeScalars.contains(first) { return newline }
-    let isSearch = ["bck:", "bck?", "fwd:", "fwd?"].contains { status.starts(with: $0.unicodeScalars) }
-    return isSearch ? newline : nil
-  }
-
-  /// libedit's status text in words: `search: word` for `bck:word`, and `search: word (nothing)` for `bck?word`.
-  private static func plainStatus(_ status: ArraySlice<Unicode.Scalar>) -> [Unicode.Scalar] {
-    let text = String(String.UnicodeScalarView(status))
-    guard let parts = text.wholeMatch(of: /(bck|fwd)([:?])(.*)/.dotMatchesNewlines()) else { return Array(status) }
-    let direction = parts.1 == "bck" ? "search" : "search forward"
-    return Array("\(direction): \(parts.3)\(parts.2 == "?" ? " (nothing)" : "")".unicodeScalars)
+  /// True if libedit asks for input in place of the line: `\n/word` and `\n?word` in vi, and `\n: word` for a command.
+  static func isQuestion(_ line: [Unicode.Scalar]) -> Bool {
+    line.count > 1 && line.lastIndex(of: "\n") == 0 && "/?:".unicodeScalars.contains(line[1])
   }
 
   func measure() {

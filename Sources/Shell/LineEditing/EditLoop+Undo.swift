@@ -6,8 +6,7 @@ extension EditLoop {
     guard let key = Unicode.Scalar(UInt32(bitPattern: character)) else { return }
     undoStack.keep(before: key, isInSequence: decoder.isInSequence) {
       let (text, cursor) = lineAndCursor()
-      // A search shows its own text in the line.
-      return Self.status(in: text) == nil ? .init(text: text, cursor: cursor) : nil
+      return Self.isQuestion(text) ? nil : .init(text: text, cursor: cursor)
     }
   }
 

@@ -3,7 +3,7 @@ import CEditline
 
 /// The edit thread. Only this thread calls libedit, reads the terminal, and writes to it while a line is edited.
 ///
-/// libedit handles the line, the cursor, the kill buffer, key maps and searches, but its screen output is
+/// libedit handles the line, the cursor, the kill buffer, key maps and vi's searches, but its screen output is
 /// discarded. Instead, `Painter` draws the line after each key. So the editor always knows what is on the screen. It
 /// can print text above the line, and show hints and candidates.
 ///
@@ -44,8 +44,9 @@ final class EditLoop {
   private var start: LineStart?
   var undoStack = UndoStack()
   var historyWalk: HistoryWalk?
-  /// True if the last key, such as Up, has ended a search.
-  var endsSearch = false
+  var historySearch: HistorySearch?
+  /// The search that the last key, such as Up, has ended.
+  var endedSearch: HistorySearch?
   var insertedWord: InsertedWord?
   var completionSearch: CompletionSearch?
   var lastSearchID = 0
@@ -213,6 +214,7 @@ final class EditLoop {
     var length: Int32 = 0
     let text = el_wgets(line, &length)
     endCompletionSearch()
+    historySearch = nil
     listing = nil
     nextSuggestion = nil
     switch ending {
@@ -280,9 +282,7 @@ final class EditLoop {
           ending = .interrupted
           return nil
         }
-        if let character = character(for: key) {
-          let isControl = Unicode.Scalar(UInt32(bitPattern: character))?.properties.generalCategory == .control
-          endsSearch = isControl && Self.status(in: lineAndCursor().line) != nil
+        if !passToSearch(key), let character = character(for: key) {
           keepForUndo(before: character)
           return character
         }

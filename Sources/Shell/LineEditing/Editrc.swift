@@ -50,9 +50,11 @@ enum Editrc {
     return String(decoding: characters.map { UInt32(bitPattern: $0) }, as: UTF32.self)
   }
 
-  /// Replaces keys in `bind "^[[A" ed-search-prev-history` and `bind -k up ed-search-prev-history`.
+  /// Replaces keys in `bind "^[[A" ed-search-prev-history` and `bind -k up ed-search-prev-history`, and
+  /// libedit's incremental search by ours.
   private static func translated(_ command: String) -> String {
     command
+      .replacing("em-inc-search-", with: "etch-search-")
       .replacing(#/-k\s+"?(up|down|left|right|home|end|delete)"?/#) { match in
         character(of: namedKeys[String(match.1)]) ?? String(match.0)
       }

@@ -26,7 +26,7 @@ struct Layout: Equatable {
     var right: [Cell] = []
     /// Shown below the line. Cut to the width of the screen.
     var below: [[Cell]] = []
-    /// The position in `line` of libedit's status text during a search. It is shown without the continuation prompt.
+    /// The position in `line` of the status text during a search. It is shown without the continuation prompt.
     var status: Int?
   }
 

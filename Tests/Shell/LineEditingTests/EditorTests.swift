@@ -321,6 +321,27 @@ struct EditorTests {
     try enter(terminal, "\u{5} again", reads: "put a 1 again")
   }
 
+  @Test("A search turns round with Ctrl-S, stays on its entry after ESC, and is given up with Ctrl-G")
+  func searchKeys() throws {
+    let terminal = try demo()
+    for line in ["put 日 1", "put b 2", "get c"] { try enter(terminal, line, reads: line) }
+    try enter(terminal, "typed\u{12}put\u{7}!", reads: "typed!")
+    try enter(terminal, "\u{12}put\u{12}\u{13}", reads: "put b 2")
+    try enter(terminal, "\u{12} 1\u{1b}x", reads: "put 日x 1")
+  }
+
+  @Test(
+    "A long entry doesn't hold up a search, also if ~/.editrc names libedit's command",
+    arguments: ["", "bind ^R em-inc-search-prev\n"])
+  func searchInLongEntry(editrc: String) throws {
+    let folder = TemporaryFolder()
+    let entries = "\(HistoryText.header)\nput-short\nput-\(String(repeating: "x", count: 100_000))\n"
+    let terminal = try demo(
+      history: try folder.write(entries, to: "history"), environment: ["EDITRC": try folder.write(editrc, to: "editrc")]
+    )
+    try enter(terminal, "\u{12}put\u{12}", reads: "put-short")
+  }
+
   @Test("Up and Down find the entries that begin with what is before the cursor")
   func historyByPrefix() throws {
     let terminal = try demo()

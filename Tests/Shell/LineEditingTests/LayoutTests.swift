@@ -18,7 +18,7 @@ struct LayoutTests {
     content.hint = Cell.cells(plain: hint.unicodeScalars)
     content.right = Cell.cells(sgr: right)
     content.below = below.map { Cell.cells(plain: $0.unicodeScalars) }
-    content.status = EditLoop.status(in: content.line)
+    if EditLoop.isQuestion(content.line) { content.status = 0 }
     let layout = Layout(content, columns: columns)
     #expect(layout.rows.allSatisfy { $0.width <= columns })
     return layout.rows.enumerated().map { index, row in
@@ -105,9 +105,8 @@ struct LayoutTests {
 
   @Test("libedit's search status is shown below the line without a prompt")
   func searchStatus() {
-    #expect(draw("put a 1\nbck:put", cursor: 0, columns: 20) == ["> █put a 1", "bck:put"])
     #expect(draw("\n/word ", cursor: 6, columns: 20) == ["> ", "/word█ "])
-    #expect(EditLoop.status(in: Array("a\nb".unicodeScalars)) == nil)
+    #expect(!EditLoop.isQuestion(Array("a\nb".unicodeScalars)))
   }
 
   @Test("If there are too many rows, those around the cursor are shown, with as little movement as possible")

@@ -7,7 +7,7 @@ import Testing
 /// Types random keys at a program's prompt, with output, pastes and resizing. The program must still respond at the
 /// end.
 ///
-/// ETCH_TEST_SOAK_SECONDS extends the duration.
+/// ETCH_TEST_SOAK_KEYS sets the number of keys.
 @Suite(.timeLimit(.minutes(5)))
 struct SoakTests {
   private static let keys: [String] =
@@ -25,7 +25,7 @@ struct SoakTests {
 
   @Test("Random keys never break the editor", arguments: ["emacs", "vi"])
   func randomKeys(mode: String) throws {
-    let seconds = ProcessInfo.processInfo.environment["ETCH_TEST_SOAK_SECONDS"].flatMap { Double($0) } ?? 1.5
+    let count = ProcessInfo.processInfo.environment["ETCH_TEST_SOAK_KEYS"].flatMap { Int($0) } ?? 30_000
     let seed = TestSeed.make()
     var random = SeededGenerator(seed: seed)
     let folder = TemporaryFolder()
@@ -36,10 +36,9 @@ struct SoakTests {
         "DEMO_PROMPT": "demo> ", "DEMO_RIGHT": "right", "DEMO_HISTORY": folder.file("history"), "EDITRC": editrc,
       ], columns: 30, rows: 8)
     try terminal.wait(for: "demo> ")
-    let deadline = ContinuousClock.now + .seconds(seconds)
     var pressed = 0
     var columns = 30
-    while ContinuousClock.now < deadline {
+    while pressed < count {
       var burst = ""
       for _ in 0..<Int.random(in: 1...60, using: &random) { burst += Self.keys.randomElement(using: &random)! }
       if Int.random(in: 0..<20, using: &random) == 0 {
@@ -57,19 +56,22 @@ struct SoakTests {
     try settle(terminal)
     terminal.type("quit\r")
     #expect(try terminal.waitForExit() == 0, "seed \(seed)")
-    print("\(mode): \(pressed) keys in \(seconds) s")
   }
 
-  /// Presses Ctrl-C until the prompt responds.
+  /// Presses Ctrl-C until the prompt responds. Keys that were typed ahead may take any time, as long as there is output.
   private func settle(_ terminal: PseudoTerminal) throws {
     terminal.resize(columns: 60, rows: 8)
     // Ctrl-C cancels a line being edited, also during a search. Between lines it does nothing, and after ^V it is
     // inserted. The word is different each time, because an older one may reappear from the history.
-    for attempt in 0..<5 {
-      let word = "settled-\(UInt32.random(in: 0...UInt32.max))"
+    var silence = 0.0
+    var patience = 0.0
+    while silence < 30, !Task.isCancelled {
+      patience += 1
+      let (word, length) = ("settled-\(UInt32.random(in: 0...UInt32.max))", terminal.output.utf8.count)
       terminal.type("\u{3}\(word)\r")
-      if (try? terminal.wait(for: "read \"\(word)\"", seconds: [1, 1, 5, 10, 20][attempt])) != nil { return }
-      if attempt == 4 { throw Program.Failure("no answer; the output ends in \(terminal.output.suffix(2000))") }
+      if (try? terminal.wait(for: "read \"\(word)\"", seconds: patience)) != nil { return }
+      silence = terminal.output.utf8.count == length ? silence + patience : 0
     }
+    throw Program.Failure("no answer; the output ends in \(terminal.output.suffix(2000))")
   }
 }

@@ -1,0 +1,93 @@
+import CEditline
+import Platform
+
+/// The search of Ctrl-R. libedit's own compiles a regular expression for each position in an entry, which takes seconds
+/// for a pasted certificate.
+struct HistorySearch {
+  struct Step {
+    var word = ""
+    var isBackward: Bool
+    /// The position of the shown entry in the history. The typed line comes after the newest entry.
+    var position: Int
+    var cursor: Int
+    var isFound = true
+  }
+
+  /// The line before the search.
+  let typed: String
+  /// The start, and a step for each key since. Backspace takes one back.
+  var steps: [Step]
+
+  var current: Step { steps.last! }
+
+  var status: String {
+    "\(current.isBackward ? "search" : "search forward"): \(current.word)\(current.isFound ? "" : " (nothing)")"
+  }
+
+  func text(at position: Int, of entries: [String]) -> String { position < entries.count ? entries[position] : typed }
+
+  /// Adds a step to the nearest entry that contains the word.
+  ///
+  /// - Parameter moves: true to pass over the shown entry and its copies.
+  mutating func find(_ word: String, backward: Bool, moves: Bool, in entries: [String]) {
+    var step = current
+    (step.word, step.isBackward, step.isFound) = (word, backward, false)
+    let shown = text(at: step.position, of: entries)
+    for position in stride(from: step.position, through: backward ? 0 : entries.count, by: backward ? -1 : 1) {
+      let entry = text(at: position, of: entries)
+      let offset = entry.withCString { start in strstr(start, word).map { UnsafePointer($0) - start } }
+      guard let offset, !moves || entry != shown else { continue }
+      step.cursor = entry.utf8.prefix(offset).count { !UTF8.isContinuation($0) }
+      (step.position, step.isFound) = (position, true)
+      break
+    }
+    steps.append(step)
+  }
+}
+
+extension EditLoop {
+  /// Begins a search. If this key has just ended one, that search goes on to its next entry.
+  func searchHistory(backward: Bool) -> UInt8 {
+    if var search = endedSearch {
+      search.find(search.current.word, backward: backward, moves: true, in: history.entries)
+      show(search)
+    } else {
+      let (text, cursor) = lineAndCursor()
+      historySearch = HistorySearch(
+        typed: String(String.UnicodeScalarView(text)),
+        steps: [.init(isBackward: backward, position: history.entries.count, cursor: cursor)])
+    }
+    return UInt8(CC_REFRESH)
+  }
+
+  /// Returns true if a search has used the key. Any other key ends the search, and then has its usual effect.
+  func passToSearch(_ key: Key) -> Bool {
+    endedSearch = nil
+    guard var search = historySearch.take() else { return false }
+    switch key {
+    case .scalar("\u{1b}"): return true
+    case .scalar("\u{7}"):
+      search.steps.removeSubrange(1...)
+      show(search)
+      historySearch = nil
+    case .scalar("\u{8}"), .scalar("\u{7f}"):
+      if search.steps.count > 1 { search.steps.removeLast() }
+      show(search)
+    case .scalar(let scalar) where scalar.properties.generalCategory != .control:
+      let step = search.current
+      search.find(step.word + String(scalar), backward: step.isBackward, moves: false, in: history.entries)
+      show(search)
+    default:
+      endedSearch = search
+      return false
+    }
+    editline_refresh(line)
+    return true
+  }
+
+  private func show(_ search: HistorySearch) {
+    historySearch = search
+    let text = search.text(at: search.current.position, of: history.entries)
+    replaceLine(with: Array(text.unicodeScalars), cursor: search.current.cursor)
+  }
+}
