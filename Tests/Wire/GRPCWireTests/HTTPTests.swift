@@ -46,6 +46,20 @@ struct HTTPTests {
     }
   }
 
+  @Test("A client that reads only after sending all of its content still gets the refusal")
+  func lateReader() async throws {
+    let server = try await ServerUnderTest.start()
+    let script = """
+      import socket
+      client = socket.create_connection(("127.0.0.1", \(server.port)))
+      client.sendall(b"POST /echo HTTP/1.1\\r\\nContent-Length: 99000000\\r\\n\\r\\n" + bytes(64 << 20))
+      client.settimeout(20)
+      print(client.makefile().read())
+      """
+    let output = try await Program.run("python3", ["-c", script])
+    #expect(output.text.hasPrefix("HTTP/1.1 413"), "\(output)")
+  }
+
   @Test("Large content in small chunks is not copied for each of them")
   func manyChunks() async throws {
     var limits = ServerLimits()

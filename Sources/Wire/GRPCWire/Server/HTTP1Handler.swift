@@ -89,9 +89,11 @@ final class HTTP1Handler: ChannelDuplexHandler {
     }
   }
 
-  /// Responds before the request is complete, and so closes the connection.
+  /// Responds before the request is complete, and closes the connection's output. The rest of the request is discarded:
+  /// closing with unread input would reset the connection, and the client might lose the response.
   private func refuseContent(_ head: HTTPRequestHead, _ incoming: IncomingRequest, _ context: ChannelHandlerContext) {
-    state = .ended
+    (state, hasServed) = (.discarding(isLast: true), true)
+    setTimer(service.limits.handshakeTimeout)
     let text = ByteBuffer(string: incoming.refusal + "\n")
     let headers: HTTPHeaders = [
       "content-type": "text/plain; charset=utf-8", "content-length": "\(text.readableBytes)", "connection": "close",
@@ -99,8 +101,9 @@ final class HTTP1Handler: ChannelDuplexHandler {
     let response = HTTPResponseHead(version: head.version, status: .payloadTooLarge, headers: headers)
     context.write(wrapOutboundOut(.head(response)), promise: nil)
     context.write(wrapOutboundOut(.body(.byteBuffer(text))), promise: nil)
-    context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
-    context.close(promise: nil)
+    context.writeAndFlush(wrapOutboundOut(.end(nil))).whenSuccess { [channel = context.channel] in
+      channel.close(mode: .output, promise: nil)
+    }
   }
 
   private func open(
