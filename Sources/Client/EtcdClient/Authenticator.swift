@@ -68,7 +68,7 @@ final class Authenticator: Sendable {
     let fields: Result<Metadata, EtcdError>
     do throws(EtcdError) {
       fields = .success([("token", try await requestToken(user, over: live, timeout))])
-    } catch  where error.message == EtcdError.authNotEnabled.message {
+    } catch  where error.is(.authNotEnabled) {
       // Like etcd's own client, ignore the user if authentication is disabled.
       userIsIgnored()
       fields = .success([])

@@ -85,36 +85,36 @@ extension EtcdError {
   private func explained(_ facts: CallFacts) -> EtcdError {
     // gRPC refuses very large requests before etcd can.
     let key = message.hasPrefix("grpc: received message larger than max") ? EtcdError.requestTooLarge.message : message
-    if message == EtcdError.invalidAuthToken.message, facts.user == nil {
+    if self.is(.invalidAuthToken), facts.user == nil {
       return explained(
         cause: "the token has expired, or the server's key doesn't fit its signature",
         remedy: "give a new one with --auth-jwt-token")
     }
-    if message == EtcdError.downgradeUnsupported.message { return .downgradeUnsupported }
+    if self.is(.downgradeUnsupported) { return .downgradeUnsupported }
     if let (cause, remedy) = EtcdError.explanations[key] { return explained(cause: cause, remedy: remedy) }
-    switch (message, facts.user) {
-    case (EtcdError.userEmpty.message, _):
+    switch facts.user {
+    case _ where self.is(.userEmpty):
       return explained(
         cause: "authentication is enabled at \(facts.endpoint), but no user was given",
         remedy: "give --user NAME[:PASSWORD]")
-    case (EtcdError.authFailed.message, let user?):
+    case let user? where self.is(.authFailed):
       return explained(
         cause: "user '\(user)' doesn't exist or has another password",
         remedy: "check the name and the password of --user")
-    case (EtcdError.permissionDenied.message, let user?):
+    case let user? where self.is(.permissionDenied):
       return explained(
         cause: "no role of user '\(user)' permits this",
         remedy: "as root, see `user get \(user)` and `role grant-permission`, or give another --user")
-    case (EtcdError.permissionDenied.message, nil):
+    case nil where self.is(.permissionDenied):
       return explained(
         cause: "authentication is enabled, and neither a certificate nor a token names a user with this permission",
         remedy: "give --user NAME[:PASSWORD]; the user of a certificate is its common name")
     // gRPC says "unknown method" or "unknown service". A server that knows the call refuses it in other words.
-    case (_, _) where code == .unimplemented && message.hasPrefix("unknown "):
+    case _ where code == .unimplemented && message.hasPrefix("unknown "):
       return explained(
         cause: "\(facts.endpoint) does not know \(facts.method.path)",
         remedy: "is it etcd, 3.4 or later? Newer calls need a newer server")
-    case (_, _) where code == .deadlineExceeded || message == "context deadline exceeded":
+    case _ where code == .deadlineExceeded || message == "context deadline exceeded":
       // The server reports the deadline that we sent, with various codes.
       return EtcdError.unanswered(facts)
     default: return self

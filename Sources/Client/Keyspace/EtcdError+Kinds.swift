@@ -9,7 +9,7 @@ extension EtcdError {
   package var isRefusal: Bool {
     switch code {
     case .invalidArgument, .notFound, .permissionDenied, .failedPrecondition, .outOfRange, .unauthenticated: true
-    default: isTooLarge || message == Self.tooManyRequests.message
+    default: isTooLarge || self.is(.tooManyRequests)
     }
   }
 
@@ -19,7 +19,7 @@ extension EtcdError {
   }
 
   /// True if NOSPACE or CORRUPT is raised.
-  package var isAlarm: Bool { message == Self.noSpace.message || message == Self.corrupt.message }
+  package var isAlarm: Bool { self.is(.noSpace, .corrupt) }
 
-  package var isCompacted: Bool { message == Self.compacted.message }
+  package var isCompacted: Bool { self.is(.compacted) }
 }

@@ -25,7 +25,7 @@ extension EmbeddedCluster {
         return try await process.calls.wait(until: deadline) { begin(process.node, $0) }
       } catch {
         // A node returns these errors only for requests without effect.
-        let isUnsent = [EtcdError.noLeader, .leaderChanged].contains { $0.message == error.message }
+        let isUnsent = error.is(.noLeader, .leaderChanged)
         let decision = method.retryPolicy.decide(
           code: error.code, message: error.message, isUnsent: isUnsent, hasUser: false, hasRenewedToken: false,
           hasOthers: true)

@@ -98,7 +98,7 @@ extension EmbeddedCluster: Lab {
   func hasEnded(_ name: String, _ error: EtcdError) {
     runtime.run(on: .reads) { [self] in
       board.takeNode(name)?.kill(because: error)
-      if error.message == EtcdError.memberRemoved.message {
+      if error.is(.memberRemoved) {
         board.remove(name)
       } else {
         board.note(.failed(name, reason: error.message))

@@ -83,21 +83,21 @@ extension PeerQuestion {
   }
 
   private func refusal(for error: EtcdError) -> Refusal {
-    switch (self, error.message) {
-    case (.renewLease, EtcdError.leaseNotFound.message), (.timeToLive, EtcdError.leaseNotFound.message):
+    switch self {
+    case .renewLease where error.is(.leaseNotFound), .timeToLive where error.is(.leaseNotFound):
       Refusal(status: 404, text: "lease not found")
-    case (.renewLease, EtcdError.notLeader.message), (.timeToLive, EtcdError.notLeader.message):
+    case .renewLease where error.is(.notLeader), .timeToLive where error.is(.notLeader):
       Refusal(status: 400, text: "not a primary lessor")
-    case (.renewLease, EtcdError.timeout.message), (.timeToLive, EtcdError.timeout.message):
+    case .renewLease where error.is(.timeout), .timeToLive where error.is(.timeout):
       Refusal(status: 408, text: "waiting for node to catch up its applied index has timed out")
-    case (.promote, EtcdError.memberNotFound.message): Refusal(status: 404, text: "membership: ID not found")
-    case (.promote, EtcdError.memberNotLearner.message):
+    case .promote where error.is(.memberNotFound): Refusal(status: 404, text: "membership: ID not found")
+    case .promote where error.is(.memberNotLearner):
       Refusal(status: 412, text: "membership: can only promote a learner member")
-    case (.promote, EtcdError.timeout.message): Refusal(status: 408, text: error.message)
-    case (.promote, let text) where error.code == .failedPrecondition && text != EtcdError.notLeader.message:
-      Refusal(status: 412, text: text)
-    case (.hashKV, let text): Refusal(status: 400, text: String(text.dropping("etcdserver: ")))
-    case (_, let text): Refusal(status: 500, text: text)
+    case .promote where error.is(.timeout): Refusal(status: 408, text: error.message)
+    case .promote where error.code == .failedPrecondition && !error.is(.notLeader):
+      Refusal(status: 412, text: error.message)
+    case .hashKV: Refusal(status: 400, text: String(error.message.dropping("etcdserver: ")))
+    default: Refusal(status: 500, text: error.message)
     }
   }
 }

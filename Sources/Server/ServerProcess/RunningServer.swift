@@ -93,7 +93,7 @@ struct RunningServer {
       runtime: ServerRuntime(connections), disk: PosixDisk(keepingOwnerOf: folder), connect: peers.connect)
     environment.ended = { error in
       // Like etcd, shut down gracefully when the member was removed from the cluster.
-      if error.message == EtcdError.memberRemoved.message { return termination.memberWasRemoved() }
+      if error.is(.memberRemoved) { return termination.memberWasRemoved() }
       // Exit at once, without answering: clients see their connections break, and switch to another member.
       Termination.end(with: ServeCommand.report(error, "the member cannot go on", logger, level: .critical))
     }

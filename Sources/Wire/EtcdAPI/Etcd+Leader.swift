@@ -5,7 +5,7 @@ extension Etcd {
     do throws(EtcdError) {
       return try await call(RPCs.moveLeader, request)
     } catch {
-      guard error.message == EtcdError.notLeader.message, let leader = await leaderEndpoint() else { throw error }
+      guard error.is(.notLeader), let leader = await leaderEndpoint() else { throw error }
       return try await call(RPCs.moveLeader, request, at: leader)
     }
   }

@@ -27,6 +27,9 @@ public struct EtcdError: Error, Sendable, Equatable {
     self.remedy = remedy
   }
 
+  /// True if this is one of the given errors. Only the message counts, as it does for etcd's own client.
+  public func `is`(_ kinds: EtcdError...) -> Bool { kinds.contains { $0.message == message } }
+
   /// Returns the error with a cause or a remedy added.
   public func explained(cause: String? = nil, remedy: String? = nil) -> EtcdError {
     EtcdError(code, message, cause: cause ?? self.cause, remedy: remedy ?? self.remedy)

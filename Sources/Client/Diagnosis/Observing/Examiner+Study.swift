@@ -130,7 +130,7 @@ extension Examiner {
           answers.append(try await etcd.hashKV(.with { $0.revision = revision }, at: voter.endpoint))
         }
       } catch {
-        guard error.isCompacted else { throw error }
+        guard error.is(.compacted) else { throw error }
         // etcd refuses the revision of the last compaction, even if that is the newest.
         let newest = try await read(at: voters[0].endpoint).get().revision ?? 0
         revision = newest == revision ? 0 : newest

@@ -115,7 +115,7 @@ package struct Examiner: Sendable {
       return .success(Probe.Read(took: .now - start, revision: response.header.revision))
     } catch {
       // etcd asks the leader before it looks at the user or at alarms.
-      guard error.code == .permissionDenied || error.code == .dataLoss || error.message == EtcdError.userEmpty.message
+      guard error.code == .permissionDenied || error.code == .dataLoss || error.is(.userEmpty)
       else { return .failure(error) }
       let took = ContinuousClock.now - start
       // Every user may send an empty transaction.

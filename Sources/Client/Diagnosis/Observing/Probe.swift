@@ -86,6 +86,6 @@ extension EtcdError {
   /// True if etcd has answered, but won't deal with this client.
   var isRefusedAccess: Bool {
     isDenial || code == .unauthenticated
-      || [Self.authFailed, .notSupportedForLearner].contains { $0.message == message }
+      || self.is(.authFailed, .notSupportedForLearner)
   }
 }

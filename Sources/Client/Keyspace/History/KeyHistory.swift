@@ -39,8 +39,7 @@ package struct KeyHistory {
 
   /// - Parameter show: called with each change, the oldest first.
   package func read(_ show: (Entry) async throws -> Void) async throws -> Extent {
-    let now = try await etcd.range(
-      .with { ($0.key, $0.rangeEnd, $0.limit, $0.keysOnly, $0.revision) = (range.key, range.end, 1, true, last) })
+    let now = try await etcd.range(RangeRequest(range, at: last) { ($0.limit, $0.keysOnly) = (1, true) })
     var extent = Extent(last: last == 0 ? now.header.revision : last)
     let known = now.kvs.first?.modRevision ?? 0
     let replay = Replay(

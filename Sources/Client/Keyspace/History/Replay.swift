@@ -118,8 +118,7 @@ package struct Replay: Sendable {
     from first: Int64, through last: Int64, on server: Server, until pauses: (Batch) -> Bool,
     _ show: (KeyHistory.Entry) async throws -> Void
   ) async throws -> Progress {
-    let stream = try await etcd.watch(
-      .with { ($0.key, $0.rangeEnd, $0.startRevision, $0.watchID) = (range.key, range.end, first, Self.watchID) })
+    let stream = try await etcd.watch(WatchCreateRequest(range, from: first) { $0.watchID = Self.watchID })
     var waiting: Task<Void, any Error>?
     defer {
       waiting?.cancel()

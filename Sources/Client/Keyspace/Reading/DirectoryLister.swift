@@ -119,11 +119,9 @@ package struct DirectoryLister {
 
   private mutating func read(_ gaps: [Gap]) async throws(EtcdError) -> [RangeResponse] {
     let requests = gaps.map { gap in
-      RangeRequest.with {
-        ($0.key, $0.rangeEnd) = (gap.ranges.next.key, gap.ranges.next.end)
+      RangeRequest(gap.ranges.next, at: isLive ? 0 : revision) {
         $0.limit = min(gap.limit, limitMax)
         $0.keysOnly = true
-        $0.revision = isLive ? 0 : revision
         $0.serializable = isSerializable
       }
     }

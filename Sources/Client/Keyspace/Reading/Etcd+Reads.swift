@@ -35,8 +35,7 @@ extension Etcd {
   package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> [Data: KeyValue] {
     do throws(EtcdError) {
       let (ranges, mayHaveOthers) = try await runs(of: keys, at: revision)
-      let responses = try await separateRanges(
-        ranges.map { range in .with { ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision) } })
+      let responses = try await separateRanges(ranges.map { RangeRequest($0, at: revision) })
       var found = [Data: KeyValue](minimumCapacity: responses.reduce(0) { $0 + $1.kvs.count })
       var wanted = keys[...]
       for response in responses {
@@ -67,7 +66,7 @@ extension Etcd {
       return (singles, false)
     }
     let whole = KeyRange(key: keys[0], end: keys[keys.count - 1] + [0])
-    var request = RangeRequest.with { ($0.key, $0.rangeEnd, $0.revision) = (whole.key, whole.end, revision) }
+    var request = RangeRequest(whole, at: revision)
     let span: RangeResponse
     do throws(EtcdError) {
       // A count comes from etcd's index, while before 3.7 even names are read from its file.

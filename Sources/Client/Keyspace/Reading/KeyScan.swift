@@ -40,7 +40,7 @@ package struct KeyScan {
   /// Returns the next keys; nil after the last.
   package mutating func next() async throws(EtcdError) -> [KeyValue]? {
     while !ranges.isAtEnd {
-      (request.key, request.rangeEnd) = (ranges.next.key, ranges.next.end)
+      request.range = ranges.next
       let response = try await read()
       if header == nil { (count, header) = (Int(response.count), response.header) }
       if request.revision == 0 { request.revision = response.header.revision }
@@ -60,7 +60,7 @@ package struct KeyScan {
         if response.more { fitLimit(to: response.kvs, took: .now - start) }
         return response
       } catch {
-        if error.isCompacted, request.revision != 0, let afterCompaction {
+        if error.is(.compacted), request.revision != 0, let afterCompaction {
           request.revision = 0
           afterCompaction()
         } else if request.limit > 1, await etcd.suggestsSmallerRead(after: error) {

@@ -40,10 +40,7 @@ package struct GuardedWrites: Sendable {
         conditions.append(KeyChange(key: range.key, old: overlay.storedPair(of: range.key)).condition)
         continue
       }
-      conditions.append(
-        .with { [start] in
-          ($0.key, $0.rangeEnd, $0.target, $0.result, $0.modRevision) = (range.key, range.end, .mod, .less, start + 1)
-        })
+      conditions.append(Compare(range) { [start] in ($0.target, $0.result, $0.modRevision) = (.mod, .less, start + 1) })
       var scan = KeyScan(range, on: overlay.base, at: start, keysOnly: true)
       while size <= Self.bytesMax, let page = try await scan.next() {
         conditions += page.map { KeyChange(key: $0.key, old: $0).condition }
@@ -87,9 +84,9 @@ package struct GuardedWrites: Sendable {
       switch await sending.value {
       case .success(let response) where response.succeeded: return response.header.revision
       case .success: throw .conflict(await changedKey(on: etcd))
-      case .failure(let error) where error.message == EtcdError.futureRevision.message:
+      case .failure(let error) where error.is(.futureRevision):
         throw .conflict(await changedKey(on: etcd))
-      case .failure(let error) where error.message == EtcdError.tooManyOps.message:
+      case .failure(let error) where error.is(.tooManyOps):
         limit = min(limit, max(conditions.count, operations.count)) * 3 / 4
         guard mayNest, limit > 0 else { throw .tooLarge(error) }
       case .failure(let error):
@@ -103,12 +100,8 @@ package struct GuardedWrites: Sendable {
       guard let now = try? await etcd.pairs(of: some.map(\.key)) else { return nil }
       if let unmet = some.first(where: { !$0.holds(for: now[$0.key]) }) { return unmet.key }
     }
-    for range in conditions where !range.rangeEnd.isEmpty {
-      let read = RangeRequest.with {
-        ($0.key, $0.rangeEnd, $0.minModRevision, $0.keysOnly, $0.limit) = (
-          range.key, range.rangeEnd, start + 1, true, 1
-        )
-      }
+    for range in conditions.map(\.range) where !range.isSingleKey {
+      let read = RangeRequest(range) { ($0.minModRevision, $0.keysOnly, $0.limit) = (start + 1, true, 1) }
       if let key = try? await etcd.range(read).kvs.first?.key { return key }
     }
     return nil

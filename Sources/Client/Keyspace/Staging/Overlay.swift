@@ -95,7 +95,7 @@ struct Overlay: Sendable {
     if request.key.isEmpty { throw .emptyKey }
     if request.revision > header.revision { throw .futureRevision }
     let revision = request.revision > 0 ? request.revision : .max
-    let own = revision <= start ? [] : writtenKeys(in: KeyRange(key: request.key, end: request.rangeEnd))
+    let own = revision <= start ? [] : writtenKeys(in: request.range)
     try await load(own)
     return OverlaidRead(
       request: request, base: base, baseRevision: min(revision, start), revision: header.revision,
@@ -117,7 +117,7 @@ struct Overlay: Sendable {
     try await load(request.compare.filter(\.rangeEnd.isEmpty).map(\.key))
     var response = TxnResponse.with { $0.succeeded = true }
     for compare in request.compare {
-      let found = try await pairs(in: KeyRange(key: compare.key, end: compare.rangeEnd))
+      let found = try await pairs(in: compare.range)
       if !(found.isEmpty ? compare.holds(for: nil) : found.allSatisfy(compare.holds)) { response.succeeded = false }
     }
     let operations = response.succeeded ? request.success : request.failure
@@ -141,7 +141,7 @@ struct Overlay: Sendable {
     case .requestRange(let request):
       let read = try await prepare(request)
       result.responseRange = try await read.run()
-      if read.baseRevision == start { noteRead(KeyRange(key: request.key, end: request.rangeEnd)) }
+      if read.baseRevision == start { noteRead(request.range) }
     case .requestPut(let request):
       let needsOld = request.ignoreValue || request.ignoreLease
       let old = needsOld || request.prevKv ? try await pairs(in: KeyRange(key: request.key)).first : nil
@@ -154,7 +154,7 @@ struct Overlay: Sendable {
       written.append(request.key)
       result.responsePut = .with { if request.prevKv, let old { $0.prevKv = old } }
     case .requestDeleteRange(let request):
-      let old = try await pairs(in: KeyRange(key: request.key, end: request.rangeEnd))
+      let old = try await pairs(in: request.range)
       for kv in old { write(nil, to: kv.key) }
       written += old.map(\.key)
       result.responseDeleteRange = .with { ($0.deleted, $0.prevKvs) = (Int64(old.count), request.prevKv ? old : []) }
@@ -186,7 +186,7 @@ struct Overlay: Sendable {
         if !puts.insert(put.key).inserted { throw .duplicateKey }
       // etcd takes the end "\0" literally here, so such a range overlaps nothing.
       case .requestDeleteRange(let deletion) where deletion.rangeEnd != KeyRange.all.end:
-        deletions.append(KeyRange(key: deletion.key, end: deletion.rangeEnd))
+        deletions.append(deletion.range)
       default: break
       }
     }
@@ -211,7 +211,7 @@ extension RequestOp {
   var writtenRange: KeyRange? {
     switch request {
     case .requestPut(let put): KeyRange(key: put.key)
-    case .requestDeleteRange(let deletion): KeyRange(key: deletion.key, end: deletion.rangeEnd)
+    case .requestDeleteRange(let deletion): deletion.range
     default: nil
     }
   }

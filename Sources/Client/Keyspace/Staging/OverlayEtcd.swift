@@ -67,9 +67,8 @@ package final class OverlayEtcd: EtcdWrapper {
 
   /// Replays the history up to the overlay's start, for keys that it hasn't written.
   package func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
-    let range = KeyRange(key: request.key, end: request.rangeEnd)
     let (start, revision, isWritten) = try await withOverlay {
-      ($0.start, $0.header.revision, !$0.writtenKeys(in: range).isEmpty)
+      ($0.start, $0.header.revision, !$0.writtenKeys(in: request.range).isEmpty)
     }
     if isWritten {
       throw EtcdError(
@@ -101,9 +100,7 @@ package final class OverlayEtcd: EtcdWrapper {
     let read = try await withOverlay { overlay async throws(EtcdError) in try await overlay.prepare(request) }
     let response = try await read.run()
     // The past doesn't change.
-    try await withOverlay {
-      if read.baseRevision == $0.start { $0.noteRead(KeyRange(key: request.key, end: request.rangeEnd)) }
-    }
+    try await withOverlay { if read.baseRevision == $0.start { $0.noteRead(request.range) } }
     return response
   }
 

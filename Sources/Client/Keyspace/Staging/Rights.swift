@@ -32,7 +32,7 @@ enum Rights: Sendable {
   /// Throws if the roles don't permit reading the keys of the conditions, or writing those of the operations.
   func check(conditions: [Compare] = [], operations: [RequestOp]) throws(EtcdError) {
     guard case .ranges(let user, let readable, let writable) = self else { return }
-    guard conditions.allSatisfy({ readable.cover(KeyRange(key: $0.key, end: $0.rangeEnd)) }) else {
+    guard conditions.allSatisfy({ readable.cover($0.range) }) else {
       throw Self.refusal(of: user, "reading a key that the writes depend on")
     }
     guard operations.compactMap(\.writtenRange).allSatisfy({ $0.key.isEmpty || writable.cover($0) }) else {

@@ -24,7 +24,7 @@ package final class PermittedEtcd: EtcdWrapper {
     guard let read = request as? RangeRequest, !read.rangeEnd.isEmpty else {
       return try await base.call(rpc, request, at: endpoint)
     }
-    let asked = KeyRange(key: read.key, end: read.rangeEnd)
+    let asked = read.range
     if let known = readable.withLock({ $0 }) {
       return try await self.read(asked.parts(within: known), as: read) as! Response
     }
@@ -44,7 +44,7 @@ package final class PermittedEtcd: EtcdWrapper {
     let responses = try await base.ranges(
       parts.map { part in
         var request = request
-        (request.key, request.rangeEnd) = (part.key, part.end)
+        request.range = part
         return request
       })
     var whole = RangeResponse()
@@ -69,7 +69,7 @@ extension Etcd {
   func permissions(of user: String) async throws(EtcdError) -> [AuthPermission] {
     let names = try await userGet(.with { $0.name = user }).roles
     if names.contains("root") {
-      return [.with { ($0.permType, $0.key, $0.rangeEnd) = (.readwrite, KeyRange.all.key, KeyRange.all.end) }]
+      return [AuthPermission(.all) { $0.permType = .readwrite }]
     }
     let roles = try await askAll(orFail: names) { name async throws(EtcdError) in
       try await roleGet(.with { $0.role = name })

@@ -37,7 +37,7 @@ extension ChangeSet {
       for operation in holds ? request.success : request.failure {
         switch operation.request {
         case .requestPut(let put): puts.append(KeyValue(put.key, put.value, lease: put.lease))
-        case .requestDeleteRange(let deletion): ranges.append(KeyRange(key: deletion.key, end: deletion.rangeEnd))
+        case .requestDeleteRange(let deletion): ranges.append(deletion.range)
         default: break
         }
       }

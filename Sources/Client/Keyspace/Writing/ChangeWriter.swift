@@ -122,7 +122,7 @@ package struct ChangeWriter: Sendable {
       case .failure(let error) where batch.steps.count > 1 && error.isTooLarge:
         bytesMax = min(bytesMax, batch.size / 2)
         refused += batch.steps
-      case .failure(let error) where batch.steps.count > 1 && error.message == EtcdError.tooManyOps.message:
+      case .failure(let error) where batch.steps.count > 1 && error.is(.tooManyOps):
         operationsMax = min(operationsMax, batch.operationCount / 2)
         refused += batch.steps
       case .failure(let error):

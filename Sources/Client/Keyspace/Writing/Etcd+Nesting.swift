@@ -14,7 +14,7 @@ extension Etcd {
     do throws(EtcdError) {
       return try await txn(.with { ($0.compare, $0.success) = (conditions, operations) })
     } catch {
-      guard error.message == EtcdError.tooManyOps.message, let limit, max(conditions.count, operations.count) > limit,
+      guard error.is(.tooManyOps), let limit, max(conditions.count, operations.count) > limit,
         let nested = TxnRequest(nesting: conditions, operations, limit: limit)
       else { throw error }
       return try await txn(nested)

@@ -49,7 +49,7 @@ package struct WriteQueue: Sendable {
       let result = await Task { await outcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) } }
         .value
       switch result {
-      case .failure(let error) where some.count > 1 && error.message == EtcdError.tooManyOps.message:
+      case .failure(let error) where some.count > 1 && error.is(.tooManyOps):
         self.limit = min(limit, some.count) / 2
         continue
       case .failure(let error) where some.count > 1 && error.isRefusal:

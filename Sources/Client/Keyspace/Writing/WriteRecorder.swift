@@ -110,7 +110,7 @@ package final class WriteRecorder: EtcdWrapper {
 extension RecordedWrite.Commit {
   fileprivate mutating func add(_ request: DeleteRangeRequest, _ response: DeleteRangeResponse) {
     if response.deleted == 0 { return }
-    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    let range = request.range
     if range.isSingleKey { deletions.append(range.key) } else { deletedRanges.append(range) }
   }
 

@@ -25,7 +25,7 @@ extension EtcdNode {
       guard let self else { return }
       var schedule = schedule
       switch result {
-      case .failure(let error) where error.message != EtcdError.compacted.message:
+      case .failure(let error) where !error.is(.compacted):
         logger.warning(
           "failed auto compaction",
           metadata: [
