@@ -27,6 +27,13 @@ package func outcome<Answer>(of call: () async throws(EtcdError) -> Answer) asyn
   do throws(EtcdError) { return .success(try await call()) } catch { return .failure(error) }
 }
 
+/// The outcome of a write, from a task that Ctrl-C doesn't cancel: only the answer tells what was written.
+func uncancelledOutcome<Answer: Sendable>(
+  of call: @escaping @Sendable () async throws(EtcdError) -> Answer
+) async -> Result<Answer, EtcdError> {
+  await Task { await outcome(of: call) }.value
+}
+
 extension Array {
   /// The elements in order, in groups of at most this many.
   func chunks(of size: Int) -> [[Element]] {

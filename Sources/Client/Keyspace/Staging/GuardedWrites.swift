@@ -75,13 +75,10 @@ package struct GuardedWrites: Sendable {
     var limit = ChangeWriter.defaultOperationsMax
     while true {
       if Task.isCancelled { throw .refused(.cancelled) }
-      // In a task that a signal doesn't cancel: only the answer tells what was written.
-      let sending = Task { [limit] in
-        await outcome { () async throws(EtcdError) in
-          try await etcd.txn(conditions: conditions, operations: operations, nestingAbove: mayNest ? limit : nil)
-        }
+      let result = await uncancelledOutcome { [limit] () async throws(EtcdError) in
+        try await etcd.txn(conditions: conditions, operations: operations, nestingAbove: mayNest ? limit : nil)
       }
-      switch await sending.value {
+      switch result {
       case .success(let response) where response.succeeded: return response.header.revision
       case .success: throw .conflict(await changedKey(on: etcd))
       case .failure(let error) where error.is(.futureRevision):

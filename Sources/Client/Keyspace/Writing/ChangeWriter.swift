@@ -20,9 +20,7 @@ package struct ChangeWriter: Sendable {
 
   private let etcd: any Etcd
   private let didWrite: @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void
-  private var operationsMax: Int
-  /// Well below the 1.5 MiB that etcd allows by default.
-  private var bytesMax = 1 << 20
+  private var limits: TransactionLimits
   private var pace = Pace()
   private var pending = Batch()
   private var pendingKeys = KeySet()
@@ -58,7 +56,7 @@ package struct ChangeWriter: Sendable {
     didWrite: @escaping @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void
   ) {
     self.etcd = etcd
-    self.operationsMax = min(operationsMax, Int(Int32.max))
+    limits = TransactionLimits(operations: min(operationsMax, Int(Int32.max)))
     self.didWrite = didWrite
   }
 
@@ -67,7 +65,7 @@ package struct ChangeWriter: Sendable {
     if step.changes.isEmpty { return }
     // Batches may overtake each other, and none may name a key twice.
     let isRepeated = step.changes.contains { pendingKeys.contains($0.key) }
-    let operations = operationsMax * Self.transactionsMax
+    let operations = limits.operations * Self.transactionsMax
     if isRepeated || !pending.hasRoom(for: step, bytes: Self.pendingBytesMax, operations: operations) {
       try await flush()
     }
@@ -80,7 +78,7 @@ package struct ChangeWriter: Sendable {
     let whole = pending
     (pending, pendingKeys) = (Batch(), KeySet())
     var rest = whole.steps[...]
-    if !rest.isEmpty, whole.size <= bytesMax, whole.operationCount <= operationsMax {
+    if !rest.isEmpty, whole.size <= limits.bytes, whole.operationCount <= limits.operations {
       rest = try await send([whole])[...]
     }
     while !rest.isEmpty {
@@ -95,7 +93,9 @@ package struct ChangeWriter: Sendable {
     var room = pace.bytes
     while batches.count < (writtenCount == 0 ? 1 : Self.transactionsMax), room > 0, !steps.isEmpty {
       var batch = Batch()
-      while let step = steps.first, batch.hasRoom(for: step, bytes: min(bytesMax, room), operations: operationsMax) {
+      while let step = steps.first,
+        batch.hasRoom(for: step, bytes: min(limits.bytes, room), operations: limits.operations)
+      {
         batch.add(steps.removeFirst())
       }
       room -= batch.size
@@ -108,22 +108,17 @@ package struct ChangeWriter: Sendable {
   private mutating func send(_ batches: [Batch]) async throws -> [ChangeSet.Step] {
     try Task.checkCancellation()
     let start = ContinuousClock.now
-    // In a task that Ctrl-C doesn't cancel: only the answers tell what was written.
-    let answers = await Task { [etcd] in
-      await askAll(batches) { batch in await outcome { () async throws(EtcdError) in try await etcd.txn(batch.request) }
-      }
-    }.value
+    let answers = await askAll(batches) { [etcd] batch in
+      await uncancelledOutcome { () async throws(EtcdError) in try await etcd.txn(batch.request) }
+    }
     var refused: [ChangeSet.Step] = []
     var failure: (any Error)?
     for (batch, answer) in zip(batches, answers) {
       switch answer {
       case .success(let response) where response.succeeded: note(batch, writtenAt: response.header.revision)
       case .success: failure = failure ?? Conflict()
-      case .failure(let error) where batch.steps.count > 1 && error.isTooLarge:
-        bytesMax = min(bytesMax, batch.size / 2)
-        refused += batch.steps
-      case .failure(let error) where batch.steps.count > 1 && error.is(.tooManyOps):
-        operationsMax = min(operationsMax, batch.operationCount / 2)
+      case .failure(let error)
+      where batch.steps.count > 1 && limits.shrink(after: error, operations: batch.operationCount, bytes: batch.size):
         refused += batch.steps
       case .failure(let error):
         if !error.isRefusal { unknownCount += batch.steps.count }

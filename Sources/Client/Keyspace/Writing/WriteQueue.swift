@@ -6,13 +6,11 @@ import EtcdAPI
 package struct WriteQueue: Sendable {
   /// A larger transaction would keep the server's other clients waiting.
   private static let countMax = 2048
-  private static let bytesMax = 1 << 20
 
   private var operations: ArraySlice<RequestOp> = []
   private var keys: Set<Data> = []
   private var size = 0
-  /// The server's `--max-txn-ops`, as far as it is known.
-  private var limit = ChangeWriter.defaultOperationsMax
+  private var limits = TransactionLimits()
   /// The number of writes to try next.
   private var window = countMax
   /// Whether the client may write all keys. Asked again for each filling, as a script can change its user or the roles.
@@ -27,7 +25,7 @@ package struct WriteQueue: Sendable {
   /// A transaction may name a key only once.
   package func hasRoom(for operation: RequestOp) -> Bool {
     operations.isEmpty
-      || operations.count < Self.countMax && size + operation.size <= min(pace.bytes, Self.bytesMax)
+      || operations.count < Self.countMax && size + operation.size <= min(pace.bytes, limits.bytes)
         && !keys.contains(operation.key)
   }
 
@@ -44,22 +42,19 @@ package struct WriteQueue: Sendable {
   package mutating func sendNext(on etcd: any Etcd) async -> (count: Int, result: Result<[ResponseOp], EtcdError>) {
     while true {
       let some = Array(operations.prefix(await nextCount(on: etcd)))
-      let (start, limit) = (ContinuousClock.now, limit)
-      // In a task that a signal doesn't cancel: only the answer tells what was written.
-      let result = await Task { await outcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) } }
-        .value
+      let (start, limit, size) = (ContinuousClock.now, limits.operations, some.reduce(0) { $0 + $1.size })
+      let result = await uncancelledOutcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) }
       switch result {
-      case .failure(let error) where some.count > 1 && error.is(.tooManyOps):
-        self.limit = min(limit, some.count) / 2
-        continue
       case .failure(let error) where some.count > 1 && error.isRefusal:
-        window = some.count / 2
+        // A nested transaction has more operations than the limit that it was made for.
+        limits.shrink(after: error, operations: min(limit, some.count), bytes: size)
+        if !error.is(.tooManyOps) { window = some.count / 2 }
         continue
       case .failure: break
       case .success:
         if let lease = some.first?.put?.lease { permittedLeases.insert(lease) }
         window = min(2 * window, Self.countMax)
-        pace.learn(that: some.reduce(0) { $0 + $1.size }, took: .now - start)
+        pace.learn(that: size, took: .now - start)
       }
       operations.removeFirst(some.count)
       return (some.count, result)
@@ -69,6 +64,7 @@ package struct WriteQueue: Sendable {
   /// The number of writes to send together. Without all ``Rights``, only those of which every release checks all
   /// permissions in a transaction.
   private mutating func nextCount(on etcd: any Etcd) async -> Int {
+    let limit = limits.operations
     let checked = operations.prefix(limit).prefix { operation in
       operation.put.map { !$0.prevKv && ($0.lease == 0 || permittedLeases.contains($0.lease)) } ?? true
     }
