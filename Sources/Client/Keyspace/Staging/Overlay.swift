@@ -10,16 +10,18 @@ import EtcdAPI
 struct Overlay: Sendable {
   private struct Write {
     var revision: Int64
-    /// Nil for a deletion.
+    /// Nil for a deletion. Its creation and version count only the overlay's writes.
     var kv: KeyValue?
+    /// True if the key has been deleted since the start, so that the store's creation and version don't count.
+    var isDetached: Bool
   }
 
   let base: any Etcd
   let start: Int64
   private(set) var header: ResponseHeader
   private var writes: [Data: [Write]] = [:]
-  /// The keys that were written, in order.
-  private(set) var keys: [Data] = []
+  /// The keys that were written.
+  private(set) var keys = SortedKeys()
   /// The keys at the start, as far as they were needed.
   private var stored: [Data: KeyValue?] = [:]
   /// Everything that an answer has depended on.
@@ -47,26 +49,10 @@ struct Overlay: Sendable {
 
   /// A key that has been loaded.
   private func pair(of key: Data, at revision: Int64 = .max) -> KeyValue? {
-    (writes[key] ?? []).prefix { $0.revision <= revision }.reduce(stored[key] ?? nil) { old, write in
-      guard var kv = write.kv else { return nil }
-      (kv.createRevision, kv.modRevision) = (old?.createRevision ?? write.revision, write.revision)
-      kv.version = (old?.version ?? 0) + 1
-      return kv
-    }
-  }
-
-  /// The position of a key among those written, or of the next one.
-  private func position(of key: Data) -> Int {
-    var (low, high) = (0, keys.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if keys[middle].lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
-
-  func writtenKeys(in range: KeyRange) -> ArraySlice<Data> {
-    keys[position(of: range.key)...].prefix(while: range.contains)
+    guard let write = writes[key]?.last(where: { $0.revision <= revision }) else { return storedPair(of: key) }
+    guard !write.isDetached, var kv = write.kv, let old = storedPair(of: key) else { return write.kv }
+    (kv.createRevision, kv.version) = (old.createRevision, old.version + kv.version)
+    return kv
   }
 
   /// The present keys of a range, in order.
@@ -75,8 +61,8 @@ struct Overlay: Sendable {
     if range.isSingleKey {
       try await load(all)
     } else {
-      let own = writtenKeys(in: range)
-      all = Array(own)
+      let own = keys[range]
+      all = own
       var found: [Data: KeyValue] = [:]
       var scan = KeyScan(range, on: base, at: start)
       while let page = try await scan.next() {
@@ -95,7 +81,7 @@ struct Overlay: Sendable {
     if request.key.isEmpty { throw .emptyKey }
     if request.revision > header.revision { throw .futureRevision }
     let revision = request.revision > 0 ? request.revision : .max
-    let own = revision <= start ? [] : writtenKeys(in: request.range)
+    let own = revision <= start ? [] : keys[request.range]
     try await load(own)
     return OverlaidRead(
       request: request, base: base, baseRevision: min(revision, start), revision: header.revision,
@@ -103,7 +89,7 @@ struct Overlay: Sendable {
   }
 
   /// The last state of each key that was written, in order. The old side is known only for keys that were loaded.
-  var changes: [KeyChange] { keys.map { KeyChange(key: $0, old: stored[$0] ?? nil, new: pair(of: $0)) } }
+  var changes: [KeyChange] { keys.all.map { KeyChange(key: $0, old: stored[$0] ?? nil, new: pair(of: $0)) } }
 
   /// A key at the start, if it has been loaded.
   func storedPair(of key: Data) -> KeyValue? { stored[key] ?? nil }
@@ -164,15 +150,20 @@ struct Overlay: Sendable {
   }
 
   private mutating func write(_ kv: KeyValue?, to key: Data) {
-    if writes[key] == nil { keys.insert(key, at: position(of: key)) }
-    writes[key, default: []].append(Write(revision: header.revision + 1, kv: kv))
+    let (last, revision) = (writes[key]?.last, header.revision + 1)
+    if last == nil { keys.insert(key) }
+    var write = Write(revision: revision, kv: kv, isDetached: kv == nil || last?.isDetached == true)
+    write.kv?.createRevision = last?.kv?.createRevision ?? revision
+    write.kv?.modRevision = revision
+    write.kv?.version = (last?.kv?.version ?? 0) + 1
+    writes[key, default: []].append(write)
   }
 
   private mutating func takeBack(_ key: Data) {
     writes[key]?.removeLast()
     guard writes[key]?.isEmpty == true else { return }
     writes[key] = nil
-    keys.remove(at: position(of: key))
+    keys.remove(key)
   }
 
   /// etcd's checks of a branch, whether or not it runs.
@@ -200,7 +191,7 @@ struct Overlay: Sendable {
   /// The present keys of a lease.
   mutating func keys(of lease: Int64) async throws(EtcdError) -> [Data] {
     let attached = try await base.leaseTimeToLive(.with { ($0.id, $0.keys) = (lease, true) }).keys
-    return attached.filter { writes[$0] == nil } + keys.filter { writes[$0]?.last?.kv?.lease == lease }
+    return attached.filter { writes[$0] == nil } + keys.all.filter { writes[$0]?.last?.kv?.lease == lease }
   }
 }
 

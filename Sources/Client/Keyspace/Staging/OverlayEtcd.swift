@@ -68,7 +68,7 @@ package final class OverlayEtcd: EtcdWrapper {
   /// Replays the history up to the overlay's start, for keys that it hasn't written.
   package func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
     let (start, revision, isWritten) = try await withOverlay {
-      ($0.start, $0.header.revision, !$0.writtenKeys(in: request.range).isEmpty)
+      ($0.start, $0.header.revision, !$0.keys[request.range].isEmpty)
     }
     if isWritten {
       throw EtcdError(
@@ -122,7 +122,7 @@ package final class OverlayEtcd: EtcdWrapper {
   package func differences() async throws(EtcdError) -> (changes: [KeyChange], revisions: (old: Int64, new: Int64)) {
     guard await hasWritten else { return ([], (0, 0)) }
     return try await withOverlay { overlay async throws(EtcdError) in
-      try await overlay.load(overlay.keys)
+      try await overlay.load(overlay.keys.all)
       return (overlay.changes.filter { !$0.isNone }, (overlay.start, overlay.header.revision))
     }
   }

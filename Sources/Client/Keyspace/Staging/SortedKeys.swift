@@ -1,0 +1,55 @@
+import Essentials
+
+/// A set of keys in order. They are kept in short runs, so that an insertion moves few of them.
+struct SortedKeys: Sendable {
+  private static let runLengthMax = 512
+  /// No run is empty.
+  private var runs: [[Data]] = []
+
+  var isEmpty: Bool { runs.isEmpty }
+  var all: some Collection<Data> { runs.joined() }
+
+  subscript(range: KeyRange) -> [Data] {
+    guard !isEmpty else { return [] }
+    var (run, offset) = position(of: range.key)
+    var found: [Data] = []
+    while run < runs.count {
+      let some = runs[run][offset...].prefix(while: range.contains)
+      found += some
+      if some.endIndex < runs[run].count { break }
+      (run, offset) = (run + 1, 0)
+    }
+    return found
+  }
+
+  /// - Precondition: the key isn't in the set.
+  mutating func insert(_ key: Data) {
+    guard !isEmpty else { return runs = [[key]] }
+    let (run, offset) = position(of: key)
+    runs[run].insert(key, at: offset)
+    if runs[run].count > Self.runLengthMax {
+      runs.replaceSubrange(run...run, with: runs[run].chunks(of: Self.runLengthMax / 2 + 1))
+    }
+  }
+
+  /// - Precondition: the key is in the set.
+  mutating func remove(_ key: Data) {
+    let (run, offset) = position(of: key)
+    runs[run].remove(at: offset)
+    if runs[run].isEmpty { runs.remove(at: run) }
+  }
+
+  /// The position of a key, or where it belongs.
+  private func position(of key: Data) -> (run: Int, offset: Int) {
+    func count(below end: Int, _ element: (Int) -> Data) -> Int {
+      var (low, high) = (0, end)
+      while low < high {
+        let middle = (low + high) / 2
+        if element(middle).lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
+      }
+      return low
+    }
+    let run = count(below: runs.count - 1) { runs[$0].last! }
+    return (run, count(below: runs[run].count) { runs[run][$0] })
+  }
+}
