@@ -118,12 +118,29 @@ package final class OverlayEtcd: EtcdWrapper {
 
   // MARK: The end
 
-  /// The keys that the writes would change, and the revisions before and after them.
-  package func differences() async throws(EtcdError) -> (changes: [KeyChange], revisions: (old: Int64, new: Int64)) {
-    guard await hasWritten else { return ([], (0, 0)) }
-    return try await withOverlay { overlay async throws(EtcdError) in
+  /// The last reads are at the overlay's start, a revision that the user hasn't chosen.
+  private func finish<Result>(
+    _ body: (inout Overlay) async throws(EtcdError) -> Result
+  ) async throws(EtcdError) -> Result {
+    do throws(EtcdError) {
+      return try await withOverlay(body)
+    } catch {
+      guard error.is(.compacted) else { throw error }
+      throw error.explained(cause: "the history was compacted while the script ran", remedy: "run it again")
+    }
+  }
+
+  /// The keys that the writes would change, and the revisions before and after them. Keys that are rewritten with the same
+  /// value and lease are only counted.
+  package func differences() async throws(EtcdError)
+    -> (changes: [KeyChange], rewrittenCount: Int, revisions: (old: Int64, new: Int64))
+  {
+    guard await hasWritten else { return ([], 0, (0, 0)) }
+    return try await finish { overlay async throws(EtcdError) in
       try await overlay.load(overlay.keys.all)
-      return (overlay.changes.filter { !$0.isNone }, (overlay.start, overlay.header.revision))
+      let changes = overlay.changes
+      let rewrittenCount = changes.count { $0.isNone && $0.new != nil }
+      return (changes.filter { !$0.isNone }, rewrittenCount, (overlay.start, overlay.header.revision))
     }
   }
 
@@ -132,7 +149,7 @@ package final class OverlayEtcd: EtcdWrapper {
     guard await hasWritten else { return nil }
     // The roles may have changed while the script ran.
     let rights = try await Rights(of: user, on: base)
-    let writes = try await withOverlay { overlay async throws(EtcdError) in
+    let writes = try await finish { overlay async throws(EtcdError) in
       try await GuardedWrites(of: &overlay, rights: rights)
     }
     return writes.count == 0 ? nil : writes

@@ -97,14 +97,15 @@ package struct HeldWrites {
   private static let nothingWritten = "nothing was written"
 
   private func showDifferences(in overlay: OverlayEtcd, isFailed: Bool, _ show: ShowDifferences) async throws {
-    let (changes, revisions) = try await overlay.differences()
+    let (changes, rewrittenCount, revisions) = try await overlay.differences()
     show(changes, revisions)
     let counts = KeyChange.Kind.allCases.map { kind in changes.count { $0.kind == kind } }
     let summary =
       changes.isEmpty ? "change no key" : "create \(keyCount(counts[0])), overwrite \(counts[1]), delete \(counts[2])"
     let skippedCount = script.leftOut.count
+    let rewrites = rewrittenCount == 0 ? "" : "; \(keyCount(rewrittenCount)) would be rewritten unchanged"
     let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(skippedCount == 1 ? "step was" : "steps were") left out"
-    console.writeErrorLine("dry run: this would \(summary)\(isFailed ? ", and fail" : "")\(rest)")
+    console.writeErrorLine("dry run: this would \(summary)\(isFailed ? ", and fail" : "")\(rewrites)\(rest)")
   }
 
   private func commit(_ overlay: OverlayEtcd) async throws(ShellError) {

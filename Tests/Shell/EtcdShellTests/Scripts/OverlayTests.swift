@@ -22,4 +22,31 @@ struct OverlayTests {
       #expect(keys[range] == kept.filter(range.contains))
     }
   }
+
+  @Test("A dry run counts the keys that an atomic script rewrites unchanged")
+  func rewrites() async throws {
+    let output = try await runInShell(
+      """
+      etch --data-dir data -c 'put /a 1' -c 'put /b 2' >/dev/null
+      printf 'del /a\\nput /a 1\\nput /b 2\\nput /c 3\\ndel /c\\n' > script
+      for flag in --dry-run --atomic; do etch --data-dir data $flag -f script >/dev/null; done
+      """)
+    #expect(
+      output.text
+        == "dry run: this would change no key; 2 keys would be rewritten unchanged\n2 keys written at revision 4\n")
+  }
+
+  @Test("After a compaction, the remedy is to run the script again")
+  func compaction() async throws {
+    let node = try EtcdNode.boot()
+    let overlay = OverlayEtcd(node, user: nil, takesLeases: false)
+    _ = try await overlay.range(RangeRequest(.all))
+    _ = try await overlay.put(.with { $0.key = "/a".data })
+    let revision = try await node.put(.with { $0.key = "/b".data }).header.revision
+    _ = try await node.compact(.with { $0.revision = revision })
+    let commit = await #expect(throws: EtcdError.self) { try await overlay.transaction() }
+    let dryRun = await #expect(throws: EtcdError.self) { try await overlay.differences() }
+    #expect(commit?.remedy == "run it again" && dryRun?.remedy == "run it again")
+    await node.close()
+  }
 }
