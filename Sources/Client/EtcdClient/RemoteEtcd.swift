@@ -2,6 +2,7 @@ import EtcdAPI
 import GRPCWire
 import NIOCore
 import NIOPosix
+import Platform
 import SwiftProtobuf
 import Synchronization
 
@@ -36,6 +37,11 @@ public final class RemoteEtcd: Etcd {
     authenticator = Authenticator(
       configuration.user, token: configuration.token, userIsIgnored: configuration.userIsIgnored,
       demandsLeader: parsed.count > 1)
+    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket. Most of
+    // them end the process if they can't be opened.
+    if (0..<12).contains(sysconf(Int32(_SC_OPEN_MAX))) {
+      throw EtcdError(.resourceExhausted, "too many open files", remedy: "raise the limit with `ulimit -n 1024`")
+    }
     let tls = try TLSSetup(configuration.tls, for: parsed)
     dialer = Dialer(
       loop: Self.loop, executor: Self.executor, timeout: configuration.dialTimeout,
