@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Breaks clusters of real processes while clients use them, and checks that etcd's guarantees hold.
 
-    swift build -c release && Tests/Benchmarks/faults.py                     a minute with five members
-    Tests/Benchmarks/faults.py --members 1 --faults kill --rounds 10         members killed with -9 only
+    swift build -c release && Tests/Faults/faults.py                     a minute with five members
+    Tests/Faults/faults.py --members 1 --faults kill --rounds 10         members killed with -9 only
 
 Each round is a new cluster with another seed. Clients put, get, compare, lock and keep leases on all members, and watch each.
 Afterwards, no acknowledged write may be missing, the history must be linearizable, watches complete and in order, and all
@@ -18,6 +18,9 @@ import subprocess
 import sys
 import tempfile
 import time
+
+# The code that starts servers is shared with the benchmarks.
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Benchmarks"))
 
 from clients import Leases, Locks, Registers, Watch
 from cluster import Cluster, encoded
