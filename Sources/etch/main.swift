@@ -34,5 +34,15 @@ if isEtcd || words.dropFirst().first == "serve" {
 
 InheritedDescriptors.record()
 ProcessArguments.hide(SecretArguments.starts(in: arguments), in: arguments)
-let shell = Shell(localNodes: .embedded) { ServeFlag.all }
+let shell = Shell(localNodes: .embedded) {
+  ServerFlag.effective.map { flag in
+    let kind: Flag.Kind =
+      switch flag.kind {
+      case .bool: .bool
+      case .oneOf(let words): .choice(words)
+      default: flag.name.hasSuffix("-file") || flag.name.hasSuffix("-dir") ? .file : .text
+      }
+    return Flag(ofServer: flag.name, kind, flag.summary)
+  }
+}
 exit(await shell.run(arguments: arguments, environment: environment))

@@ -31,13 +31,13 @@ public struct ClientPorts: Sendable {
     ProcessMetrics.register(in: node.metrics.registry)
     FeatureGates.register(settings.values, in: node.metrics.registry)
     let services = ServiceRouter(
-      node, certificatesNameUsers: settings.values.bool("client-cert-auth"),
+      node, certificatesNameUsers: settings.clients.requiresCertificate,
       slowCalls: SlowCallLog(logger, limit: settings.slowCallDuration))
     let calls = AdmissionRouter(
       MetricsRouter(
-        services, metrics: node.metrics.registry, measuresTime: settings.values["metrics"] == "extensive"),
+        services, metrics: node.metrics.registry, measuresTime: settings.metrics == "extensive"),
       node: node)
-    let http = ClientHTTP(node, calls: calls, configuration: settings.httpConfiguration)
+    let http = ClientHTTP(node, calls: calls, configuration: settings.http)
     var ports = ClientPorts()
     let tls = try settings.reloadingClientTLS(logger)
     let log = ConnectionLog(logger, for: .clients)
@@ -49,8 +49,8 @@ public struct ClientPorts: Sendable {
       let listener = try await url.bind { address in
         try await ClientListener.bind(
           address, tls: url.scheme.isTLS ? tls?.serverTLS(checkingAddresses: checksAddresses) : nil,
-          takesPlainText: takesPlainText, limits: settings.connectionLimits,
-          node: node, calls: calls, http: http, group: group, sharesPort: settings.values.bool("socket-reuse-port"),
+          takesPlainText: takesPlainText, limits: settings.limits,
+          node: node, calls: calls, http: http, group: group, sharesPort: settings.sharesPorts,
           isReading: isReading,
           openConnections: connections, report: log.report)
       }
@@ -71,7 +71,7 @@ public struct ClientPorts: Sendable {
         }
       }
       // etcd opens these ports as it does those for peers.
-      let checksAddresses = !settings.values.bool("skip-client-san-verification")
+      let checksAddresses = !settings.clients.skipsAddressCheck
       for url in settings.listenMetricsURLs {
         ports.metricsListeners.append(
           try await bind(
@@ -130,8 +130,7 @@ public struct ClientPorts: Sendable {
   private static func settings(_ urls: [String]) throws(EtcdError) -> ServerSettings {
     let text = urls.joined(separator: ",")
     var values = FlagValues()
-    for name in ["listen-client-urls", "advertise-client-urls"] {
-      let flag = FlagTable.flag(name)!
+    for flag in [FlagTable.listenClientURLs, FlagTable.advertiseClientURLs] {
       if let problem = flag.problem(with: text) {
         throw EtcdError(.invalidArgument, problem, remedy: "give an address such as http://127.0.0.1:2379")
       }

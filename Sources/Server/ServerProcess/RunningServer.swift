@@ -25,7 +25,7 @@ struct RunningServer {
     Heap.keepFreedBuffers()
     let folder = settings.dataFolder
     checkPermissions(of: folder, logger)
-    let isInitialized = try FolderStorage.isInitialized(folder, walFolder: settings.walFolder)
+    let isInitialized = try FolderStorage.isInitialized(folder, walFolder: settings.node.walFolder)
     if isInitialized {
       logger.info(
         "server has been already initialized", metadata: ["data-dir": "\(folder)", "dir-type": "member"])
@@ -51,12 +51,12 @@ struct RunningServer {
   private static func bootstrap(_ settings: ServerSettings, _ peers: PeerNetwork) async throws -> ClusterBootstrap {
     switch try settings.bootstrap() {
     case .new(let initialMembers):
-      let others = initialMembers.filter { $0.name != settings.name }.flatMap(\.peerURLs)
+      let others = initialMembers.filter { $0.name != settings.node.name }.flatMap(\.peerURLs)
       // When a whole cluster starts, the other members usually don't respond yet.
       if !others.isEmpty, let running = try? await peers.fetchCluster(from: others, timeout: .seconds(1)) {
         // With another token, this is another cluster, even at the same addresses.
         let id = MemberIdentity.memberID(
-          peerURLs: settings.advertisePeerURLs.map(\.text), clusterToken: settings.clusterToken)
+          peerURLs: settings.advertisePeerURLs.map(\.text), clusterToken: settings.node.clusterToken)
         try checkNewness(of: running.members.first { $0.id == id })
       }
       return .together(initialMembers)
@@ -115,7 +115,7 @@ struct RunningServer {
       let ports = try await ClientPorts.open(settings, for: node, connections: connections, logger)
       do {
         // A new member has no data yet that could differ.
-        if !isNew, settings.values.bool("experimental-initial-corrupt-check") { try await node.checkAgainstPeers() }
+        if !isNew, settings.checksDataAtStart { try await node.checkAgainstPeers() }
         try node.start()
       } catch {
         await ports.close(within: .zero)
@@ -152,7 +152,7 @@ struct RunningServer {
   /// - Parameter isRemoved: whether the cluster has removed this member. It answers no more, so running calls fail at once.
   func close(isRemoved: Bool) async {
     let metadata: Logger.Metadata = [
-      "name": "\(settings.name)", "data-dir": "\(settings.dataFolder)",
+      "name": "\(settings.node.name)", "data-dir": "\(settings.dataFolder)",
       "advertise-peer-urls": settings.advertisePeerURLs.metadata,
       "advertise-client-urls": settings.advertiseClientURLs.metadata,
     ]

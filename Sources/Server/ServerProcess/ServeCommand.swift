@@ -72,7 +72,7 @@ public struct ServeCommand: Sendable {
     let settings: ServerSettings
     do {
       let values = try values(reader, &early)
-      logger = try Self.logger(values)
+      logger = try Self.logger(values.uncheckedSettings.log)
       early.write(to: logger)
       logger.info("Running: ", metadata: ["args": .array(ServerFlag.logged(commandLine).map { "\($0)" })])
       settings = try ServerSettings(values)
@@ -82,8 +82,8 @@ public struct ServeCommand: Sendable {
       early.write(to: logger)
       return Self.report(error, "failed to verify flags", logger)
     }
-    Self.logFlagsWithoutEffect(settings.values, logger)
-    if settings.values["data-dir"].isEmpty {
+    Self.logFlagsWithoutEffect(settings, logger)
+    if settings.givenDataFolder == nil {
       logger.warning("'data-dir' was empty; using default", metadata: ["data-dir": "\(settings.dataFolder)"])
     }
     return await run(settings, logger)
@@ -146,36 +146,32 @@ public struct ServeCommand: Sendable {
     return values
   }
 
-  private static func logger(_ values: FlagValues) throws -> Logger {
-    let name = values.bool("debug") ? "debug" : values["log-level"]
+  private static func logger(_ log: ServerSettings.Log) throws -> Logger {
+    let name = log.isDebug ? "debug" : log.level
     guard let level = Logger.Level(zapName: name) else {
       throw EtcdError.refusal(
         "unrecognized level: \(GoValue.quoted(name))", remedy: "give debug, info, warn, error, panic or fatal")
     }
-    let outputs = values.list(values.isSet("log-output") ? "log-output" : "log-outputs")
-    let sink = try LogSink(outputs: outputs.isEmpty ? ["default"] : outputs, rotation: rotation(values))
-    let format = ZapLogHandler.Format(rawValue: values["log-format"])!
+    let outputs = log.oldOutputs.isEmpty ? log.outputs : log.oldOutputs
+    let sink = try LogSink(outputs: outputs.isEmpty ? ["default"] : outputs, rotation: log.rotation)
+    let format = ZapLogHandler.Format(rawValue: log.format)!
     return Logger(label: "etch") { _ in ZapLogHandler(to: sink, format: format, logLevel: level) }
   }
 
-  private static func rotation(_ values: FlagValues) -> LogRotation? {
-    values.bool("enable-log-rotation") ? LogRotation(json: values["log-rotation-config-json"]) : nil
-  }
-
-  private static func logFlagsWithoutEffect(_ values: FlagValues, _ logger: Logger) {
+  private static func logFlagsWithoutEffect(_ settings: ServerSettings, _ logger: Logger) {
     func log(_ flag: String, _ text: String, _ reason: String) {
       logger.warning(
         "flag has no effect here", metadata: ["flag": "--\(flag)", "value": "\(text)", "reason": "\(reason)"])
     }
-    for (flag, text) in values.flags {
+    for (flag, text) in settings.values.flags {
       if case .none(let reason) = flag.effect, !flag.isStandard(text) { log(flag.name, flag.logged(text), reason) }
     }
-    if values.bool("enable-log-rotation"), rotation(values) == nil {
+    if settings.log.rotates, settings.log.rotation == nil {
       log("enable-log-rotation", "true", "--log-rotation-config-json is not valid")
-    } else if rotation(values)?.compresses == true {
+    } else if settings.log.rotation?.compresses == true {
       log("log-rotation-config-json", "compress", "rotated files are not compressed")
     }
-    for (feature, reason) in FeatureGates.fixed(in: values["feature-gates"]) { log("feature-gates", feature, reason) }
+    for (feature, reason) in FeatureGates.fixed(in: settings.featureGates) { log("feature-gates", feature, reason) }
   }
 
   // MARK: Output

@@ -16,9 +16,9 @@ extension ServerSettings {
     do throws(EtcdError) { cluster = try InitialCluster(initialCluster) } catch {
       throw .refusal("error setting up initial cluster: \(error.message)", remedy: error.remedy)
     }
-    try cluster.check(name, advertising: advertisePeerURLs)
-    if values["initial-cluster-state"] == "existing" {
-      return .existing(cluster.initialMembers.filter { $0.name != name })
+    try cluster.check(node.name, advertising: advertisePeerURLs)
+    if initialClusterState == "existing" {
+      return .existing(cluster.initialMembers.filter { $0.name != node.name })
     }
     return .new(cluster.initialMembers)
   }

@@ -1,60 +1,86 @@
 import EtcdAPI
 import EtcdServer
+import EtcdServices
+import GRPCWire
 import GoText
 
-/// The settings of `etch serve`, checked as far as possible before any file or port is opened.
+/// The settings of `etch serve`. ``FlagTable`` names the flag of each property, and the initial values are the defaults.
 struct ServerSettings: Sendable {
-  let values: FlagValues
-  var name: String
-  var dataFolder: String
-  /// A separate folder for the write-ahead log.
-  var walFolder: String?
-  var listenClientURLs: [EtcdURL]
-  /// Further ports for everything but gRPC.
-  var listenClientHTTPURLs: [EtcdURL]
-  var advertiseClientURLs: [EtcdURL]
-  var listenPeerURLs: [EtcdURL]
-  var advertisePeerURLs: [EtcdURL]
-  var listenMetricsURLs: [EtcdURL]
-  /// `NAME=URL,…`
-  var initialCluster: String
-  var clusterToken: String
-  var autoCompaction = AutoCompaction.off
+  struct Log {
+    var logger = "zap", level = "info", format = "json"
+    var outputs = ["default"], oldOutputs: [String] = []
+    var isDebug = false, rotates = false
+    var rotationJSON = #"{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}"#
 
+    var rotation: LogRotation? { rotates ? LogRotation(json: rotationJSON) : nil }
+  }
+
+  static let standard = ServerSettings()
+
+  private(set) var values = FlagValues()
+  var node = NodeConfiguration()
+  var limits = ServerLimits.etcd
+  var http = ClientHTTP.Configuration()
+  var log = Log()
+  var givenDataFolder: String?
+  var listenClientURLs, advertiseClientURLs, listenPeerURLs, advertisePeerURLs: [EtcdURL]
+  /// Further ports for everything but gRPC.
+  var listenClientHTTPURLs: [EtcdURL] = []
+  var listenMetricsURLs: [EtcdURL] = []
+  var sharesPorts = false
+  var peerReadTimeout = Duration.seconds(5), peerWriteTimeout = Duration.seconds(5)
+  /// `NAME=URL,…`
+  var initialCluster = ""
+  var initialClusterState = "new", discovery = "", discoveryDomain = ""
+  var compactionMode = "periodic", compactionRetention = "0"
+  var enablesV2 = false, v2Deprecation = "not-yet"
+  var clients = PortSecurity(ports: .clients), peers = PortSecurity(ports: .peers)
+  var certificateYears = 1, cipherSuites: [String] = [], oldestTLSVersion = "TLS1.2", newestTLSVersion = ""
+  var metrics = "basic", slowCallDuration = Duration.milliseconds(300)
+  var featureGates = "", checksDataAtStart = false, checkpointsLeases = false
+  var checksCompactions = false, compactionCheckInterval = Duration.seconds(60)
+
+  var dataFolder: String { givenDataFolder ?? "\(node.name).etcd" }
+
+  private init() {
+    listenClientURLs = node.clientURLs.map { try! EtcdURL($0) }
+    listenPeerURLs = node.peerURLs.map { try! EtcdURL($0) }
+    (advertiseClientURLs, advertisePeerURLs) = (listenClientURLs, listenPeerURLs)
+  }
+
+  /// Checks the values as far as possible before any file or port is opened.
   init(_ values: FlagValues) throws(EtcdError) {
+    self = values.uncheckedSettings
     self.values = values
-    name = values["name"]
-    dataFolder = values["data-dir"].isEmpty ? "\(name).etcd" : values["data-dir"]
-    walFolder = values["wal-dir"].isEmpty ? nil : values["wal-dir"]
-    listenClientURLs = values.urls("listen-client-urls")
-    advertiseClientURLs = values.urls("advertise-client-urls")
-    listenPeerURLs = values.urls("listen-peer-urls")
-    advertisePeerURLs = values.urls("initial-advertise-peer-urls")
-    listenMetricsURLs = values.urls("listen-metrics-urls")
     // The other ports serve HTTP already.
     let taken = (listenClientURLs + listenMetricsURLs).map(\.address)
-    listenClientHTTPURLs = values.urls("listen-client-http-urls").filter { $0.port == 0 || !taken.contains($0.address) }
-    clusterToken = values["initial-cluster-token"]
-    initialCluster = values["initial-cluster"]
-    if initialCluster.isEmpty { initialCluster = advertisePeerURLs.map { "\(name)=\($0.text)" }.joined(separator: ",") }
+    listenClientHTTPURLs.removeAll { $0.port != 0 && taken.contains($0.address) }
     try checkURLs()
-    let bootstrapFlags = ["discovery", "initial-cluster", "discovery-srv"].filter { !values[$0].isEmpty }
-    if bootstrapFlags.count > 1 {
+    if [discovery, initialCluster, discoveryDomain].count(where: { !$0.isEmpty }) > 1 {
       throw .refusal(
         "multiple discovery or bootstrap flags are set. "
           + "Choose one of \"initial-cluster\", \"discovery\" or \"discovery-srv\"")
     }
+    if initialCluster.isEmpty {
+      initialCluster = advertisePeerURLs.map { "\(node.name)=\($0.text)" }.joined(separator: ",")
+    }
     try checkTimes()
     try checkUnsupported()
     // As in etcd, this applies to flags and variables, but not to a config file.
-    if let source = values.source(of: "listen-client-urls"), source != .configFile,
-      !values.isSet("advertise-client-urls")
+    if let source = values.source(of: FlagTable.listenClientURLs), source != .configFile,
+      values[FlagTable.advertiseClientURLs] == nil
     {
       throw .advertiseClientURLsMissing
     }
-    autoCompaction = try Self.autoCompaction(values)
-    if values["logger"] != "zap", values["logger"] != "capnslog" {
-      throw .refusal("unknown logger option \(GoValue.quoted(values["logger"]))", remedy: "leave --logger out")
+    node.autoCompaction = try autoCompaction()
+    if log.logger != "zap", log.logger != "capnslog" {
+      throw .refusal("unknown logger option \(GoValue.quoted(log.logger))", remedy: "leave --logger out")
+    }
+    http.certificatesNameUsers = clients.requiresCertificate
+    // As in etcd, 0 for either leaves the defaults of both.
+    if limits.keepAliveInterval <= .zero || limits.keepAliveTimeout <= .zero {
+      limits.keepAliveInterval = Self.standard.limits.keepAliveInterval
+      limits.keepAliveTimeout = Self.standard.limits.keepAliveTimeout
     }
   }
 
@@ -63,10 +89,9 @@ struct ServerSettings: Sendable {
       guard case .refused(let reason, let remedy) = flag.effect, !flag.isStandard(text) else { continue }
       throw .refusal("--\(flag.name) \(text) is not supported: \(reason)", remedy: remedy)
     }
-    let deprecation = values["v2-deprecation"]
-    if values.bool("enable-v2"), !["", "not-yet"].contains(deprecation) {
+    if enablesV2, v2Deprecation != "not-yet" {
       throw .refusal(
-        "--enable-v2 and --v2-deprecation=\(deprecation) are mutually exclusive", remedy: "leave --enable-v2 out")
+        "--enable-v2 and --v2-deprecation=\(v2Deprecation) are mutually exclusive", remedy: "leave --enable-v2 out")
     }
   }
 
@@ -94,8 +119,10 @@ struct ServerSettings: Sendable {
   }
 
   private func checkTimes() throws(EtcdError) {
-    let heartbeat = values.unsigned("heartbeat-interval")
-    let election = values.unsigned("election-timeout")
+    func milliseconds(_ time: Duration) -> Int64 {
+      time.components.seconds * 1000 + time.components.attoseconds / Int64(1e15)
+    }
+    let (heartbeat, election) = (milliseconds(node.heartbeatInterval), milliseconds(node.electionTimeout))
     if heartbeat == 0 { throw .refusal("--heartbeat-interval must be >0 (set to 0ms)") }
     if election == 0 { throw .refusal("--election-timeout must be >0 (set to 0ms)") }
     if heartbeat > election / 5 {
@@ -105,18 +132,18 @@ struct ServerSettings: Sendable {
     if election > 50000 {
       throw .refusal("--election-timeout[\(election)ms] is too long, and should be set less than 50000ms")
     }
-    if values.duration("experimental-compact-hash-check-time") <= .zero {
+    if compactionCheckInterval <= .zero {
       throw .refusal(
-        "--experimental-compact-hash-check-time must be >0 (set to \(values["experimental-compact-hash-check-time"]))")
+        "--experimental-compact-hash-check-time must be >0 (set to \(GoValue.text(compactionCheckInterval)))")
     }
   }
 
-  private static func autoCompaction(_ values: FlagValues) throws(EtcdError) -> AutoCompaction {
-    let mode = values["auto-compaction-mode"]
+  private func autoCompaction() throws(EtcdError) -> AutoCompaction {
+    let mode = compactionMode
     guard ["", "periodic", "revision"].contains(mode) else {
       throw .refusal("unknown auto-compaction-mode \(GoValue.quoted(mode))", remedy: "give periodic or revision")
     }
-    let retention = values["auto-compaction-retention"].isEmpty ? "0" : values["auto-compaction-retention"]
+    let retention = compactionRetention.isEmpty ? "0" : compactionRetention
     if let number = Int64(retention), number >= 0 {
       // A time beyond 10,000 years overflows.
       if mode != "revision", number > 87_660_000 {

@@ -89,18 +89,19 @@ struct ConfigFileTests {
     let (values, unknown) = try read(Self.sample)
     #expect(unknown == [])
     #expect(values["name"] == "node-a")
-    #expect(!values.isSet("data-dir"))
-    #expect(values.urls("listen-client-urls").map(\.text) == ["http://127.0.0.1:2378", "http://localhost:2379"])
+    #expect(values["data-dir"] == nil)
+    #expect(
+      values.uncheckedSettings.listenClientURLs.map(\.text) == ["http://127.0.0.1:2378", "http://localhost:2379"])
     #expect(values["cert-file"] == "/etc/a.pem")
     #expect(values["trusted-ca-file"] == "ca \"x\".pem")
     #expect(values["peer-cert-file"] == "/etc/peer.pem")
     #expect(values["peer-cert-allowed-cn"] == "peer")
-    #expect(values.bool("peer-client-cert-auth"))
-    #expect(!values.bool("client-cert-auth"))
+    #expect(values.uncheckedSettings.peers.requiresCertificate)
+    #expect(!values.uncheckedSettings.clients.requiresCertificate)
     #expect(values["auto-compaction-retention"] == "1")
-    #expect(values.list("cipher-suites").count == 2)
-    #expect(values.list("log-outputs") == ["stderr"])
-    #expect(values.source(of: "name") == .configFile)
+    #expect(values.uncheckedSettings.cipherSuites.count == 2)
+    #expect(values.uncheckedSettings.log.outputs == ["stderr"])
+    #expect(values.source(of: FlagTable.flag("name")!) == .configFile)
   }
 
   @Test("The file can be JSON")
@@ -112,16 +113,16 @@ struct ConfigFileTests {
       """)
     #expect(unknown == [])
     #expect(values["name"] == "aé😀")
-    #expect(values.bool("client-cert-auth"))
-    #expect(!values.isSet("cert-file"))
-    #expect(values.list("log-outputs") == ["stdout", "a.log"])
-    #expect(values.unsigned("max-txn-ops") == 7)
+    #expect(values.uncheckedSettings.clients.requiresCertificate)
+    #expect(values["cert-file"] == nil)
+    #expect(values.uncheckedSettings.log.outputs == ["stdout", "a.log"])
+    #expect(values.uncheckedSettings.node.maxTxnOps == 7)
   }
 
   @Test("Allowed names are a list, and one of them may contain a comma")
   func allowedNames() throws {
     func names(_ value: String) throws -> [String] {
-      try read("peer-transport-security:\n  allowed-cn: \(value)").0.names("peer-cert-allowed-cn")
+      try read("peer-transport-security:\n  allowed-cn: \(value)").0.uncheckedSettings.peers.allowedCommonNames ?? []
     }
     #expect(try names("[a, 'Example, Inc.']") == ["a", "Example, Inc."])
     #expect(try names("Example, Inc.") == ["Example, Inc."])
@@ -130,7 +131,7 @@ struct ConfigFileTests {
 
     var flags = FlagValues()
     flags.set(FlagTable.flag("peer-cert-allowed-cn")!, to: "a,b", from: .commandLine)
-    #expect(flags.names("peer-cert-allowed-cn") == ["a", "b"])
+    #expect(flags.uncheckedSettings.peers.allowedCommonNames == ["a", "b"])
   }
 
   @Test("Every key by which etcd keeps a certificate out has its effect")
@@ -154,21 +155,21 @@ struct ConfigFileTests {
   func blockLists() throws {
     for text in ["log-outputs:\n- stdout\n- a\nname: b", "log-outputs:\n  - stdout\n  - 'a'\nname: b\n"] {
       let (values, _) = try read(text)
-      #expect(values.list("log-outputs") == ["stdout", "a"])
+      #expect(values.uncheckedSettings.log.outputs == ["stdout", "a"])
       #expect(values["name"] == "b")
     }
   }
 
   @Test("A duration is a number of nanoseconds, as in etcd, or in the notation of the flag")
   func durations() throws {
-    #expect(try read("grpc-keepalive-min-time: 5000000000").0.duration("grpc-keepalive-min-time") == .seconds(5))
-    #expect(try read("grpc-keepalive-min-time: 5s").0.duration("grpc-keepalive-min-time") == .seconds(5))
+    #expect(try read("grpc-keepalive-min-time: 5000000000").0.uncheckedSettings.limits.minPingInterval == .seconds(5))
+    #expect(try read("grpc-keepalive-min-time: 5s").0.uncheckedSettings.limits.minPingInterval == .seconds(5))
   }
 
   @Test("All of YAML's words for true and false are read")
   func truth() throws {
-    #expect(try read("force-new-cluster: yes").0.bool("force-new-cluster"))
-    #expect(try !read("pre-vote: Off").0.bool("pre-vote"))
+    #expect(try read("force-new-cluster: yes").0.uncheckedSettings.node.forcesNewCluster)
+    #expect(try !read("pre-vote: Off").0.uncheckedSettings.node.hasPreVote)
   }
 
   @Test("A file without content has no settings", arguments: ["", "\n", "# nothing\n", "---\n", "---\n# x\n..."])
@@ -247,7 +248,7 @@ struct ConfigFileTests {
   func lineEnds(_ end: String) throws {
     let (values, _) = try read(["name: a", "log-outputs:", "  - stdout", ""].joined(separator: end))
     #expect(values["name"] == "a")
-    #expect(values.list("log-outputs") == ["stdout"])
+    #expect(values.uncheckedSettings.log.outputs == ["stdout"])
   }
 
   @Test("The file can be in UTF-8 or UTF-16")
@@ -268,7 +269,7 @@ struct ConfigFileTests {
     #expect(unknown == [])
     #expect(values["name"] == "a")
     #expect(values["data-dir"] == "b")
-    #expect(values.bool("auto-tls"))
+    #expect(values.uncheckedSettings.clients.isGenerated)
   }
 
   /// The expected values are those that etcd 3.5.1 logs for the same files.
@@ -303,7 +304,7 @@ struct ConfigFileTests {
   @Test("--initial-cluster can span several lines", arguments: [">-", ">", "|", ""])
   func longCluster(_ style: String) throws {
     let (values, _) = try read("initial-cluster: \(style)\n  a=http://a:1,\n  b=http://b:1\nname: b")
-    #expect(try InitialCluster(values["initial-cluster"]).initialMembers.map(\.name) == ["a", "b"])
+    #expect(try InitialCluster(values.uncheckedSettings.initialCluster).initialMembers.map(\.name) == ["a", "b"])
     #expect(values["name"] == "b")
   }
 
@@ -323,15 +324,15 @@ struct ConfigFileTests {
     #expect(unknown == [])
     #expect(values["initial-cluster-token"] == "a")
     #expect(values["peer-cert-file"] == "a.pem")
-    #expect(!values.bool("client-cert-auth"))
-    #expect(values.bool("peer-client-cert-auth"))
+    #expect(!values.uncheckedSettings.clients.requiresCertificate)
+    #expect(values.uncheckedSettings.peers.requiresCertificate)
   }
 
   @Test(
     "All of YAML's notations for numbers are read",
     arguments: [("8e9", 8_000_000_000), ("0x10", 16), ("010", 8), ("1_000", 1000), ("1000.0", 1000), ("08", 8)])
-  func numbers(_ text: String, _ expected: UInt64) throws {
-    #expect(try read("snapshot-count: \(text)").0.unsigned("snapshot-count") == expected)
+  func numbers(_ text: String, _ expected: Int) throws {
+    #expect(try read("snapshot-count: \(text)").0.uncheckedSettings.node.snapshotCount == expected)
     #expect(refusal("snapshot-count: 1000.5")?.hasSuffix("for snapshot-count: parse error") == true)
   }
 

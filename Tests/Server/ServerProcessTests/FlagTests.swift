@@ -4,6 +4,11 @@ import Testing
 
 @testable import ServerProcess
 
+extension FlagValues {
+  /// The text that was given for a flag.
+  subscript(name: String) -> String? { self[FlagTable.flag(name)!] }
+}
+
 @Suite("The server's flags")
 struct FlagTests {
   private func read(_ arguments: String...) throws -> FlagValues {
@@ -33,13 +38,13 @@ struct FlagTests {
 
   @Test("A boolean flag doesn't take the next word as its value")
   func bools() throws {
-    #expect(try read("--force-new-cluster").bool("force-new-cluster"))
-    #expect(try !read("--pre-vote=false").bool("pre-vote"))
-    #expect(try !read("--pre-vote=F").bool("pre-vote"))
+    #expect(try read("--force-new-cluster").uncheckedSettings.node.forcesNewCluster)
+    #expect(try !read("--pre-vote=false").uncheckedSettings.node.hasPreVote)
+    #expect(try !read("--pre-vote=F").uncheckedSettings.node.hasPreVote)
     var reader = FlagReader()
     _ = try reader.read(["--pre-vote", "false", "--name", "a"])
     #expect(reader.rest == ["false", "--name", "a"])
-    #expect(reader.values.bool("pre-vote"))
+    #expect(reader.values.uncheckedSettings.node.hasPreVote)
   }
 
   @Test("The last value of a repeated flag counts, and two dashes end the flags")
@@ -107,22 +112,22 @@ struct FlagTests {
   @Test("Lists of URLs are sorted, without duplicates; an empty one means the default")
   func urls() throws {
     let values = try read("--listen-client-urls", "http://127.0.0.2:1, http://127.0.0.1:1,http://127.0.0.2:1")
-    #expect(values.urls("listen-client-urls").map(\.text) == ["http://127.0.0.1:1", "http://127.0.0.2:1"])
-    #expect(try read("--listen-client-urls=").urls("listen-client-urls").map(\.text) == ["http://localhost:2379"])
-    #expect(try read().urls("listen-metrics-urls").isEmpty)
+    #expect(values.uncheckedSettings.listenClientURLs.map(\.text) == ["http://127.0.0.1:1", "http://127.0.0.2:1"])
+    #expect(
+      try read("--listen-client-urls=").uncheckedSettings.listenClientURLs.map(\.text) == ["http://localhost:2379"])
+    #expect(try read().uncheckedSettings.listenMetricsURLs.isEmpty)
   }
 
   @Test("A flag that left the experimental ones has both names, also as a variable and in the config file")
   func laterNames() throws {
-    let name = "experimental-corrupt-check-time"
     for argument in ["--corrupt-check-time=1h", "--experimental-corrupt-check-time=1h"] {
-      #expect(try read(argument).duration(name) == .seconds(3600))
+      #expect(try read(argument).uncheckedSettings.node.corruptCheckInterval == .seconds(3600))
     }
     for variable in ["ETCD_CORRUPT_CHECK_TIME", "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME"] {
-      #expect(try environment([variable: "1h"]).0.duration(name) == .seconds(3600))
+      #expect(try environment([variable: "1h"]).0.uncheckedSettings.node.corruptCheckInterval == .seconds(3600))
     }
     let file = try ConfigFileReader.read(Array("corrupt-check-time: 1h".utf8), name: "etcd.yml") { _, _, _ in }
-    #expect(file.duration(name) == .seconds(3600))
+    #expect(file.uncheckedSettings.node.corruptCheckInterval == .seconds(3600))
     #expect(
       refusal("--corrupt-check-time", "5") == #"invalid value "5" for flag -corrupt-check-time: parse error"#)
   }
@@ -130,9 +135,9 @@ struct FlagTests {
   @Test("Features are switched like the flags that they replace")
   func features() throws {
     let values = try read("--feature-gates=InitialCorruptCheck=true, CompactHashCheck=1,SetMemberLocalAddr=true")
-    #expect(values.bool("experimental-initial-corrupt-check"))
-    #expect(values.bool("experimental-compact-hash-check-enabled"))
-    #expect(FeatureGates.fixed(in: values["feature-gates"]).map(\.feature) == ["SetMemberLocalAddr=true"])
+    #expect(values.uncheckedSettings.checksDataAtStart)
+    #expect(values.uncheckedSettings.checksCompactions)
+    #expect(FeatureGates.fixed(in: values.uncheckedSettings.featureGates).map(\.feature) == ["SetMemberLocalAddr=true"])
     let message = #"invalid value "%" for flag -feature-gates: "#
     for (text, problem) in [
       ("Nope=true", "unrecognized feature gate: Nope"), ("CompactHashCheck", "missing bool value for CompactHashCheck"),
@@ -166,7 +171,7 @@ struct FlagTests {
   func variableIsUsed() throws {
     let (values, lines) = try environment(["ETCD_NAME": "a", "HOME": "/"])
     #expect(values["name"] == "a")
-    #expect(values.source(of: "name") == .environment)
+    #expect(values.source(of: FlagTable.flag("name")!) == .environment)
     #expect(
       lines == [
         Line(

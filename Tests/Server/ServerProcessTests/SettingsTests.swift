@@ -125,12 +125,19 @@ struct SettingsTests {
     ])
   func retention(_ mode: String, _ retention: String, _ expected: AutoCompaction) throws {
     let settings = try settings("--auto-compaction-mode", mode, "--auto-compaction-retention", retention)
-    #expect(settings.autoCompaction == expected)
+    #expect(settings.node.autoCompaction == expected)
   }
 
   @Test("--max-concurrent-streams limits the calls on a connection")
   func streams() throws {
-    #expect(try settings("--max-concurrent-streams=2").connectionLimits.maxConcurrentStreams == 2)
+    #expect(try settings("--max-concurrent-streams=2").limits.maxConcurrentStreams == 2)
+  }
+
+  @Test("Help and the start log give the snapshot count that applies")
+  func snapshotCount() throws {
+    #expect(FlagTable.flag("snapshot-count")?.standard == "0")
+    #expect(try settings().summary(isInitialized: false, version: "")["snapshot-count"]?.description == "0")
+    #expect(try settings("--snapshot-count=7").nodeConfiguration(NodeConfiguration.silentLogger).snapshotCount == 7)
   }
 
   @Test("Where 0 means the default in etcd, it does here")
@@ -145,8 +152,8 @@ struct SettingsTests {
     #expect(configuration.authTokenTimeToLive == standard.authTokenTimeToLive)
     #expect(configuration.progressNotifyInterval == standard.progressNotifyInterval)
     #expect(configuration.quotaBackendBytes == 0)
-    #expect(zeros.connectionLimits.maxConcurrentStreams == Int(Int32.max))
-    #expect(zeros.connectionLimits.minPingInterval == .seconds(5))
+    #expect(zeros.limits.maxConcurrentStreams == Int(Int32.max))
+    #expect(zeros.limits.minPingInterval == .seconds(5))
 
     let short = try settings("--watch-progress-notify-interval=1ms").nodeConfiguration(NodeConfiguration.silentLogger)
     #expect(short.progressNotifyInterval == .milliseconds(100))

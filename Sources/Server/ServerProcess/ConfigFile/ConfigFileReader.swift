@@ -49,7 +49,7 @@ enum ConfigFileReader {
       if let problem = flag.problem(with: given.text) {
         throw refusal(given.place, "invalid value \(GoValue.quoted(given.text)) for \(key): \(problem)")
       }
-      if values.isSet(flag.name), values[flag.name] != given.text {
+      if let earlier = values[flag], earlier != given.text {
         throw refusal(member.place, "\(key) is given twice")
       }
       values.set(flag, to: given.text, from: .configFile)

@@ -23,7 +23,7 @@ enum EnvironmentReader {
       }
       let text = withoutQuotes(environment[variable]!, of: variable, log)
       if text.isEmpty { continue }
-      if values.isSet(flag.name) {
+      if values[flag] != nil {
         log(
           .warning, "environment variable is shadowed by corresponding command-line flag",
           ["environment-variable": "\(variable)", "flag": "--\(flag.name)"])

@@ -35,7 +35,9 @@ enum FeatureGates {
       labels: ["name", "stage"])
     for (name, feature) in features {
       var isEnabled = builtIn.contains(name)
-      if case .flag(let flag) = feature, FlagTable.flag(flag)!.effect == .used { isEnabled = values.bool(flag) }
+      if case .flag(let name) = feature, let flag = FlagTable.flag(name), flag.effect == .used {
+        isEnabled = GoValue.bool(values[flag] ?? flag.standard)!
+      }
       gauges[name, beta.contains(name) ? "BETA" : "ALPHA"].set(isEnabled ? 1 : 0)
     }
   }

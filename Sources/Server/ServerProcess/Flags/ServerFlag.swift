@@ -2,8 +2,8 @@ import EtcdAPI
 import GoText
 
 /// One of etcd's flags, such as `--data-dir`. It is also a variable, `ETCD_DATA_DIR`, and a key in the config file.
-struct ServerFlag: Sendable {
-  enum Kind: Sendable, Equatable {
+package struct ServerFlag: Sendable {
+  package enum Kind: Sendable, Equatable {
     case text
     case bool
     case unsigned
@@ -36,14 +36,32 @@ struct ServerFlag: Sendable {
     case refused(because: String, remedy: String)
   }
 
-  var name: String
+  package var name: String
   /// Its name since etcd 3.6, if that is another. Both are accepted, also as variables and in a config file.
   var laterName: String?
-  var kind: Kind
+  package var kind: Kind
   /// The default value, as it would be typed.
   var standard: String
-  var summary: String
+  package var summary: String
   var effect: Effect
+  /// Stores a valid value in the settings.
+  private(set) var assign: @Sendable (String, FlagValues.Source, inout ServerSettings) -> Void = { _, _, _ in }
+
+  /// The flags that are neither refused nor without effect.
+  package static var effective: [ServerFlag] {
+    ([FlagTable.configFile, FlagTable.version] + FlagTable.all).filter { $0.effect == .used }
+  }
+
+  init<Value>(
+    _ name: String, since36 laterName: String? = nil, _ property: any WritableKeyPath<ServerSettings, Value> & Sendable,
+    _ format: FlagFormat<Value>, _ summary: String, _ effect: Effect = .used
+  ) {
+    self.init(
+      name, since36: laterName, format.kind, format.write(ServerSettings.standard[keyPath: property]), summary, effect)
+    assign = { text, source, settings in
+      if let value = try! format.read(text, source) { settings[keyPath: property] = value }
+    }
+  }
 
   init(
     _ name: String, since36 laterName: String? = nil, _ kind: Kind, _ standard: String, _ summary: String,

@@ -11,7 +11,7 @@ public struct Shell: Sendable {
   let localNodes: LocalNodes
 
   /// - Parameter serveFlags: returns the flags of `etch serve`, for the completion scripts.
-  public init(localNodes: LocalNodes, serveFlags: @escaping @Sendable () -> [ServeFlag] = { [] }) {
+  package init(localNodes: LocalNodes, serveFlags: @escaping @Sendable () -> [Flag] = { [] }) {
     var localNodes = localNodes
     localNodes.serveFlags = serveFlags
     self.localNodes = localNodes

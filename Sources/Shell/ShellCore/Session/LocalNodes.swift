@@ -36,7 +36,7 @@ public struct LocalNodes: Sendable {
   }
 
   /// Returns the flags of `etch serve`.
-  package var serveFlags: @Sendable () -> [ServeFlag] = { [] }
+  package var serveFlags: @Sendable () -> [Flag] = { [] }
   package let boot: @Sendable (Start, _ listenURLs: [String]) async throws -> Node
   package let restore: @Sendable (SnapshotRestore) throws -> (memberID: UInt64, clusterID: UInt64)
   package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse

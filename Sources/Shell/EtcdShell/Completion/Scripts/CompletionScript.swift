@@ -14,8 +14,8 @@ enum CompletionScript: String, CaseIterable {
     }
   }
 
-  func text(_ table: CommandTable, serveFlags: [ServeFlag]) -> String {
-    let writer = CompletionScriptWriter(table: table, serveFlags: serveFlags.map(\.flag))
+  func text(_ table: CommandTable, serveFlags: [Flag]) -> String {
+    let writer = CompletionScriptWriter(table: table, serveFlags: serveFlags)
     switch self {
     case .bash: return writer.bash
     case .zsh: return writer.zsh
