@@ -20,6 +20,4 @@ extension EtcdError {
 
   /// True if NOSPACE or CORRUPT is raised.
   package var isAlarm: Bool { self.is(.noSpace, .corrupt) }
-
-  package var isCompacted: Bool { self.is(.compacted) }
 }

@@ -60,7 +60,7 @@ actor BrowsedCluster {
         return .past(
           try await etcd.range(.with { ($0.key, $0.revision) = (key, revision) }).kvs.first, isCompacted: false)
       } catch {
-        guard error.isCompacted else { throw error }
+        guard error.is(.compacted) else { throw error }
         return .past(nil, isCompacted: true)
       }
     case .leases: return .leases(try await etcd.leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
@@ -79,7 +79,7 @@ actor BrowsedCluster {
       if replaced == 0 {
         let range = copy.isDirectory ? KeyRange(prefix: copy.target) : KeyRange(key: copy.target)
         let found = try await etcd.range(
-          .with { ($0.key, $0.rangeEnd, $0.countOnly) = (range.key, range.end, true) })
+          RangeRequest(range) { $0.countOnly = true })
         if found.count > 0 { return .targetExists(revision: found.header.revision) }
       }
       // Keep a value that another client has written there meanwhile.
@@ -110,7 +110,7 @@ actor BrowsedCluster {
     let range = KeyRange(prefix: prefix)
     let stream: WatchStream
     do throws(EtcdError) {
-      stream = try await etcd.watch(.with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, start) })
+      stream = try await etcd.watch(WatchCreateRequest(range, from: start))
     } catch {
       guard error.code == .permissionDenied else { throw error }
       // The user may read only a part of this directory, which is read again in a while instead.

@@ -128,7 +128,7 @@ struct Plan: Sendable {
         }
         try await writer.flush()
         progress.end()
-        let revisions = invocation.session.settings.holdsWritesBack ? nil : writer.revisions
+        let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
         if let revisions, revisions.count > 1 {
           invocation.console.writeErrorLine(
             "written in revisions \(revisions.lowerBound) to \(revisions.upperBound), since the keys did not fit into one transaction"

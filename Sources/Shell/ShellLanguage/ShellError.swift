@@ -44,7 +44,7 @@ public struct ShellError: Error, Sendable, Equatable {
       switch error {
       case _ where error.code == .cancelled: ExitStatus.interrupted
       // etcdctl requests its token while connecting, so this counts as a failed connection.
-      case _ where error.message == EtcdError.authFailed.message: ExitStatus.badConnection
+      case _ where error.is(.authFailed): ExitStatus.badConnection
       default: ExitStatus.error
       }
     self.init(error.message, cause: error.cause, remedy: error.remedy, status: status)

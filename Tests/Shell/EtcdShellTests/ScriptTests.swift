@@ -184,7 +184,8 @@ struct ScriptTests {
     let (status, output, errors) = try await Self.run("put a 1;\nput b '1;'\ntxn put c 1;\nget a --print-value-only")
     #expect(status == 128)
     #expect(output == "OK\nOK\n")
-    #expect(errors.hasPrefix("warning: script:1:7: 1; includes its semicolon; a command needs none at its end\nscript:3:"))
+    #expect(
+      errors.hasPrefix("warning: script:1:7: 1; includes its semicolon; a command needs none at its end\nscript:3:"))
   }
 
   @Test("Settings last, flags apply to one command")

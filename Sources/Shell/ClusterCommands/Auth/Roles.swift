@@ -14,7 +14,7 @@ extension Command {
     do {
       let response = try await invocation.etcd.roleAdd(.with { $0.name = name })
       try await invocation.show(.accessChange("Role \(name) created", response.header))
-    } catch let error as EtcdError where error.message == EtcdError.roleAlreadyExists.message && invocation[existsOK] {
+    } catch let error as EtcdError where error.is(.roleAlreadyExists) && invocation[existsOK] {
       try await invocation.show(.accessChange("Role \(name) exists already", ResponseHeader()))
     }
   }
@@ -87,8 +87,7 @@ extension Command {
     let response = try await invocation.etcd.roleRevokePermission(
       .with {
         $0.role = name
-        $0.key = range.key
-        $0.rangeEnd = range.end
+        $0.range = range
       })
     // As in etcdctl, the message shows the key as typed, even an empty one that stands for a zero byte.
     let (key, end) = (invocation.shown(Data(invocation.words[1].bytes)), invocation.shown(range.end))
@@ -114,8 +113,7 @@ extension Invocation {
         "invalid permission type: \(words[1].shown)", remedy: "one of read, write, readwrite", at: words[1])
     }
     let range = try permittedRange(at: 2, isPrefix: self[Command.prefix], isFromKey: self[Command.fromKey])
-    permission.key = range.key
-    permission.rangeEnd = range.end
+    permission.range = range
     return permission
   }
 

@@ -26,7 +26,7 @@ extension Command {
     do {
       let response = try await invocation.etcd.userAdd(request)
       try await invocation.show(.accessChange("User \(request.name) created", response.header))
-    } catch let error as EtcdError where error.message == EtcdError.userAlreadyExists.message && invocation[existsOK] {
+    } catch let error as EtcdError where error.is(.userAlreadyExists) && invocation[existsOK] {
       try await invocation.show(.accessChange("User \(request.name) exists already", ResponseHeader()))
     }
   }

@@ -115,7 +115,7 @@ struct LoadTest: Sendable {
   init(_ invocation: Invocation, under flag: TypedFlag<Data>, quote: String = "'") async throws {
     (self.invocation, prefix) = (invocation, invocation[flag])
     let range = KeyRange(prefix: prefix)
-    let found = try await etcd.range(.with { ($0.key, $0.rangeEnd, $0.limit) = (range.key, range.end, 1) })
+    let found = try await etcd.range(RangeRequest(range) { $0.limit = 1 })
     if !found.kvs.isEmpty {
       let shown = String(decoding: prefix, as: UTF8.self)
       // Only the default prefix is known to hold nothing but the keys of an earlier run.
@@ -164,7 +164,7 @@ struct LoadTest: Sendable {
     let range = KeyRange(prefix: prefix)
     let deleted: DeleteRangeResponse
     do throws(EtcdError) {
-      deleted = try await etcd.deleteRange(.with { ($0.key, $0.rangeEnd) = (range.key, range.end) })
+      deleted = try await etcd.deleteRange(DeleteRangeRequest(range))
     } catch {
       return invocation.reportRow("FAIL: Cleanup failed during key deletion: ERROR(\(error.message))")
     }

@@ -63,7 +63,7 @@ private func checkMembers(forDowngradeTo version: String, _ invocation: Invocati
   }
   for case (let member, let refusal?) in zip(members, refusals) {
     let name = member.name.isEmpty ? memberText(member.id) : member.name
-    if refusal.message == EtcdError.downgradeUnsupported.message {
+    if refusal.is(.downgradeUnsupported) {
       throw ShellError(refusal).rewording { _ in "\(name) runs etch" }
     }
     if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {

@@ -132,7 +132,7 @@ private struct SpaceFix {
         _ = try await etcd.call(RPCs.compact, .with { ($0.revision, $0.physical) = (revision, true) }, at: endpoint)
       }
     } catch {
-      guard error.isCompacted else { throw error }
+      guard error.is(.compacted) else { throw error }
     }
   }
 
@@ -171,7 +171,7 @@ private struct SpaceFix {
     } catch {
       throw ShellError(
         "writes still fail: \(error.message)", cause: error.cause,
-        remedy: error.message == EtcdError.noSpace.message ? SpaceRepair.keysRemedy(nil) : error.remedy)
+        remedy: error.is(.noSpace) ? SpaceRepair.keysRemedy(nil) : error.remedy)
     }
   }
 

@@ -50,9 +50,7 @@ struct RecentChanges {
   /// - Parameter revision: the last one to read; 0 for the newest.
   static func read(_ depth: Int64, upTo revision: Int64, from etcd: any Etcd) async throws -> RecentChanges {
     // etcd refuses a revision that is compacted, or hasn't happened yet.
-    let request = RangeRequest.with {
-      ($0.key, $0.rangeEnd, $0.countOnly, $0.revision) = (KeyRange.all.key, KeyRange.all.end, true, revision)
-    }
+    let request = RangeRequest(KeyRange.all, at: revision) { $0.countOnly = true }
     let newest = try await etcd.range(request).header.revision
     let last = revision == 0 ? newest : revision
     // Reads at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.

@@ -46,7 +46,7 @@ final class Mirror: Sendable {
     let revision = start > 1 ? start - 1 : try await copyAll(by: &writer)
     let range = KeyRange(prefix: prefix)
     let watch = try await source.watch(
-      .with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, revision + 1) })
+      WatchCreateRequest(range, from: revision + 1))
     defer { watch.cancel() }
     while true { try await copy(try await watch.next().events, by: &writer) }
   }

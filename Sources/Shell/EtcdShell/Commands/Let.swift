@@ -60,7 +60,7 @@ extension Command {
       session.changeVariables { $0.keep(result.value, revision: result.revision, as: name.text) }
     } else if !session.variables.parameters.contains(name.text) {
       let isComputed =
-        invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.runsKeptPrograms
+        invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.writes.runsKeptPrograms
       throw ShellError(
         "a dry run has no value for \(name.text)",
         remedy: (isComputed ? "let it run such programs with --run-let, or " : "")

@@ -26,7 +26,7 @@ enum KeyLister {
       }
       return false
     } catch {
-      guard hasQuorum, count == 0, error.message == EtcdError.notSupportedForLearner.message else { throw error }
+      guard hasQuorum, count == 0, error.is(.notSupportedForLearner) else { throw error }
       return try await list(prefix, on: etcd, at: revision, limit: limit, hasQuorum: false, show)
     }
   }

@@ -45,8 +45,7 @@ enum Banner {
     let all = KeyRange.all
     let counted = try? await etcd.range(
       .with {
-        $0.key = all.key
-        $0.rangeEnd = all.end
+        $0.range = all
         $0.countOnly = true
       })
     guard let counted else { return "it does not answer" }

@@ -30,15 +30,19 @@ extension Launch {
     for text in flags.all(GlobalFlags.variable) { try define(text, environment) }
     settings.isStrict = flags[GlobalFlags.strict]
     settings.echoes = flags[GlobalFlags.echo]
-    (settings.isDryRun, settings.isAtomic) = (flags[GlobalFlags.dryRun], flags[GlobalFlags.atomic])
-    settings.runsKeptPrograms = flags[GlobalFlags.runsKeptPrograms]
-    if settings.runsKeptPrograms, !settings.isDryRun { throw .badArguments("--run-let needs --dry-run") }
-    settings.batches = flags[GlobalFlags.batch]
+    let (isAtomic, runsKeptPrograms) = (flags[GlobalFlags.atomic], flags[GlobalFlags.runsKeptPrograms])
+    if flags[GlobalFlags.dryRun] {
+      settings.writes = .dryRun(isAtomic: isAtomic, runsKeptPrograms: runsKeptPrograms)
+    } else if runsKeptPrograms {
+      throw .badArguments("--run-let needs --dry-run")
+    } else {
+      settings.writes = isAtomic ? .atomic : flags[GlobalFlags.batch] ? .batched : .direct
+    }
     onlyChecks = flags[GlobalFlags.check]
-    if settings.isAtomic, settings.keepsGoing {
+    if settings.writes.isAtomic, settings.keepsGoing {
       throw .badArguments("--atomic and --keep-going cannot be combined", cause: "after an error nothing is written")
     }
-    if settings.isDryRun, case .copy(_, let folder?) = node {
+    if settings.writes.isDryRun, case .copy(_, let folder?) = node {
       throw .badArguments("a dry run does not restore a snapshot to \(folder)", remedy: "leave out --data-dir")
     }
     let isScript = if case .script = way { true } else { false }

@@ -19,7 +19,8 @@ struct ScriptCheck {
     self.console = console
     let node = Session.Node(etcd: etcd, name: "nothing", isEmbedded: false)
     var settings = launch.settings
-    (settings.isDryRun, settings.isReadOnly) = (false, settings.staysReadOnly && !settings.isDryRun)
+    settings.isReadOnly = settings.staysReadOnly && !settings.writes.isDryRun
+    settings.writes = settings.writes.isAtomic ? .atomic : .direct
     let none = LocalNodes.none
     let localNodes = LocalNodes(
       boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, hash: none.hash, v2Content: none.v2Content)

@@ -55,15 +55,15 @@ struct ExportedPages {
   /// Passes on all lines, to a reader that has the first ones before the last are known.
   ///
   /// - Parameter marksCut: after a failure, adds a line that no parser takes, so that a part can't pass for the whole.
-  mutating func stream(marksCut: Bool, to write: ([UInt8]) async throws -> Void) async throws {
+  mutating func stream(marksCut: Bool, to write: (_ lines: [UInt8], _ total: Int) async throws -> Void) async throws {
     var hasWritten = false
     do {
       while let page = try await next() {
-        try await write(page.lines)
+        try await write(page.lines, total)
         hasWritten = true
       }
     } catch {
-      if marksCut, hasWritten { try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8)) }
+      if marksCut, hasWritten { try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8), total) }
       throw error
     }
   }

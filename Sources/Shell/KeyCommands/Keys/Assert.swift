@@ -30,7 +30,7 @@ extension Command {
     ], effects: .readsKeys, syntax: .comparisons
   ) { invocation in
     // An overlay shows no changes, so there is nothing to wait for.
-    let limit = invocation.session.settings.holdsWritesBack ? .zero : invocation[within]
+    let limit = invocation.session.settings.writes.isHeldBack ? .zero : invocation[within]
     if let inner = invocation.inner {
       return try await retrying(for: limit) { try await expectFailure(of: inner, invocation) }
     }

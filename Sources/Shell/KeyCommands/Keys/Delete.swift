@@ -21,7 +21,7 @@ extension Command {
     plainWrite: plainDelete
   ) { invocation in
     let request = try invocation.deleteRequest()
-    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    let range = request.range
     var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)
     // Scripts read the bare keys.
     if invocation.audience != .person { plan.show = { Differences(invocation).showKey(of: $0, after: "") } }
@@ -82,8 +82,7 @@ extension Invocation {
         "--range needs two keys, the first and the one to stop before", at: word(of: DeleteFlags.range))
     }
     var request = DeleteRangeRequest()
-    request.key = range.key
-    request.rangeEnd = range.end
+    request.range = range
     request.prevKv = self[DeleteFlags.previous]
     return request
   }

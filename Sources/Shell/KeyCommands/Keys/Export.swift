@@ -2,6 +2,7 @@ import DiskIO
 import Essentials
 import EtcdAPI
 import Keyspace
+import Platform
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -33,13 +34,25 @@ extension Command {
       as: invocation[format], expectsKeys: !invocation[allowsEmpty]
     ) { invocation.console.writeErrorLine("warning: \($0)") }
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
+    func keep(_ path: String?, unless hasKeys: Bool) throws {
+      var facts = stat()
+      // A map without keys is `{}` and a line feed.
+      guard let path, !hasKeys, !invocation[allowsEmpty], stat(path, &facts) == 0, facts.st_size > 3 else { return }
+      throw ShellError(
+        "\(Quoting.shown(Array(path.utf8))) has content, and this export has no keys",
+        cause: "the file is left as it is",
+        remedy: "check the prefix; --allow-empty empties the file", at: invocation.words[0])
+    }
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
     if name == "-" || name == "/dev/stdout" {
-      return try await pages.stream(marksCut: invocation.audience != .person) { invocation.console.write($0) }
+      return try await pages.stream(marksCut: invocation.audience != .person) { lines, total in
+        try keep(invocation.console.replacedFile, unless: total > 0)
+        invocation.console.write(lines)
+      }
     }
     if let device = try await OutputDevice(name) {
       defer { device.close() }
-      return try await pages.stream(marksCut: true) { try await device.write($0) }
+      return try await pages.stream(marksCut: true) { lines, _ in try await device.write(lines) }
     }
     let path = withoutLinks(name)
     let disk = PosixDisk()
@@ -50,12 +63,7 @@ extension Command {
       defer { file.close() }
       var (size, count) = (0, 0)
       while let page = try await pages.next() {
-        // A map without keys is `{}` and a line feed.
-        if pages.total == 0, !invocation[allowsEmpty], (try? PeekedFile(path).size) ?? 0 > 3 {
-          throw ShellError(
-            "\(invocation.words[1].shown) has content, and this export has no keys", cause: "the file is left as it is",
-            remedy: "check the prefix; --allow-empty empties the file", at: invocation.words[0])
-        }
+        try keep(path, unless: pages.total > 0)
         try file.write(page.lines, at: size)
         size += page.lines.count
         count += page.count

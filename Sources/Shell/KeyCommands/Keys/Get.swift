@@ -112,8 +112,7 @@ extension Invocation {
       throw ShellError.badArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one")
     }
     var request = RangeRequest()
-    request.key = range.key
-    request.rangeEnd = range.end
+    request.range = range
     request.revision = viewpoint.revision
     // etcdctl sends negative numbers, which etcd ignores.
     request.limit = !session.conventions.extendsArguments ? self[GetFlags.limit] : try count(GetFlags.limit)
@@ -164,16 +163,12 @@ private struct RangeReader {
   ///
   /// - Returns: the part of the response that is left to print.
   func read(_ request: RangeRequest) async throws -> (RangeResponse, RangePart) {
-    let plain = RangeRequest.with {
-      ($0.key, $0.rangeEnd, $0.revision, $0.keysOnly) = (
-        request.key, request.rangeEnd, request.revision, request.keysOnly
-      )
-    }
+    let plain = RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
     guard !request.rangeEnd.isEmpty, request == plain, invocation.session.conventions.readsInPages else {
       return (try await invocation.etcd.range(request), .whole)
     }
     let printsPages = invocation.format != .table && invocation.console.result == nil
-    let range = KeyRange(key: request.key, end: request.rangeEnd)
+    let range = request.range
     var scan = KeyScan(range, on: invocation.etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
     var (response, isFirst) = (RangeResponse(), true)
     while let page = try await scan.next() {

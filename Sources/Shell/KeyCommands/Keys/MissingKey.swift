@@ -30,9 +30,7 @@ extension Invocation {
   func wildcardHint(for key: Data) async -> String? {
     guard key.last == UInt8(ascii: "*") else { return nil }
     let range = KeyRange(prefix: key.dropLast())
-    let request = RangeRequest.with {
-      ($0.key, $0.rangeEnd, $0.revision, $0.countOnly) = (range.key, range.end, viewpoint.revision, true)
-    }
+    let request = RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
     guard let count = try? await etcd.range(request).count, count > 0 else { return nil }
     let verb = count == 1 ? "begins" : "begin"
     return "\(keyCount(Int(count))) \(verb) with \(Quoting.quoted(key.dropLast())): \(line(forPrefix: key.dropLast()))"
@@ -73,9 +71,7 @@ extension Invocation {
     if names.contains(where: \.isEmpty) { return nil }
     let requests = names.flatMap { name in
       [KeyRange(key: name), KeyRange(prefix: DirectoryPath.prefix(of: name))].map { range in
-        RangeRequest.with {
-          ($0.key, $0.rangeEnd, $0.revision, $0.countOnly) = (range.key, range.end, viewpoint.revision, true)
-        }
+        RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }
       }
     }
     // A user who may not read these keys gets the plain error.

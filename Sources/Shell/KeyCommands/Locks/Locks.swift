@@ -60,8 +60,7 @@ extension Etcd {
     let range = KeyRange(prefix: name + Data("/".utf8))
     let response = try await self.range(
       .with {
-        $0.key = range.key
-        $0.rangeEnd = range.end
+        $0.range = range
         $0.sortTarget = .create
         $0.sortOrder = .ascend
       })

@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 import GoText
 import Keyspace
 import ShellCore
@@ -73,9 +74,7 @@ private struct Meter {
           // A key that ends with the slash (`/app/`) is not a directory.
           let isDirectory = entry.last == DirectoryPath.separator && entry != prefix
           let range = isDirectory ? KeyRange(prefix: entry) : KeyRange(key: entry)
-          return .with {
-            ($0.key, $0.rangeEnd, $0.countOnly, $0.revision) = (range.key, range.end, true, level.revision)
-          }
+          return RangeRequest(range, at: level.revision) { $0.countOnly = true }
         })
       for (entry, response) in zip(entries, counts) {
         show(Usage(keys: response.count), of: entry)

@@ -49,8 +49,7 @@ extension Etcd {
   func isDirectoryEmpty(_ directory: Data, at revision: Int64 = 0) async throws(EtcdError) -> Bool {
     let below = KeyRange(prefix: DirectoryPath.prefix(of: directory))
     var request = RangeRequest()
-    request.key = below.key
-    request.rangeEnd = below.end
+    request.range = below
     request.limit = 1
     request.keysOnly = true
     request.revision = revision

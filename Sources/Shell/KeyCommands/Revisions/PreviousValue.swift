@@ -47,7 +47,7 @@ extension Etcd {
     do throws(EtcdError) {
       return try await pairs(of: [key], at: revision)[key]
     } catch {
-      guard error.isCompacted else { throw error }
+      guard error.is(.compacted) else { throw error }
       return nil
     }
   }

@@ -35,7 +35,7 @@ extension Command {
     }
     do {
       try await takeBack(write, by: invocation)
-    } catch let error as EtcdError where error.isCompacted {
+    } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
         "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
         remedy: "a backup may have them: see `help recovery`")

@@ -146,7 +146,7 @@ private struct V2Writer {
     let response = try await invocation.etcd.txn(
       .with {
         $0.success = ranges.map { range in
-          .with { $0.requestDeleteRange = .with { ($0.key, $0.rangeEnd) = (range.key, range.end) } }
+          .with { $0.requestDeleteRange = DeleteRangeRequest(range) }
         }
       })
     let deleted = response.responses.reduce(0) { $0 + $1.responseDeleteRange.deleted }

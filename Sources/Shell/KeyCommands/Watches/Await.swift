@@ -1,4 +1,6 @@
+import EtcdAPI
 import GoText
+import Keyspace
 import ShellCore
 import ShellLanguage
 
@@ -20,7 +22,7 @@ extension Command {
     let range = try invocation.keyRange()
     let start = invocation[Revision.start]
     let stream = try await invocation.etcd.watch(
-      .with { ($0.key, $0.rangeEnd, $0.startRevision) = (range.key, range.end, start) })
+      WatchCreateRequest(range, from: start))
     let timeout = invocation.given(timeLimit)
     let timer = timeout.map { timeout in
       Task {

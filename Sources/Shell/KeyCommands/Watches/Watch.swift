@@ -49,7 +49,7 @@ extension Command {
     if invocation.isBackground {
       let number = Mutex(0)
       let limit = watch.eventLimit(running: program) { number.withLock { $0 } }
-      let range = KeyRange(key: request.key, end: request.rangeEnd)
+      let range = request.range
       invocation.session.jobs.startWatch(title, stream, of: range, from: start) { response, job in
         number.withLock { $0 = job }
         try await watch.show(response, running: program, job: job, within: limit)
@@ -142,8 +142,7 @@ struct Watch {
       ? KeyRange(key: key, end: Data(invocation.words[1].bytes))
       : invocation[Scope.prefix] ? KeyRange(prefix: key) : KeyRange(key: key)
     var request = WatchCreateRequest()
-    request.key = range.key
-    request.rangeEnd = range.end
+    request.range = range
     request.startRevision = invocation[Revision.start]
     request.prevKv = invocation[Command.previous]
     request.progressNotify = invocation[Command.progress]

@@ -49,9 +49,7 @@ extension Session {
     guard node.isInMemory else { return nil }
     let all = KeyRange.all
     // An embedded cluster may have no quorum.
-    let request = RangeRequest.with {
-      ($0.key, $0.rangeEnd, $0.countOnly, $0.serializable) = (all.key, all.end, true, true)
-    }
+    let request = RangeRequest(all) { ($0.countOnly, $0.serializable) = (true, true) }
     let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await etcd.range(request) }
     guard let count = found?.count, count > 0 else { return nil }
     return "this loses the in-memory node and its \(keyCount(Int(count)))"

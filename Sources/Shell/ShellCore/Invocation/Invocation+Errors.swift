@@ -9,14 +9,14 @@ extension Invocation {
   package func explained(_ error: EtcdError) async -> EtcdError {
     // The command inside a wrapper has done it.
     if command.wraps { return error }
-    if error.isCompacted { return await explained(compaction: error) }
+    if error.is(.compacted) { return await explained(compaction: error) }
     if error.code == .permissionDenied, let user = session.connection.user, firstKey != nil, !command.effects.writes,
       let ranges = try? await etcd.readableRanges(of: user)
     {
       return error.explained(cause: ranges.accessText(of: user))
     }
     guard session.conventions.givesAdvice else { return error }
-    if error.message == EtcdError.userEmpty.message {
+    if error.is(.userEmpty) {
       return error.explained(cause: "authentication is enabled, and this session has no user", remedy: "login root")
     }
     guard error.isSilence, !session.node.isEmbedded else { return error }

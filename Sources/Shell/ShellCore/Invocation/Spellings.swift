@@ -124,7 +124,7 @@ extension Invocation {
       ranges = [KeyRange(prefix: name)]
     }
     let requests = ranges.map { range in
-      RangeRequest.with { ($0.key, $0.rangeEnd, $0.revision, $0.countOnly) = (range.key, range.end, revision, true) }
+      RangeRequest(range, at: revision) { $0.countOnly = true }
     }
     return (try? await etcd.ranges(requests))?.contains { $0.count > 0 } ?? false
   }

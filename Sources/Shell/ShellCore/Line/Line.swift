@@ -41,7 +41,9 @@ package struct Line: Sendable {
   }
 
   /// True if the line has this mistake whatever the values of its variables are.
-  package func isCertain(_ error: ShellError) -> Bool { isVariableMissing || habits.contains { $0.message == error.message } }
+  package func isCertain(_ error: ShellError) -> Bool {
+    isVariableMissing || habits.contains { $0.message == error.message }
+  }
 
   /// The error without the line's passwords.
   package func masked(_ error: any Error, _ table: CommandTable) -> any Error {

@@ -63,7 +63,10 @@ package enum Redirection: Sendable {
     }
     // A command that fails before it prints anything leaves its file as it was.
     if sign.sign == .pipe || isEndless || effects.contains(.waits) { _ = sink.program }
-    let console = Console(sink: sink, isRedirected: true, isPlain: output?.isPlain == true && isStrict)
+    let console = Console(
+      sink: sink, isRedirected: true,
+      replacedFile: sign.sign == .write ? line.files(with: session.variables).first : nil,
+      isPlain: output?.isPlain == true && isStrict)
     let command = canceller.start { Task(executorPreference: session.node.executor) { try await invoke(console) } }
     let result = await withTaskCancellationHandler {
       await command.result

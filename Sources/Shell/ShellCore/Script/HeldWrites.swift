@@ -46,8 +46,8 @@ package struct HeldWrites {
 
   /// True if this is a dry run, and it leaves the line of the system's shell out. Says so.
   func skips(_ line: SystemLine, named name: String, isKept: Bool) -> Bool {
-    guard settings.isDryRun else { return false }
-    if isKept, settings.runsKeptPrograms, line.files(with: session.variables).isEmpty { return false }
+    guard settings.writes.isDryRun else { return false }
+    if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty { return false }
     script.leftOut.add(line, session.variables)
     report(name)
     return true
@@ -61,10 +61,10 @@ package struct HeldWrites {
   /// An overlay belongs to one connection.
   func checkOverlayIsUnused() async throws(ShellError) {
     guard let overlay = session.overlay else { return }
-    let isGuarded = settings.isAtomic ? await overlay.hasRead : false
+    let isGuarded = settings.writes.isAtomic ? await overlay.hasRead : false
     guard await overlay.hasWritten || isGuarded else { return }
     throw ShellError(
-      "\(settings.isDryRun ? "a dry run" : "an atomic script") cannot change its cluster or user after it has used keys",
+      "\(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot change its cluster or user after it has used keys",
       remedy: "move this line to the beginning", status: ExitStatus.badFeature)
   }
 
@@ -74,13 +74,13 @@ package struct HeldWrites {
   func settle(after status: Int32, _ show: ShowDifferences) async -> Int32 {
     guard let overlay = session.overlay else { return status }
     let isFailed = status != ExitStatus.success
-    if isFailed, settings.isAtomic || script.haltReason != nil {
+    if isFailed, settings.writes.isAtomic || script.haltReason != nil {
       console.writeErrorLine(Self.nothingWritten)
       return status
     }
     do {
       try await CommandTimeout.$current.withValue(session.node.commandTimeout) {
-        if settings.isDryRun {
+        if settings.writes.isDryRun {
           try await showDifferences(in: overlay, isFailed: isFailed, show)
         } else {
           try await commit(overlay)
@@ -114,7 +114,7 @@ package struct HeldWrites {
       writes = try await overlay.transaction()
     } catch {
       let error =
-        error.isCompacted
+        error.is(.compacted)
         ? error.explained(cause: "the history was compacted while the script ran", remedy: "run it again") : error
       throw ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     }

@@ -72,5 +72,5 @@ extension Session {
     }
   }
 
-  var continuesAfterError: Bool { settings.keepsGoing && !settings.isAtomic && script.haltReason == nil }
+  var continuesAfterError: Bool { settings.keepsGoing && !settings.writes.isAtomic && script.haltReason == nil }
 }

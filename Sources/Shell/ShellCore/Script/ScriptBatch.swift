@@ -25,7 +25,7 @@ struct ScriptBatch {
   /// Nil if the line has to run on its own, also if it has a mistake or gets a warning.
   func write(of line: Line, on output: Console?) async -> Write? {
     let (node, settings, viewpoint) = session.position
-    guard !settings.holdsWritesBack, !settings.showsTiming, session.script.unmeantNode == nil, line.habits.isEmpty,
+    guard !settings.showsTiming, session.script.unmeantNode == nil, line.habits.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }

@@ -56,7 +56,7 @@ package struct ScriptRunner {
         )
       }
       let line = session.line(statement)
-      if session.settings.batches, let write = await batch.write(of: line, on: output) {
+      if session.settings.writes == .batched, let write = await batch.write(of: line, on: output) {
         if !batch.hasRoom(for: write) { await send(&batch, &outcome) }
         batch.add(write)
       } else {

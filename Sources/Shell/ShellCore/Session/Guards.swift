@@ -53,7 +53,7 @@ package struct Guards {
         "\(parsed.command.name) cannot run in the background",
         remedy: "\(session.table.backgroundCommands) take a trailing &; quote it if it is meant literally")
     }
-    guard settings.isAtomic else { return }
+    guard settings.writes.isAtomic else { return }
     let reason =
       if !effects.isDisjoint(with: [.administers, .changesLeases]) {
         "a transaction can change only keys"

@@ -125,7 +125,7 @@ package final class Jobs: Sendable {
     do {
       let now = try await etcd.currentRevision()
       for job in watches { try await job.catchUp(with: now, on: etcd) }
-    } catch let error as EtcdError where error.isMissingUser {
+    } catch let error as EtcdError where error.is(.userEmpty) {
       // The script has enabled authentication, and can use only the watches that are open.
       for job in watches { if case .watch(let stream, _, _) = job.role { try? await job.awaitProgress(of: stream) } }
     } catch {
@@ -156,7 +156,7 @@ package final class Jobs: Sendable {
       try await fence(etcd)?.check()
     } catch {
       // After `auth enable` without a user, only the jobs can notice a loss, when they renew their leases.
-      if !error.isMissingUser { throw error }
+      if !error.is(.userEmpty) { throw error }
     }
   }
 
@@ -173,8 +173,4 @@ package final class Jobs: Sendable {
   func check() throws(ShellError) {
     if let failure = script?.haltReason ?? takeFailure() { throw failure }
   }
-}
-
-extension EtcdError {
-  var isMissingUser: Bool { message == Self.userEmpty.message }
 }

@@ -43,7 +43,7 @@ extension Session {
     let (effects, isKept) = (parsed.effects, other?.result != nil)
     try guards.admit(parsed, effects, isKept: isKept)
     if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) { try await guards.checkNodeIsMeant(by: parsed) }
-    if settings.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
+    if settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
     if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: node.etcd) }
     guard let redirection = parsed.redirection else {
       return try await invoke(parsed, effects, node, guards, on: other)

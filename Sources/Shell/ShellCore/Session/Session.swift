@@ -195,7 +195,7 @@ package final class Session: Sendable {
   /// Connects to other nodes, without switching to them.
   package func open(_ connection: Connection) throws -> Node {
     var node = try connector(connection)
-    if settings.holdsWritesBack { node.etcd = ReadOnlyEtcd(node.etcd) }
+    if settings.writes.isHeldBack { node.etcd = ReadOnlyEtcd(node.etcd) }
     return node
   }
 
@@ -204,8 +204,9 @@ package final class Session: Sendable {
   /// Lays an overlay on the node in use, if writes are to be held back.
   func holdWritesBack() {
     state.withLock { state in
-      guard state.settings.holdsWritesBack else { return }
-      state.node.etcd = OverlayEtcd(state.node.etcd, user: state.connection.user, takesLeases: !state.settings.isAtomic)
+      guard state.settings.writes.isHeldBack else { return }
+      state.node.etcd = OverlayEtcd(
+        state.node.etcd, user: state.connection.user, takesLeases: !state.settings.writes.isAtomic)
     }
   }
 
@@ -217,7 +218,7 @@ package final class Session: Sendable {
     do throws(EtcdError) {
       // Every member answers this request, even without a leader and for any user.
       identity.add(try await next.etcd.memberList(MemberListRequest()))
-    } catch  where error.message == EtcdError.userEmpty.message {
+    } catch  where error.is(.userEmpty) {
       // The server is there, and needs a login.
     } catch {
       await next.close()

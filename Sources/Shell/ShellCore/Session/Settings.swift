@@ -1,6 +1,22 @@
 import ShellLanguage
 import ShellOutput
 
+/// The way in which a script's writes reach the cluster.
+package enum WriteMode: Sendable, Equatable {
+  case direct
+  /// Consecutive writes are sent together.
+  case batched
+  /// Held back, and committed in the end.
+  case atomic
+  /// Held back, and shown in the end. `runsKeptPrograms`: the programs whose output `let` keeps aren't left out.
+  case dryRun(isAtomic: Bool = false, runsKeptPrograms: Bool = false)
+
+  package var isHeldBack: Bool { self != .direct && self != .batched }
+  package var isDryRun: Bool { isHeldBack && self != .atomic }
+  package var isAtomic: Bool { if case .dryRun(let isAtomic, _) = self { isAtomic } else { self == .atomic } }
+  package var runsKeptPrograms: Bool { if case .dryRun(_, true) = self { true } else { false } }
+}
+
 /// The settings that `:set` changes, and the names defined by `alias` and `context`.
 package struct Settings: Sendable {
   package var format = OutputFormat.simple
@@ -19,14 +35,7 @@ package struct Settings: Sendable {
   package var echoes = false
   /// Prints a line with the status after each command of a script.
   package var showsFrames = false
-  /// Holds a script's writes back, to show them in the end.
-  package var isDryRun = false
-  /// Holds a script's writes back, to commit them in the end.
-  package var isAtomic = false
-  /// Lets a dry run start the programs whose output `let` keeps.
-  package var runsKeptPrograms = false
-  /// Sends consecutive writes of a script together.
-  package var batches = false
+  package var writes = WriteMode.direct
   /// Colours results on a terminal.
   package var isColored = true
   /// Lays out JSON, protobuf and Kubernetes objects on a terminal.
@@ -39,8 +48,6 @@ package struct Settings: Sendable {
   package var contexts: [String: Connection] = [:]
 
   package init() {}
-
-  package var holdsWritesBack: Bool { isDryRun || isAtomic }
 
   /// Replaces an alias at the beginning of the words by its command.
   ///

@@ -13,7 +13,7 @@ package enum WriteBan: Sendable {
   package init?(_ settings: Settings, _ viewpoint: Viewpoint) {
     if let refusal = Self.current {
       self = .imposed(refusal)
-    } else if settings.isReadOnly, !settings.isDryRun {
+    } else if settings.isReadOnly, !settings.writes.isDryRun {
       self = .readOnly
     } else if viewpoint.revision != 0 {
       self = .past(revision: viewpoint.revision)

@@ -20,6 +20,8 @@ package final class Console: Sendable {
   package let isColored: Bool
   /// True if the results go to a program or a file that the line names.
   package let isRedirected: Bool
+  /// The file after `>`, which the first output empties.
+  package let replacedFile: String?
   /// Takes the result that a command has beside its output, for `let`; nil if nothing keeps it.
   package let result: KeptResult?
   /// True if the session's output format doesn't apply, because a variable keeps the result.
@@ -34,12 +36,13 @@ package final class Console: Sendable {
   /// - Parameter passesControls: writes control characters as they are, like etcdctl.
   package init(
     sink: any Sink, isTerminal: Bool = false, isColored: Bool = false, isRedirected: Bool = false,
-    isPlain: Bool = false, passesControls: Bool = false
+    replacedFile: String? = nil, isPlain: Bool = false, passesControls: Bool = false
   ) {
     self.sink = sink
     self.isTerminal = isTerminal
     self.isColored = isColored
     self.isRedirected = isRedirected
+    self.replacedFile = replacedFile
     self.passesControls = passesControls
     result = sink as? KeptResult
     self.isPlain = isPlain || result != nil

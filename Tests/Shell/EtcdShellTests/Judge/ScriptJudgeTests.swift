@@ -144,7 +144,7 @@ struct ScriptJudgeTests {
       let (etcd, twin) = (try await trial.node(), try await trial.node())
       let before = twin.ledger.now
       let dry = await trial.run(on: etcd, faults: trial.faults) {
-        ($0.isDryRun, $0.keepsGoing) = (true, trial.seed % 2 == 0)
+        ($0.writes, $0.keepsGoing) = (.dryRun(), trial.seed % 2 == 0)
       }
       let real = await trial.run(on: twin) { $0.keepsGoing = trial.seed % 2 == 0 }
       let hasWritten = etcd.ledger.states.contains(where: \.isByShell)
@@ -169,7 +169,7 @@ struct ScriptJudgeTests {
   func atomic() async throws {
     try await judge(expecting: ["committed", "conflict"]) { trial in
       let (etcd, twin) = (try await trial.node(), try await trial.node())
-      let atomic = await trial.run(on: etcd, faults: trial.faults) { $0.isAtomic = true }
+      let atomic = await trial.run(on: etcd, faults: trial.faults) { $0.writes = .atomic }
       let states = etcd.ledger.states
       let commits = states.indices.filter { states[$0].isByShell }
       let isInDoubt = atomic.errors.contains("either all or nothing")
@@ -180,7 +180,7 @@ struct ScriptJudgeTests {
         return atomic.errors.contains("has changed since") ? "conflict" : "disturbed"
       }
       if !commits.isEmpty, etcd.events.faults.isEmpty, states[commits[0]].keys == states[commits[0] - 1].keys {
-        let dry = await trial.run(on: try await trial.node()) { ($0.isAtomic, $0.isDryRun) = (true, true) }
+        let dry = await trial.run(on: try await trial.node()) { $0.writes = .dryRun(isAtomic: true) }
         #expect(!dry.errors.contains("change no key"), trial.report(atomic, dry))
       }
       // The twin gets what others wrote before the commit.
@@ -225,7 +225,7 @@ struct ScriptJudgeTests {
       }
       trial.script = lines.joined(separator: "\n")
       let (etcd, twin) = (try await trial.node(), try await trial.node())
-      let batched = await trial.run(on: etcd) { ($0.batches, $0.keepsGoing) = (true, trial.seed % 2 == 0) }
+      let batched = await trial.run(on: etcd) { ($0.writes, $0.keepsGoing) = (.batched, trial.seed % 2 == 0) }
       let single = await trial.run(on: twin) { $0.keepsGoing = trial.seed % 2 == 0 }
       #expect(
         batched.status == single.status && timeless(batched.output) == timeless(single.output),

@@ -46,7 +46,7 @@ struct UnattendedTests {
     let node = try EtcdNode.boot()
     let captured = CapturedSession(
       Interleaved(base: node) { _ = try await node.deleteRange(DeleteRangeRequest("/l/", "/l0")) })
-    captured.session.change { ($0.keepsGoing, $0.batches) = (true, batches) }
+    captured.session.change { ($0.keepsGoing, $0.writes) = (true, batches ? .batched : .direct) }
     let script = "lock /l --ttl 600 &\nput /a first\nget /pause --missing-ok\n\(line)\n"
     let status = await captured.run(ScriptReader(name: "script", text: Array(script.utf8)))
     #expect(

@@ -32,7 +32,7 @@ struct EveryCheckTests {
   private func start(_ line: String, flag: String, on node: EtcdNode) async throws -> Stage.Outcome {
     let canceller = TaskCanceller<Stage.Outcome, Never>()
     let stage = try Stage(on: node, whenCalled: canceller.cancel)
-    stage.session.change { ($0.isStrict, $0.isAtomic) = (flag == "--strict", flag == "--atomic") }
+    stage.session.change { ($0.isStrict, $0.writes) = (flag == "--strict", flag == "--atomic" ? .atomic : .direct) }
     let outcome = await canceller.start { Task { await stage.run(line) } }.value
     await stage.session.jobs.stopAll()
     return outcome
