@@ -12,7 +12,7 @@ _etch() {
   local everywhere='--write-out --hex --command-timeout --help --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
   for ((index = 1; index < last; index++)); do
     case ${words[index]} in
-      --file|-f|--command|-c|--data-dir|--from-snapshot|--nodes|--listen|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--rev|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--lease|--ttl|--if-rev|--within|--format|--into|--depth|-L|--with|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--config-file|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
+      --file|-f|--command|-c|--data-dir|--from-snapshot|--nodes|--listen|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--into|--depth|-L|--with|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--config-file|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
       -*) ;;
       *)
         if [[ -z $first ]]; then first=${words[index]}; else second=${words[index]}; break; fi ;;
@@ -30,11 +30,11 @@ _etch() {
     --log-format) _etch_words 'json console'; return ;;
     --context) _etch_words "$(sed -n 's/^[[:blank:]]*context[[:blank:]]\{1,\}\([^[:blank:]]*\).*/\1/p' ~/.etchrc 2>/dev/null)"; return ;;
     --file|-f|--data-dir|--from-snapshot|--cacert|--cert|--key|--with|--wal-dir|--dest-cert|--dest-key|--dest-cacert|--config-file|--cert-file|--key-file|--client-crl-file|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-crl-file) COMPREPLY=($(compgen -f -- "$current")); return ;;
-    --command|-c|--nodes|--listen|--variable|-v|--command-timeout|--endpoints|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--rev|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--lease|--ttl|--if-rev|--within|--into|--depth|-L|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--client-cert-allowed-cn|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
+    --command|-c|--nodes|--listen|--variable|-v|--command-timeout|--endpoints|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--into|--depth|-L|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--client-cert-allowed-cn|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
   esac
   case $first,$second in
     ,)
-      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --echo --check --dry-run --atomic --batch $everywhere"
+      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --echo --check --dry-run --run-let --atomic --batch $everywhere"
       else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
       return ;;
     lease,) _etch_words 'grant revoke timetolive list of keep-alive'; return ;;
@@ -54,47 +54,47 @@ _etch() {
   esac
   case $first,$second in
     get,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --rev --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --rev $everywhere"; fi ;;
     put,*)
-      if [[ $current == -* ]]; then _etch_words "--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run $everywhere"; fi ;;
     del,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --prev-kv --range --dry-run --yes $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --prev-kv --range --dry-run --yes --recursive $everywhere"; fi ;;
     txn,*)
-      if [[ $current == -* ]]; then _etch_words "--interactive --dry-run --yes $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--interactive --dry-run --yes --rev $everywhere"; fi ;;
     assert,*)
-      if [[ $current == -* ]]; then _etch_words "--within --fails $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--within --fails --fails-with --rev $everywhere"; fi ;;
     edit,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run $everywhere"; fi ;;
     cp,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes --recursive --rev $everywhere"; fi ;;
     mv,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes --recursive $everywhere"; fi ;;
     export,*)
-      if [[ $current == -* ]]; then _etch_words "--format $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--format --allow-empty --prefix --recursive --rev $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     import,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --format --into --salvage $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --format --into --allow-incomplete --salvage $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     browse,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     ls,*)
-      if [[ $current == -* ]]; then _etch_words "--recursive --long $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--recursive --long --prefix --rev $everywhere"; fi ;;
     tree,*)
-      if [[ $current == -* ]]; then _etch_words "--depth $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--depth --prefix --recursive --rev $everywhere"; fi ;;
     find,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --recursive --rev $everywhere"; fi ;;
     grep,*)
-      if [[ $current == -* ]]; then _etch_words "--ignore-case --keys-only $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ignore-case --keys-only --prefix --recursive --rev $everywhere"; fi ;;
     du,*)
-      if [[ $current == -* ]]; then _etch_words "--count-only $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--count-only --prefix --recursive --rev $everywhere"; fi ;;
     log,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --limit $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --limit --recursive --rev $everywhere"; fi ;;
     diff,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --with --salvage --format --into $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --with --salvage --format --into --recursive --rev $everywhere"; fi ;;
     revert,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --rev --dry-run --yes $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --recursive --rev $everywhere"; fi ;;
     watch,*)
-      if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify --recursive $everywhere"; fi ;;
     await,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --count --timeout --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --count --timeout --recursive --rev $everywhere"; fi ;;
     lease,grant)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     lease,revoke)
@@ -104,13 +104,13 @@ _etch() {
     lease,list)
       if [[ $current == -* ]]; then _etch_words "--long $everywhere"; fi ;;
     lease,of)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     lease,keep-alive)
       if [[ $current == -* ]]; then _etch_words "--once $everywhere"; fi ;;
     lock,*)
       if [[ $current == -* ]]; then _etch_words "--ttl $everywhere"; fi ;;
     elect,*)
-      if [[ $current == -* ]]; then _etch_words "--listen $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--listen --ttl $everywhere"; fi ;;
     locks,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     member,list)
@@ -146,7 +146,7 @@ _etch() {
     auth,status)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     can,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --recursive $everywhere"; fi ;;
     user,add)
       if [[ $current == -* ]]; then _etch_words "--interactive --new-user-password --no-password --exists-ok $everywhere"; fi ;;
     user,delete)
@@ -170,9 +170,9 @@ _etch() {
     role,list)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     role,grant-permission)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --recursive $everywhere"; fi ;;
     role,revoke-permission)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --recursive $everywhere"; fi ;;
     compaction,*)
       if [[ $current == -* ]]; then _etch_words "--physical --yes $everywhere"; fi ;;
     defrag,*)
@@ -200,9 +200,9 @@ _etch() {
     fix,nospace)
       if [[ $current == -* ]]; then _etch_words "--yes --dry-run --metrics-urls $everywhere"; fi ;;
     bigkeys,*)
-      if [[ $current == -* ]]; then _etch_words "--limit $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--limit --prefix --recursive --rev $everywhere"; fi ;;
     hotkeys,*)
-      if [[ $current == -* ]]; then _etch_words "--limit --revisions $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--limit --revisions --prefix --recursive --rev $everywhere"; fi ;;
     make-mirror,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password $everywhere"; fi ;;
     check,perf)
@@ -240,17 +240,17 @@ _etch() {
     help,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended recipes contexts time-travel files kubernetes fault-lab serving clusters incidents recovery etcd-tools metrics promises changes benchmarks'; fi ;;
     set,*)
-      if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index --dry-run $everywhere"; fi ;;
     mk,*)
-      if [[ $current == -* ]]; then _etch_words "--ttl $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ttl --dry-run $everywhere"; fi ;;
     update,*)
-      if [[ $current == -* ]]; then _etch_words "--ttl $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ttl --dry-run $everywhere"; fi ;;
     rm,*)
-      if [[ $current == -* ]]; then _etch_words "--recursive --with-value --with-index --dry-run --yes $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--recursive --with-value --with-index --dry-run --yes --prefix $everywhere"; fi ;;
     mkdir,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     rmdir,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     cluster-health,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
   esac

@@ -15,6 +15,9 @@ static const struct ManualPageFile files[] = {
   {"unattended", page {
 #embed "../../etch/etch.docc/unattended.md"
     , 0}},
+  {"results", page {
+#embed "../../etch/etch.docc/results.md"
+    , 0}},
   {"recipes", page {
 #embed "../../etch/etch.docc/recipes.md"
     , 0}},

@@ -14,7 +14,7 @@ struct ReportTests {
   private static let fields: [String: (shown: Set<String>, all: Set<String>)] = {
     func names(in text: Substring) -> [String] { text.matches(of: /`([^`]+)`/).map { String($0.1) } }
     var fields: [String: (shown: Set<String>, all: Set<String>)] = [:]
-    let section = ManualDocument.named("unattended.md").markdown.split(separator: "### Fields")[1]
+    let section = ManualDocument.named("results.md").markdown.split(separator: "## Fields")[1]
     for row in section.split(separator: "\n") where row.hasPrefix("| `") {
       let cells = row.split(separator: "|")
       let shown = cells[1].replacing(/\([^)]*\)/, with: "")
