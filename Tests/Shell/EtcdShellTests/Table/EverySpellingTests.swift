@@ -27,8 +27,10 @@ struct EverySpellingTests {
       for line in script.dropLast() { await stage.run(line) }
       let outcome = await stage.run(script.last!)
       let output = comparesOutput && !script.last!.hasSuffix("&") ? command.steady(outcome.output) : ""
+      // Requests that are sent at once arrive in any order.
       let result =
-        outcome.requests.filter(isCompared) + [output] + (try await stage.contents()).map { "\($0)=\($1)" }.sorted()
+        outcome.requests.filter(isCompared).sorted() + [output]
+        + (try await stage.contents()).map { "\($0)=\($1)" }.sorted()
       await stage.session.end()
       let comment: Comment = "\(script.suffix(2)), beside \(scripts[0].last!)\n\(outcome.errors)"
       guard outcome.status == 0 else { return _ = Issue.record(comment, sourceLocation: sourceLocation) }
