@@ -74,6 +74,9 @@ struct Plan: Sendable {
     return true
   }
 
+  /// A node that answers writes as the real one would, and keeps them to itself.
+  var imitation: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.connection.user, takesLeases: true) }
+
   // MARK: The stages
 
   /// Shows the changes, if this is a dry run.

@@ -19,20 +19,9 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "migrate --data-dir restored.etcd --target-version 3.6",
-    ], effects: .writesFiles, place: .offline
+    ], effects: .writesFiles, place: .offline, checkFlags: { _ = try migrationTarget(of: $0) }
   ) { invocation in
-    try invocation.require(folder)
-    try invocation.require(targetVersion)
-    let typed = invocation[targetVersion]
-    guard let target = MinorVersion(typed), typed.filter({ $0 == "." }).count == 1 else {
-      throw ShellError.badArguments(
-        "wrong target version format, expected \"X.Y\", got \"\(typed)\"", remedy: "for example --target-version 3.6",
-        at: invocation.word(of: targetVersion))
-    }
-    guard target >= .etcd35 else {
-      throw ShellError.badArguments(
-        "target version \"\(typed)\" not supported. Minimal \"3.5\"", at: invocation.word(of: targetVersion))
-    }
+    let (target, typed) = (try migrationTarget(of: invocation), invocation[targetVersion])
     do {
       let backend = try await OfflineBackend(folder: invocation[folder], until: invocation.lockDeadline)
       let migration = StorageMigration(meta: try backend.meta())
@@ -45,6 +34,22 @@ extension Command {
     } catch {
       throw ShellError(ofFile: error)
     }
+  }
+
+  private static func migrationTarget(of invocation: Invocation) throws(ShellError) -> MinorVersion {
+    try invocation.require(folder)
+    try invocation.require(targetVersion)
+    let typed = invocation[targetVersion]
+    guard let target = MinorVersion(typed), typed.filter({ $0 == "." }).count == 1 else {
+      throw ShellError.badArguments(
+        "wrong target version format, expected \"X.Y\", got \"\(typed)\"", remedy: "for example --target-version 3.6",
+        at: invocation.word(of: targetVersion))
+    }
+    guard target >= .etcd35 else {
+      throw ShellError.badArguments(
+        "target version \"\(typed)\" not supported. Minimal \"3.5\"", at: invocation.word(of: targetVersion))
+    }
+    return target
   }
 }
 

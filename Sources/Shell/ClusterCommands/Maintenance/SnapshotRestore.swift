@@ -18,7 +18,7 @@ extension Command {
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
     effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
-    run: restoreSnapshot)
+    checkFlags: { _ = try restoration(from: $0) }, run: restoreSnapshot)
 }
 
 private enum RestoreFlags {
@@ -51,6 +51,25 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   if invocation.session.conventions.pointsToEtcdutl {
     invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
   }
+  let restoration = try restoration(from: invocation)
+  let (path, folder) = (restoration.snapshot, restoration.folder)
+  let identity: (memberID: UInt64, clusterID: UInt64)
+  do {
+    try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
+    identity = try invocation.session.localNodes.restore(restoration)
+  } catch let error as DiskError {
+    // etcdctl exits with status 1 here, unlike for other file errors.
+    throw ShellError(error.description, remedy: error.remedy)
+  } catch {
+    throw ShellError(any: error)
+  }
+  let (member, cluster) = (memberText(identity.memberID), memberText(identity.clusterID))
+  invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
+  invocation.console.writeErrorLine(
+    "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
+}
+
+private func restoration(from invocation: Invocation) throws(ShellError) -> SnapshotRestore {
   if invocation.session.conventions.needsDataFolder { try invocation.require(RestoreFlags.folder) }
   let path = invocation.words[0].text
   let name = invocation[RestoreFlags.name]
@@ -64,23 +83,9 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
       "--mark-compacted required if --bump-revision > 0", remedy: "give both, or neither",
       at: invocation.word(of: RestoreFlags.revisionBump) ?? invocation.word(of: RestoreFlags.marksCompacted))
   }
-  let identity: (memberID: UInt64, clusterID: UInt64)
-  do {
-    try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
-    identity = try invocation.session.localNodes.restore(
-      SnapshotRestore(
-        snapshot: path, folder: folder, logFolder: logFolder, name: name, initialMembers: initialMembers,
-        clusterToken: invocation[RestoreFlags.clusterToken], revisionBump: revisionBump))
-  } catch let error as DiskError {
-    // etcdctl exits with status 1 here, unlike for other file errors.
-    throw ShellError(error.description, remedy: error.remedy)
-  } catch {
-    throw ShellError(any: error)
-  }
-  let (member, cluster) = (memberText(identity.memberID), memberText(identity.clusterID))
-  invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
-  invocation.console.writeErrorLine(
-    "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
+  return SnapshotRestore(
+    snapshot: path, folder: folder, logFolder: logFolder, name: name, initialMembers: initialMembers,
+    clusterToken: invocation[RestoreFlags.clusterToken], revisionBump: revisionBump)
 }
 
 /// The members in `--initial-cluster`, checked by etcd's rules.

@@ -14,6 +14,10 @@ extension Command {
     let word = invocation.words[0]
     let session = invocation.session
     let reader = try session.reader(sourcing: word)
+    // The lines print in the format of this one.
+    let (before, format) = (session.settings.format, invocation.given(GlobalFlags.format))
+    if let format { session.change { $0.format = format } }
+    defer { if format != nil { session.change { $0.format = before } } }
     let status = try await ScriptRunner(
       session: session, reader: reader, output: invocation.divertedOutput, isSourced: true
     ).run()

@@ -110,14 +110,15 @@ struct ScriptCheck {
       if status != ExitStatus.success { throw ExitAfterReport(status: status) }
       return
     }
-    let input = layers.compactMap(\.redirection).first { if case .input = $0 { true } else { false } }
+    let input = layers.compactMap { $0.redirection?.input }.first
     let runsAnywhere = parsed.command.needsNode && parsed.command.place == .anywhere
     // Made-up data has no format.
     let parsesInput = effects.contains([.readsInput, .readsFiles]) && input == nil
-    if runsAnywhere || effects.contains(.configures), effects.isDisjoint(with: [.writesFiles, .runsPrograms]),
+    if runsAnywhere || effects.contains(.configures) || parsed.command.syntax == .quotation,
+      effects.isDisjoint(with: [.writesFiles, .runsPrograms]),
       !isFileUnknown, !parsesInput
     {
-      parsed.redirection = input
+      parsed.redirection = input.map(Redirection.init)
       // `put /color #ff0000` has lost its value to a comment, and doesn't mean standard input.
       session.push(CheckInput(script: session.input, hasData: !statement.hasGluedComment))
       defer { session.pop() }
@@ -127,6 +128,9 @@ struct ScriptCheck {
       } catch is ExitAfterReport {}
       return
     }
+    let invocation = Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: etcd)
+    try invocation.checkFormat()
+    try parsed.command.checkFlags?(invocation)
     if effects.writes { try Guards(of: session).checkRange(of: parsed) }
     if effects.contains(.readsInput), input == nil, let data = try? await session.input.data(), data.scriptName != nil {
       // The rest of the script is the command's data.

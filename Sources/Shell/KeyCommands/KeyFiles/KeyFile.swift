@@ -15,6 +15,7 @@ struct KeyFile {
   private let prefix: Data
   private let directory: Data
   private var isStarted = false
+  private var isContentKnown = false
   private var records = KeyRecords()
   /// Read, but not returned yet.
   private var pending: ArraySlice<KeyValue> = []
@@ -47,6 +48,8 @@ struct KeyFile {
         pending = more[...]
       }
     }
+    if page.isEmpty, !isContentKnown { try text.reportGap("has no keys", line: nil) }
+    isContentKnown = true
     return page.isEmpty ? nil : page
   }
 
@@ -98,6 +101,7 @@ struct KeyFile {
     isStarted = true
     guard let head = try await text.head() else {
       try text.reportGap("is empty", line: nil)
+      isContentKnown = true
       return nil
     }
     guard let format = requested ?? KeyFileFormat(name: text.name, head: head) else {

@@ -13,7 +13,8 @@ extension Command {
   package static let cp = Command(
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
     flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
-    details: "Overwrites an existing key. The copy has no lease.",
+    details:
+      "Overwrites an existing key. A new_key that ends with a slash is the directory for the copy. The copy has no lease.",
     examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"],
     effects: [.readsKeys, .writesKeys]
   ) { invocation in
@@ -24,8 +25,8 @@ extension Command {
     "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: places,
     flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
     details: """
-      Overwrites an existing key. Each key moves in one transaction, together with its lease; a transaction moves as
-      many keys as fit into it.
+      Overwrites an existing key. A new_key that ends with a slash is the directory to move the key into. Each key moves in
+      one transaction, together with its lease; a transaction moves as many keys as fit into it.
       """,
     examples: ["put /app/port 8080", "mv /app/port /app/http-port", "mv --prefix /app/ /web/"], effects: .writesKeys
   ) { invocation in
@@ -39,8 +40,10 @@ private struct Transfer {
 
   /// Writes each key under its new name, and reports how many there were.
   func run(isMove: Bool) async throws {
-    let (old, new) = (Data(invocation.words[0].bytes), Data(invocation.words[1].bytes))
-    let isPrefix = invocation[Scope.prefix]
+    let (old, isPrefix) = (invocation.words[0].data, invocation[Scope.prefix])
+    let isIntoDirectory = !isPrefix && invocation.words[1].bytes.last == DirectoryPath.separator
+    let name = old.split(separator: DirectoryPath.separator, omittingEmptySubsequences: false).last ?? Data()
+    let new = invocation.words[1].data + (isIntoDirectory ? name : Data())
     // Keys of the past don't change, so the copy may replace their present values.
     let past = isMove ? 0 : invocation.viewpoint.revision
     if isPrefix, past == 0 { try refuseOverlap(old, new) }

@@ -2,7 +2,6 @@ import DiskIO
 import Essentials
 import EtcdAPI
 import Keyspace
-import Platform
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -35,9 +34,7 @@ extension Command {
     ) { invocation.console.writeErrorLine("warning: \($0)") }
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
     func keep(_ path: String?, unless hasKeys: Bool) throws {
-      var facts = stat()
-      // A map without keys is `{}` and a line feed.
-      guard let path, !hasKeys, !invocation[allowsEmpty], stat(path, &facts) == 0, facts.st_size > 3 else { return }
+      guard let path, !hasKeys, !invocation[allowsEmpty], hasContent(path) else { return }
       throw ShellError(
         "\(Quoting.shown(Array(path.utf8))) has content, and this export has no keys",
         cause: "the file is left as it is",

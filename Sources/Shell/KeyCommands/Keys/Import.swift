@@ -31,9 +31,14 @@ extension Command {
         import backup.db /app '/registry/*/shop/'
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
-    effects: [.writesKeys, .readsInput], except: { .readsInput.when($0.words[0].text != "-") }
+    effects: [.writesKeys, .readsInput],
+    except: { .readsInput.when($0.words[0].text != "-" || $0.words.contains { $0.origin == .hereDocument }) }
   ) { invocation in
-    let (file, names) = (invocation.words[0], invocation.words.dropFirst())
+    let file = invocation.words[0]
+    let document = file.text == "-" ? invocation.words.first { $0.origin == .hereDocument } : nil
+    let names = invocation.words.dropFirst().filter { $0 != document }[...]
+    if let document { invocation.session.push(ScriptReader(name: "-", text: document.bytes, line: document.line + 1)) }
+    defer { if document != nil { invocation.session.pop() } }
     if let empty = names.first(where: \.bytes.isEmpty) {
       throw ShellError.badArguments("a name is empty", remedy: "to import every key, give no name", at: empty)
     }

@@ -162,7 +162,7 @@ extension Invocation {
       names.map { name in
         var literal = name.valueParts
         // Released scripts keep a whole pattern in a variable.
-        if name.origin == .variable, literal.count == 1, literal[0].upperBound == name.bytes.count {
+        if name.isOneVariable {
           if name.bytes[literal.removeFirst()].contains(where: isWildcard) {
             console.writeErrorLine("warning: \(name.shown) comes from a variable, and is taken for a pattern")
           }

@@ -35,15 +35,10 @@ extension Invocation {
   private func preview(_ request: PutRequest, when condition: WriteCondition?) async throws -> WriteOutcome<
     PutResponse
   >? {
-    let (old, revision) = try await etcd.pair(request.key)
-    guard condition?.compare(request.key).holds(for: old) ?? true else {
-      return .refused(current: old, revision: revision)
-    }
-    if old == nil, request.ignoreValue || request.ignoreLease { throw EtcdError.keyNotFound }
-    var leases = LeaseCache(etcd: etcd)
-    guard try await leases.contains(request.lease) else { throw EtcdError.leaseNotFound }
-    let change = KeyChange(key: request.key, old: old, new: KeyValue(request.key, request.value))
-    try await Plan(invocation: self).rehearses(ChangeSet { try await $0(ChangeSet.Step(changes: [change])) })
+    let plan = Plan(invocation: self)
+    let outcome = try await plan.imitation.put(request, when: condition)
+    if case .refused = outcome { return outcome }
+    try await plan.rehearses(.running(.with { $0.success = [.with { $0.requestPut = request }] }, on: etcd))
     return nil
   }
 }

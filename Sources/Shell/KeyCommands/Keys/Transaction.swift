@@ -95,9 +95,13 @@ extension Invocation {
     if request.mayWrite, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
       throw ban.refusal(of: command, session.mode)
     }
-    guard try await plan.clears(.running(request, on: etcd)) else { return }
-    let response = viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)
-    try await show(.txn(response))
+    let imitated = plan.isDryRun ? try await plan.imitation.txn(request) : nil
+    guard try await plan.clears(.running(request, on: etcd)) || imitated != nil else { return }
+    let response =
+      if let imitated { imitated } else if viewpoint.revision == 0 { try await etcd.txn(request) } else {
+        try await readInPast(request)
+      }
+    if imitated == nil { try await show(.txn(response)) }
     guard fails, !response.succeeded else { return }
     // The requests after else may have changed the keys.
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }

@@ -61,3 +61,9 @@ package func withoutLinks(_ path: String) -> String {
   defer { free(resolved) }
   return String(cString: resolved)
 }
+
+/// True if a file has more than an export of no keys, which is `{}` and a line feed.
+package func hasContent(_ path: String) -> Bool {
+  var facts = stat()
+  return stat(path, &facts) == 0 && facts.st_size > 3
+}

@@ -112,6 +112,11 @@ extension Word {
     return TypedRevision(bytes[(sign + 1)...], withTimes: withTimes).map { (Array(bytes[..<sign]), $0) }
   }
 
+  /// True if a single variable has filled all that was typed.
+  package var isOneVariable: Bool {
+    origin == .variable && valueParts.count == 1 && valueParts[0].upperBound == bytes.count
+  }
+
   /// Cuts the word's end or replaces its beginning, and moves the parts that variables have filled along.
   mutating func rewrite(to new: [UInt8]) {
     let shift = bytes.starts(with: new) ? 0 : new.count - bytes.count
@@ -130,7 +135,9 @@ extension CommandTable.Parsed {
     let runsProgram = command.parameters.last.map { $0.kind == .text && $0.isRepeated } ?? false
     let end = runsProgram ? wordsBeforeDashes ?? words.count : words.count
     return words.enumerated().map { index, word in
-      guard index < end else { return word }
+      guard index < end,
+        word.origin != .hereDocument || index < command.parameters.count - 1 || command.maximumWords < .max
+      else { return word }
       var word = word
       let kind = command.parameters[min(index, command.parameters.count - 1)].kind
       let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: withTimes) != nil

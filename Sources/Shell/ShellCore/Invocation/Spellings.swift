@@ -97,6 +97,8 @@ extension Invocation {
       let isLabel = session.isAttended || audience == .person && command.effects.subtracting(.readsKeys).isEmpty
       guard isLabel, !isFromVariable, !namesRange, await !exists(word.data, as: parameter, at: viewpoint.revision)
       else { return (word.data, nil) }
+    } else if isFromVariable, !word.isOneVariable {
+      return (word.data, nil)
     } else if isFromVariable, await exists(word.data, as: parameter, at: viewpoint.revision) {
       return (word.data, nil)
     }

@@ -21,15 +21,18 @@ extension Session {
   private static let warningsMax = 10
 
   /// Warns of a habit, or refuses it.
-  package func object(to habit: Habit) throws(ShellError) {
+  ///
+  /// - Parameter isCounted: false for a warning that is shown however many have come before it.
+  package func object(to habit: Habit, isCounted: Bool = true) throws(ShellError) {
     if settings.isStrict && habit.refusal != .never || habit.refusal == .strictOrTyped && isAttended {
       throw .badArguments(habit.message, remedy: habit.remedy, at: habit.word)
     }
-    // The warnings that strict mode would list mustn't drown a script's output.
-    if !isAttended { script[\.warningCount] += 1 }
-    let count = script[\.warningCount]
-    if count == Self.warningsMax + 1 { console.writeErrorLine("warning: there are more; --check --strict lists all") }
-    if count > Self.warningsMax { return }
+    if isCounted, !isAttended {
+      script[\.warningCount] += 1
+      let count = script[\.warningCount]
+      if count == Self.warningsMax + 1 { console.writeErrorLine("warning: there are more; --check --strict lists all") }
+      if count > Self.warningsMax { return }
+    }
     let place = input.scriptName.flatMap { name in habit.word.map { "\(name):\($0.line):\($0.column): " } } ?? ""
     console.writeErrorLine("warning: \(place)\(habit.message)" + (habit.remedy.map { "\n  remedy: \($0)" } ?? ""))
   }

@@ -191,7 +191,8 @@ struct LineReader {
     }
   }
 
-  private mutating func redirection(at index: Int) throws(ShellError) -> Redirection {
+  /// - Parameter input: the file after an earlier `<`.
+  private mutating func redirection(at index: Int, input: Word? = nil) throws(ShellError) -> Redirection {
     let (sign, rest) = (words[index], words[(index + 1)...])
     let kind = sign.sign!
     if statement.isBackground {
@@ -201,10 +202,15 @@ struct LineReader {
       throw .badArguments("\(sign.shown) needs a \(kind == .pipe ? "program" : "file") after it", at: sign)
     }
     if kind == .read {
-      if rest.count > 1 { throw .badArguments("only one file can follow <", at: words[index + 2]) }
+      if rest.count > 1, words[index + 2].sign ?? .read == .read {
+        throw .badArguments("only one file can follow <", at: words[index + 2])
+      }
       try fill(&first, at: index + 1, for: nil)
       first.bytes = HomePath.expanded(first.bytes, in: first)
-      return .input(first)
+      return rest.count > 1 ? try redirection(at: index + 2, input: first) : Redirection(input: first)
+    }
+    if kind != .pipe, let late = rest.first(where: { $0.sign == .read }) {
+      throw .badArguments("< must stand before \(sign.text)", at: late)
     }
     let text: String
     if let tail = statement.tail, statement.words.count - tail.index == words.count - index {
@@ -218,10 +224,12 @@ struct LineReader {
     }
     let line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
     if let name = line.unknownName(in: variables) {
-      let error = variables.unknown(name, in: first)
-      habits.append(Habit(error.message + ", so it is empty in the file's name", remedy: error.remedy, at: first))
+      habits.append(
+        Habit(
+          "there is no variable \(name), so it is empty in the file's name", remedy: variables.advice(forUnknown: name),
+          at: rest.first { $0.references.contains { $0.name == name } } ?? first))
     }
-    return .output(line, sign: sign)
+    return Redirection(input: input, output: line, sign: sign)
   }
 
   // MARK: Variables

@@ -5,17 +5,19 @@ import ShellTerminal
 import Synchronization
 
 /// A pipe or a file for a command's output or input.
-package enum Redirection: Sendable {
-  /// `put /app < app.json`
-  case input(Word)
-  /// `get /app | jq .port`. For `ls > list`, the line is `cat > list`.
-  case output(SystemLine, sign: Word)
+package final class Redirection: Sendable {
+  /// The file in `put /app < app.json`.
+  package let input: Word?
+  /// The line in `get /app | jq .port`, and its sign. For `ls > list`, the line is `cat > list`.
+  let output: (line: SystemLine, sign: Word)?
+
+  package init(input: Word) { (self.input, output) = (input, nil) }
+
+  init(input: Word?, output: SystemLine, sign: Word) { (self.input, self.output) = (input, (output, sign)) }
 
   var effects: Effects {
-    switch self {
-    case .input: .readsFiles
-    case .output(_, let sign): sign.sign == .pipe ? .runsPrograms : .writesFiles
-    }
+    Effects.readsFiles.when(input != nil).union(
+      output.map { $0.sign.sign == .pipe ? .runsPrograms : .writesFiles } ?? [])
   }
 
   /// - Parameters:
@@ -25,20 +27,14 @@ package enum Redirection: Sendable {
     _ parsed: CommandTable.Parsed, in session: Session, on output: Console?,
     invoke: @escaping @Sendable (Console?) async throws -> Void
   ) async throws {
-    switch self {
-    case .input(let file):
-      session.push(try FileInput(file, outer: session.input))
-      defer { session.pop() }
-      try await invoke(output)
-    case .output(let line, let sign):
-      let held = HeldWrites(session: session)
-      guard held.skips(line, named: sign.sign == .pipe ? "the program" : "the file", isKept: output?.result != nil)
-      else {
-        return try await Self.pipe(parsed.allEffects, to: line, sign, session, output, invoke)
-      }
-      if parsed.allEffects.writes || parsed.allEffects.contains(.runsLines) {
-        try await invoke(Console(sink: KeptResult(errors: session.console), isRedirected: true))
-      }
+    if let input { session.push(try FileInput(input, outer: session.input)) }
+    defer { if input != nil { session.pop() } }
+    guard let (line, sign) = self.output else { return try await invoke(output) }
+    let (effects, name) = (parsed.allEffects, sign.sign == .pipe ? "the program" : "the file")
+    if try !HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
+      try await Self.pipe(effects, to: line, sign, session, output, invoke)
+    } else if effects.writes || effects.contains(.runsLines) {
+      try await invoke(Console(sink: KeptResult(errors: session.console), isRedirected: true))
     }
   }
 
@@ -61,11 +57,11 @@ package enum Redirection: Sendable {
     } whenLeft: { isUnread in
       if mayEnd, isUnread || isEndless { canceller.cancel() }
     }
-    // A command that fails before it prints anything leaves its file as it was.
-    if sign.sign == .pipe || isEndless || effects.contains(.waits) { _ = sink.program }
+    // A command that fails before it prints anything starts no program, and so leaves its file as it was.
+    if isEndless || effects.contains(.waits) { _ = sink.program }
     let console = Console(
       sink: sink, isRedirected: true,
-      replacedFile: sign.sign == .write ? line.files(with: session.variables).first : nil,
+      replacedFile: line.files(with: session.variables, onlyReplaced: true).last,
       isPlain: output?.isPlain == true && isStrict)
     let command = canceller.start { Task(executorPreference: session.node.executor) { try await invoke(console) } }
     let result = await withTaskCancellationHandler {

@@ -7,47 +7,9 @@ import ShellTerminal
 package struct SystemLine: Sendable {
   let text: String
   private(set) var isOnlyFile = false
-  /// The commands whose output goes into a pipe, up to the first loop or other construct that isn't plain.
-  private var pipedCommands: [Range<Int>] = []
-  /// The words after `>` and `>>`.
-  private var targets: [Word] = []
+  private let outline: SystemLineOutline
 
-  package init(_ text: String) {
-    self.text = text
-    let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
-    var (start, depth, isPlain, isEscaped) = (0, 0, true, false)
-    var (quote, target): (UInt8?, Int?)
-    for (index, byte) in bytes.enumerated() {
-      let before = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
-      if isEscaped || byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'") {
-        isEscaped.toggle()
-      } else if quote != nil || "'\"`".utf8.contains(byte) {
-        quote = quote == byte ? nil : quote ?? byte
-      } else if "()".utf8.contains(byte) {
-        depth += byte == UInt8(ascii: "(") ? 1 : -1
-      } else if depth == 0, byte == UInt8(ascii: "#"), RequestLine.isBlank(before) {
-        break
-      } else if depth == 0, " \t\n;&|<>".utf8.contains(byte) {
-        if let first = target, case let name = bytes[first..<index].trimmed, !name.isEmpty || !RequestLine.isBlank(byte)
-        {
-          let words = try? Tokenizer.firstStatement(in: "> " + String(decoding: name, as: UTF8.self))?.words
-          targets += words?.dropFirst() ?? []
-          target = nil
-        }
-        if byte == UInt8(ascii: ">") { target = index + 1 }
-        if byte == UInt8(ascii: "\n") { break }
-        // `2>&1`, `>|`
-        guard ";&|".utf8.contains(byte), !"<>".utf8.contains(before) else { continue }
-        let command = String(decoding: bytes[start..<index], as: UTF8.self)
-        let isOr = byte == UInt8(ascii: "|") && bytes[index + 1] == byte
-        // After `||`, the line deals with failures itself.
-        if isOr { pipedCommands = [] }
-        isPlain = isPlain && !isOr && !command.contains(/^\s*(if|for|while|until|case|\{|!)\s|<<|\(\s*\)/)
-        if isPlain, byte == UInt8(ascii: "|") { pipedCommands.append(start..<index) }
-        start = index + 1
-      }
-    }
-  }
+  package init(_ text: String) { (self.text, outline) = (text, SystemLineOutline(text)) }
 
   /// The line that puts its input into a file.
   init(_ sign: Statement.Tail.Operator, file text: String) {
@@ -57,9 +19,11 @@ package struct SystemLine: Sendable {
   }
 
   /// The files that the line writes by `>` and `>>`.
-  func files(with variables: Variables) -> [String] {
-    targets.map { word in
-      var word = word
+  ///
+  /// - Parameter onlyReplaced: leaves out those after `>>`.
+  func files(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
+    outline.targets.filter { !onlyReplaced || !$0.isAppended }.map { target in
+      var word = target.name
       try? word.replaceVariables { name, _ in variables.values[name] ?? Array(Self.environment(name)?.utf8 ?? "".utf8) }
       return String(decoding: HomePath.expanded(word.bytes), as: UTF8.self)
     }.filter { !$0.hasPrefix("/dev/") }
@@ -68,7 +32,7 @@ package struct SystemLine: Sendable {
   /// A variable in the name of such a file that neither etch, the environment nor the line itself sets.
   func unknownName(in variables: Variables) -> String? {
     let words = text.split { !$0.isLetter && !$0.isNumber && !"_${".contains($0) }
-    return targets.flatMap(\.references).map(\.name).first {
+    return outline.targets.flatMap(\.name.references).map(\.name).first {
       variables.values[$0] == nil && Self.environment($0) == nil && !words.contains($0[...])
     }
   }
@@ -80,15 +44,17 @@ package struct SystemLine: Sendable {
   /// - Parameter checksPipes: fails the line if a program in the middle of a pipe fails. `pipefail` would also fail it for
   ///   a `grep` without a match and for a program whose reader has had enough, and not every `sh` has it.
   func arguments(checkingPipes checksPipes: Bool) -> [String] {
-    guard checksPipes, !pipedCommands.isEmpty else { return ["sh", "-c", text] }
+    guard checksPipes, !outline.pipedCommands.isEmpty else { return ["sh", "-c", text] }
     var bytes = Array(text.utf8)
-    for range in pipedCommands.reversed() {
+    let additions = outline.pipedCommands.flatMap { range in
       let command = String(decoding: bytes[range], as: UTF8.self)
       let answersNo = command.contains(/(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|jq -\w*e\w*)\s/)
       let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
-      bytes.replaceSubrange(
-        range, with: " { \(command) || etch_check $? '\(name)' \(answersNo ? "1 123" : ""); } ".utf8)
+      return [
+        (range.lowerBound, " { "), (range.upperBound, " || etch_check $? '\(name)' \(answersNo ? "1 123" : ""); } "),
+      ]
     }
+    for (index, text) in additions.sorted(by: >) { bytes.insert(contentsOf: text.utf8, at: index) }
     // Each command of a pipe runs in a subshell, which can reach the line's own shell only by a signal.
     let check = """
       trap 'exit 1' USR1; etch_check() { case $1 in 141|"$3"|"$4") ;; \

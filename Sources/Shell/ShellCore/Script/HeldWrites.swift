@@ -22,7 +22,7 @@ package struct HeldWrites {
   func skips(_ parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) -> Bool {
     let effects = parsed.effects
     if parsed.command.passesLineOn {
-      return skips(SystemLine(parsed.words[0].text), named: "the program", isKept: isKept)
+      return try skips(SystemLine(parsed.words[0].text), named: "the program", isKept: isKept)
     }
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
     if administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) {
@@ -31,26 +31,36 @@ package struct HeldWrites {
       return true
     }
     for file in parsed.filesToRead {
-      if script.leftOut.writes(file.text) {
-        throw ShellError(
-          "a dry run cannot read \(file.shown)", cause: "it has left out the step that writes this file",
-          remedy: "pass the value on with let NAME = COMMAND, or run that step first and the rest with --dry-run",
-          status: ExitStatus.badFeature, at: file)
-      }
+      if script.leftOut.writes(file.text) { throw unwritten(file.shown, at: file) }
       guard script.leftOut.hasPrograms else { continue }
       let message = "\(file.shown) is read as it is now; a program that was left out may change it"
-      try session.object(to: Habit(message, remedy: nil, at: file, refusal: .never))
+      try session.object(to: Habit(message, remedy: nil, at: file, refusal: .never), isCounted: false)
     }
     return false
   }
 
   /// True if this is a dry run, and it leaves the line of the system's shell out. Says so.
-  func skips(_ line: SystemLine, named name: String, isKept: Bool) -> Bool {
+  func skips(_ line: SystemLine, named name: String, isKept: Bool) throws(ShellError) -> Bool {
     guard settings.writes.isDryRun else { return false }
-    if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty { return false }
+    if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {
+      if let file = script.leftOut.file(namedIn: line) { throw unwritten(file, at: nil) }
+      return false
+    }
     script.leftOut.add(line, session.variables)
     report(name)
     return true
+  }
+
+  private func unwritten(_ file: String, at word: Word?) -> ShellError {
+    ShellError(
+      "a dry run cannot read \(file)", cause: "it has left out the step that writes this file",
+      remedy: "pass the value on with let NAME = COMMAND, or run that step first and the rest with --dry-run",
+      status: ExitStatus.badFeature, at: word)
+  }
+
+  /// Gives a program that reads JSON the outcome as a last line.
+  private func report(_ fields: Record) {
+    if settings.format == .ndjson || settings.format == .json { console.write(fields.jsonLine) }
   }
 
   private func report(_ step: String) {
@@ -105,6 +115,11 @@ package struct HeldWrites {
     let skippedCount = script.leftOut.count
     let rewrites = rewrittenCount == 0 ? "" : "; \(keyCount(rewrittenCount)) would be rewritten unchanged"
     let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(skippedCount == 1 ? "step was" : "steps were") left out"
+    report([
+      "dry run": .flag(true), "created": .count(counts[0]), "overwritten": .count(counts[1]),
+      "deleted": .count(counts[2]),
+      "rewritten": .count(rewrittenCount), "left out": .count(skippedCount),
+    ])
     console.writeErrorLine("dry run: this would \(summary)\(isFailed ? ", and fail" : "")\(rewrites)\(rest)")
   }
 
@@ -124,6 +139,7 @@ package struct HeldWrites {
     do {
       let revision = try await writes.commit(on: overlay.writable)
       console.writeErrorLine("\(keyCount(writes.count)) written at revision \(revision)")
+      report(["committed": .count(writes.count), "revision": .count(revision)])
     } catch {
       throw explained(error, of: writes)
     }

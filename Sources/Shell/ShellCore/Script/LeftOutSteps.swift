@@ -11,7 +11,7 @@ package struct LeftOutSteps: Sendable {
   /// Adds a command with its pipe or file.
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
     if parsed.command.passesLineOn { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
-    if case .output(let line, _)? = parsed.redirection { note(line, variables) }
+    if let line = parsed.redirection?.output?.line { note(line, variables) }
     if parsed.effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { Self.path(of: $0.text) }) }
     hasPrograms = hasPrograms || parsed.effects.contains(.runsPrograms)
   }
@@ -27,6 +27,13 @@ package struct LeftOutSteps: Sendable {
   }
 
   package func writes(_ file: String) -> Bool { paths.contains(Self.path(of: file)) }
+
+  /// A file that a step would have written, and that the line has the name of.
+  func file(namedIn line: SystemLine) -> String? {
+    paths.compactMap { $0.split(separator: "/").last.map(String.init) }.sorted().first {
+      line.text.split { " \t'\"/<=;|()".contains($0) }.contains($0[...])
+    }
+  }
 
   /// One name for all spellings, also of a file that doesn't exist.
   private static func path(of file: String) -> String {
@@ -44,8 +51,13 @@ extension CommandTable.Parsed {
       .filter { $0.text != "-" }
   }
 
+  func replacedFiles(_ variables: Variables) -> [String] {
+    (effects.contains(.writesFiles) ? files.map(\.text) : [])
+      + (redirection?.output?.line.files(with: variables, onlyReplaced: true) ?? [])
+  }
+
   package var filesToRead: [Word] {
     let own = effects.contains(.readsFiles) && !effects.contains(.writesFiles) ? files : []
-    return if case .input(let file)? = redirection { own + [file] } else { own }
+    return own + (redirection?.input.map { [$0] } ?? [])
   }
 }

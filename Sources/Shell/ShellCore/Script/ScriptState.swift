@@ -18,12 +18,18 @@ package final class ScriptState: Sendable {
   }
 
   private let state = Mutex(State())
+  private let written = Atomic(false)
   let canceller = TaskCanceller<Int32, Never>()
 
   subscript<Value: Sendable>(path: WritableKeyPath<State, Value> & Sendable) -> Value {
     get { state.withLock { $0[keyPath: path] } }
     set { state.withLock { $0[keyPath: path] = newValue } }
   }
+
+  /// True once a command has changed keys, users or anything else that a backup keeps.
+  var hasWritten: Bool { written.load(ordering: .relaxed) }
+
+  func noteWrite() { written.store(true, ordering: .relaxed) }
 
   package var leftOut: LeftOutSteps {
     get { self[\.leftOut] }

@@ -38,7 +38,7 @@ package struct Guards {
       if !settings.isStrict || session.isAttended { session.script.unmeantNode = nil }
       if session.node.isEmbedded { try session.object(to: habit) }
     }
-    if effects.writes { try checkRange(of: parsed) }
+    if effects.writes || parsed.flags[DryRun.flag] { try checkRange(of: parsed) }
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
       parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory
     {
@@ -99,7 +99,9 @@ package struct Guards {
       let parameter = command.parameters[min(index, command.parameters.count - 1)]
       return parameter.isKey && (isRanged || parameter.isRepeated)
     }.map { parsed.words[$0] }
-    if isRanged, let word = words.first, word.origin == .variable, word.withoutRevision.isEmpty {
+    if let word = (isRanged ? words.prefix(1) : words[...]).first(where: {
+      $0.origin == .variable && $0.withoutRevision.isEmpty
+    }) {
       throw .badArguments(
         "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",
         remedy: "check the `let` or -v that sets it", at: word)
@@ -109,6 +111,8 @@ package struct Guards {
       let reason =
         if word.endsInEmptyVariable {
           "a variable is empty"
+        } else if !isRanged, word.origin == .variable, word.bytes.allSatisfy("*?/".utf8.contains) {
+          "a variable has only wildcards and slashes"
         } else if isRelative, session.isDirectoryInDoubt {
           "a variable was empty in the last cd"
         } else if isRelative, word.valueParts.contains(where: { word.bytes[$0].hasStep }) {
@@ -123,15 +127,24 @@ package struct Guards {
       try session.object(
         to: Habit(
           "\(reason), so \(command.name) applies to \(Quoting.quoted(viewpoint.key(Array(key)))) as a whole",
-          remedy: "check the `let` or -v that sets it; if this is meant, write the key without the variable", at: word))
+          remedy: "check the `let` or -v that sets it; if this is meant, write the key without the variable", at: word),
+        isCounted: false)
     }
   }
 
   /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health mislead.
-  func checkNodeIsMeant(by parsed: CommandTable.Parsed) async throws {
-    guard session.script[\.isNodeUnasked], session.node.isInMemory, session.journal.last == nil,
-      try await session.etcd.currentRevision() == 1
-    else { return }
+  func checkNodeIsMeant(by parsed: CommandTable.Parsed) throws(ShellError) {
+    guard session.script[\.isNodeUnasked], session.node.isInMemory else { return }
+    if session.script.hasWritten {
+      // A script may well make a file from keys of its own. One that has only left a mark before its backup looks the same.
+      for file in parsed.replacedFiles(session.variables) where parsed.effects.contains(.backsUp) && hasContent(file) {
+        let message = "no cluster is named, so \(file) is replaced by the keys of a node in memory"
+        try session.object(
+          to: Habit(message, remedy: "give --endpoints or --context; --nodes 1 asks for such a node", refusal: .never),
+          isCounted: false)
+      }
+      return
+    }
     let fact = "no cluster is named, so this is a new, empty node in memory"
     guard parsed.effects.contains(.backsUp) else { return session.console.writeErrorLine("note: \(fact)") }
     throw ShellError.badArguments(

@@ -42,7 +42,7 @@ extension Session {
     let guards = Guards(self, settings, viewpoint ?? current)
     let (effects, isKept) = (parsed.effects, other?.result != nil)
     try guards.admit(parsed, effects, isKept: isKept)
-    if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) { try await guards.checkNodeIsMeant(by: parsed) }
+    if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) { try guards.checkNodeIsMeant(by: parsed) }
     if settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
     if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: node.etcd) }
     guard let redirection = parsed.redirection else {
@@ -70,7 +70,15 @@ extension Session {
       guard conventions.keepsJournal, !effects.contains(.undoes) else { return WriteRecorder?.none }
       return WriteRecorder(etcd, title: parsed.command.name, isReversible: !effects.contains(.administers))
     }
-    defer { if let write = recorder?.write { journal.add(write) } }
+    defer {
+      if let write = recorder?.write {
+        journal.add(write)
+        // A lock or a lease leaves nothing to back up.
+        if effects.contains(.writesKeys) || effects.isDisjoint(with: [.changesLeases, .keepsRunning, .runsPrograms]) {
+          script.noteWrite()
+        }
+      }
+    }
     let invocation = Invocation(
       parsed, session: self, viewpoint: guards.viewpoint,
       console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,

@@ -35,11 +35,13 @@ package struct Variables: Sendable {
     }
   }
 
-  func unknown(_ name: String, in word: Word) -> ShellError {
-    let near = NearMiss.best(for: name, among: values.keys.sorted())
-    let known =
-      near.map { "did you mean $\($0)?" }
+  func advice(forUnknown name: String) -> String {
+    NearMiss.best(for: name, among: values.keys.sorted()).map { "did you mean $\($0)?" }
       ?? (getenv(name) == nil ? "`let` lists the variables." : "etch -v \(name) takes it from the environment.")
+  }
+
+  private func unknown(_ name: String, in word: Word) -> ShellError {
+    let known = advice(forUnknown: name)
     let keep = word.origin == .hereDocument ? "\\$, or <<'EOF'" : Quoting.quoted(word.bytes)
     return .badArguments("there is no variable \(name)", remedy: "\(known) To keep the $: \(keep)", at: word)
   }

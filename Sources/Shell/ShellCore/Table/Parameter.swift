@@ -121,6 +121,8 @@ extension Parameter {
       }
     case .duration:
       guard Numbers.duration(word.text) != nil else { throw refuse("expected a duration such as 5s, 1m30s or 500ms") }
+    case .file where word.bytes.isEmpty && !word.isArgument:
+      throw .badArguments("the name of the file is empty", at: word)
     case .revision where isStart:
       guard TypedRevision(word.bytes, withTimes: true) != nil else { throw .noRevision(word, withTimes: false) }
     // A single choice is a part of the command's grammar, which the command explains itself.

@@ -4,10 +4,11 @@ import Testing
 
 @Suite("Signs after every command", .timeLimit(.minutes(10)))
 struct EverySignTests {
-  /// `echo` and `alias` keep a sign as text, `let` gives it to the command inside, and `exit` leaves first.
+  /// `echo` and `alias` keep a sign as text, `let` gives it to the command inside, and `exit` leaves first. For `lab
+  /// partition`, a bare `|` separates the groups.
   @Test(
     "A pipe and a file get the command's output, and change no other key",
-    arguments: Command.names { !["echo", "alias", "let", "exit"].contains($0.name) })
+    arguments: Command.names { !["echo", "alias", "let", "exit", "lab partition"].contains($0.name) })
   func output(name: String) async throws {
     let command = Command.named(name)
     func steps(_ end: String) async throws -> [Stage.Step] {

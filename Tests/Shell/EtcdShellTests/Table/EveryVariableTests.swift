@@ -67,8 +67,6 @@ struct EveryVariableTests {
       // Only these two have a meaning of their own outside strict mode.
       for value in Self.values where isStrict || value == "" || value == ".." {
         stage.session.changeVariables { $0.give(Array(value.utf8), as: "v") }
-        // A script shows only its first warnings.
-        stage.session.script[\.warningCount] = 0
         let outcome = await stage.run(write.line)
         let after = try await stage.contents()
         let changed = Set(before.keys).union(after.keys).filter { before[$0] != after[$0] }.sorted()

@@ -1,0 +1,79 @@
+import ShellLanguage
+
+/// The pipes and the written files in a line of the system's shell. Text in quotes isn't looked into.
+struct SystemLineOutline: Sendable {
+  /// The commands whose output goes into a pipe, unless the line tests that pipe's status by `if` or `||`.
+  private(set) var pipedCommands: [Range<Int>] = []
+  /// The words after `>` and `>>`.
+  private(set) var targets: [(name: Word, isAppended: Bool)] = []
+
+  /// The position within one pair of parentheses.
+  private struct Level {
+    var listStart: Int
+    var commandStart: Int
+    var isTested = false
+  }
+
+  init(_ text: String) {
+    let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
+    var levels = [Level(listStart: 0, commandStart: 0)]
+    var (quote, targetStart): (UInt8?, Int?)
+    // A `|` means something else in these, and a function or a here-document would need a real parser.
+    let end = text.firstMatch(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/).map {
+      text.utf8[..<$0.range.lowerBound].count
+    }
+    var isEscaped = false
+    for (index, byte) in bytes.enumerated() {
+      let before = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
+      if isEscaped || byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'") {
+        isEscaped.toggle()
+      } else if quote != nil || "'\"`".utf8.contains(byte) {
+        quote = quote == byte ? nil : quote ?? byte
+      } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(before) {
+        return
+      } else if " \t\n;&|<>()".utf8.contains(byte) {
+        if let start = targetStart, !bytes[start..<index].trimmed.isEmpty || !RequestLine.isBlank(byte) {
+          // The name of `> out-$(date)` is known only when the line runs.
+          if byte != UInt8(ascii: "(") { addTarget(bytes, start..<index) }
+          targetStart = nil
+        }
+        if byte == UInt8(ascii: ">") { targetStart = index + 1 }
+        if byte == UInt8(ascii: "\n") { return }
+        guard index < end ?? .max else { continue }
+        if byte == UInt8(ascii: "(") {
+          levels.append(
+            Level(listStart: index + 1, commandStart: index + 1, isTested: levels[levels.count - 1].isTested))
+        } else if byte == UInt8(ascii: ")"), levels.count > 1 {
+          levels.removeLast()
+        } else if ";&|".utf8.contains(byte), !"<>".utf8.contains(before) {
+          endCommand(at: index, in: bytes, &levels[levels.count - 1])
+        }
+      }
+    }
+  }
+
+  private mutating func addTarget(_ bytes: [UInt8], _ range: Range<Int>) {
+    let words = try? Tokenizer.firstStatement(in: "> " + String(decoding: bytes[range], as: UTF8.self))?.words
+    guard let name = words?.dropFirst().first else { return }
+    targets.append((name, bytes[..<range.lowerBound].suffix(2).elementsEqual(">>".utf8)))
+  }
+
+  private mutating func endCommand(at index: Int, in bytes: [UInt8], _ level: inout Level) {
+    let command = String(decoding: bytes[level.commandStart..<index], as: UTF8.self)
+    let keywords = command.prefixMatch(of: /(?:\s*(?:if|elif|while|until|then|else|do|\{|!)\s)*/)?.output ?? ""
+    if !keywords.isEmpty { level.isTested = keywords.contains(/if|while|until|!/) }
+    let (sign, isDoubled) = (
+      bytes[index], bytes[index + 1] == bytes[index] || index > 0 && bytes[index - 1] == bytes[index]
+    )
+    if sign == UInt8(ascii: "|"), isDoubled {
+      pipedCommands.removeAll { [start = level.listStart] in $0.lowerBound >= start }
+    } else if sign == UInt8(ascii: "|") {
+      let endsBlock = command.contains(/^\s*(done|fi|\})(\s|$)/)
+      if !level.isTested, !endsBlock { pipedCommands.append(level.commandStart + keywords.utf8.count..<index) }
+    } else if !isDoubled {
+      level.listStart = index + 1
+      if keywords.contains("!") { level.isTested = false }
+    }
+    level.commandStart = index + 1
+  }
+}
