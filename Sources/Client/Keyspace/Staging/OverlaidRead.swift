@@ -21,6 +21,10 @@ struct OverlaidRead: Sendable {
       read.limit = request.limit > 0 ? request.limit + Int64(hidden.count) : 0
       if request.sortTarget == .value { read.keysOnly = false }
     }
+    // The values of many hidden keys could make even a read of one key too large.
+    let fetchesValuesLater =
+      request.limit > 0 && hidden.count >= request.limit && !read.keysOnly && request.sortTarget != .value
+    if fetchesValuesLater { read.keysOnly = true }
     var response = try await base.range(read)
     response.header.revision = revision
     guard isOverlaid else { return response }
@@ -28,6 +32,11 @@ struct OverlaidRead: Sendable {
     if request.countOnly { return response }
     var kvs = (response.kvs.filter { !hidden.contains($0.key) } + own.filter(isWithinBounds)).sorted(by: precedes)
     if request.limit > 0, kvs.count > request.limit { (kvs, response.more) = (Array(kvs[..<Int(request.limit)]), true) }
+    if fetchesValuesLater {
+      let ownKeys = Set(own.map(\.key))
+      let stored = try await base.pairs(of: kvs.map(\.key).filter { !ownKeys.contains($0) }, at: baseRevision)
+      kvs = kvs.map { stored[$0.key] ?? $0 }
+    }
     if request.keysOnly { for index in kvs.indices { kvs[index].value = Data() } }
     response.kvs = kvs
     return response

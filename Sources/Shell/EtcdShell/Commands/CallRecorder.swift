@@ -31,20 +31,20 @@ final class CallRecorder: Etcd {
   /// The ID in the answer to a lease request.
   private static let lease: Int64 = 0x7e7c_6c65_6173_6521
 
-  private let knownEndpoints: [String]?
+  private let imitated: (any Etcd)?
   private let limit: Int
   private let state = Mutex(State())
 
   /// - Parameters:
-  ///   - endpoints: nil ends a command that asks for them.
+  ///   - imitated: the node whose endpoints to name; nil ends a command that asks for them.
   ///   - limit: the maximum number of calls, for commands that never stop writing.
-  init(endpoints: [String]?, limit: Int = 10) { (knownEndpoints, self.limit) = (endpoints, limit) }
+  init(imitating imitated: (any Etcd)?, limit: Int = 10) { (self.imitated, self.limit) = (imitated, limit) }
 
   var all: [Call] { state.withLock { $0.calls } }
 
   var endpoints: [String] {
-    if knownEndpoints == nil { _ = end() }
-    return knownEndpoints ?? []
+    if imitated == nil { _ = end() }
+    return imitated?.endpoints ?? []
   }
 
   /// Runs a command until no more calls are recorded.

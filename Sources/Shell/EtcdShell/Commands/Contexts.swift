@@ -28,7 +28,8 @@ extension Command {
       `context` defines contexts, here or in ~/.etchrc. Takes a missing password from ETCDCTL_PASSWORD, or asks for
       it. Stops background watches, and discards an in-memory node with its data. At the prompt, asks before it does.
       """,
-    examples: ["context local --endpoints 127.0.0.1:2379", "use"], place: .session
+    examples: ["context local --endpoints 127.0.0.1:2379", "use"], place: .session,
+    checkFlags: { if $0.words.isEmpty { try $0.show(Records([])) } }
   ) { invocation in
     let session = invocation.session
     let contexts = try session.contexts()

@@ -23,7 +23,7 @@ extension Command {
       throw ShellError(
         "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
     }
-    let calls = CallRecorder(endpoints: session.etcd.endpoints)
+    let calls = CallRecorder(imitating: session.etcd)
     var node = session.node
     node.etcd = calls
     node.lab = nil

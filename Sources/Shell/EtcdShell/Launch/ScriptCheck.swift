@@ -12,7 +12,7 @@ struct ScriptCheck {
   private static let unknown = Array("1".utf8)
 
   private let session: Session
-  private let etcd = CallRecorder(endpoints: nil, limit: 1)
+  private let etcd = CallRecorder(imitating: nil, limit: 1)
   private let console: Console
 
   init(_ launch: Launch, _ console: Console) {

@@ -31,7 +31,7 @@ package final class Command: Sendable {
   package let wordsMessage: String?
   /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
   let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
-  /// Checks the flags of a command that works on files, and which `--check` therefore can't begin to run.
+  /// Checks the flags of a command that `--check` can't begin to run, because it uses files or connects.
   package let checkFlags: (@Sendable (Invocation) throws -> Void)?
   package let run: @Sendable (Invocation) async throws -> Void
 
