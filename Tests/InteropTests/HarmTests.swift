@@ -44,7 +44,7 @@ import Testing
     let bench = try await etch("-c", "put /registry/a 1", "-c", "bench put --prefix /registry/")
     #expect(bench.errorText.contains("has keys") && !bench.errorText.contains("del --prefix"), "\(bench)")
     let folder = TemporaryFolder()
-    _ = try await etch("-c", "snapshot save \(folder.file("b"))")
+    _ = try await etch("-c", "put a 1", "-c", "snapshot save \(folder.file("b"))")
     let imported = try await Program.run(
       "/bin/sh", ["-c", #""$0" --data-dir "$1.d" import - <"$1""#, Program.etch, folder.file("b")])
     #expect(imported.errorText.contains("is a snapshot"), "\(imported)")

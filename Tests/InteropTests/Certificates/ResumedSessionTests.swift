@@ -43,7 +43,11 @@ struct ResumedSessionTests {
         _ = try await connect(version, options(showing: shown) + ["-sess_out", files.folder.file(version)])
         answers.append(try await connect(version, ["-sess_in", files.folder.file(version)]))
       }
-      if let expiring, Date() + 1 > chain.path[expiring].notAfter { continue }
+      if let expiring, Date() + 1 > chain.path[expiring].notAfter {
+        // The end of this certificate ends all sessions, and so must come before the next ones begin.
+        try await eventually { Date() > chain.path[expiring].notAfter }
+        continue
+      }
       try #require(answers.allSatisfy { $0.contains("Reused") && $0.contains("etcdserver") }, "\(answers)")
       break
     }

@@ -16,7 +16,7 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "check v2store --data-dir restored.etcd",
-    ], place: .offline, checkFlags: { try $0.require(folder) }
+    ], place: .offline, checkForm: { try $0.require(folder) }
   ) { invocation in
     try invocation.require(folder)
     let folder = invocation[folder]

@@ -19,7 +19,7 @@ extension Command {
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
       "migrate --data-dir restored.etcd --target-version 3.6",
-    ], effects: .writesFiles, place: .offline, checkFlags: { _ = try migrationTarget(of: $0) }
+    ], effects: .writesFiles, place: .offline, checkForm: { _ = try migrationTarget(of: $0) }
   ) { invocation in
     let (target, typed) = (try migrationTarget(of: invocation), invocation[targetVersion])
     do {

@@ -18,7 +18,7 @@ extension Command {
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
     effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
-    checkFlags: { _ = try restoration(from: $0) }, run: restoreSnapshot)
+    checkForm: { _ = try restoration(from: $0) }, run: restoreSnapshot)
 }
 
 private enum RestoreFlags {

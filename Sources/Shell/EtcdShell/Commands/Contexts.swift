@@ -29,7 +29,7 @@ extension Command {
       it. Stops background watches, and discards an in-memory node with its data. At the prompt, asks before it does.
       """,
     examples: ["context local --endpoints 127.0.0.1:2379", "use"], place: .session,
-    checkFlags: { if $0.words.isEmpty { try $0.show(Records([])) } }
+    checkForm: { if $0.words.isEmpty { try $0.show(Records([])) } }
   ) { invocation in
     let session = invocation.session
     let contexts = try session.contexts()

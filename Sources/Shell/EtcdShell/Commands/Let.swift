@@ -57,7 +57,9 @@ extension Command {
     try await invocation.runInner(on: output)
     output.flush()
     if session.script.leftOut.count == leftOutCount {
-      session.changeVariables { $0.keep(result.value, revision: result.revision, as: name.text) }
+      session.changeVariables {
+        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last)
+      }
     } else if !session.variables.parameters.contains(name.text) {
       let isComputed =
         invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.writes.runsKeptPrograms

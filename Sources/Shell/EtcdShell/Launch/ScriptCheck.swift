@@ -130,7 +130,7 @@ struct ScriptCheck {
     }
     let invocation = Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: etcd)
     try invocation.checkFormat()
-    try parsed.command.checkFlags?(invocation)
+    try parsed.command.checkForm?(invocation)
     if effects.writes { try Guards(of: session).checkRange(of: parsed) }
     if effects.contains(.readsInput), input == nil, let data = try? await session.input.data(), data.scriptName != nil {
       // The rest of the script is the command's data.

@@ -23,7 +23,7 @@ extension Command {
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       invocation.console.writeErrorLine("nothing is in \(Quoting.quoted(directory)) yet")
     }
-    session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable)
+    session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable(asPrefix: false))
   }
 
   package static let printDirectory = Command(

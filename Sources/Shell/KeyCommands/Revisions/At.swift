@@ -15,7 +15,12 @@ extension Command {
       At the prompt, 5m is five minutes ago, and 10:00 or 10:00:30 the last time that clocks showed this. etcd keeps no
       times: a prompt notes them about once a second while it is open.
       """,
-    examples: ["put /app/port 8080", "put /app/port 8081", "at -1", "get /app/port", "at now"], place: .session
+    examples: ["put /app/port 8080", "put /app/port 8081", "at -1", "get /app/port", "at now"], place: .session,
+    checkForm: { invocation in
+      for word in invocation.words where TypedRevision(word.bytes) == nil {
+        throw ShellError.noRevision(word, withTimes: false)
+      }
+    }
   ) { invocation in
     let etcd = invocation.etcd
     guard let word = invocation.words.first else {

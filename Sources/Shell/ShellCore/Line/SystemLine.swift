@@ -49,16 +49,18 @@ package struct SystemLine: Sendable {
     let additions = outline.pipedCommands.flatMap { range in
       let command = String(decoding: bytes[range], as: UTF8.self)
       let answersNo = command.contains(/(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|jq -\w*e\w*)\s/)
+      // curl ignores SIGPIPE, and has this status instead.
+      let allowed = answersNo ? "1 123" : command.contains("curl ") ? "23" : ""
       let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
       return [
-        (range.lowerBound, " { "), (range.upperBound, " || etch_check $? '\(name)' \(answersNo ? "1 123" : ""); } "),
+        (range.lowerBound, " { "), (range.upperBound, " || etch_check $? '\(name)' \(allowed); } "),
       ]
     }
-    for (index, text) in additions.sorted(by: >) { bytes.insert(contentsOf: text.utf8, at: index) }
+    for (index, text) in additions.sorted(by: { $0.0 > $1.0 }) { bytes.insert(contentsOf: text.utf8, at: index) }
     // Each command of a pipe runs in a subshell, which can reach the line's own shell only by a signal.
     let check = """
       trap 'exit 1' USR1; etch_check() { case $1 in 141|"$3"|"$4") ;; \
-      *) echo "$2 has failed with status $1, in the middle of a pipe" >&2; kill -USR1 $$;; esac; };
+      *) echo "$2 has failed with status $1, in the middle of a pipe; (PROGRAM || true) allows that" >&2; kill -USR1 $$;; esac; };
       """
     return ["sh", "-c", check + String(decoding: bytes, as: UTF8.self)]
   }

@@ -12,6 +12,8 @@ struct SystemLineOutline: Sendable {
     var listStart: Int
     var commandStart: Int
     var isTested = false
+    /// The starts of the loops, conditions and braces that are open.
+    var blockStarts: [Int] = []
   }
 
   init(_ text: String) {
@@ -60,7 +62,15 @@ struct SystemLineOutline: Sendable {
 
   private mutating func endCommand(at index: Int, in bytes: [UInt8], _ level: inout Level) {
     let command = String(decoding: bytes[level.commandStart..<index], as: UTF8.self)
-    let keywords = command.prefixMatch(of: /(?:\s*(?:if|elif|while|until|then|else|do|\{|!)\s)*/)?.output ?? ""
+    let keywords =
+      command.prefixMatch(of: /(?:\s*(?:if|elif|while|until|then|else|do|\{|!)\s)*/)?.output ?? command.prefix(0)
+    var start = level.commandStart + keywords.utf8.count
+    let lead =
+      command[keywords.endIndex...].prefixMatch(of: /\s*for\s/).map { command[..<$0.range.upperBound] } ?? keywords
+    for opening in lead.matches(of: /(?:^|\s)(?:if|while|until|for|\{)(?=\s)/) {
+      level.blockStarts.append(level.commandStart + command.utf8[..<opening.range.lowerBound].count)
+    }
+    if command.contains(/^\s*(done|fi|\})(\s|$)/) { start = level.blockStarts.popLast() ?? index }
     if !keywords.isEmpty { level.isTested = keywords.contains(/if|while|until|!/) }
     let (sign, isDoubled) = (
       bytes[index], bytes[index + 1] == bytes[index] || index > 0 && bytes[index - 1] == bytes[index]
@@ -68,8 +78,8 @@ struct SystemLineOutline: Sendable {
     if sign == UInt8(ascii: "|"), isDoubled {
       pipedCommands.removeAll { [start = level.listStart] in $0.lowerBound >= start }
     } else if sign == UInt8(ascii: "|") {
-      let endsBlock = command.contains(/^\s*(done|fi|\})(\s|$)/)
-      if !level.isTested, !endsBlock { pipedCommands.append(level.commandStart + keywords.utf8.count..<index) }
+      // A program whose errors are thrown away is expected to fail.
+      if !level.isTested, start < index, !command.contains(/2>\s*\/dev\/null/) { pipedCommands.append(start..<index) }
     } else if !isDoubled {
       level.listStart = index + 1
       if keywords.contains("!") { level.isTested = false }

@@ -26,7 +26,7 @@ package final class ScriptState: Sendable {
     set { state.withLock { $0[keyPath: path] = newValue } }
   }
 
-  /// True once a command has changed keys, users or anything else that a backup keeps.
+  /// True once a command has changed keys, users or roles.
   var hasWritten: Bool { written.load(ordering: .relaxed) }
 
   func noteWrite() { written.store(true, ordering: .relaxed) }

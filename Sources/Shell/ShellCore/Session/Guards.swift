@@ -109,7 +109,7 @@ package struct Guards {
     for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
       let isRelative = word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty
       let reason =
-        if word.endsInEmptyVariable {
+        if word.endsInEmptyVariable(asPrefix: isRanged && !parsed.flags[Scope.directory]) {
           "a variable is empty"
         } else if !isRanged, word.origin == .variable, word.bytes.allSatisfy("*?/".utf8.contains) {
           "a variable has only wildcards and slashes"
@@ -155,12 +155,16 @@ package struct Guards {
 
 extension Word {
   /// True for `/tenants/$name` and `$root/` if the variable is empty, but not for `/app$suffix/`.
-  package var endsInEmptyVariable: Bool {
+  ///
+  /// - Parameter asPrefix: false for a directory, where `/app$suffix` names a sibling of `/app-test` and not its parent.
+  package func endsInEmptyVariable(asPrefix: Bool) -> Bool {
     let key = withoutRevision
     let isRoot = key.allSatisfy { $0 == DirectoryPath.separator }
     return valueParts.contains { part in
-      part.isEmpty && part.upperBound <= key.count
-        && (isRoot || key[part.upperBound...].allSatisfy { $0 == UInt8(ascii: "*") })
+      guard part.isEmpty, part.upperBound <= key.count else { return false }
+      let rest = key[part.upperBound...]
+      let widens = asPrefix || !rest.isEmpty || key[..<part.lowerBound].last == DirectoryPath.separator
+      return isRoot || widens && rest.allSatisfy { $0 == UInt8(ascii: "*") }
     }
   }
 

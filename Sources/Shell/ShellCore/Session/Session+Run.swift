@@ -73,10 +73,9 @@ extension Session {
     defer {
       if let write = recorder?.write {
         journal.add(write)
-        // A lock or a lease leaves nothing to back up.
-        if effects.contains(.writesKeys) || effects.isDisjoint(with: [.changesLeases, .keepsRunning, .runsPrograms]) {
-          script.noteWrite()
-        }
+        // Locks, leases and upkeep leave nothing to back up.
+        let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: [.keepsRunning, .runsPrograms])
+        if hasKeys || parsed.command.group == .auth { script.noteWrite() }
       }
     }
     let invocation = Invocation(

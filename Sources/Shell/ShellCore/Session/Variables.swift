@@ -10,6 +10,8 @@ package struct Variables: Sendable {
 
   /// The names that the command line has given, and no `let` since.
   package private(set) var parameters: Set<String> = []
+  /// The variables whose text ends in an empty one, as after `let prefix = echo /tenants/$name`.
+  private var openEnded: Set<String> = []
   /// True from the first `let` on, even if that fails. Until then, a `$` in a script is an ordinary character.
   package var areInUse = false
 
@@ -20,8 +22,15 @@ package struct Variables: Sendable {
     parameters.insert(name)
   }
 
-  /// - Parameter revision: kept as `NAME_revision`; nil if the command had none.
-  package mutating func keep(_ value: [UInt8], revision: Int64?, as name: String) {
+  /// - Parameters:
+  ///   - revision: kept as `NAME_revision`; nil if the command had none.
+  ///   - source: the last word of the command, which may be the value itself.
+  package mutating func keep(_ value: [UInt8], revision: Int64?, as name: String, from source: Word? = nil) {
+    if let source, source.bytes == value, source.endsInEmptyVariable(asPrefix: true) {
+      openEnded.insert(name)
+    } else {
+      openEnded.remove(name)
+    }
     (values[name], areInUse) = (value, true)
     parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
@@ -29,10 +38,13 @@ package struct Variables: Sendable {
 
   /// Replaces the variables in a word by their values.
   func replace(in word: inout Word, keepingJSON keepsJSON: Bool) throws(ShellError) {
+    var isOpenEnded = false
     try word.replaceVariables(keepingJSON: keepsJSON) { name, word throws(ShellError) in
+      isOpenEnded = openEnded.contains(name)
       if let value = values[name] { return value }
       throw unknown(name, in: word)
     }
+    if isOpenEnded, let end = word.valueParts.last?.upperBound { word.valueParts.append(end..<end) }
   }
 
   func advice(forUnknown name: String) -> String {

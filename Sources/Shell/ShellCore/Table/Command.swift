@@ -31,8 +31,8 @@ package final class Command: Sendable {
   package let wordsMessage: String?
   /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
   let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
-  /// Checks the flags of a command that `--check` can't begin to run, because it uses files or connects.
-  package let checkFlags: (@Sendable (Invocation) throws -> Void)?
+  /// Checks the words and flags of a command that `--check` can't begin to run, because it uses files or the session.
+  package let checkForm: (@Sendable (Invocation) throws -> Void)?
   package let run: @Sendable (Invocation) async throws -> Void
 
   package enum Group: String, Sendable, CaseIterable {
@@ -103,7 +103,7 @@ package final class Command: Sendable {
     place: Place = .anywhere,
     syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
-    checkFlags: (@Sendable (Invocation) throws -> Void)? = nil,
+    checkForm: (@Sendable (Invocation) throws -> Void)? = nil,
     run: @escaping @Sendable (Invocation) async throws -> Void
   ) {
     self.name = name
@@ -124,7 +124,7 @@ package final class Command: Sendable {
     self.syntax = syntax
     self.runsInBackground = runsInBackground
     self.wordsMessage = wordsMessage
-    self.checkFlags = checkFlags
+    self.checkForm = checkForm
     spellings = Spellings(own: ownFlags, all: self.flags)
     if let spellings {
       self.plainWrite = plainWrite.map { write in { @Sendable in try await write(try await spellings.reduced($0)) } }
