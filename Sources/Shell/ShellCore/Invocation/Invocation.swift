@@ -12,7 +12,8 @@ package struct Invocation: Sendable {
   /// The number of words before `--`, if there was one.
   package let wordsBeforeDashes: Int?
   /// The command in the last words of a wrapper.
-  package let inner: CommandTable.Parsed?
+  package var inner: CommandTable.Parsed? { nesting?.inner }
+  private let nesting: CommandTable.Parsed.Nesting?
   package let isBackground: Bool
   package let session: Session
   /// Receives the output: the session's console, or a page at the prompt.
@@ -36,7 +37,7 @@ package struct Invocation: Sendable {
     command = parsed.command
     words = parsed.words(from: viewpoint, withTimes: session.takesTimes)
     wordsBeforeDashes = parsed.wordsBeforeDashes
-    inner = parsed.inner
+    nesting = parsed.nesting
     flags = parsed.flags.resolved(from: viewpoint)
     isBackground = parsed.isBackground
     self.session = session
@@ -72,11 +73,11 @@ package struct Invocation: Sendable {
 
   /// `-w` if given with this command, else the session's.
   package var format: OutputFormat {
-    given(GlobalFlags.format) ?? (console.isPlain ? .simple : session.settings.format)
+    (flags.isEmpty ? nil : given(GlobalFlags.format)) ?? (console.isPlain ? .simple : session.format)
   }
 
   /// `--hex` if given with this command, else the session's.
-  package var isHex: Bool { given(GlobalFlags.hex) ?? (!console.isPlain && session.settings.isHex) }
+  package var isHex: Bool { (flags.isEmpty ? nil : given(GlobalFlags.hex)) ?? (!console.isPlain && session.isHex) }
 
   // MARK: Flags
 

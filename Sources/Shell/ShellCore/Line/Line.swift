@@ -40,6 +40,20 @@ package struct Line: Sendable {
     (assignedName, habits, words) = (reader.assignedName, reader.habits, reader.words)
   }
 
+  /// Reads a write with only plain words, of which a script may have millions, without a ``LineReader``. Nil for other lines.
+  init?(plain statement: Statement, _ table: CommandTable) {
+    let words = statement.words
+    guard statement.tail == nil, !statement.isBackground, !words.isEmpty,
+      words.indices.allSatisfy({ words[$0].isPlain }),
+      let found = table.soleCommands[words[0].bytes], found.syntax == .usual, found.plainWrite != nil
+    else { return nil }
+    let head = CommandTable.Head(parsed: .init(command: found), first: words[0], end: 1)
+    do { command = .success(try table.parse(words[1...], after: head)) } catch { command = .failure(error) }
+    (self.statement, self.words, tailCount, assignedName, habits, isVariableMissing) = (
+      statement, words, 0, nil, [], false
+    )
+  }
+
   /// True if the line has this mistake whatever the values of its variables are.
   package func isCertain(_ error: ShellError) -> Bool {
     isVariableMissing || habits.contains { $0.message == error.message }
@@ -62,8 +76,11 @@ extension CommandTable.Parsed {
 }
 
 extension Word {
+  fileprivate var isPlain: Bool { !mayHaveVariables && !endsInSemicolon && gluedSign == nil && sign == nil }
+
   /// The operator that the word is unless its command takes it as data. The calling shell has read an argument's quotes.
   package var sign: Statement.Tail.Operator? {
-    bytes.count <= 2 && origin == .bare && endsBare ? Statement.Tail.Operator(rawValue: text) : nil
+    bytes.count <= 2 && bytes.first.map("|<>".utf8.contains) == true && origin == .bare && endsBare
+      ? Statement.Tail.Operator(rawValue: text) : nil
   }
 }

@@ -24,13 +24,15 @@ struct ScriptBatch {
 
   /// Nil if the line has to run on its own, also if it has a mistake or gets a warning.
   func write(of line: Line, on output: Console?) async -> Write? {
-    let (node, settings, viewpoint) = session.position
+    let position = session.position
+    let (settings, viewpoint) = (position.settings, position.viewpoint)
     guard !settings.showsTiming, session.script.unmeantNode == nil, line.habits.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
     let invocation = Invocation(
-      parsed, session: session, viewpoint: viewpoint, console: output ?? session.console, etcd: ReadOnlyEtcd(node.etcd))
+      parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,
+      etcd: ReadOnlyEtcd(position.etcd))
     do {
       try Guards(session, settings, viewpoint).checkForm(of: parsed, isKept: false)
       try invocation.checkFormat()

@@ -16,6 +16,7 @@ package struct ScriptRunner {
   /// Receives the output in place of the session's console.
   var output: Console?
   var isSourced = false
+  private let echoes: Bool
 
   package init(
     session: Session, reader: ScriptReader, interrupts: InterruptSource? = nil, isStartFile: Bool = false,
@@ -27,6 +28,7 @@ package struct ScriptRunner {
     self.isStartFile = isStartFile
     self.output = output
     self.isSourced = isSourced
+    echoes = session.settings.echoes
   }
 
   private struct Outcome {
@@ -41,6 +43,7 @@ package struct ScriptRunner {
     var outcome = Outcome()
     var batch = ScriptBatch(in: session)
     var isWarned = false
+    let isBatched = session.settings.writes == .batched
     session.push(session.input(of: reader))
     defer { session.pop() }
     while !outcome.isOver {
@@ -56,7 +59,7 @@ package struct ScriptRunner {
         )
       }
       let line = session.line(statement)
-      if session.settings.writes == .batched, let write = await batch.write(of: line, on: output) {
+      if isBatched, let write = await batch.write(of: line, on: output) {
         if !batch.hasRoom(for: write) { await send(&batch, &outcome) }
         batch.add(write)
       } else {
@@ -103,7 +106,7 @@ package struct ScriptRunner {
   ///
   /// - Returns: true if the statement is to run.
   private func begin(_ statement: Statement, _ outcome: inout Outcome) -> Bool {
-    session.script[\.place] = (reader.name, statement.line)
+    session.script.reach(line: statement.line, of: reader.name)
     do {
       try session.jobs.check()
     } catch {
@@ -117,7 +120,7 @@ package struct ScriptRunner {
   }
 
   private func echo(_ line: Line) {
-    if session.settings.echoes { session.console.writeErrorLine(line.echo(session.table, session.settings)) }
+    if echoes { session.console.writeErrorLine(line.echo(session.table, session.settings)) }
   }
 
   private func run(_ line: Line, _ outcome: inout Outcome) async throws(ExitRequest) {

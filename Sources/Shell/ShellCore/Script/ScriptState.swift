@@ -29,6 +29,8 @@ package final class ScriptState: Sendable {
   /// True once a command has changed keys, users or roles.
   var hasWritten: Bool { written.load(ordering: .relaxed) }
 
+  func reach(line: Int, of name: String) { state.withLock { $0.place = (name, line) } }
+
   func noteWrite() { written.store(true, ordering: .relaxed) }
 
   package var leftOut: LeftOutSteps {

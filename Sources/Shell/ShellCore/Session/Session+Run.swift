@@ -6,7 +6,8 @@ import ShellTerminal
 extension Session {
   /// Reads a statement with the session's aliases and variables.
   package func line(_ statement: Statement) -> Line {
-    var (settings, variables) = language
+    if !hasAliases, let line = Line(plain: statement, table) { return line }
+    var variables = variables
     // A person who types a `$` means a variable.
     if conventions.asksQuestions, isAttended { variables.areInUse = true }
     return Line(statement, table, settings, variables)
@@ -38,34 +39,34 @@ extension Session {
   package func run(_ parsed: CommandTable.Parsed, from viewpoint: Viewpoint? = nil, on other: Console? = nil)
     async throws
   {
-    let (node, settings, current) = position
-    let guards = Guards(self, settings, viewpoint ?? current)
+    var position = position
+    if let viewpoint { position.viewpoint = viewpoint }
+    let guards = Guards(self, position.settings, position.viewpoint)
     let (effects, isKept) = (parsed.effects, other?.result != nil)
     try guards.admit(parsed, effects, isKept: isKept)
     if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) { try guards.checkNodeIsMeant(by: parsed) }
-    if settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
-    if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: node.etcd) }
+    if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
+    if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }
     guard let redirection = parsed.redirection else {
-      return try await invoke(parsed, effects, node, guards, on: other)
+      return try await invoke(parsed, effects, at: position, on: other)
     }
-    try await redirection.run(parsed, in: self, on: other) { [self, viewpoint = guards.viewpoint] console in
-      try await invoke(parsed, effects, node, Guards(self, settings, viewpoint), on: console)
+    try await redirection.run(parsed, in: self, on: other) { [self, position] console in
+      try await invoke(parsed, effects, at: position, on: console)
     }
   }
 
   private func invoke(
-    _ parsed: CommandTable.Parsed, _ effects: Effects, _ node: (etcd: any Etcd, commandTimeout: Duration?),
-    _ guards: Guards, on other: Console?
+    _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on other: Console?
   ) async throws {
-    let (settings, console) = (guards.settings, other ?? console)
+    let (settings, console) = (position.settings, other ?? console)
     let isPaged =
       conventions.pagesOutput && settings.isPaging && console.isTerminal && !parsed.isBackground && other == nil
     let page = isPaged ? Page(on: console) : nil
     // The requests of a transaction aren't known before it has read them.
     let mayWrite =
       effects.writes
-      || effects.contains(.runsLines) && WriteBan(settings, guards.viewpoint) == nil && !parsed.flags[DryRun.flag]
-    let writable = mayWrite ? jobs.fence(node.etcd) ?? node.etcd : nil
+      || effects.contains(.runsLines) && WriteBan(settings, position.viewpoint) == nil && !parsed.flags[DryRun.flag]
+    let writable = mayWrite ? jobs.fence(position.etcd) ?? position.etcd : nil
     let recorder = writable.flatMap { etcd in
       guard conventions.keepsJournal, !effects.contains(.undoes) else { return WriteRecorder?.none }
       return WriteRecorder(etcd, title: parsed.command.name, isReversible: !effects.contains(.administers))
@@ -79,13 +80,13 @@ extension Session {
       }
     }
     let invocation = Invocation(
-      parsed, session: self, viewpoint: guards.viewpoint,
+      parsed, session: self, viewpoint: position.viewpoint,
       console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
-      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(node.etcd))
+      divertedOutput: other, etcd: recorder ?? writable ?? ReadOnlyEtcd(position.etcd))
     func runWithin(_ timeout: Duration?) async throws {
       if let timeout { return try await CommandTimeout.$current.withValue(timeout) { try await runWithin(nil) } }
       if let page {
-        try await page.run(on: self.node.executor) { try await invocation.run() }
+        try await page.run(on: node.executor) { try await invocation.run() }
       } else {
         try await invocation.run()
       }
@@ -95,7 +96,8 @@ extension Session {
     do {
       let isUnlimited = conventions.isUnlimited(parsed.command)
       try await runWithin(
-        parsed.flags.given(GlobalFlags.commandTimeout) ?? (isUnlimited ? CommandTimeout.unlimited : node.commandTimeout)
+        parsed.flags.given(GlobalFlags.commandTimeout)
+          ?? (isUnlimited ? CommandTimeout.unlimited : position.commandTimeout)
       )
     } catch {
       failure = error

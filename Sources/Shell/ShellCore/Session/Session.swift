@@ -119,12 +119,24 @@ package final class Session: Sendable {
   package var connection: Connection { state.withLock { $0.connection } }
 
   /// All that a command starts from, read at once.
-  var position: (node: (etcd: any Etcd, commandTimeout: Duration?), Settings, Viewpoint) {
-    state.withLock { (node: (etcd: $0.node.etcd, commandTimeout: $0.node.commandTimeout), $0.settings, $0.viewpoint) }
+  struct Position {
+    let etcd: any Etcd
+    let commandTimeout: Duration?
+    let settings: Settings
+    var viewpoint: Viewpoint
   }
 
-  /// All that a line is read with.
-  var language: (Settings, Variables) { state.withLock { ($0.settings, $0.variables) } }
+  var position: Position {
+    state.withLock {
+      Position(
+        etcd: $0.node.etcd, commandTimeout: $0.node.commandTimeout, settings: $0.settings, viewpoint: $0.viewpoint)
+    }
+  }
+
+  // Each line asks for these, and a copy of all settings would cost more than the answer.
+  var format: OutputFormat { state.withLock { $0.settings.format } }
+  var isHex: Bool { state.withLock { $0.settings.isHex } }
+  var hasAliases: Bool { state.withLock { !$0.settings.aliases.isEmpty } }
 
   package func change(_ body: (inout Settings) -> Void) { state.withLock { body(&$0.settings) } }
 

@@ -9,14 +9,26 @@ extension CommandTable {
     package var flags = FlagValues()
     package var isBackground = false
     package var redirection: Redirection?
-    /// The words as they were typed, if the first is an alias.
-    var aliasUse: Statement?
-    private var wrapped: [Parsed] = []
+    private(set) var nesting: Nesting?
+
+    /// Boxed, because few lines have these, and every line is copied several times.
+    final class Nesting: Sendable {
+      let inner: Parsed?
+      let aliasUse: Statement?
+
+      init(inner: Parsed?, aliasUse: Statement?) { (self.inner, self.aliasUse) = (inner, aliasUse) }
+    }
 
     /// The command in the last words of a wrapper.
     package var inner: Parsed? {
-      get { wrapped.first }
-      set { wrapped = newValue.map { [$0] } ?? [] }
+      get { nesting?.inner }
+      set { nesting = Nesting(inner: newValue, aliasUse: aliasUse) }
+    }
+
+    /// The words as they were typed, if the first is an alias.
+    var aliasUse: Statement? {
+      get { nesting?.aliasUse }
+      set { nesting = Nesting(inner: inner, aliasUse: newValue) }
     }
 
     package init(command: Command, words: [Word] = [], flags: FlagValues = FlagValues()) {

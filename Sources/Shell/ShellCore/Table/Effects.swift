@@ -46,6 +46,7 @@ extension CommandTable.Parsed {
   package var effects: Effects {
     var effects = command.effects
     if let exceptions = command.exceptions { effects.subtract(exceptions(self)) }
+    if flags.isEmpty { return effects }
     if flags[DryRun.flag] { effects.subtract([.writesKeys, .administers, .undoes, .changesLeases]) }
     for flag in command.flagsWithEffects where flags.isGiven(flag) { effects.formUnion(flag.effects) }
     return effects
