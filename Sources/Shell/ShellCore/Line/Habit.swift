@@ -86,6 +86,9 @@ extension LineReader {
         Habit(
           "\(word) includes its semicolon; a command needs none at its end", remedy: nil, at: last, refusal: .strict))
     }
+    for (index, word) in parsed.words.enumerated() where word.endsBare && parsed.command.syntax != .literal {
+      if let habit = Habit(innerSignIn: parsed, at: index) { habits.append(habit) }
+    }
     if words.count == 2, first.bytes.elementsEqual("export".utf8), last.origin != .variable,
       last.text.prefixMatch(of: /[A-Z_][A-Z0-9_]*=/) != nil
     {
@@ -106,6 +109,29 @@ extension Habit {
       "\(isSecret() ? "this" : word.shown) is an ordinary word, and no \(sign == "|" ? "pipe" : "redirection")",
       remedy: (isKnown ? "put a blank after the \(sign)" : "redirect the errors of etch as a whole")
         + "; quote the word to keep it as typed", at: word)
+  }
+
+  /// `get /a|jq .port`, `put /a< FILE`. A key may have a sign in it, so only those count that another word depends on.
+  fileprivate init?(innerSignIn parsed: CommandTable.Parsed, at index: Int) {
+    let (word, parameters) = (parsed.words[index], parsed.command.parameters)
+    guard index < parameters.count, word.origin == .bare || !word.valueParts.isEmpty, word.sign == nil,
+      word.gluedSign == nil,
+      parameters[index].isKey || [.directory, .file].contains(parameters[index].kind),
+      let place = word.bytes.indices.first(where: { place in
+        "|<>".utf8.contains(word.bytes[place]) && !word.valueParts.contains { $0.contains(place) }
+      })
+    else { return nil }
+    let (sign, isFollowed) = (Character(Unicode.Scalar(word.bytes[place])), index + 1 < parsed.words.count)
+    let endsInSign = word.bytes[place...].allSatisfy { $0 == word.bytes[place] }
+    let next = parameters.dropFirst(index + 1).first
+    let makesRange =
+      sign == "|" && next?.isOptional == true && next?.isKey == true
+      && !parsed.words.last!.bytes.contains(word.bytes[place])
+    guard parameters[index].kind == .file && sign == "|" || isFollowed && (endsInSign || makesRange) else { return nil }
+    self.init(
+      "the \(sign) in \(word.shown) is an ordinary character",
+      remedy: "put blanks around it; quote the word to keep it as typed",
+      at: word)
   }
 
   /// `$(date)`, `${name:-default}`

@@ -76,7 +76,9 @@ extension CommandTable.Parsed {
 }
 
 extension Word {
-  fileprivate var isPlain: Bool { !mayHaveVariables && !endsInSemicolon && gluedSign == nil && sign == nil }
+  fileprivate var isPlain: Bool {
+    !mayHaveVariables && gluedSign == nil && !(endsBare && bytes.last.map(";|<>".utf8.contains) == true)
+  }
 
   /// The operator that the word is unless its command takes it as data. The calling shell has read an argument's quotes.
   package var sign: Statement.Tail.Operator? {

@@ -48,18 +48,21 @@ package struct SystemLine: Sendable {
     var bytes = Array(text.utf8)
     let additions = outline.pipedCommands.flatMap { range in
       let command = String(decoding: bytes[range], as: UTF8.self)
-      let answersNo = command.contains(/(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|jq -\w*e\w*)\s/)
-      // curl ignores SIGPIPE, and has this status instead.
-      let allowed = answersNo ? "1 123" : command.contains("curl ") ? "23" : ""
+      let answersNo = command.contains(
+        /(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|which|command -v|jq -\w*e\w*)\s|^\s*"?\$/)
+      // Python, xargs and curl report a closed pipe by a status of their own.
+      let isCutOff = String(decoding: bytes[range.upperBound...], as: UTF8.self).contains(
+        /^[^;&]*\|\s*(head\b|grep -\w*[qm])/)
+      let allowed = isCutOff ? "1 23 120 123 125" : answersNo ? "1 123" : ""
       let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
       return [
-        (range.lowerBound, " { "), (range.upperBound, " || etch_check $? '\(name)' \(allowed); } "),
+        (range.lowerBound, " { "), (range.upperBound, " || etch_check $? '\(name)' '\(allowed)'; } "),
       ]
     }
     for (index, text) in additions.sorted(by: { $0.0 > $1.0 }) { bytes.insert(contentsOf: text.utf8, at: index) }
     // Each command of a pipe runs in a subshell, which can reach the line's own shell only by a signal.
     let check = """
-      trap 'exit 1' USR1; etch_check() { case $1 in 141|"$3"|"$4") ;; \
+      trap 'exit 1' USR1; etch_check() { case " 141 $3 " in *" $1 "*) ;; \
       *) echo "$2 has failed with status $1, in the middle of a pipe; (PROGRAM || true) allows that" >&2; kill -USR1 $$;; esac; };
       """
     return ["sh", "-c", check + String(decoding: bytes, as: UTF8.self)]

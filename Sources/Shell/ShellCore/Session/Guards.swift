@@ -135,9 +135,10 @@ package struct Guards {
   /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health mislead.
   func checkNodeIsMeant(by parsed: CommandTable.Parsed) throws(ShellError) {
     guard session.script[\.isNodeUnasked], session.node.isInMemory else { return }
+    let (effects, replaced) = (parsed.effects, parsed.replacedFiles(session.variables).filter(hasContent))
     if session.script.hasWritten {
       // A script may well make a file from keys of its own. One that has only left a mark before its backup looks the same.
-      for file in parsed.replacedFiles(session.variables) where parsed.effects.contains(.backsUp) && hasContent(file) {
+      for file in replaced where effects.contains(.backsUp) {
         let message = "no cluster is named, so \(file) is replaced by the keys of a node in memory"
         try session.object(
           to: Habit(message, remedy: "give --endpoints or --context; --nodes 1 asks for such a node", refusal: .never),
@@ -146,7 +147,9 @@ package struct Guards {
       return
     }
     let fact = "no cluster is named, so this is a new, empty node in memory"
-    guard parsed.effects.contains(.backsUp) else { return session.console.writeErrorLine("note: \(fact)") }
+    if effects.contains(.judgesHealth) { return session.console.writeErrorLine("note: \(fact)") }
+    // `get --prefix / > FILE` is a backup too.
+    guard effects.contains(.backsUp) || !replaced.isEmpty else { return }
     throw ShellError.badArguments(
       "\(parsed.command.name) would save nothing", cause: fact,
       remedy: "give --endpoints or --context; with --nodes 1, an empty node is saved")

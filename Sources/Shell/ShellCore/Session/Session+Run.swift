@@ -44,7 +44,10 @@ extension Session {
     let guards = Guards(self, position.settings, position.viewpoint)
     let (effects, isKept) = (parsed.effects, other?.result != nil)
     try guards.admit(parsed, effects, isKept: isKept)
-    if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) { try guards.checkNodeIsMeant(by: parsed) }
+    if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) || effects.contains(.readsKeys) && parsed.redirection != nil
+    {
+      try guards.checkNodeIsMeant(by: parsed)
+    }
     if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
     if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }
     guard let redirection = parsed.redirection else {

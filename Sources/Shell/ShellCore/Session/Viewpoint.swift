@@ -33,7 +33,7 @@ package struct Viewpoint: Sendable, Equatable {
     guard !directory.isEmpty, let first = segments.first, Self.isStep(first) else { return directory + typed }
     let path = Self.walk(directory + typed)
     // The top level isn't a directory with a slash: it also contains keys without a leading slash.
-    guard Self.isStep(segments[segments.count - 1]), let last = path.last, last != Self.separator else { return path }
+    guard Self.isStep(segments[segments.count - 1]), !path.isEmpty, path != [Self.separator] else { return path }
     return path + [Self.separator]
   }
 

@@ -132,6 +132,7 @@ package final class Command: Sendable {
     } else {
       (self.plainWrite, self.run) = (plainWrite, run)
     }
+    takesAnyWords = parameters.allSatisfy { $0.kind == .key || $0.kind == .value }
     minimumWords = parameters.count { !$0.isOptional }
     maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count
   }
@@ -155,6 +156,8 @@ package final class Command: Sendable {
     return TypedRevision(word.bytes) == nil || !parameters.contains { $0.kind == .revision }
   }
 
+  /// True if all parameters are keys and values, which need no check.
+  let takesAnyWords: Bool
   package let minimumWords: Int
   package let maximumWords: Int
 

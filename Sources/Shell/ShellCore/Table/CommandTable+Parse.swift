@@ -234,7 +234,7 @@ extension CommandTable.Parsed {
         command.wordsMessage ?? plainMessage, plainly: plainMessage, remedy: remedyForExtra(), at: extra)
     }
     var index = 0
-    for word in words {
+    for word in command.takesAnyWords ? [] : words {
       index = command.parameterIndex(of: word, from: index)
       try command.parameters[index].check(word)
       index += 1

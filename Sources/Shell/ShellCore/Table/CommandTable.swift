@@ -1,5 +1,5 @@
 /// All commands, by name and alias.
-package struct CommandTable: Sendable {
+package final class CommandTable: Sendable {
   package let commands: [Command]
   /// The program's name, which decides how unknown commands are reported.
   package let program: ProgramName
@@ -11,7 +11,7 @@ package struct CommandTable: Sendable {
   /// The commands that their first word names for certain. Most lines need only this look-up.
   let soleCommands: [[UInt8]: Command]
 
-  package init(_ commands: [Command]) { self.init(commands, for: .etch) }
+  package convenience init(_ commands: [Command]) { self.init(commands, for: .etch) }
 
   package init(_ commands: [Command], for program: ProgramName, listing listed: Set<String>? = nil) {
     self.commands = commands

@@ -89,22 +89,24 @@ extension Flag: CommandFlag {
 ///     private static let depth = Flag.integer("depth", short: "L", "descend at most this many levels")
 ///
 ///     static let tree = Command("tree", …, flags: [depth]) { invocation in … invocation[depth] … }
-package struct TypedFlag<Value: Sendable>: CommandFlag {
-  package fileprivate(set) var flag: Flag
+package final class TypedFlag<Value: Sendable>: CommandFlag {
+  package let flag: Flag
   /// The value when the flag is not given: its default, or else zero or empty, as in pflag.
   package let fallback: Value
   package let read: @Sendable (FlagValues.Value) -> Value
 
-  fileprivate func with(_ role: Flag.Role) -> TypedFlag {
-    var typed = self
-    typed.flag.role = role
-    return typed
+  fileprivate init(flag: Flag, fallback: Value, read: @escaping @Sendable (FlagValues.Value) -> Value) {
+    (self.flag, self.fallback, self.read) = (flag, fallback, read)
   }
 
-  package func adding(_ effects: Effects) -> TypedFlag {
-    var typed = self
-    typed.flag.effects.formUnion(effects)
-    return typed
+  fileprivate func with(_ role: Flag.Role) -> TypedFlag { changed { $0.role = role } }
+
+  package func adding(_ effects: Effects) -> TypedFlag { changed { $0.effects.formUnion(effects) } }
+
+  private func changed(_ change: (inout Flag) -> Void) -> TypedFlag {
+    var flag = flag
+    change(&flag)
+    return TypedFlag(flag: flag, fallback: fallback, read: read)
   }
 }
 
