@@ -70,6 +70,8 @@ public struct Tokenizer {
   var tailIsReread = false
   private var continues = false
   private var hasGluedComment = false
+  /// True between a `#` after words and the next byte, which may come in a later piece of input.
+  private var isCommentNew = false
   private var statementLine = 1
   private var size = 0
 
@@ -186,7 +188,7 @@ public struct Tokenizer {
           mode = .carriageReturn(inWord: false)
         case UInt8(ascii: "#"):
           position += 1
-          hasGluedComment = !words.isEmpty && position < input.count && !RequestLine.isBlank(input[position])
+          isCommentNew = !words.isEmpty
           mode = .comment
         case UInt8(ascii: "!") where words.isEmpty || isBeforeInnerCommand:
           position += 1
@@ -314,6 +316,7 @@ public struct Tokenizer {
           mode = .gap
         }
       case .comment, .skip:
+        if isCommentNew { (hasGluedComment, isCommentNew) = (!RequestLine.isBlank(byte), false) }
         let end = Self.endOfLine(input, position)
         position = end
         if end < input.count { mode = .gap }
@@ -539,7 +542,7 @@ public struct Tokenizer {
     hereDocuments = []
     hereLine = []
     blankedDelimiter = nil
-    (continues, hasGluedComment) = (false, false)
+    (continues, hasGluedComment, isCommentNew) = (false, false, false)
     bareCount = nil
     tail = nil
     tailIsReread = false
