@@ -23,6 +23,9 @@ enum Sameness {
     text.replace(/took (= )?[0-9].*/, with: "took T")
     text.replace(/\b[0-9.]+(µs|ms|s) \|/, with: "T |")
     text.replace(/\b[0-9.]+ (B|kB|MB)\b/, with: "SIZE")
+    // A row of `endpoint status`: the term and both indexes. Two servers need not log equally many entries at their start.
+    text.replace(/(true|false), \d+, \d+, \d+,/, with: { "\($0.1), N, N, N," })
+    text.replace(/(true|false) \| +\d+ \| +\d+ \| +\d+ \|/, with: { "\($0.1) | N | N | N |" })
     text.replace(/remaining\(\d+s\)/, with: "remaining(Ns)")
     text.replace(/"TTL" : \d+/, with: "\"TTL\" : N")
     text.replace(/\b[0-9a-f]{13,16}\b/, with: "ID")
