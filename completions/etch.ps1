@@ -2,7 +2,7 @@
 
 Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   param($current, $line, $cursor)
-  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --into --depth -L --with --count --timeout --peer-urls --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
+  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --with --settle --count --timeout --peer-urls --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
   $first = $second = $previous = ''
   foreach ($element in $line.CommandElements | Select-Object -Skip 1) {
     if ($element.Extent.EndOffset -ge $cursor) { break }
@@ -21,7 +21,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       '--order' { 'ASCEND DESCEND' }
       '--sort-by' { 'CREATE KEY MODIFY VALUE VERSION' }
       '--consistency' { 'l s' }
-      '--format' { 'ndjson json yaml' }
+      '--format' { 'ndjson json yaml env folder' }
       '--load' { 's small m medium l large xl xLarge' }
       '--initial-cluster-state' { 'new existing' }
       '--v2-deprecation' { 'not-yet write-only write-only-drop-data write-only-skip-check gone' }
@@ -40,8 +40,8 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'edit' { '--dry-run' }
       'cp' { '--prefix --if-rev --dry-run --yes --recursive --rev' }
       'mv' { '--prefix --if-rev --dry-run --yes --recursive' }
-      'export' { '--format --allow-empty --prefix --recursive --rev' }
-      'import' { '--dry-run --yes --format --into --allow-incomplete --salvage' }
+      'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --prefix --recursive --rev' }
+      'import' { '--dry-run --yes --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage' }
       'browse' { '--rev' }
       'ls' { '--recursive --long --prefix --rev' }
       'tree' { '--depth --prefix --recursive --rev' }
@@ -49,9 +49,9 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'grep' { '--ignore-case --keys-only --prefix --recursive --rev' }
       'du' { '--count-only --prefix --recursive --rev' }
       'log' { '--prefix --limit --recursive --rev' }
-      'diff' { '--prefix --keys-only --with --salvage --format --into --recursive --rev' }
+      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --recursive --rev' }
       'revert' { '--prefix --dry-run --yes --recursive --rev' }
-      'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --recursive' }
+      'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --recursive' }
       'await' { '--prefix --count --timeout --recursive --rev' }
       'lease revoke' { '--dry-run --yes' }
       'lease timetolive' { '--keys' }

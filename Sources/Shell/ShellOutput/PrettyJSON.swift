@@ -10,8 +10,10 @@ public struct PrettyJSON {
   private var text: [UInt8] = []
 
   /// Lays out an object or array that is written on one long line; nil for anything else.
-  public static func layOut(_ data: Data) -> String? {
-    guard data.count > shortEnough, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "["),
+  public static func layOut(_ data: Data) -> String? { layOut(data, longerThan: shortEnough) }
+
+  public static func layOut(_ data: Data, longerThan columns: Int) -> String? {
+    guard data.count > columns, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "["),
       !data.contains(UInt8(ascii: "\n")), let value = try? JSONScanner.only(ArraySlice(data))
     else { return nil }
     var layout = PrettyJSON()

@@ -103,7 +103,7 @@ struct ManyKeysTests {
       let end = min(line.count, start + .random(in: 0...2, using: &random))
       line.replaceSubrange(start..<end, with: signs.shuffled(using: &random).prefix(.random(in: 0...1, using: &random)))
       guard let quick = line.withUnsafeBytes({ ExportedLine($0)?.pair }) else { continue }
-      var text = KeyFileText(ScriptReader(name: "a test", text: []), named: "a test", refusesIncomplete: false) {
+      var text = KeyFileText(ScriptReader(name: "a test", text: []), named: "a test", remedyForGaps: nil) {
         Issue.record("warns: \($0)")
       }
       var records = KeyRecords()
@@ -116,8 +116,8 @@ struct ManyKeysTests {
     let line = #"{"key":"/a","value":"1","create_revision":2,"mod_revision":7,"version":3}"# + "\n"
     let text = Array((String(repeating: line, count: 40) + #"{"key":"/b"}"# + "\n").utf8)
     var file = KeyFile(
-      KeyFileText(ScriptReader(name: "f", text: text), named: "f", refusesIncomplete: false) { _ in }, as: nil,
-      below: Data(), in: Data())
+      KeyFileText(ScriptReader(name: "f", text: text), named: "f", remedyForGaps: nil) { _ in }, as: nil,
+      layout: MapLayout(), in: Data())
     let error = await #expect(throws: ShellError.self) { try await file.next() }
     #expect(error?.message == "line 41 of f has no value")
   }

@@ -56,6 +56,12 @@ struct PlainFileTests {
       ("a.csv", "sep=;\n\"Value\";\"Key\";\n1.10;v;\n;;\n\nno;no;\n007;db/id;\n\"é, \"\"b\"\"\nc\";db/motd;\n;none;"),
       ("a.tsv", "key\tvalue\nv\t1.10\nno\tno\ndb/id\t007\ndb/motd\t\"é, \"\"b\"\"\nc\"\nnone\t\n"),
       ("a.csv", "key, value\nv, 1.10\nno, no\ndb/id, 007\ndb/motd, \"é, \"\"b\"\"\nc\"\nnone,\n"),
+      (".env", "'v'=1.10\n\"no\"=no\ndb/id=007\ndb/motd='é, \"b\"\nc'\nnone="),
+      ("a.yaml", "---\nv: 1.10\n---\nno: no\n---\ndb/id: 007\n---\ndb/motd: \"é, \\\"b\\\"\\nc\"\n---\nnone: # a\n"),
+      (
+        "a.md",
+        "| key | value |\n|---|:--|\n| v | 1.10 |\n| no | no |\n| db/id | 007 |\n| db/motd | \"é, \"\"b\"\"\nc\" |\n| none | |"
+      ),
       (
         "consul.json",
         """
@@ -91,7 +97,13 @@ struct PlainFileTests {
       ("a", #"{"key":"a","value":{"b": 1},"owner":"c"}"#, #"{"b":1}"#, "unknown field"),
       ("a", #"[{"key":"a","flags":7,"value":"MQ=="}]"#, "1", "Consul's flags"),
       ("a", #"{"kvs":[{"key":"YQ==","value":"MQ==","lease":"0"}],"more":true,"count":"3"}"#, "1", "only 1 of 3 keys"),
-      ("a", #"[{"key":"YQ==","value":"MQ=="}]"#, "MQ==", "looks like Base64"),
+      ("a.yaml", "a: #ff0000", "", "taken as a comment"), ("a.yaml", "a: &Passw0rd", "", "taken as an anchor"),
+      ("a.yaml", "a: &Pass word", "word", "taken as an anchor"), ("a.env", "a=`b c`", "b c", "no command is run"),
+      ("a.env", "a=1 b=2", "1 b=2", "a second NAME="), ("a.env", #"a=b\:c"#, #"b\:c"#, "--format properties"),
+      ("a.properties", #"a=C:\dir"#, "C:dir", "a backslash that Java drops"),
+      ("a.properties", "a='b'", "'b'", "which Java keeps"),
+      ("a.json", #"{"/skydns/www": {"host": "h"}}"#, "h", "--depth 1 keeps it"),
+      ("a.yaml", "a: {b: 1}\n---\na: {b: 1}", "1", "line 3 of"),
     ])
   func warnings(name: String, text: String, value: String, warning: String) async throws {
     let result = try await imported(text.utf8, named: name)
@@ -117,10 +129,49 @@ struct PlainFileTests {
       ("a", #"{"key":"a","value":"1","ttl":30}"#, "gives a a ttl"), ("a", "some words", "can't be told"),
       ("a.csv", "```\nkey,value\n```", "Markdown"), ("a.json", "// a\n{}", "JSON has no comments"),
       ("a.yaml", "a: 1\nb:\u{a0}2", "no-break space"),
+      ("a", #"[{"key":"YQ==","value":"MQ=="}]"#, "looks like Base64"),
+      ("a.yaml", "a: 1\n---\nspring.profiles: dev\nb: 2", "line 3 of FILE begins a profile of Spring"),
+      ("a.yaml", "k: &an:chor value", "begins with &"), ("a.yaml", "{?foo: bar}", "begins with ?"),
+      ("a.env", "export A=1 B=2", "sets a second variable"), ("a.properties", #"a=\u12"#, "four hexadecimal digits"),
+      ("a.properties", #"a=\ud83d"#, "half of a character"), ("a.properties", "<<<<<<< HEAD\na=1", "conflict of git"),
+      ("a.toml", "[server]\nport = 1", "FILE is TOML"), ("a.conf", "a=1\n[server]\nport=1", "FILE is INI or TOML"),
+      ("a.properties", "<!DOCTYPE html>\n<p>", "FILE is XML or HTML"), ("a", "\"ClusterID\" : 1\n", "-w fields"),
+      ("a", #"{"Header":{"revision":2},"Events":[{"kv":{"key":"L2E="}}]}"#, "a list of changes"),
+      ("a", #"{"header":{"revision":5},"succeeded":true,"responses":[]}"#, "the output of `txn`"),
+      ("a", #"{"header":{"revision":5},"deleted":1}"#, "FILE has no keys"), ("a.env", "# a=1", "FILE has no keys"),
+      ("a.csv", "key,value\n", "FILE has no keys"),
     ])
   func errors(name: String, text: String, message: String) async throws {
     let result = try await imported(text.utf8, named: name)
     #expect(result.error.contains(message) && result.keys == [:], "\(result)")
+  }
+
+  @Test("Properties are read as Java reads them")
+  func properties() async throws {
+    let text = #"""
+      ! a comment \
+      url=jdbc\:h2\:mem
+        name : caf\u00e9 \ud83d\ude00
+      query=http://h/?a=1\
+          &b=2
+      a\ b\=c = "d" # e\\
+      none=
+      """#
+    let result = try await imported(text.replacing("\n", with: "\r\n").utf8, named: "a.properties")
+    #expect(
+      result.keys == [
+        "url": "jdbc:h2:mem", "name": "café 😀", "query": "http://h/?a=1&b=2", "a b=c": #""d" # e\"#, "none": "",
+      ], "\(result.error)")
+    #expect(result.warnings == "")
+  }
+
+  @Test(
+    "What --prev-kv has printed brings the old value back", arguments: ["json", "ndjson", "yaml"],
+    ["del /app/a", "put /app/a 3"])
+  func previous(format: String, line: String) async throws {
+    let output = try await Aftermath("\(line) --prev-kv -w \(format)").output
+    let result = try await imported(output.utf8, named: "dump")
+    #expect(result.keys == ["/app/a": "2"] && result.warnings == "", "\(output)\(result)")
   }
 
   @Test("After a late error, a file has written nothing, and a pipe says how much")

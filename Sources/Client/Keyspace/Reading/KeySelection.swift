@@ -29,6 +29,9 @@ package struct KeySelection: Sendable {
   /// Every key that begins with these bytes.
   package init(prefix: Data) { (patterns, literals, prefixes) = ([], [], [prefix]) }
 
+  /// False for every key, and for a prefix.
+  package var hasNames: Bool { !patterns.isEmpty }
+
   /// Ascending ranges that contain all selected keys.
   package var ranges: [KeyRange] { prefixes.map { KeyRange(prefix: $0) } }
 

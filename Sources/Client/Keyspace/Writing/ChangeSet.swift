@@ -40,6 +40,8 @@ package struct ChangeSet: Sendable {
     package private(set) var first: [Data] = []
     package private(set) var count = 0
 
+    package init() {}
+
     package mutating func add(_ key: Data) {
       if count < Self.size { first.append(key) }
       count += 1

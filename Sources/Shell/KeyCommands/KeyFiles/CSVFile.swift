@@ -79,11 +79,17 @@ struct CSVFile {
     return list.keys
   }
 
-  /// Nil for an empty row, and for the header if it is repeated.
+  /// Nil for an empty row, for the rule in a table of Markdown, and for the header if it is repeated.
   private static func pair(
     in cells: [[UInt8]], below header: Header, line: Int, _ text: inout KeyFileText
   ) throws(ShellError) -> ([UInt8], [UInt8])? {
     if cells.allSatisfy(\.trimmed.isEmpty) { return nil }
+    let isRule = { (cell: [UInt8]) in cell.contains(UInt8(ascii: "-")) && cell.allSatisfy(" -:".utf8.contains) }
+    if header.delimiter == UInt8(ascii: "|"), isRule(cells.first { !$0.isEmpty } ?? []),
+      cells.allSatisfy({ $0.isEmpty || isRule($0) })
+    {
+      return nil
+    }
     let isOutside = cells.indices.contains { !cells[$0].isEmpty && header.names.dropFirst($0).allSatisfy(\.isEmpty) }
     guard cells.count > max(header.key, header.value), !isOutside else {
       throw text.flaw(

@@ -2,17 +2,19 @@ import Essentials
 import EtcdAPI
 import ShellLanguage
 
-/// Reads keys from a `.env` file. Variables aren't expanded.
+/// Reads and writes a `.env` file. Variables aren't expanded.
 ///
 ///     export PORT=8080          # a comment
-///     MOTD="two\nlines"         \n \r \t \" \\ \$ are escapes
+///     MOTD="two\nlines"         \n \r \t \" \\ \$ \` are escapes
 ///     DIR='C:\new'              nothing is
 struct EnvFile {
   private var rest: ArraySlice<UInt8>
   private var line = 1
+  /// True if the line begins with `export`, and so is meant for a shell.
+  private var isExported = false
 
   private static let newline = UInt8(ascii: "\n")
-  private static let escapes = Dictionary(uniqueKeysWithValues: zip("nrt\"\\$".utf8, "\n\r\t\"\\$".utf8))
+  private static let escapes = Dictionary(uniqueKeysWithValues: zip("nrt\"\\$`".utf8, "\n\r\t\"\\$`".utf8))
 
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     var (file, list) = (EnvFile(rest: bytes[...]), KeyList())
@@ -38,19 +40,24 @@ struct EnvFile {
     guard let first = restOfLine.trimmed.first, first != UInt8(ascii: "#") else { return nil }
     let lead = restOfLine.prefix { $0 != UInt8(ascii: "=") }
     var words = lead.split { $0 == 0x20 || $0 == 0x09 }
-    if words.count == 2, words[0].elementsEqual("export".utf8) { words.removeFirst() }
+    isExported = words.count == 2 && words[0].elementsEqual("export".utf8)
+    if isExported { words.removeFirst() }
     guard words.count == 1, lead.count < restOfLine.count else { throw text.flaw("is not NAME=VALUE", line: line) }
     skip(lead.count + 1)
-    return words[0]
+    let isQuoted = words[0].count > 1 && words[0].first == words[0].last && "\"'".utf8.contains(words[0].first!)
+    return isQuoted ? words[0].dropFirst().dropLast() : words[0]
   }
 
   private mutating func value(_ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
     let (typed, start) = (restOfLine, line)
-    let quote = typed.trimmed.first.flatMap { "\"'".utf8.contains($0) ? $0 : nil }
+    let quote = typed.trimmed.first.flatMap { "\"'`".utf8.contains($0) ? $0 : nil }
     let value: [UInt8]
     if let quote {
       skip(typed.trimmed.startIndex - rest.startIndex + 1)
       value = try quoted(by: quote, &text)
+      if quote == UInt8(ascii: "`") {
+        text.warn("has a value in backticks, taken as quotes; no command is run", kind: "`", line: start)
+      }
     } else {
       let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
       if comment != nil {
@@ -58,12 +65,29 @@ struct EnvFile {
           "has a # after a value, taken as a comment; put the value in quotes to keep it", kind: "#", line: line)
       }
       value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
+      try checkUnquoted(value, &text)
     }
     let hasVariable = zip(value, value.dropFirst()).contains { $0 == UInt8(ascii: "$") && ($1 >= 0x41 || $1 == 0x28) }
     if hasVariable, quote != UInt8(ascii: "'") {
       text.warn("has a $ in a value; variables are stored as typed, and not expanded", kind: "$", line: start)
     }
     return value
+  }
+
+  /// Objects to a value that a shell or Java would read as something else.
+  private func checkUnquoted(_ value: [UInt8], _ text: inout KeyFileText) throws(ShellError) {
+    guard value.contains(where: "=\\".utf8.contains) else { return }
+    let typed = String(decoding: value, as: UTF8.self)
+    if typed.contains(/\s[A-Za-z_]\w*=/) {
+      if isExported {
+        throw text.flaw(
+          "sets a second variable", remedy: "give each a line of its own, or put the value in quotes", line: line)
+      }
+      text.warn("has a second NAME=, taken as a part of the value", kind: "=", line: line)
+    }
+    if typed.contains(/\\([:=]|u[0-9a-fA-F]{4}|$)/) {
+      text.warn("has a backslash, which is kept; --format properties reads it as Java does", kind: "Java", line: line)
+    }
   }
 
   private mutating func quoted(by quote: UInt8, _ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
@@ -86,5 +110,36 @@ struct EnvFile {
         "has text after a closing quote", cause: line > start ? "it was opened in line \(start)" : nil, line: line)
     }
     return value
+  }
+}
+
+extension EnvFile {
+  /// Lines that a shell can also read, without running or expanding anything.
+  static func text(of keys: [KeyValue]) -> [UInt8] {
+    keys.flatMap { Array($0.key) + "=".utf8 + quoted(Array($0.value)) + [newline] }
+  }
+
+  /// True if a shell takes the name for that of a variable.
+  static func isVariable(_ name: Data) -> Bool {
+    name.allSatisfy(isInWord) && name.first.map { $0 > UInt8(ascii: "9") } == true
+  }
+
+  /// True if the name has no sign that a shell would act on.
+  static func isHarmless(_ name: Data) -> Bool { name.allSatisfy { isInWord($0) || "./-".utf8.contains($0) } }
+
+  private static func isInWord(_ byte: UInt8) -> Bool {
+    switch Unicode.Scalar(byte) {
+    case "a"..."z", "A"..."Z", "0"..."9", "_": true
+    default: false
+    }
+  }
+
+  private static func quoted(_ value: [UInt8]) -> [UInt8] {
+    if value.allSatisfy({ isInWord($0) || "./-:,@%+".utf8.contains($0) }) { return value }
+    if !value.contains(where: "'\r".utf8.contains) { return "'".utf8 + value + "'".utf8 }
+    let escaped = value.flatMap { byte -> [UInt8] in
+      byte == 0x0d ? Array(#"\r"#.utf8) : "\"\\$`".utf8.contains(byte) ? [UInt8(ascii: "\\"), byte] : [byte]
+    }
+    return "\"".utf8 + escaped + "\"".utf8
   }
 }

@@ -6,15 +6,10 @@ import ShellCore
 import ShellLanguage
 import ShellOutput
 
-/// The formats that `export` writes.
-enum ExportFormat: String, FlagChoice {
-  case ndjson, json, yaml
-}
-
-/// The text of an export, one page of keys at a time. Its maps are flat, because a key can also be a directory.
+/// The text of an export, one page of keys at a time. Nested maps and `.env` files come as a single page.
 struct ExportedPages {
   private let etcd: any Etcd
-  private let format: ExportFormat
+  private let form: ExportForm
   private let warn: (String) -> Void
   /// The warning for an export of no keys, whose prefix may be mistyped.
   private let emptiness: String?
@@ -28,10 +23,10 @@ struct ExportedPages {
   private var telling: [Document.Member] = []
 
   init(
-    of prefix: Data, on etcd: any Etcd, at revision: Int64, as format: ExportFormat, expectsKeys: Bool,
+    of prefix: Data, on etcd: any Etcd, at revision: Int64, as form: ExportForm, expectsKeys: Bool,
     warn: @escaping (String) -> Void
   ) {
-    (self.etcd, self.format, self.warn) = (etcd, format, warn)
+    (self.etcd, self.form, self.warn) = (etcd, form, warn)
     emptiness = expectsKeys ? "no key begins with \(Quoting.quoted(prefix))" : nil
     pages = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision)
   }
@@ -40,16 +35,42 @@ struct ExportedPages {
   var total: Int { pages.count }
   var revision: Int64 { pages.revision }
 
+  private var format: ExportFormat { form.format }
+
   /// The lines of the next page, and how many keys they hold; nil after the last.
   mutating func next() async throws -> (lines: [UInt8], count: Int)? {
     if isAtEnd { return nil }
-    guard let page = try await pages.next() else { return (end(), 0) }
+    if !form.isStreamed {
+      let keys = try await allKeys()
+      return (try await form.checkedText(of: keys, warn: warn), keys.count)
+    }
+    guard let page = try await nextKeys() else { return (end(), 0) }
     if page.isEmpty { return ([], 0) }
     defer { isEmpty = false }
     if format == .ndjson { return (try await records(page), page.count) }
-    leasedCount += page.count { $0.lease != 0 }
     if format == .json { return (try json(page), page.count) }
     return (Document.map(page.map { Document.Member($0.key, .text($0.value)) }).yaml, page.count)
+  }
+
+  mutating func allKeys() async throws -> [KeyValue] {
+    var keys: [KeyValue] = []
+    while let page = try await nextKeys() { keys += page }
+    return keys
+  }
+
+  /// The next keys under their names in the export. After the last, gives the warnings about all of them.
+  private mutating func nextKeys() async throws -> [KeyValue]? {
+    guard let page = try await pages.next() else {
+      isAtEnd = true
+      if total == 0, let emptiness { warn(emptiness) }
+      if leasedCount > 0 {
+        let holder = format == .folder ? "folder" : format == .env ? ".env file" : "map"
+        warn("a \(holder) has no leases, so \(keyCount(leasedCount)) would never expire after an import")
+      }
+      return nil
+    }
+    if format != .ndjson { leasedCount += page.count { $0.lease != 0 } }
+    return try form.renamed(page)
   }
 
   /// Passes on all lines, to a reader that has the first ones before the last are known.
@@ -69,13 +90,8 @@ struct ExportedPages {
   }
 
   private mutating func end() -> [UInt8] {
-    isAtEnd = true
-    if isEmpty, let emptiness { warn(emptiness) }
     if format == .ndjson { return [] }
-    if leasedCount > 0 { warn("a map has no leases, so \(keyCount(leasedCount)) would never expire after an import") }
-    if KeyRecords.isRecord(.map(telling)) {
-      warn("the names of these keys look like a record; import them with --format json")
-    }
+    if KeyRecords.isRecord(.map(telling)) { warn(ExportForm.recordWarning) }
     return Array((isEmpty ? "{}\n" : format == .json ? "\n}\n" : "").utf8)
   }
 

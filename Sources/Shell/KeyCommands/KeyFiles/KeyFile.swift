@@ -6,40 +6,44 @@ import ShellCore
 import ShellLanguage
 
 /// Reads the keys of a file or pipe in any ``KeyFileFormat``. Records are read as they come; the other formats whole.
-struct KeyFile {
+struct KeyFile: KeyPages {
   /// The default of etcd's `--max-request-bytes`.
   static let valueMax = 1536 << 10
 
   private var text: KeyFileText
   private let requested: KeyFileFormat?
-  private let prefix: Data
+  private let layout: MapLayout
   private let directory: Data
   private var isStarted = false
-  private var isContentKnown = false
+  private var isMap = false
   private var records = KeyRecords()
   /// Read, but not returned yet.
   private var pending: ArraySlice<KeyValue> = []
 
-  var hasDistinctKeys = false
+  var isAscending = false
+  private(set) var hasContent = false
 
-  /// The time to live of each lease that has been read, in seconds.
   var lives: [Int64: Int64] { records.lives }
 
   /// - Parameters:
   ///   - format: nil to tell it from the name and the first lines.
-  ///   - prefix: the directory to put the keys below; empty to take them as they are.
-  ///   - directory: the session's, for the names in a map or table if there is no prefix. Records have whole keys.
-  init(_ text: KeyFileText, as format: KeyFileFormat?, below prefix: Data, in directory: Data) {
-    (self.text, requested, self.prefix, self.directory) = (text, format, prefix, prefix.isEmpty ? directory : Data())
+  ///   - directory: the place of the names in a map or table. Records have whole keys.
+  init(_ text: KeyFileText, as format: KeyFileFormat?, layout: MapLayout, in directory: Data) {
+    (self.text, requested, self.layout, self.directory) = (text, format, layout, directory)
   }
 
-  /// Returns the next keys; nil at the end.
+  /// Nil unless the value is too large for etcd.
+  static func warning(ofSizeOf kv: KeyValue, in source: String) -> String? {
+    guard kv.value.count > valueMax else { return nil }
+    return
+      "\(source) gives \(Quoting.quoted(kv.key)) \(kv.value.count) bytes; by default, etcd refuses more than 1.5 MiB"
+  }
+
   mutating func next() async throws -> [KeyValue]? {
     var page: [KeyValue] = []
     var size = 0
     while page.count < 1024, size < 1 << 20 {
-      if var kv = pending.popFirst() {
-        if !prefix.isEmpty { kv.key = joined(prefix, kv.key) }
+      if let kv = pending.popFirst() {
         size += kv.key.count + kv.value.count
         page.append(kv)
       } else {
@@ -48,14 +52,12 @@ struct KeyFile {
         pending = more[...]
       }
     }
-    if page.isEmpty, !isContentKnown { try text.reportGap("has no keys", line: nil) }
-    isContentKnown = true
     return page.isEmpty ? nil : page
   }
 
   /// Reads to the end, to find mistakes.
   ///
-  /// - Returns: true if it is certain that no key comes twice.
+  /// - Returns: true if the keys ascend.
   mutating func check() async throws -> Bool {
     var (last, isAscending) = ([UInt8](), true)
     func note(_ key: UnsafeRawBufferPointer) {
@@ -66,8 +68,7 @@ struct KeyFile {
     while true {
       try Task.checkCancellation()
       if takeExportedLines({ $0.key.withBytes(note) }) { continue }
-      // Below a prefix, `a` and `/a` are the same key.
-      guard let keys = try await read() else { return isAscending && prefix.isEmpty }
+      guard let keys = try await read() else { return isAscending }
       for kv in keys { kv.key.withUnsafeBytes(note) }
     }
   }
@@ -78,11 +79,9 @@ struct KeyFile {
 
   /// Returns any number of keys; nil at the end.
   private mutating func read() async throws -> [KeyValue]? {
-    let keys = try await parse()
-    for kv in keys ?? [] where kv.value.count > Self.valueMax {
-      let message =
-        "\(text.name) gives \(Quoting.quoted(kv.key)) \(kv.value.count) bytes; by default, etcd refuses more than 1.5 MiB"
-      text.warnOfWhole(message, kind: message)
+    let keys = isStarted ? try await text.nextJSON().map { try records.keys(in: $0, &text) } : try await start()
+    for kv in keys ?? [] {
+      if let warning = Self.warning(ofSizeOf: kv, in: text.name) { text.warnOfWhole(warning, kind: warning) }
     }
     return keys
   }
@@ -96,33 +95,56 @@ struct KeyFile {
     }
   }
 
-  private mutating func parse() async throws -> [KeyValue]? {
-    if isStarted { return try await text.nextJSON().map { try records.keys(in: $0, &text) } }
+  /// Reads the first record, or all of a file in another format.
+  private mutating func start() async throws -> [KeyValue]? {
     isStarted = true
-    guard let head = try await text.head() else {
-      try text.reportGap("is empty", line: nil)
-      isContentKnown = true
-      return nil
+    guard let head = try await text.head() else { return nil }
+    // An export of no keys is `{}`.
+    hasContent = !["{}", "[]"].contains(head.joined())
+    if let format = UnreadFormat(firstLine: head.first { !$0.isEmpty } ?? "") { throw text.error(format) }
+    let keys: [KeyValue]?
+    do {
+      keys = try await self.keys(as: requested ?? KeyFileFormat(name: text.name, head: head))
+    } catch let error as ShellError where error.status == ExitStatus.invalidInput && requested == nil {
+      throw UnreadFormat(ending: KeyFileFormat.ending(of: text.name), head: head).map(text.error) ?? error
     }
-    guard let format = requested ?? KeyFileFormat(name: text.name, head: head) else {
+    if !isMap, hasContent, layout != MapLayout() {
+      throw text.error(
+        "--depth and --spread-lists are for maps of JSON or YAML, and \(text.name) is none", remedy: "leave them out")
+    }
+    return keys
+  }
+
+  private mutating func keys(as format: KeyFileFormat?) async throws -> [KeyValue]? {
+    switch format {
+    case nil:
       throw text.error(
         "the format of \(text.name) can't be told from its name or its first lines",
-        remedy: "name it with --format: \(KeyFileFormat.allCases.map(\.rawValue).joined(separator: ", "))")
-    }
-    switch format {
+        remedy: "name it with --format: \(KeyFileFormat.allCases.dropLast().map(\.rawValue).joined(separator: ", "))")
+    case .folder: throw text.error("\(text.name) is not a folder", remedy: "leave out --format folder")
     case .env: return inDirectory(try EnvFile.keys(in: await text.rest(), &text))
+    case .properties: return inDirectory(try PropertiesFile.keys(in: await text.rest(), &text))
     case .csv: return inDirectory(try CSVFile.keys(in: await text.rest(), &text))
     case .yaml: return try keys(inYAML: await text.rest())
-    case .ndjson: return []
+    case .ndjson:
+      records.isMeantAsText = true
+      return []
     case .json:
       guard let first = try await text.nextJSON() else { return nil }
-      let isMap = first.members != nil && (requested != nil || !KeyRecords.isRecord(first))
-      guard isMap else { return try records.keys(in: first, &text) }
+      if requested == nil, let format = UnreadFormat(first) { throw text.error(format) }
+      guard first.members != nil, requested != nil || !KeyRecords.isRecord(first) else {
+        return try records.keys(in: first, &text)
+      }
       if try await text.nextJSON() != nil {
         throw text.flaw("follows a map of keys", cause: "a file has one map, or records with a key and a value")
       }
-      return inDirectory(try KeyMap.keys(in: [first], &text))
+      return try keys(inMaps: [first])
     }
+  }
+
+  private mutating func keys(inMaps maps: [Document]) throws(ShellError) -> [KeyValue] {
+    isMap = true
+    return inDirectory(try layout.keys(in: maps, &text))
   }
 
   private mutating func keys(inYAML bytes: [UInt8]) throws -> [KeyValue] {
@@ -132,15 +154,31 @@ struct KeyFile {
     } catch {
       throw text.flaw("is not YAML", cause: error.text, line: error.place?.line)
     }
-    guard documents.count == 1, documents[0].items != nil else {
-      return inDirectory(try KeyMap.keys(in: documents, &text))
+    let slips = YAMLSlips(in: bytes)
+    for document in documents { try slips.check(document, &text) }
+    if requested == nil, let format = documents.first.flatMap(UnreadFormat.init) { throw text.error(format) }
+    if documents.count == 1, documents[0].items != nil || requested == nil && KeyRecords.hasPrevious(documents[0]) {
+      return try records.keys(in: documents[0], &text)
     }
-    return try records.keys(in: documents[0], &text)
+    if let profile = documents.dropFirst().first(where: \.isSpringProfile) {
+      throw text.flaw(
+        "begins a profile of Spring", cause: "its keys would be mixed with those of the other documents",
+        remedy: "give each document a file of its own", line: profile.place?.line)
+    }
+    let keys = try keys(inMaps: documents)
+    // `get -w yaml` writes a document for each key.
+    if documents.count > 1, !documents.allSatisfy({ $0.members?.count == 1 && $0.members?[0].value.bytes != nil }) {
+      try text.reportGap(
+        "begins a second document, whose keys are mixed with the first's", line: documents[1].place?.line,
+        remedy: "remove the line with ---, or give each document a file of its own")
+    }
+    return keys
   }
 }
 
-/// Joins two parts of a key with one slash.
-func joined(_ parent: Data, _ name: Data) -> Data {
-  let slash = DirectoryPath.separator
-  return (parent.last == slash ? parent.dropLast() : parent) + (name.first == slash ? name : [slash] + name)
+extension Document {
+  fileprivate var isSpringProfile: Bool {
+    self["spring"]?["profiles"] != nil || self["spring"]?["config"]?["activate"] != nil
+      || members?.contains { $0.name.starts(with: /spring\.(profiles|config\.activate)/) } == true
+  }
 }

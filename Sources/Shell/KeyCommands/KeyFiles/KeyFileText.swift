@@ -12,15 +12,16 @@ struct KeyFileText {
   let name: String
   private let input: any LineInput
   private let warn: (String) -> Void
-  private let refusesIncomplete: Bool
+  /// Nil if a gap is only warned of.
+  private let remedyForGaps: String?
   private var warnings: Set<String> = []
   /// Lines that ``head()`` has read, with their numbers.
   private var ahead: ArraySlice<(number: Int, bytes: [UInt8])> = []
   /// The line that the last JSON value began in.
   private(set) var line = 1
 
-  init(_ input: any LineInput, named name: String, refusesIncomplete: Bool, warn: @escaping (String) -> Void) {
-    self.refusesIncomplete = refusesIncomplete
+  init(_ input: any LineInput, named name: String, remedyForGaps: String?, warn: @escaping (String) -> Void) {
+    self.remedyForGaps = remedyForGaps
     (self.input, self.name, self.warn) = (input, name == "-" ? "standard input" : name, warn)
   }
 
@@ -126,6 +127,10 @@ struct KeyFileText {
       remedy: remedy ?? "`help import` shows the formats that it reads", status: ExitStatus.invalidInput)
   }
 
+  func error(_ format: UnreadFormat) -> ShellError {
+    error("\(name) is \(format.name), which import doesn't read", remedy: format.remedy)
+  }
+
   /// - Parameter line: nil for that of the last JSON value.
   func flaw(_ what: String, cause: String? = nil, remedy: String? = nil, line: Int? = nil) -> ShellError {
     error("line \(line ?? self.line) of \(name) \(what)", cause: cause, remedy: remedy)
@@ -140,12 +145,9 @@ struct KeyFileText {
     if warnings.insert(kind).inserted { warn(message.escapingControls) }
   }
 
-  /// Warns that something is missing from the file, or can't be imported. Strict mode refuses that.
-  ///
-  /// - Parameter line: nil if the message is about the whole file.
-  mutating func reportGap(_ what: String, line: Int?) throws(ShellError) {
-    let message = (line.map { "line \($0) of " } ?? "") + "\(name) \(what)"
-    if refusesIncomplete { throw error(message, remedy: KeyFileFlags.remedyForGap) }
-    warnOfWhole(message, kind: what)
+  /// Warns that something is missing from the file, or can't be imported. Strict mode and `--prune` refuse that.
+  mutating func reportGap(_ what: String, line: Int?, remedy: String? = nil) throws(ShellError) {
+    if let remedyForGaps { throw flaw(what, remedy: remedy ?? remedyForGaps, line: line) }
+    warn(what, kind: what, line: line)
   }
 }

@@ -5,15 +5,16 @@ import ShellLanguage
 /// The keys of a file that is read whole. In a file written by hand, a key that stands twice is most likely a slip.
 struct KeyList {
   private(set) var keys: [KeyValue] = []
-  private var seen: [Data: (index: Int, line: Int?)] = [:]
+  /// `Data` would hash only its first 80 bytes.
+  private var seen: [[UInt8]: (index: Int, line: Int?)] = [:]
 
   /// - Parameter lastCounts: true if the format says what a repeated key means.
   mutating func add(
     _ key: Data, _ value: Data, line: Int?, lastCounts: Bool = false, _ text: inout KeyFileText
   ) throws(ShellError) {
     guard !key.isEmpty else { throw text.flaw("has an empty key", line: line) }
-    guard let first = seen[key] else {
-      seen[key] = (keys.count, line)
+    guard let first = seen[Array(key)] else {
+      seen[Array(key)] = (keys.count, line)
       return keys.append(.with { ($0.key, $0.value) = (key, value) })
     }
     if keys[first.index].value == value { return }

@@ -9,11 +9,14 @@ import ShellLanguage
 ///     {"header":…,"kvs":[{"key":"L2E=",…}]}                 get -w json, the gateway: Base64
 ///     {"key":"L2E=","create_revision":2,"value":"MQ=="}     the same after `jq .kvs`
 ///     {"key":"a","flags":0,"value":"MQ=="}                  consul kv export: the value in Base64
+///     {"header":…,"prev_kvs":[…]}   {"revision":5,"prev":[…]}   the keys that `del --prev-kv` has deleted
 struct KeyRecords {
   /// The time to live of each lease, in seconds.
   private(set) var lives: [Int64: Int64] = [:]
   /// True if the last record that showed its origin was etcdctl's, which leaves out empty values.
   private(set) var isBase64 = false
+  /// True if the user or an earlier record has shown that a record which looks like Base64 is text.
+  var isMeantAsText = false
 
   static let fields = Set(
     [
@@ -34,6 +37,13 @@ struct KeyRecords {
   /// etcdctl leaves out an empty list.
   private static func isResponse(_ object: Document) -> Bool {
     object["kvs"]?.items != nil || object["header"]?["revision"] != nil || object["header"]?["cluster_id"] != nil
+      || hasPrevious(object)
+  }
+
+  /// True for the answer of `put` or `del` with `--prev-kv`, in ndjson or YAML.
+  static func hasPrevious(_ object: Document) -> Bool {
+    guard let previous = object["prev"], case .integer? = object["revision"]?.meaning else { return false }
+    return (previous.items?.first ?? previous)["mod_revision"] != nil
   }
 
   mutating func keys(in value: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
@@ -64,18 +74,25 @@ struct KeyRecords {
       throw text.flaw("could be text or Base64", cause: "its fields were sorted, so they don't show who wrote them")
     }
     // Any word of four or eight letters is Base64, but hardly ever of a text.
-    if couldBeBase64, let decoded = first["key"]?.base64, decoded.allSatisfy({ (0x20..<0x7f).contains($0) }) {
-      text.warn(
-        "looks like Base64, but is taken as text; if it is Base64, name the fields key_base64 and value_base64",
-        kind: "Base64", line: first.place?.line)
+    let looksEncoded = couldBeBase64 && records.allSatisfy { $0["key"]?.base64?.isPrintable == true }
+    defer { isMeantAsText = true }
+    guard looksEncoded else { return }
+    let remedy = "if it is Base64, name the fields key_base64 and value_base64"
+    guard isMeantAsText else {
+      throw text.flaw(
+        "looks like Base64", cause: "without the field create_revision, a dump of etcdctl can't be told from text",
+        remedy: "import the whole output of etcdctl; \(remedy); --format ndjson takes it as text",
+        line: first.place?.line)
     }
+    text.warn("looks like Base64, but is taken as text; \(remedy)", kind: "Base64", line: first.place?.line)
   }
 
   private mutating func keys(inResponse response: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue]
   {
-    let records = response["kvs"]?.items ?? []
+    let previous = response["prev_kvs"] ?? response["prev_kv"] ?? response["prev"]
+    let records = response["kvs"]?.items ?? previous.map { $0.items ?? [$0] } ?? []
     // A file without any value would empty every key.
-    guard records.isEmpty || records.contains(where: { $0["value"] != nil }) else {
+    guard records.isEmpty || previous != nil || records.contains(where: { $0["value"] != nil }) else {
       throw text.flaw("has keys without values", cause: "it may have been written with --keys-only")
     }
     let count = response["count"]?.string.flatMap { Int($0) } ?? 0
@@ -84,7 +101,9 @@ struct KeyRecords {
       try text.reportGap("has only \(share), as after `get --limit`", line: text.line)
     }
     var keys: [KeyValue] = []
-    for record in records { if let kv = try key(in: record, isBase64: true, &text) { keys.append(kv) } }
+    for record in records {
+      if let kv = try key(in: record, isBase64: response["prev"] == nil, &text) { keys.append(kv) }
+    }
     return keys
   }
 
@@ -144,4 +163,8 @@ extension Document {
   fileprivate func index(of name: String) -> Int? { members?.firstIndex { $0.key.elementsEqual(name.utf8) } }
   fileprivate var base64: Data? { bytes.flatMap { Data(base64Encoded: Data($0)) } }
   fileprivate var isJSONNull: Bool { if case .plain("null") = content { true } else { false } }
+}
+
+extension Data {
+  fileprivate var isPrintable: Bool { String(validating: self, as: UTF8.self).map { Quoting.isPrintable($0) } ?? false }
 }

@@ -9,13 +9,16 @@ import ShellTerminal
 
 extension Command {
   private static let format = Flag.choice(
-    "format", default: ExportFormat.ndjson, "json and yaml write a map of keys and values, without leases")
+    "format", default: ExportFormat.ndjson,
+    "only ndjson keeps leases; json and yaml are maps, and a folder has a file for each key")
+  private static let nests = Flag.bool("nested", "write a map for each directory; --depth and --spread-lists do so too")
+  private static let prunes = Flag.bool("prune", "delete the files in the folder that are not among the keys")
   private static let allowsEmpty = Flag.bool("allow-empty", "replace the file even if no key has the prefix")
 
   package static let export = Command(
     "export", group: .keys, summary: "Writes all keys with a prefix to a file, for import",
     parameters: [Parameter("prefix", .key), Parameter("file", .file, optional: true)],
-    flags: [format, allowsEmpty],
+    flags: Flag.list(format, KeyFileFlags.strip, nests) + KeyFileFlags.ofMaps + Flag.list(prunes, allowsEmpty),
     details: """
       Writes one line of JSON per key, as `get --prefix -w ndjson` does, all at one revision. A line before the first
       key of each lease records its time to live. Without a file, or with -, prints the lines. The file gets its name
@@ -23,15 +26,21 @@ extension Command {
       replace a file that has some.
 
       --format json and --format yaml write a map for people to edit. Only YAML can hold values that are not text.
+
+      An import with the same --depth and --spread-lists, and with --into for --strip, gives the keys back. Keys for
+      which it would not are refused. See `help files`.
+
+        export /app/ config --format folder --strip /app --prune
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
     effects: [.readsKeys, .backsUp, .writesFiles],
-    except: { .writesFiles.when($0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text)) }
+    except: { .writesFiles.when($0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text)) },
+    checkForm: { _ = try form(of: $0) }
   ) { invocation in
+    let form = try form(of: invocation)
     var pages = ExportedPages(
       of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,
-      as: invocation[format], expectsKeys: !invocation[allowsEmpty]
-    ) { invocation.console.writeErrorLine("warning: \($0)") }
+      as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
     func keep(_ path: String?, unless hasKeys: Bool) throws {
       guard let path, !hasKeys, !invocation[allowsEmpty], hasContent(path) else { return }
@@ -39,6 +48,21 @@ extension Command {
         "\(Quoting.shown(Array(path.utf8))) has content, and this export has no keys",
         cause: "the file is left as it is",
         remedy: "check the prefix; --allow-empty empties the file", at: invocation.words[0])
+    }
+    func report(_ count: Int) {
+      invocation.report(
+        "\(keyCount(count)) exported at revision \(pages.revision)",
+        ["keys": .count(count), "revision": .count(pages.revision)])
+    }
+    if form.format == .folder {
+      let keys = try await pages.allKeys()
+      guard !keys.isEmpty || !invocation[prunes] || invocation[allowsEmpty] else {
+        throw ShellError(
+          "this export has no keys, so --prune would delete every file", cause: "the folder is left as it is",
+          remedy: "check the prefix; --allow-empty empties the folder", at: invocation.words[0])
+      }
+      try KeyFolder(name).write(keys, prunes: invocation[prunes])
+      return report(keys.count)
     }
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
     if name == "-" || name == "/dev/stdout" {
@@ -50,6 +74,11 @@ extension Command {
     if let device = try await OutputDevice(name) {
       defer { device.close() }
       return try await pages.stream(marksCut: true) { lines, _ in try await device.write(lines) }
+    }
+    if PeekedFile.isFolder(name) {
+      throw ShellError(
+        "\(invocation.words[1].shown) is a folder", remedy: "--format folder writes a file for each key there",
+        status: ExitStatus.io, at: invocation.words[1])
     }
     let path = withoutLinks(name)
     let disk = PosixDisk()
@@ -70,11 +99,12 @@ extension Command {
       try file.sync()
       try disk.rename(path + ".part", to: path)
       try disk.syncDirectory(PosixDisk.folder(of: path))
-      invocation.report(
-        "\(keyCount(count)) exported at revision \(pages.revision)",
-        ["keys": .count(count), "revision": .count(pages.revision)])
-      if !invocation.isGiven(format), name.hasSuffix(".yaml") || name.hasSuffix(".yml") {
-        invocation.console.writeErrorLine("warning: the file has lines of JSON; --format yaml writes YAML")
+      report(count)
+      if !invocation.isGiven(format),
+        let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
+      {
+        invocation.warn(
+          "the file has lines of JSON; --format \(meant) writes \(meant == "env" ? "NAME=VALUE" : "YAML")")
       }
     } catch {
       // Removes the incomplete file. If that fails, the first error matters more.
@@ -82,5 +112,23 @@ extension Command {
       if let error = error as? DiskError { throw ShellError(error) }
       throw error
     }
+  }
+
+  private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {
+    let (chosen, layout) = (invocation[format], try invocation.mapLayout)
+    let isNested = invocation[nests] || layout != MapLayout()
+    if isNested, chosen != .json, chosen != .yaml {
+      throw .badArguments(
+        "--nested, --depth and --spread-lists are for maps", remedy: "add --format yaml or --format json")
+    }
+    if invocation[prunes], chosen != .folder {
+      throw .badArguments("--prune is for --format folder", at: invocation.word(of: prunes))
+    }
+    if chosen == .folder, invocation.words.count < 2 || ["", "-"].contains(invocation.words[1].text) {
+      throw .badArguments("--format folder needs the name of a folder", at: invocation.word(of: format))
+    }
+    return ExportForm(
+      format: chosen, nesting: isNested ? layout : nil,
+      renaming: Renaming(strip: invocation[KeyFileFlags.strip], into: Data()))
   }
 }

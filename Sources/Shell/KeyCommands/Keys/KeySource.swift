@@ -4,17 +4,6 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 
-/// Keys that come a page at a time.
-protocol KeyPages {
-  /// The time to live of the leases that have been met, in seconds.
-  var lives: [Int64: Int64] { get }
-  /// True if it is certain that no key comes twice.
-  var hasDistinctKeys: Bool { get }
-
-  /// Returns the next keys; nil at the end.
-  mutating func next() async throws -> [KeyValue]?
-}
-
 /// The other side of `import` and `diff`.
 enum KeySource {
   /// A copy of a backup, or the cluster of a context.
@@ -23,22 +12,13 @@ enum KeySource {
   case file(any KeyPages)
 
   static let contextMark = "context:"
-
-  func pages(of selection: KeySelection) -> any KeyPages {
-    switch self {
-    case .store(let etcd, let name): StoredKeys(selection, on: etcd, named: name)
-    case .file(let keys): SelectedKeys(selection: selection, base: keys)
-    }
-  }
 }
 
 extension Invocation {
-  /// Opens what a user has named: a backup, a file of keys, `-` or `context:NAME`.
+  /// Opens what a user has named: a backup, a file or folder of keys, `-` or `context:NAME`.
   ///
   /// - Parameter checksFileFirst: false if `body` reads all keys before it acts on any.
-  func withKeySource<Value>(
-    _ name: Word, checksFileFirst: Bool = true, _ body: (KeySource) async throws -> Value
-  ) async throws -> Value {
+  func withKeySource(_ name: Word, checksFileFirst: Bool, _ body: (KeySource) async throws -> Void) async throws {
     let (path, salvages) = (name.text, self[GlobalFlags.salvage])
     let etcd: any Etcd
     if path == "-" {
@@ -47,29 +27,55 @@ extension Invocation {
       var context = name
       context.bytes.removeFirst(KeySource.contextMark.utf8.count)
       etcd = try session.open(try await session.connection(toContext: context)).etcd
-    } else {
-      let file = PeekedFile.isFolder(path) ? nil : try PeekedFile(path)
-      if let file, !salvages, try await !file.isDatabase {
-        let keys = checksFileFirst ? try await checkedKeyFile(file) : keyFile(ScriptReader.file(file), named: path)
-        return try await body(.file(keys))
+    } else if PeekedFile.isFolder(path) {
+      let folder = KeyFolder(path)
+      let mayHaveKeys = !salvages && !folder.isOfMember
+      // Without one of these flags, a data folder named one level too high would become keys.
+      if mayHaveKeys, isGiven(KeyFileFlags.format) || !self[KeyFileFlags.into].isEmpty {
+        return try await body(.file(keys(in: folder, named: name)))
       }
-      let backup = try await BackupSource(path, salvages: salvages, opened: file)
-      let node = try await session.localNodes.boot(.copy(of: backup, folder: nil), [])
-      if let notice = node.notice { console.writeErrorLine(notice) }
-      etcd = node.etcd
+      do {
+        etcd = try await copy(of: BackupSource(path, salvages: salvages))
+      } catch var error as ShellError where mayHaveKeys {
+        let other = error.remedy.map { "; otherwise, \($0)" } ?? ""
+        error.remedy = "if it has a file for each key, add --into or --format folder\(other)"
+        throw error
+      }
+    } else {
+      let file = try PeekedFile(path)
+      if !salvages, try await !file.isDatabase {
+        return try await body(
+          .file(checksFileFirst ? checkedKeyFile(file) : keyFile(ScriptReader.file(file), named: path)))
+      }
+      etcd = try await copy(of: BackupSource(path, salvages: salvages, opened: file))
     }
     do {
-      for flag in KeyFileFlags.all where isGiven(flag) {
-        throw ShellError.badArguments(
-          "--\(flag.name) is for files of keys, and \(name.shown) is none", remedy: "export the keys there first",
-          at: word(of: flag))
-      }
-      let value = try await body(.store(ReadOnlyEtcd(etcd), name: path))
+      try refuse(KeyFileFlags.ofMaps + Flag.list(KeyFileFlags.format), for: name)
+      try await body(.store(ReadOnlyEtcd(etcd), name: path))
       await etcd.close()
-      return value
     } catch {
       await etcd.close()
       throw error
+    }
+  }
+
+  private func copy(of backup: BackupSource) async throws -> any Etcd {
+    let node = try await session.localNodes.boot(.copy(of: backup, folder: nil), [])
+    if let notice = node.notice { console.writeErrorLine(notice) }
+    return node.etcd
+  }
+
+  private func keys(in folder: KeyFolder, named name: Word) throws -> KeptKeys {
+    let isOtherFormat = self[KeyFileFlags.format] ?? .folder != .folder
+    try refuse(KeyFileFlags.ofMaps + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
+    let directory = directoryOfNames
+    return KeptKeys(try folder.keys(warn: warn).map { KeyValue(directory + $0.key, $0.value) })
+  }
+
+  private func refuse(_ flags: [Flag], for source: Word) throws(ShellError) {
+    for flag in flags where isGiven(flag) {
+      throw .badArguments(
+        "--\(flag.name) is for files of keys, and \(source.shown) is none", remedy: "leave it out", at: word(of: flag))
     }
   }
 }
@@ -85,74 +91,6 @@ extension PeekedFile {
     }
   }
 }
-
-/// Selected keys of a store in order, all at one revision.
-struct StoredKeys: KeyPages {
-  private let selection: KeySelection
-  private let etcd: any Etcd
-  private let name: String?
-  private var ranges: ArraySlice<KeyRange>
-  private var scan: KeyScan?
-  private var leases: Set<Int64> = [0]
-  private(set) var lives: [Int64: Int64] = [:]
-  let hasDistinctKeys = true
-  /// Known after the first page.
-  private(set) var revision: Int64
-
-  /// - Parameter name: for errors, which would otherwise seem to come from the session's cluster; nil for that one.
-  init(_ selection: KeySelection, on etcd: any Etcd, named name: String? = nil, at revision: Int64 = 0) {
-    (self.selection, self.etcd, self.name, self.revision) = (selection, etcd, name, revision)
-    ranges = selection.ranges[...]
-  }
-
-  mutating func next() async throws -> [KeyValue]? {
-    do throws(EtcdError) {
-      return try await read()
-    } catch {
-      guard let name, error.code != .cancelled else { throw error }
-      throw ShellError(error).rewording { "cannot read \(name): \($0)" }
-    }
-  }
-
-  private mutating func read() async throws(EtcdError) -> [KeyValue]? {
-    while true {
-      let page = try await scan?.next()
-      revision = scan?.revision ?? revision
-      guard let selected = page.map(selection.keys) else {
-        guard let range = ranges.popFirst() else { return nil }
-        scan = KeyScan(range, on: etcd, at: revision)
-        continue
-      }
-      if name != nil { try await noteLeases(of: selected) }
-      if !selected.isEmpty { return selected }
-    }
-  }
-
-  private mutating func noteLeases(of page: [KeyValue]) async throws(EtcdError) {
-    for kv in page where leases.insert(kv.lease).inserted {
-      let life = try await etcd.leaseTimeToLive(.with { $0.id = kv.lease }).grantedTtl
-      if life > 0 { lives[kv.lease] = life }
-    }
-  }
-}
-
-private struct SelectedKeys: KeyPages {
-  let selection: KeySelection
-  var base: any KeyPages
-
-  var lives: [Int64: Int64] { base.lives }
-  var hasDistinctKeys: Bool { base.hasDistinctKeys }
-
-  mutating func next() async throws -> [KeyValue]? {
-    while let page = try await base.next() {
-      let selected = selection.keys(in: page)
-      if !selected.isEmpty { return selected }
-    }
-    return nil
-  }
-}
-
-extension KeyFile: KeyPages {}
 
 extension Invocation {
   /// The keys that some names select. A name is a pattern, but for the session's directory and the values of variables.
@@ -172,14 +110,5 @@ extension Invocation {
           isWildcard(byte) && literal.contains { $0.contains(index) } ? [UInt8(ascii: "\\"), byte] : [byte]
         }
       })
-  }
-
-  /// Reports the names that have selected nothing. That is an error if all have, and in strict mode.
-  func checkUnused(_ unused: [Word], of names: ArraySlice<Word>, in source: Word) throws(ShellError) {
-    guard let first = unused.first else { return }
-    let message = "\(source.shown) has no key at or below \(unused.map(\.shown).joined(separator: " or "))"
-    guard unused.count == names.count || refusesIncomplete else { return console.writeErrorLine("warning: \(message)") }
-    throw ShellError(
-      message, remedy: "a name ends at a slash; add * for all keys that begin with it", at: first)
   }
 }

@@ -9,15 +9,17 @@ extension Command {
   private static let keysOnly = Flag.bool(
     "keys-only", "with --prefix or --with: only the keys, each after - (removed), + (added) or ~ (changed)")
 
-  private static let source = Flag.file("with", "compare with a snapshot, data folder, exported file or context:NAME")
+  private static let source = Flag.file(
+    "with", "compare with a source of import: a file, folder, backup or context:NAME")
+  private static let setsStatus = Flag.bool("exit-code", "end with status 4 if there are differences")
 
   package static let diff = Command(
     "diff", group: .revisions, summary: "Compares two revisions or keys, or keys and a backup",
     parameters: [
-      Parameter("key", .pastKey), Parameter("from", .revision, optional: true),
+      Parameter("key", .pastKey, optional: true), Parameter("from", .revision, optional: true),
       Parameter("to", .revision, optional: true),
     ],
-    flags: Flag.list(Scope.prefix, keysOnly, source, GlobalFlags.salvage) + KeyFileFlags.all,
+    flags: Flag.list(Scope.prefix, keysOnly, setsStatus, source) + KeyFileFlags.all,
     details: """
       With a key alone, shows its last change.
 
@@ -26,9 +28,14 @@ extension Command {
 
         diff /app/port 3 5        diff /app/port@3 /app/port@5
 
-      With --with, the first side is what `import` would read there, and the key is a name as for `import`:
+      With --with and a key, the first side is what `import` would read there, and the key is a name as for `import`:
 
         diff /app/ --with backup.db        diff '/registry/*/shop/' --with context:prod --keys-only
+
+      Without a key, or with --prune, it shows what `import` would change with the same flags. The first side is then
+      the cluster:
+
+        diff --with config --into /app --prune --exit-code
 
       Lines that begin with - are from the first revision, those with + from the second. At the prompt, a time can stand
       for a revision: diff --prefix /app/ 5m shows the changes of the last five minutes.
@@ -40,9 +47,31 @@ extension Command {
       "diff --prefix /app/ 2 3",
     ], output: .differences
   ) { invocation in
+    let isDifferent: Bool
+    do {
+      isDifferent = try await showDifferences(invocation)
+    } catch var error as ShellError where invocation[setsStatus] && error.status == ExitStatus.badFeature {
+      // A missing key must not pass for a difference.
+      error.status = ExitStatus.error
+      throw error
+    }
+    if isDifferent, invocation[setsStatus] {
+      throw ExitAfterReport(status: ExitStatus.badFeature, message: "there are differences")
+    }
+  }
+
+  /// - Returns: true if there are any.
+  private static func showDifferences(_ invocation: Invocation) async throws -> Bool {
     if let path = invocation.given(source) {
       return try await Comparer(invocation: invocation).showDifferences(
         from: Word(path), isPrefix: invocation[Scope.prefix], keysOnly: invocation[keysOnly])
+    }
+    if invocation.words.isEmpty {
+      throw ShellError.badArguments("diff needs a key, or --with", remedy: "usage: \(invocation.command.usage)")
+    }
+    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes) + KeyFileFlags.ofMaps where invocation.isGiven(flag)
+    {
+      throw ShellError.badArguments("--\(flag.name) needs --with", at: invocation.word(of: flag))
     }
     let (old, new) = try await Comparer(invocation: invocation).sides(isPrefix: invocation[Scope.prefix])
     let differences = Differences(invocation)
@@ -51,8 +80,10 @@ extension Command {
         throw ShellError.badArguments("--prefix compares one prefix at two revisions", at: invocation.words[1])
       }
       var changes = KeyChanges(KeyRange(prefix: old.key), on: invocation.etcd, from: old.revision, to: new.revision)
+      var isDifferent = false
       while let some = try await changes.next() {
         for change in some {
+          isDifferent = true
           if invocation[keysOnly] {
             differences.showKey(of: change)
           } else {
@@ -61,7 +92,7 @@ extension Command {
         }
       }
       if changes.isEmpty { differences.warnOfEmptyPrefix(old.key) }
-      return
+      return isDifferent
     }
     let responses = try await invocation.etcd.ranges(
       [old, new].map { side in .with { ($0.key, $0.revision) = (side.key, side.revision) } })
@@ -72,6 +103,7 @@ extension Command {
       throw await invocation.missingKey(old.key, at: revisions.0)
     }
     if !change.isNone { differences.show(change, between: revisions) }
+    return !change.isNone
   }
 }
 

@@ -54,6 +54,7 @@ struct InteractiveWatch {
       parsed.wordsBeforeDashes = parsed.wordsBeforeDashes.map { $0 + invocation.words.count }
     }
     let watch = Watch(invocation: try await invocation.nested(parsed))
+    try watch.refuseSettling()
     let (request, program) = try watch.request()
     let stream = try await watch.open(request)
     _ = try await stream.responses.next()

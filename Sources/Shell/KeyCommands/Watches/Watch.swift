@@ -14,6 +14,8 @@ extension Command {
   fileprivate static let previous = Flag.bool("prev-kv", "with the value that each change replaced")
   fileprivate static let progress = Flag.bool(
     "progress-notify", "let the server report its revision while nothing changes")
+  fileprivate static let settle = Flag.duration(
+    "settle", "run the program at the start, and then whenever the keys have changed and been left alone for this time")
 
   package static let watch = Command(
     "watch", group: .watches, summary: "Shows the changes of keys as they happen",
@@ -21,27 +23,45 @@ extension Command {
       Parameter("key", .key, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),
     ],
-    flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress],
+    flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress, settle],
     details: """
       Prints each event: PUT or DELETE, the key, its value. A terminal gets one line for each, with the time and the
       revision, and no more than about a screen in a second; the others are counted. Ctrl-C ends it. With a trailing &
       it runs in the background. A program after -- runs for each event, with ETCD_WATCH_KEY, ETCD_WATCH_VALUE,
       ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION in its environment.
 
+      With --settle, the program runs once at the start and once after each burst of changes, never twice at once. It
+      gets no event, and none is printed. Changes that don't pause wait for at most \(Bursts.lengthMax) times the duration. If the program
+      fails, the watch ends.
+
       After a lost connection, the watch resumes where it stopped.
 
       With -i, each input line creates a watch, as in `watch --prefix /app/`, or asks all watches how far they have
       come: `progress`.
       """,
-    examples: ["watch --prefix /app/ &"], effects: [.keepsRunning, .runsPrograms, .readsInput],
+    examples: ["watch --prefix /app/ &", "watch --prefix /app/ --settle 1s -- true &"],
+    effects: [.keepsRunning, .runsPrograms, .readsInput],
     except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
     output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
   ) { invocation in
-    if invocation[watchesInteractively] { return try await InteractiveWatch(invocation: invocation).run() }
     let watch = Watch(invocation: invocation)
+    if invocation[watchesInteractively] {
+      try watch.refuseSettling()
+      return try await InteractiveWatch(invocation: invocation).run()
+    }
     let (request, program) = try watch.request()
-    let stream = try await watch.open(request)
+    var stream = try await watch.open(request)
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
+    if let quiet = invocation.given(settle) {
+      stream = Bursts.of(stream, request, on: invocation.etcd, after: quiet)
+      // The watch is open, so a change that this run misses causes another.
+      do {
+        try await watch.run(program)
+      } catch {
+        stream.cancel()
+        throw error
+      }
+    }
 
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
     let title = "watching \(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
@@ -95,6 +115,7 @@ struct Watch {
   /// - Parameter showsProgress: true if the user asks for progress while the watch runs.
   func follow(_ stream: WatchStream, running program: [String], showsProgress: Bool = false) async throws {
     invocation.console.flush()
+    defer { stream.cancel() }
     let limit = eventLimit(running: program)
     try await withTaskCancellationHandler {
       while let response = try await stream.responses.next() {
@@ -121,12 +142,20 @@ struct Watch {
     }
   }
 
+  func refuseSettling() throws(ShellError) {
+    guard let word = invocation.flags.word(of: Command.settle) else { return }
+    throw .badArguments("--settle and --interactive cannot be combined", at: word)
+  }
+
   func request() throws -> (WatchCreateRequest, program: [String]) {
     let keys = invocation.wordsBeforeDashes ?? invocation.words.count
     let program = invocation.words[keys...].map(\.text)
     if invocation.wordsBeforeDashes != nil, program.isEmpty {
       throw ShellError.badArguments(
         "bad number of arguments (found separator --, but no commands)", at: invocation.words.last)
+    }
+    if program.isEmpty, let word = invocation.flags.word(of: Command.settle) {
+      throw ShellError.badArguments("--settle needs a program", remedy: "name it after --", at: word)
     }
     guard (1...2).contains(keys) else {
       throw ShellError.badArguments(
@@ -154,6 +183,7 @@ struct Watch {
     _ response: WatchResponse, running program: [String], job: Int? = nil, showsProgress: Bool = false,
     within limit: EventLimit? = nil
   ) async throws {
+    if !response.canceled, invocation.flags.isGiven(Command.settle) { return try await run(program) }
     if response.canceled {
       let reason =
         response.compactRevision == 0 ? response.cancelReason : EtcdError.compacted.message
@@ -177,14 +207,18 @@ struct Watch {
     }
     guard !program.isEmpty else { return }
     for event in response.events {
-      let status = try await invocation.run(
+      try await run(
         program,
         adding: [
           ("ETCD_WATCH_REVISION", "\(response.header.revision)"),
           ("ETCD_WATCH_EVENT_TYPE", GoValue.quoted(event.type.name.utf8)),
           ("ETCD_WATCH_KEY", GoValue.quoted(event.kv.key)), ("ETCD_WATCH_VALUE", GoValue.quoted(event.kv.value)),
         ])
-      if status != 0 { throw ShellError("command \"\(program.joined(separator: " "))\" exited with status \(status)") }
     }
+  }
+
+  fileprivate func run(_ program: [String], adding variables: [(String, String)] = []) async throws {
+    let status = try await invocation.run(program, adding: variables)
+    if status != 0 { throw ShellError("command \"\(program.joined(separator: " "))\" exited with status \(status)") }
   }
 }

@@ -198,7 +198,7 @@ extension Flag {
 
   /// A choice without a default: nil if the flag is not given.
   package static func choice<Choice: FlagChoice>(
-    _ name: String, of choices: Choice.Type, _ summary: String, refusal: @escaping @Sendable (_ typed: String) -> String
+    _ name: String, of choices: Choice.Type, _ summary: String, refusal: (@Sendable (_ typed: String) -> String)? = nil
   ) -> TypedFlag<Choice?> {
     typed(name, nil, .choice(Choice.words), "", summary, nil, refusal) {
       Choice(rawValue: String(decoding: $0.bytes, as: UTF8.self))

@@ -31,6 +31,8 @@ package enum HelpTopics {
     ("list l dt dir show keys scan explore", ["ls", "browse", "tree", "get"]),
     ("read cat print select exists value", ["get", "browse"]),
     ("write insert store create incr upload csv env consul", ["put", "edit", "import"]),
+    ("prune drift sync apply git gitops folder properties", ["import", "diff", "export"]),
+    ("render template confd reload debounce settle", ["watch", "export"]),
     ("modify vim editor", ["edit", "put"]),
     ("rename move", ["mv"]),
     ("duplicate clone copy", ["cp", "export", "make-mirror"]),

@@ -11,7 +11,13 @@ struct RecipeTests {
   private static let outputs = [
     "OK\nOK\n", "+++ /staging/web/config@", "keys written at revision", "Snapshot saved at etcd-20", "is healthy",
     "OK\nOK\n",
-    " killed\n", String(repeating: "OK\n", count: 1000), "OK\n", "\"value\":\"on\"", "User app exists already",
+    " killed\n", String(repeating: "OK\n", count: 1000), "OK\n", "\"value\":\"on\"",
+    "+++ /shop/db/port in config\n-5432\n+6432\n--- /shop/old@", "0 the same already; 1 deleted\n",
+    "- /shop/debug\nstatus 4\n",
+    #"{"host":"10.0.0.1","ttl":60}"#,
+    #"{"uri":"/hello","methods":["GET"],"upstream":{"type":"roundrobin","nodes":{"127.0.0.1:1980":1}}}"#,
+    "traefik/http/routers/shop/entryPoints/0\nweb\n", "/restored/db/port\n6432\n", "PORT=9090\n",
+    "User app exists already",
   ]
 
   @Test("They run on an embedded node") func embedded() async throws { try await run(reaching: nil) }

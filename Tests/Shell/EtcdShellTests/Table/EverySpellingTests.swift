@@ -100,7 +100,7 @@ struct EverySpellingTests {
     let examples = command.examples.filter(command.isRun).map { $0.split(separator: " ").map(String.init) }
     let start = command.name.split(separator: " ").count
     let flagged = command.flags.filter { $0.kind == .duration || $0.name == "ttl" }.map { flag in
-      var words = examples[0]
+      var words = examples.first { $0.contains("--\(flag.name)") } ?? examples[0]
       if let index = words.firstIndex(of: "--\(flag.name)") { words.removeSubrange(index...index + 1) }
       return command.adding("--\(flag.name) 30§", to: words.joined(separator: " "))
     }

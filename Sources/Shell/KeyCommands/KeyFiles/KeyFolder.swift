@@ -1,0 +1,222 @@
+import DiskIO
+import Essentials
+import EtcdAPI
+import Keyspace
+import Platform
+import ShellCore
+import ShellLanguage
+
+/// A folder with one file for each key. Hidden files, such as those of git, are no keys.
+///
+///     config/db/port    "5432\n"      db/port    5432
+///     config/cert       "a\nb\n"      cert       the same bytes
+///
+/// Editors end a text with a line end, so a value of one line gets one in its file, and loses it again.
+struct KeyFolder {
+  private let path: String
+  private let disk = PosixDisk()
+
+  private static let slash = DirectoryPath.separator
+  /// etcd warns of a `--max-request-bytes` above this.
+  private static let fileSizeMax = 10 << 20
+  /// Linux's and macOS's `NAME_MAX`.
+  private static let nameSizeMax = 255
+
+  init(_ path: String) { self.path = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path }
+
+  /// True for a member's data folder, and for `member` in it.
+  var isOfMember: Bool {
+    ["/member", ""].contains { inner in
+      (try? disk.list("\(path)\(inner)/wal"))?.contains { $0.hasSuffix(".wal") } == true
+        || (try? disk.open("\(path)\(inner)/snap/db", .read).read(20, at: 0)).map(ForeignFile.isDatabase) == true
+    }
+  }
+
+  /// True for a line of text, with nothing but line ends after it.
+  private static func isOneLine(_ bytes: some BidirectionalCollection<UInt8>) -> Bool {
+    let line = bytes.prefix { $0 >= 0x20 || $0 == 0x09 }
+    return bytes[line.endIndex...].allSatisfy { $0 == 0x0a || $0 == 0x0d } && bytes.last != 0x0d
+      && String(validating: line, as: UTF8.self) != nil
+  }
+
+  private func refusal(_ name: String, _ what: String, remedy: String) -> ShellError {
+    ShellError("\(Quoting.quoted("\(path)/\(name)".utf8)) \(what)", remedy: remedy, status: ExitStatus.invalidInput)
+  }
+
+  // MARK: Listing
+
+  private struct Listing {
+    /// Paths from the folder.
+    var files: [String] = []
+    var hidden: [String] = []
+  }
+
+  /// - Parameter followsLinks: true to follow links that stay within the folder, as in a volume of Kubernetes.
+  private func listing(followsLinks: Bool) throws -> Listing {
+    var listing = Listing()
+    let root = withoutLinks(path)
+    func add(_ directory: String, within parents: [String]) throws {
+      try Task.checkCancellation()
+      for entry in try disk.list("\(path)/\(directory)") {
+        let name = directory + entry
+        if entry.utf8.first == UInt8(ascii: ".") {
+          listing.hidden.append(name)
+          continue
+        }
+        var (facts, real) = (stat(), "\(parents[parents.count - 1])/\(entry)")
+        guard lstat("\(path)/\(name)", &facts) == 0 else { throw DiskError(.open, "\(path)/\(name)", errno: errno) }
+        if facts.st_mode & S_IFMT == S_IFLNK {
+          guard followsLinks else { throw refusal(name, "is a link", remedy: "remove it, or choose another folder") }
+          real = withoutLinks(real)
+          guard stat(real, &facts) == 0, real.utf8.starts(with: "\(root)/".utf8), !parents.contains(real) else {
+            throw refusal(
+              name, "is a link that is broken, or leads out of the folder or in a circle",
+              remedy: "replace it by a copy")
+          }
+        }
+        switch facts.st_mode & S_IFMT {
+        case S_IFDIR: try add(name + "/", within: parents + [real])
+        case S_IFREG: listing.files.append(name)
+        default: throw refusal(name, "is neither a file nor a folder", remedy: "move it out of the folder")
+        }
+      }
+    }
+    try add("", within: [root])
+    return listing
+  }
+
+  // MARK: Reading
+
+  func keys(warn: (String) -> Void) throws -> [KeyValue] {
+    do {
+      let listing = try listing(followsLinks: true)
+      var hidden = ChangeSet.Sample()
+      for name in listing.hidden where !name.contains(/(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/) {
+        hidden.add(Data(name.utf8))
+      }
+      if hidden.count > 0 { warn("hidden files in \(path) are left out: \(hidden.listed)") }
+      var marked = ChangeSet.Sample()
+      let keys = try listing.files.map { name in
+        try Task.checkCancellation()
+        let kv = KeyValue(Data(name.utf8), try value(in: name))
+        if Self.hasMarksOfWindows(kv.value) { marked.add(kv.key) }
+        if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { warn(warning) }
+        return kv
+      }
+      if marked.count > 0 {
+        warn("files in \(path) have a byte order mark or the line ends of Windows, which are kept: \(marked.listed)")
+      }
+      return keys
+    } catch let error as DiskError {
+      throw ShellError(error)
+    }
+  }
+
+  private static func hasMarksOfWindows(_ value: Data) -> Bool {
+    value.starts(with: [0xef, 0xbb, 0xbf]) || value.starts(with: [0xff, 0xfe]) || value.starts(with: [0xfe, 0xff])
+      || value.firstIndex(of: 0x0a).map { value[..<$0].last == 0x0d } == true && !value.contains(0)
+  }
+
+  private func value(in name: String) throws -> Data {
+    let file = try disk.open("\(path)/\(name)", .read)
+    defer { file.close() }
+    let size = try file.size()
+    var bytes = try file.read(min(size, Self.fileSizeMax), at: 0)
+    if ForeignFile.isDatabase(head: bytes) {
+      throw refusal(name, "is a database of etcd", remedy: "name the snapshot or its data folder, or move it away")
+    }
+    guard size <= Self.fileSizeMax else {
+      throw refusal(name, "has \(size) bytes, more than etcd takes", remedy: "move it out of the folder")
+    }
+    if bytes.last == 0x0a, Self.isOneLine(bytes) { bytes.removeLast(bytes.suffix(2) == [0x0d, 0x0a] ? 2 : 1) }
+    return Data(bytes)
+  }
+
+  // MARK: Writing
+
+  /// Makes the folder's files equal to the keys. Checks all names first, and leaves equal files untouched.
+  ///
+  /// - Parameter prunes: deletes the files that are no keys. Otherwise these are an error, since they would read back as keys.
+  func write(_ keys: [KeyValue], prunes: Bool) throws {
+    let names = Set(keys.map { Array($0.key) })
+    for kv in keys { try Self.checkName(Array(kv.key), among: names) }
+    do {
+      let present = try disk.exists(path) ? try listing(followsLinks: false).files : []
+      let others = present.filter { !names.contains(Array($0.utf8)) }
+      guard prunes || others.isEmpty else {
+        var sample = ChangeSet.Sample()
+        for name in others { sample.add(Data(name.utf8)) }
+        throw ShellError(
+          "\(Quoting.quoted(path.utf8)) has files that are not among the keys: \(sample.listed)",
+          cause: "an import would take them for keys; nothing was written",
+          remedy: "choose an empty folder, or add --prune to delete these files")
+      }
+      for name in others { try remove(name) }
+      try disk.createDirectory(path)
+      for kv in keys { try write(kv) }
+      // Some file systems ignore case, or change the spelling of accents.
+      let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
+      if let lost = names.subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
+        throw Self.unfit(lost, cause: "this file system has changed its name")
+      }
+    } catch let error as DiskError {
+      throw ShellError(error)
+    }
+  }
+
+  private func write(_ kv: KeyValue) throws {
+    try Task.checkCancellation()
+    let name = String(decoding: kv.key, as: UTF8.self)
+    if (try? value(in: name)) == kv.value { return }
+    let target = "\(path)/\(name)"
+    let folder = PosixDisk.folder(of: target)
+    try disk.createDirectory(folder)
+    if PeekedFile.isFolder(target) { try disk.remove(target) }
+    // A reader never sees half a file. The hidden name is no key, and removing it first keeps a link from being followed.
+    let part = "\(folder)/.etch.part"
+    try? disk.remove(part)
+    let file = try disk.open(part, .create)
+    defer { file.close() }
+    try file.write(Array(kv.value) + (Self.isOneLine(kv.value) ? [0x0a] : []), at: 0)
+    try disk.rename(part, to: target)
+  }
+
+  /// Removes a file, and the folders that become empty.
+  private func remove(_ name: String) throws(DiskError) {
+    try disk.remove("\(path)/\(name)")
+    var folder = PosixDisk.folder(of: name)
+    while folder != ".", (try? disk.remove("\(path)/\(folder)")) != nil { folder = PosixDisk.folder(of: folder) }
+  }
+
+  private static func checkName(_ name: [UInt8], among names: Set<[UInt8]>) throws(ShellError) {
+    let parts = name.split(separator: slash, omittingEmptySubsequences: false)
+    if name.first == slash, parts.count > 1, !parts[1].isEmpty {
+      throw unfit(name, cause: "it begins with a slash", remedy: "take its directory off with --strip")
+    }
+    if parts.contains(where: \.isEmpty) { throw unfit(name, cause: "it ends with a slash, or has two in a row") }
+    if parts.contains(where: { $0.first == UInt8(ascii: ".") }) {
+      throw unfit(name, cause: "a part that begins with a dot would be hidden, or lead out of the folder")
+    }
+    if name.contains(0) || String(validating: name, as: UTF8.self) == nil { throw unfit(name, cause: "it is not text") }
+    if parts.contains(where: { $0.count > nameSizeMax }) {
+      throw unfit(name, cause: "a part of it has more than \(nameSizeMax) bytes")
+    }
+    for part in parts.dropLast() where names.contains(Array(name[..<part.endIndex])) {
+      throw unfit(Array(name[..<part.endIndex]), cause: "it is also a directory of other keys")
+    }
+  }
+
+  private static func unfit(
+    _ name: [UInt8], cause: String, remedy: String = "export with --format yaml, which holds any key"
+  ) -> ShellError {
+    ShellError("\(Quoting.shown(name)) cannot be the name of a file", cause: cause, remedy: remedy)
+  }
+}
+
+extension ChangeSet.Sample {
+  /// The first keys on one line, and the number of the others.
+  var listed: String {
+    first.map { Quoting.quoted($0) }.joined(separator: " ")
+      + (count > first.count ? " … and \(count - first.count) more" : "")
+  }
+}

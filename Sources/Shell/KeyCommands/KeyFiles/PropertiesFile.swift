@@ -1,0 +1,83 @@
+import Essentials
+import EtcdAPI
+import ShellLanguage
+
+/// Reads keys from a `.properties` file, as Java's `Properties.load` does.
+///
+///     ! a comment
+///     url = jdbc\:h2\:mem       url    jdbc:h2:mem
+///     name: caf\u00e9 \         name   café au lait
+///           au lait
+enum PropertiesFile {
+  private static let backslash = UInt8(ascii: "\\")
+  private static let escapes = Dictionary(uniqueKeysWithValues: zip("tnrf".utf8, "\t\n\r\u{c}".utf16))
+
+  private static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 || byte == 0x0c }
+  private static func isSign(_ byte: UInt8) -> Bool { "=:".utf8.contains(byte) }
+
+  static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
+    var list = KeyList()
+    var lines = bytes.split(omittingEmptySubsequences: false) { $0 == 0x0a || $0 == 0x0d }[...]
+    while var part = lines.popFirst()?.drop(while: isBlank) {
+      let number = lines.startIndex
+      guard let first = part.first, !"#!".utf8.contains(first) else { continue }
+      // Any line is a property to Java.
+      if part.starts(with: "<<<<<<< ".utf8) {
+        throw text.flaw("begins a conflict of git", remedy: "resolve it first", line: number)
+      }
+      var line: [UInt8] = []
+      while !part.reversed().prefix(while: { $0 == backslash }).count.isMultiple(of: 2) {
+        line += part.dropLast()
+        part = lines.popFirst()?.drop(while: isBlank) ?? []
+      }
+      line += part
+      var end = 0
+      while end < line.count, !isBlank(line[end]), !isSign(line[end]) { end += line[end] == backslash ? 2 : 1 }
+      var value = line[end...].drop(while: isBlank)
+      if value.first.map(isSign) == true {
+        value = value.dropFirst().drop(while: isBlank)
+      } else {
+        text.warn("has no = or : after its first word, which is taken for the key", kind: "=", line: number)
+      }
+      if value.count > 1, value.first == value.last, "\"'".utf8.contains(value.first!) {
+        text.warn(
+          "has quotes around a value, which Java keeps; --format env takes them off", kind: "quotes", line: number)
+      }
+      let key = try unescaped(line[..<end], line: number, &text)
+      try list.add(key, try unescaped(value, line: number, &text), line: number, lastCounts: true, &text)
+    }
+    return list.keys
+  }
+
+  private static func unescaped(_ typed: ArraySlice<UInt8>, line: Int, _ text: inout KeyFileText) throws(ShellError)
+    -> Data
+  {
+    guard typed.contains(backslash) else { return Data(typed) }
+    // Java writes a character above U+FFFF as two escapes.
+    var (rest, units) = (ArraySlice(String(decoding: typed, as: UTF8.self).utf16), [UInt16]())
+    while let unit = rest.popFirst() {
+      guard unit == backslash, let next = rest.popFirst() else {
+        units.append(unit)
+        continue
+      }
+      if next == UInt8(ascii: "u") {
+        let digits = String(decoding: rest.prefix(4), as: UTF16.self)
+        guard digits.count == 4, digits.allSatisfy(\.isHexDigit), let code = UInt16(digits, radix: 16) else {
+          throw text.flaw(#"has \u without four hexadecimal digits"#, remedy: "write a backslash twice", line: line)
+        }
+        units.append(code)
+        rest.removeFirst(4)
+        continue
+      }
+      let escaped = UInt8(exactly: next).flatMap { escapes[$0] }
+      if escaped == nil, Unicode.Scalar(next)?.properties.isAlphabetic == true {
+        text.warn("has a backslash that Java drops; write it twice to keep it", kind: "\\", line: line)
+      }
+      units.append(escaped ?? next)
+    }
+    guard let result = String(validating: units, as: UTF16.self) else {
+      throw text.flaw(#"has a \u escape that is half of a character"#, line: line)
+    }
+    return Data(result.utf8)
+  }
+}

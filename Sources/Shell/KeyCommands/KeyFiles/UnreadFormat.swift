@@ -1,0 +1,62 @@
+import Documents
+
+/// A kind of text that people give to `import`, and that it doesn't read.
+struct UnreadFormat {
+  /// Completes "FILE is …".
+  let name: String
+  let remedy: String
+
+  private init(_ name: String, remedy: String = "convert it to JSON or YAML") {
+    (self.name, self.remedy) = (name, remedy)
+  }
+
+  private static let dumpRemedy = "save the keys with `export`, or with `get -w json`"
+
+  /// Formats that their first line gives away, and that would pass for others.
+  init?(firstLine line: String) {
+    if line.starts(with: /(?i)<(\?xml|!doctype|html)/) {
+      self.init("XML or HTML")
+    } else if line.starts(with: /"ClusterID" : \d/) {
+      self.init("the output of -w fields", remedy: Self.dumpRemedy)
+    } else {
+      return nil
+    }
+  }
+
+  /// Names a file that could not be read. The name alone is no reason to refuse: a simple TOML file is a good `.env` file.
+  init?(ending: String, head: [String]) {
+    let names = [
+      "toml": "TOML", "ini": "INI", "xml": "XML", "hcl": "HCL", "tf": "HCL", "tfvars": "HCL", "json5": "JSON5",
+      "jsonc": "JSON with comments", "hocon": "HOCON", "xls": "a spreadsheet",
+    ]
+    if let name = names[ending] {
+      self.init(name)
+    } else if !["json", "yaml", "yml", "csv"].contains(ending),
+      head.contains(where: { $0.wholeMatch(of: /\[\[?[A-Za-z][\w. "-]*\]\]?/) != nil })
+    {
+      self.init("INI or TOML")
+    } else {
+      return nil
+    }
+  }
+
+  /// Answers of etcd that would pass for a map of keys.
+  init?(_ map: Document) {
+    let isRevised = if case .integer? = map["revision"]?.meaning { true } else { false }
+    if map["Header"]?["revision"] != nil, map["Events"] != nil {
+      self.init("a list of changes from `watch` or `log`", remedy: Self.dumpRemedy)
+    } else if map["responses"]?.items != nil, isRevised || map["header"]?["revision"] != nil {
+      self.init("the output of `txn`", remedy: Self.dumpRemedy)
+    } else if map["action"]?.string == "get",
+      map["node"]?["nodes"]?.items != nil || map["node"]?["modifiedIndex"] != nil
+    {
+      self.init("an answer of etcd's v2 API", remedy: "convert it to a map of keys and values")
+    } else if case .integer? = map["code"]?.meaning, let message = map["message"]?.string,
+      map["error"]?.string == message
+    {
+      self.init("an error from etcd's gateway", remedy: Self.dumpRemedy)
+    } else {
+      return nil
+    }
+  }
+}

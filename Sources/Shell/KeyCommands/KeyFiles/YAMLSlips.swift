@@ -1,0 +1,61 @@
+import Documents
+import ShellLanguage
+
+/// Finds the places where YAML takes a part of a name or value for its own syntax, and would lose it in silence.
+///
+///     color: #ff0000        a comment
+///     pw: &Passw0rd         an anchor
+///     {?name: 1}            the mark of a key
+struct YAMLSlips {
+  /// Only the lines with one of these signs, by their numbers. Columns count Unicode scalars.
+  private var lines: [Int: [Unicode.Scalar]] = [:]
+  private let aliases: Set<ArraySlice<UInt8>>
+
+  init(in bytes: [UInt8]) {
+    // libyaml's line breaks.
+    let all = String(decoding: bytes, as: UTF8.self).unicodeScalars.split(omittingEmptySubsequences: false) {
+      [0x0a, 0x0d, 0x85, 0x2028, 0x2029].contains($0.value)
+    }
+    for (index, line) in all.enumerated() where line.contains(where: { $0 == "#" || $0 == "&" || $0 == "?" }) {
+      lines[index + 1] = Array(line)
+    }
+    aliases = Set(
+      bytes.indices.lazy.filter { bytes[$0] == UInt8(ascii: "*") }.map {
+        bytes[($0 + 1)...].prefix { Self.isInAnchor(Unicode.Scalar($0)) }
+      })
+  }
+
+  private static func isInAnchor(_ scalar: Unicode.Scalar) -> Bool {
+    scalar.isASCII && (scalar.properties.isAlphabetic || ("0"..."9").contains(scalar) || scalar == "-" || scalar == "_")
+  }
+
+  func check(_ document: Document, _ text: inout KeyFileText) throws(ShellError) {
+    if lines.isEmpty { return }
+    for member in document.members ?? [] {
+      if let place = member.place, lines[place.line]?.prefix(place.column - 1).last == "?" {
+        throw text.flaw("has a name that begins with ?", remedy: "put the name in quotes", line: place.line)
+      }
+      try check(member.value, &text)
+    }
+    for item in document.items ?? [] { try check(item, &text) }
+    guard let value = document.bytes, let place = document.place, let line = lines[place.line] else { return }
+    let typed = line.dropFirst(place.column - 1).drop { $0 == " " }
+    if value.isEmpty, typed.first == "#", typed.dropFirst().first?.properties.isWhitespace == false {
+      text.warn(
+        "has a value that begins with #, taken as a comment; put the value in quotes to keep it", kind: "#",
+        line: place.line)
+    }
+    guard typed.first == "&" else { return }
+    let anchor = typed.dropFirst().prefix(while: Self.isInAnchor)
+    if let next = typed[anchor.endIndex...].first, !next.properties.isWhitespace, !",]}".unicodeScalars.contains(next) {
+      throw text.flaw(
+        "has a value that begins with &", cause: "YAML takes its beginning for an anchor",
+        remedy: "put the value in quotes", line: place.line)
+    }
+    if !aliases.contains(ArraySlice(anchor.map { UInt8($0.value) })) {
+      text.warn(
+        "has a value that begins with &, taken as an anchor; put the value in quotes to keep it", kind: "&",
+        line: place.line)
+    }
+  }
+}

@@ -1,0 +1,236 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+/// Computes the changes of an import. `import` writes them, and its dry run and `diff --with` show them.
+struct Importer {
+  private let invocation: Invocation
+  private let source: Word
+  private let names: [Word]
+  private let selection: KeySelection
+  private let renaming: Renaming
+  private let layout: MapLayout
+  let prunes: Bool
+
+  /// - Parameter isPrefix: true if the only name stands for all keys that begin with it.
+  init(_ invocation: Invocation, from source: Word, names: ArraySlice<Word>, isPrefix: Bool = false) throws(ShellError)
+  {
+    (self.invocation, self.source, self.names) = (invocation, source, Array(names))
+    selection = isPrefix ? KeySelection(prefix: names.first?.data ?? Data()) : invocation.selection(of: names)
+    let (strip, into) = (invocation[KeyFileFlags.strip], invocation[KeyFileFlags.into])
+    renaming = Renaming(
+      strip: strip, into: into.isEmpty && !strip.isEmpty ? Data(invocation.viewpoint.directory) : into)
+    layout = try invocation.mapLayout
+    prunes = invocation[KeyFileFlags.prunes]
+    if prunes { try checkTarget() }
+  }
+
+  /// Makes sure that the line says where keys may be deleted.
+  private func checkTarget() throws(ShellError) {
+    if let word = invocation.word(of: KeyFileFlags.allowsIncomplete), invocation[KeyFileFlags.allowsIncomplete] {
+      throw .badArguments(
+        "--prune and --allow-incomplete cannot be combined",
+        cause: "the keys that the source has lost would be deleted",
+        remedy: "--allow-empty takes a source without keys", at: word)
+    }
+    let flagWords = Flag.list(KeyFileFlags.into, KeyFileFlags.strip).compactMap(invocation.word)
+    if let word = (names + flagWords).first(where: { $0.endsInEmptyVariable(asPrefix: false) }) {
+      throw .badArguments(
+        "a variable is empty, so --prune would reach further than meant", cause: "nothing was changed",
+        remedy: "check the `let` or -v that sets it", at: word)
+    }
+    let into = invocation[KeyFileFlags.into]
+    if into.isEmpty, names.isEmpty || !renaming.strip.isEmpty {
+      throw .badArguments(
+        "--prune needs a target",
+        remedy: "name the directory with --into"
+          + (renaming.strip.isEmpty ? ", or the keys to take from the source" : ""),
+        at: invocation.word(of: KeyFileFlags.prunes))
+    }
+    // The system's shell makes this of "/$ENVIRONMENT" if the variable is not set.
+    if into == Data([DirectoryPath.separator]), names.isEmpty {
+      throw .badArguments(
+        "--prune with --into / would reach every key", remedy: "if that is meant, also give / as the name to take",
+        at: invocation.word(of: KeyFileFlags.into))
+    }
+  }
+
+  private func withScope(
+    checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys) async throws -> Void
+  ) async throws {
+    try await invocation.withKeySource(source, checksFileFirst: checksFileFirst) { source in
+      let scope = ImportScope(renaming, names: names, selecting: selection, in: source)
+      var keys = scope.keys(of: source)
+      try await body(scope, &keys)
+    }
+  }
+
+  // MARK: The changes
+
+  /// - Parameter isGuarded: false overwrites keys as `put` does. With `--prune`, all changes have conditions.
+  func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
+    ChangeSet(isRepeatable: false) { take in
+      try await withScope(checksFileFirst: !prunes) { scope, keys in
+        if prunes {
+          let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: true)
+          return try await prune(targets, to: &keys, take)
+        }
+        var puts = Puts(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
+        while let page = try await keys.next() {
+          let (stored, lives) = (try await invocation.etcd.pairs(of: page.map(\.key), at: revision), keys.lives)
+          for kv in page { try await take(try await puts.step(to: kv, replacing: stored[kv.key], lives: lives)) }
+        }
+        try checkComplete(keys)
+      }
+    }
+  }
+
+  /// Passes on no step before the whole source has been read and checked. Deletions come last, so that an interrupted
+  /// import leaves too many keys rather than too few.
+  private func prune(
+    _ targets: StoredKeys, to keys: inout ImportScope.ImportedKeys, _ take: (ChangeSet.Step) async throws -> Void
+  ) async throws {
+    var (changes, deletions) = ([KeyChange](), [KeyChange]())
+    var (leased, overruled) = (ChangeSet.Sample(), ChangeSet.Sample())
+    let sameCount = try await keys.compare(with: targets, layout) { change, _ in
+      if let stored = change.old, stored.lease != 0 {
+        leased.add(change.key)
+        if let new = change.new, !layout.isSame(new.value, stored.value) { overruled.add(change.key) }
+      } else if change.kind == .delete {
+        deletions.append(change)
+      } else {
+        changes.append(change)
+      }
+    }
+    try checkComplete(keys)
+    // An error page or another program's file must not replace a directory. A single key may just have been renamed.
+    let isUnrelated = sameCount == 0 && changes.allSatisfy { $0.kind == .create } && deletions.count > 1
+    if isUnrelated, !invocation[KeyFileFlags.allowsEmpty] {
+      let example = changes.first.map {
+        "it has \(Quoting.quoted($0.key)), and the target \(Quoting.quoted(deletions[0].key))"
+      }
+      throw ShellError(
+        "\(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count)",
+        cause: example, remedy: "check the source and the flags; if this is meant, add --allow-empty",
+        status: ExitStatus.invalidInput)
+    }
+    if leased.count > 0 { invocation.console.writeErrorLine("kept, since they have a lease: \(leased.listed)") }
+    if overruled.count > 0 {
+      invocation.warn("\(sourceName) has other values for keys with a lease: \(overruled.listed)")
+    }
+    var puts = Puts(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
+    for _ in 0..<sameCount { try await take(ChangeSet.Step()) }
+    for change in changes {
+      try await take(try await puts.step(to: change.new!, replacing: change.old, lives: keys.lives))
+    }
+    for deletion in deletions { try await take(.guarded(deletion)) }
+  }
+
+  /// Passes on all keys that differ, the stored one as the old side, with the revision that was read.
+  ///
+  /// - Returns: false if neither side has a key.
+  func compare(at revision: Int64, _ visit: (KeyChange, _ revision: Int64) -> Void) async throws -> Bool {
+    var hasKeys = false
+    try await withScope(checksFileFirst: false) { scope, keys in
+      let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: false)
+      let sameCount = try await keys.compare(with: targets, layout) { change, revision in
+        hasKeys = true
+        visit(change, revision)
+      }
+      hasKeys = hasKeys || sameCount > 0
+      warnOfNames(in: keys)
+      if keys.count == 0, hasKeys { invocation.warn("\(sourceName) has none of these keys") }
+    }
+    return hasKeys
+  }
+
+  // MARK: What the source lacks
+
+  private var sourceName: String { source.text == "-" ? "standard input" : source.shown }
+
+  private func warnOfNames(in keys: ImportScope.ImportedKeys) {
+    if keys.outside.count > 0 {
+      invocation.warn("keys that are not below \(Quoting.quoted(renaming.strip)) are left out: \(keys.outside.listed)")
+    }
+    if let key = keys.doubled, let name = renaming.newName(of: key) {
+      invocation.warn(
+        "\(Quoting.quoted(key)) becomes \(Quoting.quoted(name)); --strip \(Quoting.quoted(renaming.into)) would keep its name"
+      )
+    }
+  }
+
+  /// Refuses, or warns of, a source that has given no keys, or none for one of the names.
+  private func checkComplete(_ keys: ImportScope.ImportedKeys) throws(ShellError) {
+    warnOfNames(in: keys)
+    let allowance = prunes ? "--allow-empty" : "--allow-incomplete"
+    let isAllowed = invocation[prunes ? KeyFileFlags.allowsEmpty : KeyFileFlags.allowsIncomplete]
+    if selection.hasNames, let first = keys.unused.first, !(prunes && isAllowed) {
+      let message =
+        "\(sourceName) has no key at or below \(keys.unused.map { names[$0].shown }.joined(separator: " or "))"
+      guard keys.unused.count == names.count || invocation.refusesIncomplete else { return invocation.warn(message) }
+      let remedy = prunes ? "; --allow-empty deletes the keys there" : ""
+      throw ShellError(
+        message, remedy: "a name ends at a slash; add * for all keys that begin with it" + remedy, at: names[first])
+    }
+    guard keys.count == 0 else { return }
+    let isStripped = !renaming.strip.isEmpty
+    let message =
+      "\(sourceName) "
+      + (isStripped
+        ? "has no key below \(Quoting.quoted(renaming.strip))" : keys.hasContent ? "has no keys" : "is empty")
+    guard !isAllowed, isStripped || keys.hasContent || invocation.refusesIncomplete else {
+      return invocation.warn(message)
+    }
+    throw ShellError(
+      message, cause: prunes ? "--prune would delete every key of the target" : nil,
+      remedy: "if that is meant, add \(allowance)", status: ExitStatus.invalidInput)
+  }
+}
+
+/// Makes the steps that give stored keys the values and leases of a source.
+private struct Puts {
+  private let layout: MapLayout
+  private let isGuarded: Bool
+  private var leases: LeaseCache
+  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written. Nil if
+  /// it doesn't.
+  private var planned: [Int: Int]?
+
+  init(on etcd: any Etcd, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
+    (self.layout, self.isGuarded) = (layout, isGuarded)
+    leases = LeaseCache(etcd: etcd)
+    planned = hasDistinctKeys ? nil : [:]
+  }
+
+  /// - Parameter lives: the time to live of leases, to grant them again if they have ended.
+  mutating func step(to kv: KeyValue, replacing stored: KeyValue?, lives: [Int64: Int64]) async throws -> ChangeSet.Step
+  {
+    var (kv, step) = (kv, ChangeSet.Step())
+    if kv.lease != 0, try await !leases.contains(kv.lease) {
+      if let life = lives[kv.lease] {
+        step.lease = .with { ($0.id, $0.ttl) = (kv.lease, life) }
+        leases.add(kv.lease)
+      } else {
+        (kv.lease, step.remark) = (0, .withoutLease(kv.key))
+      }
+    }
+    add(kv, replacing: stored, to: &step)
+    return step
+  }
+
+  private mutating func add(_ kv: KeyValue, replacing stored: KeyValue?, to step: inout ChangeSet.Step) {
+    let marks = planned.map { _ in (key: kv.key.fingerprint(), content: kv.value.fingerprint(with: kv.lease)) }
+    if let marks, let earlier = planned?[marks.key] {
+      if earlier == marks.content { return }
+      step.changes = [KeyChange(key: kv.key, old: stored ?? KeyValue(), new: kv)]
+    } else {
+      if let stored, stored.lease == kv.lease, layout.isSame(stored.value, kv.value) { return }
+      step.changes = [KeyChange(key: kv.key, old: stored, new: kv)]
+      if isGuarded { step.conditions = step.changes.map(\.condition) }
+    }
+    if let marks { planned?[marks.key] = marks.content }
+  }
+}

@@ -1,0 +1,132 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+/// Keys that come a page at a time.
+protocol KeyPages {
+  /// The time to live of the leases that have been met, in seconds.
+  var lives: [Int64: Int64] { get }
+  /// True if it is certain that the keys ascend, so that none comes twice.
+  var isAscending: Bool { get }
+  /// True for a file that has text, even if no keys were found in it.
+  var hasContent: Bool { get }
+
+  /// Returns the next keys; nil at the end.
+  mutating func next() async throws -> [KeyValue]?
+}
+
+extension KeyPages {
+  var hasContent: Bool { false }
+
+  /// Reads to the end, and passes on in order each key that differs from the stored ones, which are the old side.
+  ///
+  /// - Returns: the number of keys that are the same.
+  mutating func compare(
+    with stored: StoredKeys, _ layout: MapLayout, _ visit: (KeyChange, _ revision: Int64) -> Void
+  ) async throws -> Int {
+    var sorted = isAscending ? nil : try await sorted()
+    var stored = stored
+    // An empty page is read again; nil is the end.
+    var (old, new): (ArraySlice<KeyValue>?, ArraySlice<KeyValue>?) = ([], [])
+    var sameCount = 0
+    while true {
+      if new?.isEmpty == true { new = try await (sorted == nil ? next() : sorted?.next())?[...] }
+      if old?.isEmpty == true { old = try await stored.next()?[...] }
+      guard let key = Data.first(of: old?.first?.key, new?.first?.key) else { return sameCount }
+      let one = old?.first?.key == key ? old?.removeFirst() : nil
+      let other = new?.first?.key == key ? new?.removeFirst() : nil
+      if let one, let other, one.lease == other.lease, layout.isSame(one.value, other.value) {
+        sameCount += 1
+      } else {
+        visit(KeyChange(key: key, old: one, new: other), stored.revision)
+      }
+    }
+  }
+
+  private mutating func sorted() async throws -> KeptKeys {
+    var all: [KeyValue] = []
+    while let page = try await next() { all += page }
+    return KeptKeys(all)
+  }
+}
+
+/// Keys in memory, in order. Of a key that was given twice, the last counts.
+struct KeptKeys: KeyPages {
+  private var rest: ArraySlice<KeyValue>
+  let lives: [Int64: Int64] = [:]
+  let isAscending = true
+
+  init(_ keys: [KeyValue]) {
+    if keys.indices.dropFirst().allSatisfy({ keys[$0 - 1].key.lexicographicallyPrecedes(keys[$0].key) }) {
+      rest = keys[...]
+      return
+    }
+    // The sort is stable.
+    let sorted = keys.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+    rest =
+      sorted.indices.filter { $0 + 1 == sorted.count || sorted[$0].key != sorted[$0 + 1].key }.map { sorted[$0] }[...]
+  }
+
+  mutating func next() -> [KeyValue]? {
+    let page = rest.prefix(1024)
+    rest.removeFirst(page.count)
+    return page.isEmpty ? nil : Array(page)
+  }
+}
+
+/// Selected keys of a store in order, all at one revision.
+struct StoredKeys: KeyPages {
+  private let selection: KeySelection
+  private let etcd: any Etcd
+  private let name: String?
+  private let isIncluded: ((Data) -> Bool)?
+  private var ranges: ArraySlice<KeyRange>
+  private var scan: KeyScan?
+  private var leases: Set<Int64> = [0]
+  private(set) var lives: [Int64: Int64] = [:]
+  let isAscending = true
+  /// Known after the first page.
+  private(set) var revision: Int64
+
+  /// - Parameter name: for errors, which would otherwise seem to come from the session's cluster; nil for that one.
+  init(
+    _ selection: KeySelection, on etcd: any Etcd, named name: String? = nil, at revision: Int64 = 0,
+    where isIncluded: ((Data) -> Bool)? = nil
+  ) {
+    self.isIncluded = isIncluded
+    (self.selection, self.etcd, self.name, self.revision) = (selection, etcd, name, revision)
+    ranges = selection.ranges[...]
+  }
+
+  mutating func next() async throws -> [KeyValue]? {
+    do throws(EtcdError) {
+      return try await read()
+    } catch {
+      guard let name, error.code != .cancelled else { throw error }
+      throw ShellError(error).rewording { "cannot read \(name): \($0)" }
+    }
+  }
+
+  private mutating func read() async throws(EtcdError) -> [KeyValue]? {
+    while true {
+      let page = try await scan?.next()
+      revision = scan?.revision ?? revision
+      guard var selected = page.map(selection.keys) else {
+        guard let range = ranges.popFirst() else { return nil }
+        scan = KeyScan(range, on: etcd, at: revision)
+        continue
+      }
+      if let isIncluded { selected.removeAll { !isIncluded($0.key) } }
+      if name != nil { try await noteLeases(of: selected) }
+      if !selected.isEmpty { return selected }
+    }
+  }
+
+  private mutating func noteLeases(of page: [KeyValue]) async throws(EtcdError) {
+    for kv in page where leases.insert(kv.lease).inserted {
+      let life = try await etcd.leaseTimeToLive(.with { $0.id = kv.lease }).grantedTtl
+      if life > 0 { lives[kv.lease] = life }
+    }
+  }
+}
