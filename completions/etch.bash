@@ -70,7 +70,7 @@ _etch() {
     mv,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes --recursive $everywhere"; fi ;;
     export,*)
-      if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --prefix --recursive --rev $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
+      if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --yes --prefix --recursive --rev $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     import,*)
       if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage $everywhere"; else COMPREPLY=($(compgen -f -- "$current")); fi ;;
     browse,*)

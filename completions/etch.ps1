@@ -40,7 +40,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'edit' { '--dry-run' }
       'cp' { '--prefix --if-rev --dry-run --yes --recursive --rev' }
       'mv' { '--prefix --if-rev --dry-run --yes --recursive' }
-      'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --prefix --recursive --rev' }
+      'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --yes --prefix --recursive --rev' }
       'import' { '--dry-run --yes --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage' }
       'browse' { '--rev' }
       'ls' { '--recursive --long --prefix --rev' }

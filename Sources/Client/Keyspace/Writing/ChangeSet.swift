@@ -11,6 +11,8 @@ package struct ChangeSet: Sendable {
     /// A lease to grant first.
     package var lease: LeaseGrantRequest?
     package var remark: Remark?
+    /// True for the last steps of a set if they must not be made unless all others are.
+    package var isFinal = false
 
     package init(
       changes: [KeyChange] = [], conditions: [Compare] = [], lease: LeaseGrantRequest? = nil, remark: Remark? = nil

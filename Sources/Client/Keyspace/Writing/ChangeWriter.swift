@@ -91,9 +91,13 @@ package struct ChangeWriter: Sendable {
   private func batches(from steps: inout ArraySlice<ChangeSet.Step>) -> [Batch] {
     var batches: [Batch] = []
     var room = pace.bytes
-    while batches.count < (writtenCount == 0 ? 1 : Self.transactionsMax), room > 0, !steps.isEmpty {
+    // One batch may fail while the others succeed, so final steps don't travel with earlier ones.
+    let isFinal = steps.first?.isFinal
+    while batches.count < (writtenCount == 0 ? 1 : Self.transactionsMax), room > 0, let first = steps.first,
+      first.isFinal == isFinal
+    {
       var batch = Batch()
-      while let step = steps.first,
+      while let step = steps.first, step.isFinal == isFinal,
         batch.hasRoom(for: step, bytes: min(limits.bytes, room), operations: limits.operations)
       {
         batch.add(steps.removeFirst())

@@ -29,7 +29,7 @@ struct ExportForm {
       guard let name = renaming.exportedName(of: kv.key) else {
         throw ShellError(
           "\(Quoting.shown(Array(kv.key))) is not below \(Quoting.quoted(renaming.strip)), so --strip can't name it",
-          remedy: "export the prefix \(Quoting.quoted(renaming.strip)), with its slash")
+          remedy: "--strip takes a directory that contains all keys of the prefix; end the prefix with a slash")
       }
       var kv = kv
       kv.key = name
@@ -82,7 +82,7 @@ struct ExportForm {
   private func readsBack(_ text: [UInt8], as keys: [KeyValue]) async -> Bool {
     let layout = nesting ?? MapLayout()
     var file = KeyFile(
-      KeyFileText(ScriptReader(name: "-", text: text), named: "-", remedyForGaps: nil) { _ in },
+      KeyFileText(ScriptReader(name: "-", text: text), named: "-", remedyForGaps: "") { _ in },
       as: KeyFileFormat(rawValue: format.rawValue), layout: layout, in: Data())
     var found: [KeyValue] = []
     do { while let page = try await file.next() { found += page } } catch { return false }

@@ -24,10 +24,10 @@ enum KeyFileFlags {
 }
 
 extension Invocation {
-  /// True if keys that are missing from the input are an error. A `diff` without `--prune` only shows them.
+  /// True if keys that are missing from the input are an error. A plain `diff` only shows them.
   var refusesIncomplete: Bool {
-    flags[KeyFileFlags.prunes]
-      || session.settings.isStrict && command.effects.contains(.writesKeys) && !flags[KeyFileFlags.allowsIncomplete]
+    let isStrict = flags[Command.setsStatus] || session.settings.isStrict && command.effects.contains(.writesKeys)
+    return flags[KeyFileFlags.prunes] || isStrict && !flags[KeyFileFlags.allowsIncomplete]
   }
 
   var mapLayout: MapLayout {

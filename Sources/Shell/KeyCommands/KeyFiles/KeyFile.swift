@@ -122,9 +122,9 @@ struct KeyFile: KeyPages {
         "the format of \(text.name) can't be told from its name or its first lines",
         remedy: "name it with --format: \(KeyFileFormat.allCases.dropLast().map(\.rawValue).joined(separator: ", "))")
     case .folder: throw text.error("\(text.name) is not a folder", remedy: "leave out --format folder")
-    case .env: return inDirectory(try EnvFile.keys(in: await text.rest(), &text))
-    case .properties: return inDirectory(try PropertiesFile.keys(in: await text.rest(), &text))
-    case .csv: return inDirectory(try CSVFile.keys(in: await text.rest(), &text))
+    case .env: return inDirectory(try EnvFile.keys(in: await plainText(), &text))
+    case .properties: return inDirectory(try PropertiesFile.keys(in: await plainText(), &text))
+    case .csv: return inDirectory(try CSVFile.keys(in: await plainText(), &text))
     case .yaml: return try keys(inYAML: await text.rest())
     case .ndjson:
       records.isMeantAsText = true
@@ -140,6 +140,15 @@ struct KeyFile: KeyPages {
       }
       return try keys(inMaps: [first])
     }
+  }
+
+  /// A file that was being written during a crash may end in zeros.
+  private mutating func plainText() async throws -> [UInt8] {
+    let bytes = try await text.rest()
+    if let zero = bytes.firstIndex(of: 0) {
+      try text.reportGap("has a zero byte, so the file may be damaged", line: bytes[..<zero].count { $0 == 0x0a } + 1)
+    }
+    return bytes
   }
 
   private mutating func keys(inMaps maps: [Document]) throws(ShellError) -> [KeyValue] {
@@ -166,8 +175,11 @@ struct KeyFile: KeyPages {
         remedy: "give each document a file of its own", line: profile.place?.line)
     }
     let keys = try keys(inMaps: documents)
-    // `get -w yaml` writes a document for each key.
-    if documents.count > 1, !documents.allSatisfy({ $0.members?.count == 1 && $0.members?[0].value.bytes != nil }) {
+    // `get -w yaml` writes a document for each key, and --- before the first one too.
+    let isOfGet =
+      bytes.starts(with: "---".utf8)
+      && documents.allSatisfy { $0.members?.count == 1 && $0.members?[0].value.bytes != nil }
+    if documents.count > 1, !isOfGet {
       try text.reportGap(
         "begins a second document, whose keys are mixed with the first's", line: documents[1].place?.line,
         remedy: "remove the line with ---, or give each document a file of its own")

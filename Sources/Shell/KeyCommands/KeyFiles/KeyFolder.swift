@@ -87,7 +87,8 @@ struct KeyFolder {
 
   // MARK: Reading
 
-  func keys(warn: (String) -> Void) throws -> [KeyValue] {
+  /// - Parameter directory: the place of the keys.
+  func keys(in directory: Data, warn: (String) -> Void) throws -> KeptKeys {
     do {
       let listing = try listing(followsLinks: true)
       var hidden = ChangeSet.Sample()
@@ -98,7 +99,7 @@ struct KeyFolder {
       var marked = ChangeSet.Sample()
       let keys = try listing.files.map { name in
         try Task.checkCancellation()
-        let kv = KeyValue(Data(name.utf8), try value(in: name))
+        let kv = KeyValue(directory + name.utf8, try value(in: name))
         if Self.hasMarksOfWindows(kv.value) { marked.add(kv.key) }
         if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { warn(warning) }
         return kv
@@ -106,9 +107,9 @@ struct KeyFolder {
       if marked.count > 0 {
         warn("files in \(path) have a byte order mark or the line ends of Windows, which are kept: \(marked.listed)")
       }
-      return keys
+      return KeptKeys(keys, skipped: listing.hidden.map { directory + "\($0)/".utf8 })
     } catch let error as DiskError {
-      throw ShellError(error)
+      throw ShellError(error.description, status: ExitStatus.io)
     }
   }
 
@@ -134,29 +135,37 @@ struct KeyFolder {
 
   // MARK: Writing
 
-  /// Makes the folder's files equal to the keys. Checks all names first, and leaves equal files untouched.
-  ///
-  /// - Parameter prunes: deletes the files that are no keys. Otherwise these are an error, since they would read back as keys.
-  func write(_ keys: [KeyValue], prunes: Bool) throws {
+  /// The files in the folder, apart from hidden ones.
+  struct Files {
+    /// The files that are no keys, and would read back as such.
+    var others: [String]
+    var hasKeys: Bool
+
+    var sample: ChangeSet.Sample { others.reduce(into: ChangeSet.Sample()) { $0.add(Data($1.utf8)) } }
+  }
+
+  /// Makes sure that each key can be a file, and finds the files that are there already.
+  func files(beside keys: [KeyValue]) throws -> Files {
     let names = Set(keys.map { Array($0.key) })
     for kv in keys { try Self.checkName(Array(kv.key), among: names) }
     do {
       let present = try disk.exists(path) ? try listing(followsLinks: false).files : []
       let others = present.filter { !names.contains(Array($0.utf8)) }
-      guard prunes || others.isEmpty else {
-        var sample = ChangeSet.Sample()
-        for name in others { sample.add(Data(name.utf8)) }
-        throw ShellError(
-          "\(Quoting.quoted(path.utf8)) has files that are not among the keys: \(sample.listed)",
-          cause: "an import would take them for keys; nothing was written",
-          remedy: "choose an empty folder, or add --prune to delete these files")
-      }
+      return Files(others: others, hasKeys: others.count < present.count)
+    } catch let error as DiskError {
+      throw ShellError(error)
+    }
+  }
+
+  /// Makes the folder's files equal to the keys, after ``files(beside:)``. Leaves equal files untouched.
+  func write(_ keys: [KeyValue], removing others: [String]) throws {
+    do {
       for name in others { try remove(name) }
       try disk.createDirectory(path)
       for kv in keys { try write(kv) }
       // Some file systems ignore case, or change the spelling of accents.
       let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
-      if let lost = names.subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
+      if let lost = Set(keys.map { Array($0.key) }).subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
         throw Self.unfit(lost, cause: "this file system has changed its name")
       }
     } catch let error as DiskError {
@@ -178,6 +187,7 @@ struct KeyFolder {
     let file = try disk.open(part, .create)
     defer { file.close() }
     try file.write(Array(kv.value) + (Self.isOneLine(kv.value) ? [0x0a] : []), at: 0)
+    copyAccessRights(from: target, to: part)
     try disk.rename(part, to: target)
   }
 

@@ -13,12 +13,14 @@ extension Command {
     "only ndjson keeps leases; json and yaml are maps, and a folder has a file for each key")
   private static let nests = Flag.bool("nested", "write a map for each directory; --depth and --spread-lists do so too")
   private static let prunes = Flag.bool("prune", "delete the files in the folder that are not among the keys")
-  private static let allowsEmpty = Flag.bool("allow-empty", "replace the file even if no key has the prefix")
+  private static let allowsEmpty = Flag.bool(
+    "allow-empty", "replace a file by no keys, or let --prune delete all files of a folder")
 
   package static let export = Command(
     "export", group: .keys, summary: "Writes all keys with a prefix to a file, for import",
     parameters: [Parameter("prefix", .key), Parameter("file", .file, optional: true)],
-    flags: Flag.list(format, KeyFileFlags.strip, nests) + KeyFileFlags.ofMaps + Flag.list(prunes, allowsEmpty),
+    flags: Flag.list(format, KeyFileFlags.strip, nests) + KeyFileFlags.ofMaps
+      + Flag.list(prunes, allowsEmpty, Confirmation.yes),
     details: """
       Writes one line of JSON per key, as `get --prefix -w ndjson` does, all at one revision. A line before the first
       key of each lease records its time to live. Without a file, or with -, prints the lines. The file gets its name
@@ -27,8 +29,9 @@ extension Command {
 
       --format json and --format yaml write a map for people to edit. Only YAML can hold values that are not text.
 
-      An import with the same --depth and --spread-lists, and with --into for --strip, gives the keys back. Keys for
-      which it would not are refused. See `help files`.
+      An import with the same --depth and --spread-lists, and with --into for --strip, gives the keys back, apart
+      from the spacing of JSON below the depth. Keys for which it would not are refused. A file that is replaced keeps
+      its owner and mode; only the owner can read a new one. See `help files`.
 
         export /app/ config --format folder --strip /app --prune
       """,
@@ -56,12 +59,11 @@ extension Command {
     }
     if form.format == .folder {
       let keys = try await pages.allKeys()
-      guard !keys.isEmpty || !invocation[prunes] || invocation[allowsEmpty] else {
-        throw ShellError(
-          "this export has no keys, so --prune would delete every file", cause: "the folder is left as it is",
-          remedy: "check the prefix; --allow-empty empties the folder", at: invocation.words[0])
-      }
-      try KeyFolder(name).write(keys, prunes: invocation[prunes])
+      let folder = KeyFolder(name)
+      let files = try folder.files(beside: keys)
+      guard try await mayDelete(files, invocation) else { return }
+      try folder.write(keys, removing: files.others)
+      if !files.others.isEmpty { invocation.console.writeErrorLine("deleted files: \(files.sample.listed)") }
       return report(keys.count)
     }
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
@@ -97,6 +99,7 @@ extension Command {
         bar?.advance(by: page.count)
       }
       try file.sync()
+      copyAccessRights(from: path, to: path + ".part")
       try disk.rename(path + ".part", to: path)
       try disk.syncDirectory(PosixDisk.folder(of: path))
       report(count)
@@ -112,6 +115,25 @@ extension Command {
       if let error = error as? DiskError { throw ShellError(error) }
       throw error
     }
+  }
+
+  /// Decides on the files of a folder that are not among the keys. `undo` can't bring them back.
+  private static func mayDelete(_ files: KeyFolder.Files, _ invocation: Invocation) async throws -> Bool {
+    if files.others.isEmpty { return true }
+    let (folder, names) = (invocation.words[1], files.sample.listed)
+    guard invocation[prunes] else {
+      throw ShellError(
+        "\(folder.shown) has files that are not among the keys: \(names)",
+        cause: "an import would take them for keys; nothing was written",
+        remedy: "choose an empty folder, or add --prune to delete these files", at: folder)
+    }
+    guard files.hasKeys || invocation[allowsEmpty] else {
+      throw ShellError(
+        "\(folder.shown) has none of the keys, so --prune would delete every file: \(names)",
+        cause: "nothing was written",
+        remedy: "check the folder and the prefix; if this is meant, add --allow-empty", at: folder)
+    }
+    return try await invocation.isConfirmed("delete the files \(names) in \(folder.shown)?")
   }
 
   private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {

@@ -58,10 +58,16 @@ extension Command {
     if invocation.refusesIncomplete, names.count > 1, !plan.isPreviewed {
       changes = try await plan.survey(changes).changes
     }
-    guard let outcome = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: "imported")
+    guard
+      let outcome = plan.isDryRun
+        ? try await plan.list(changes)
+        : try await plan.carryOut(changes, as: importer.prunes ? "written or deleted" : "imported")
     else { return }
     let summary = outcome.summary
     let count = summary.stepCount + summary.idleCount - summary[.delete].count
+    if !plan.isPreviewed, summary[.delete].count > 0 {
+      invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
+    }
     if !plan.isDryRun || invocation.audience != .person {
       invocation.report(
         "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed, \(summary.idleCount) the same already"

@@ -56,6 +56,8 @@ struct ImportScope {
     private(set) var unused: [Int]
     /// The keys outside the directory of `--strip`.
     private(set) var outside = ChangeSet.Sample()
+    /// The renamed keys that have a lease.
+    private(set) var leased = ChangeSet.Sample()
     /// A key that was in the directory of `--into` already, and is now in it twice.
     private(set) var doubled: Data?
 
@@ -66,6 +68,7 @@ struct ImportScope {
     var lives: [Int64: Int64] { base.lives }
     var isAscending: Bool { base.isAscending && scope.renaming.keepsOrder }
     var hasContent: Bool { base.hasContent }
+    var skipped: [Data] { base.skipped.compactMap(scope.renaming.newName) }
 
     mutating func next() async throws -> [KeyValue]? {
       while let page = try await base.next() {
@@ -96,6 +99,7 @@ struct ImportScope {
           return nil
         }
         kv.key = name
+        if kv.lease != 0 { leased.add(name) }
         return kv
       }
     }

@@ -7,6 +7,9 @@ import ShellOutput
 
 /// Computes the changes of an import. `import` writes them, and its dry run and `diff --with` show them.
 struct Importer {
+  /// Every server takes a value of this size.
+  private static let smallValueMax = 4 << 10
+
   private let invocation: Invocation
   private let source: Word
   private let names: [Word]
@@ -88,45 +91,70 @@ struct Importer {
     }
   }
 
-  /// Passes on no step before the whole source has been read and checked. Deletions come last, so that an interrupted
-  /// import leaves too many keys rather than too few.
+  /// Passes on no step before the whole source has been read and checked.
   private func prune(
     _ targets: StoredKeys, to keys: inout ImportScope.ImportedKeys, _ take: (ChangeSet.Step) async throws -> Void
   ) async throws {
     var (changes, deletions) = ([KeyChange](), [KeyChange]())
-    var (leased, overruled) = (ChangeSet.Sample(), ChangeSet.Sample())
+    var (leased, contested) = (ChangeSet.Sample(), ChangeSet.Sample())
+    let skipped = keys.skipped
     let sameCount = try await keys.compare(with: targets, layout) { change, _ in
       if let stored = change.old, stored.lease != 0 {
-        leased.add(change.key)
-        if let new = change.new, !layout.isSame(new.value, stored.value) { overruled.add(change.key) }
-      } else if change.kind == .delete {
-        deletions.append(change)
-      } else {
+        // A key that has a lease in the source as well was a program's then, too.
+        guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
+          return leased.add(change.key)
+        }
+        contested.add(change.key)
+      }
+      if change.kind != .delete {
         changes.append(change)
+      } else if !skipped.contains(where: { DirectoryPath.prefix(of: change.key).starts(with: $0) }) {
+        deletions.append(change)
       }
     }
     try checkComplete(keys)
     // An error page or another program's file must not replace a directory. A single key may just have been renamed.
     let isUnrelated = sameCount == 0 && changes.allSatisfy { $0.kind == .create } && deletions.count > 1
     if isUnrelated, !invocation[KeyFileFlags.allowsEmpty] {
-      let example = changes.first.map {
-        "it has \(Quoting.quoted($0.key)), and the target \(Quoting.quoted(deletions[0].key))"
-      }
-      throw ShellError(
+      try refuse(
         "\(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count)",
-        cause: example, remedy: "check the source and the flags; if this is meant, add --allow-empty",
-        status: ExitStatus.invalidInput)
+        cause: changes.first.map {
+          "it has \(Quoting.quoted($0.key)), and the target \(Quoting.quoted(deletions[0].key))"
+        },
+        remedy: "check the source and the flags; if this is meant, add --allow-empty")
+    }
+    if contested.count > 0 {
+      try refuse(
+        "\(sourceName) has other values for keys with a lease: \(contested.listed)",
+        cause: "such keys belong to running programs, so --prune leaves them as they are",
+        remedy: "take them out of the source, or overwrite them by an import without --prune")
     }
     if leased.count > 0 { invocation.console.writeErrorLine("kept, since they have a lease: \(leased.listed)") }
-    if overruled.count > 0 {
-      invocation.warn("\(sourceName) has other values for keys with a lease: \(overruled.listed)")
+
+    // The first write goes alone. If the server refuses the largest value, nothing has been written.
+    let sizes = changes.map { $0.new!.value.count }
+    if let size = sizes.max(), size > Self.smallValueMax, let index = sizes.firstIndex(of: size) {
+      changes.insert(changes.remove(at: index), at: 0)
     }
     var puts = Puts(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
     for _ in 0..<sameCount { try await take(ChangeSet.Step()) }
     for change in changes {
       try await take(try await puts.step(to: change.new!, replacing: change.old, lives: keys.lives))
     }
-    for deletion in deletions { try await take(.guarded(deletion)) }
+    // An import that stops halfway leaves too many keys rather than too few.
+    for deletion in deletions {
+      var step = ChangeSet.Step.guarded(deletion)
+      step.isFinal = true
+      try await take(step)
+    }
+  }
+
+  /// Stops an import. A `diff` goes on, since it is there to show the differences.
+  private func refuse(_ message: String, cause: String?, remedy: String) throws(ShellError) {
+    guard invocation.command.effects.contains(.writesKeys) else {
+      return invocation.warn("the import would be refused: \(message)")
+    }
+    throw ShellError(message, cause: cause, remedy: remedy, status: ExitStatus.invalidInput)
   }
 
   /// Passes on all keys that differ, the stored one as the old side, with the revision that was read.
@@ -154,6 +182,12 @@ struct Importer {
   private func warnOfNames(in keys: ImportScope.ImportedKeys) {
     if keys.outside.count > 0 {
       invocation.warn("keys that are not below \(Quoting.quoted(renaming.strip)) are left out: \(keys.outside.listed)")
+    }
+    if invocation.isGiven(KeyFileFlags.into), invocation[KeyFileFlags.into].isEmpty {
+      invocation.warn("--into is empty, so the keys are not put below a directory")
+    }
+    if !renaming.strip.isEmpty, keys.leased.count > 0 {
+      invocation.warn("these keys share the leases of their originals, and end with them: \(keys.leased.listed)")
     }
     if let key = keys.doubled, let name = renaming.newName(of: key) {
       invocation.warn(

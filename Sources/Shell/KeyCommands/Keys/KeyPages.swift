@@ -11,6 +11,8 @@ protocol KeyPages {
   var isAscending: Bool { get }
   /// True for a file that has text, even if no keys were found in it.
   var hasContent: Bool { get }
+  /// The names that the source has but leaves out, each as a directory. It says nothing about the keys at or below them.
+  var skipped: [Data] { get }
 
   /// Returns the next keys; nil at the end.
   mutating func next() async throws -> [KeyValue]?
@@ -18,6 +20,7 @@ protocol KeyPages {
 
 extension KeyPages {
   var hasContent: Bool { false }
+  var skipped: [Data] { [] }
 
   /// Reads to the end, and passes on in order each key that differs from the stored ones, which are the old side.
   ///
@@ -56,8 +59,10 @@ struct KeptKeys: KeyPages {
   private var rest: ArraySlice<KeyValue>
   let lives: [Int64: Int64] = [:]
   let isAscending = true
+  let skipped: [Data]
 
-  init(_ keys: [KeyValue]) {
+  init(_ keys: [KeyValue], skipped: [Data] = []) {
+    self.skipped = skipped
     if keys.indices.dropFirst().allSatisfy({ keys[$0 - 1].key.lexicographicallyPrecedes(keys[$0].key) }) {
       rest = keys[...]
       return

@@ -68,8 +68,7 @@ extension Invocation {
   private func keys(in folder: KeyFolder, named name: Word) throws -> KeptKeys {
     let isOtherFormat = self[KeyFileFlags.format] ?? .folder != .folder
     try refuse(KeyFileFlags.ofMaps + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
-    let directory = directoryOfNames
-    return KeptKeys(try folder.keys(warn: warn).map { KeyValue(directory + $0.key, $0.value) })
+    return try folder.keys(in: directoryOfNames, warn: warn)
   }
 
   private func refuse(_ flags: [Flag], for source: Word) throws(ShellError) {

@@ -11,7 +11,7 @@ extension Command {
 
   private static let source = Flag.file(
     "with", "compare with a source of import: a file, folder, backup or context:NAME")
-  private static let setsStatus = Flag.bool("exit-code", "end with status 4 if there are differences")
+  static let setsStatus = Flag.bool("exit-code", "end with status 4 if there are differences")
 
   package static let diff = Command(
     "diff", group: .revisions, summary: "Compares two revisions or keys, or keys and a backup",

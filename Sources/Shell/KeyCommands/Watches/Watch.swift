@@ -56,7 +56,7 @@ extension Command {
       stream = Bursts.of(stream, request, on: invocation.etcd, after: quiet)
       // The watch is open, so a change that this run misses causes another.
       do {
-        try await watch.run(program)
+        try await watch.runSettled(program)
       } catch {
         stream.cancel()
         throw error
@@ -183,7 +183,7 @@ struct Watch {
     _ response: WatchResponse, running program: [String], job: Int? = nil, showsProgress: Bool = false,
     within limit: EventLimit? = nil
   ) async throws {
-    if !response.canceled, invocation.flags.isGiven(Command.settle) { return try await run(program) }
+    if !response.canceled, invocation.flags.isGiven(Command.settle) { return try await runSettled(program) }
     if response.canceled {
       let reason =
         response.compactRevision == 0 ? response.cancelReason : EtcdError.compacted.message
@@ -217,7 +217,12 @@ struct Watch {
     }
   }
 
-  fileprivate func run(_ program: [String], adding variables: [(String, String)] = []) async throws {
+  /// A signal that ends etch ends the program first. Otherwise it could run beside that of the next start.
+  fileprivate func runSettled(_ program: [String]) async throws {
+    try await invocation.accountingForSignals { try await run(program, adding: []) }
+  }
+
+  private func run(_ program: [String], adding variables: [(String, String)]) async throws {
     let status = try await invocation.run(program, adding: variables)
     if status != 0 { throw ShellError("command \"\(program.joined(separator: " "))\" exited with status \(status)") }
   }

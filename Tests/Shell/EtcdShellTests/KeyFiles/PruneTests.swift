@@ -1,3 +1,4 @@
+import EtcdAPI
 import EtcdServer
 import Foundation
 import TestSupport
@@ -5,6 +6,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellLanguage
 
 /// The store begins with /app=0 /app/a=2 /app/b=1 /apple=1.
 @Suite("Keys as files", .timeLimit(.minutes(5)))
@@ -29,7 +31,8 @@ struct PruneTests {
     let line = "import %f.yaml --into /app --prune"
     let pruned = try await after(line, ["f.yaml": "a: 2\nc: 3\n"])
     #expect(pruned.keys == "/app=0 /app/a=2 /app/c=3 /apple=1")
-    #expect(pruned.output == "2 keys: 1 new, 0 changed, 1 the same already; 1 deleted\n" && pruned.errors == "")
+    #expect(pruned.output == "2 keys: 1 new, 0 changed, 1 the same already; 1 deleted\n")
+    #expect(pruned.errors == "deleted: /app/b\n")
     #expect(try await after(line + "\nundo", isTyped: true).keys == SpellingTests.untouched)
     #expect(try await after("diff --with %f.yaml --into /app --prune --keys-only").output == "+ /app/c\n- /app/b\n")
     #expect(try await after("diff --with %f.yaml --into /app --keys-only").output == "+ /app/c\n")
@@ -37,17 +40,53 @@ struct PruneTests {
     #expect(try await after("import %f.yaml /app/a --into /app --prune").keys == SpellingTests.untouched)
   }
 
-  @Test("Keys with a lease stay as they are, and are no drift")
+  @Test("Keys with a lease stay as they are, and are drift only if the source gives them another value")
   func leases() async throws {
-    let flags = "%f.yaml --into /app --prune"
-    let pruned = try await after(
-      "put /app/x 1 --ttl 1h\nput /app/y 1 --ttl 1h\nimport \(flags)\ndiff --exit-code --with \(flags)",
-      ["f.yaml": "a: 2\ny: 2\n"])
+    let (puts, flags) = ("put /app/x 1 --ttl 1h\nput /app/y 1 --ttl 1h\n", "%f.yaml --into /app --prune")
+    let pruned = try await after(puts + "import \(flags)\ndiff --exit-code --with \(flags)", ["f.yaml": "a: 2\ny: 1\n"])
     #expect(pruned.keys == "/app=0 /app/a=2 /app/x=1 /app/y=1 /apple=1" && !pruned.errors.contains("Error"))
-    #expect(
-      pruned.errors.hasPrefix(
-        "kept, since they have a lease: /app/x /app/y\nwarning: %f.yaml has other values for keys with a lease: /app/y\n"
-      ))
+    #expect(pruned.errors.hasPrefix("kept, since they have a lease: /app/x /app/y\n"))
+    let refused = try await after(
+      puts + "diff --keys-only --with \(flags)\nimport \(flags)", ["f.yaml": "a: 2\ny: 2\n"])
+    #expect(refused.output.hasSuffix("~ /app/y\n- /app/b\n") && refused.keys.contains("/app/b=1 /app/x=1 /app/y=1"))
+    #expect(refused.errors.contains("Error: %f.yaml has other values for keys with a lease: /app/y\n"))
+  }
+
+  @Test("A value that the server refuses fails the import before anything is written")
+  func largeValue() async throws {
+    let refused = try await after(
+      "import %f.env --into /app --prune", ["f.env": "a=5\nz=" + String(repeating: "x", count: 1_600_000)])
+    #expect(refused.keys == SpellingTests.untouched && refused.errors.contains("Error: "))
+  }
+
+  @Test("Deletions that need a transaction of their own wait until all other changes are made")
+  func deletionsComeLast() async throws {
+    let etcd = try EtcdNode.boot()
+    _ = try await etcd.txn(TxnRequest([.put("/t/000", "old"), .put("/t/gone", "1")]))
+    let file = try folder.write((0..<256).map { "\(String(format: "%03d", $0))=1\n" }.joined(), to: "f.env")
+    let captured = CapturedSession(RacedEtcd(etcd, by: [.init("/t/255", "other")]))
+    _ = try? await captured.session.run(try Tokenizer.statements(in: "import \(file) --into /t --prune")[0])
+    let keys = try await ExportTests.contents(etcd).map(\.key)
+    #expect(keys.count == 130 && keys.last == "/t/gone".data)
+    await etcd.close()
+  }
+
+  @Test("The key of a hidden file is left alone")
+  func hidden() async throws {
+    let pruned = try await after(
+      "put /app/.h 1\nput /app/.d/x 1\nput /app/.hx 1\nimport %d --into /app --prune",
+      ["d/a": "2", "d/.h": "2", "d/.d/y": "2"])
+    #expect(pruned.keys == "/app=0 /app/.d/x=1 /app/.h=1 /app/a=2 /apple=1")
+  }
+
+  @Test("A file that an export replaces keeps its mode", arguments: ["%d/a --format env", "%d --format folder"])
+  func modes(target: String) async throws {
+    let name = "d/a"
+    _ = try await after("", [name: "old"])
+    chmod(folder.file(name), 0o754)
+    #expect(try await after("export /app/ \(target) --strip /app").errors == "")
+    #expect(try FileManager.default.attributesOfItem(atPath: folder.file(name))[.posixPermissions] as? Int == 0o754)
+    #expect(try folder.read(name) != "old")
   }
 
   @Test(
@@ -60,6 +99,7 @@ struct PruneTests {
       ("/app/a: 9", "/app/a /app/b", "no key at or below /app/b"),
       ("/app/a: 9", "--strip /ap --into /app", "no key below"),
       ("/app/a: 2\n/app/b: 1", "--into /app", "--strip /app/ would keep"),
+      ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
       ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"), ("a: 9", "--into /", "every key"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
       ("a: 9", "--into /app --allow-incomplete", "cannot be combined"),
@@ -133,9 +173,9 @@ struct PruneTests {
   func writesFolder() async throws {
     let line = "export /app/ %d --strip /app --format folder"
     #expect(try await after(line, ["d/e/old": "1", "d/.gitkeep": ""]).errors.contains("not among the keys: e/old"))
-    #expect(try await after("export /none/ %d --format folder --prune").errors.contains("would delete every file"))
+    #expect(try await after(line + " --prune").errors.contains("would delete every file: e/old"))
     #expect(try folder.read("d/e/old") == "1")
-    #expect(try await after(line + " --prune").errors == "")
+    #expect(try await after(line + " --prune", ["d/a": "0"]).errors == "deleted files: e/old\n")
     #expect(try FileManager.default.subpathsOfDirectory(atPath: folder.file("d")).sorted() == [".gitkeep", "a", "b"])
     #expect(try folder.read("d/a") == "2\n")
   }
@@ -144,7 +184,7 @@ struct PruneTests {
     "With --exit-code, only differences give status 4",
     arguments: [
       ("/a 2 3", 4), ("/a 3 3", 0), ("--prefix / 2", 4), ("--prefix / 3", 0), ("/none 2 3", 1), ("/a --with %same", 0),
-      ("/a --with %other", 4), ("/a --with %other -w json", 4), ("/a --with %none", 6),
+      ("/a --with %other", 4), ("/a --with %other -w json", 4), ("/a --with %none", 6), ("--with /dev/null", 3),
       ("/a --with %same --format toml", 1),
     ])
   func status(words: String, expected: Int32) async throws {

@@ -41,6 +41,18 @@ struct SettleTests {
     await etcd.close()
   }
 
+  @Test("SIGTERM ends the program too")
+  func termination() async throws {
+    let (server, folder) = (try await RealEtcd.start(.etch), TemporaryFolder())
+    defer { server.stop() }
+    let program =
+      "trap 'echo ended > \(folder.file("log")); exit' TERM; kill $PPID; for i in $(seq 600); do sleep 0.1; done"
+    _ = try await Program.run(
+      Program.etch, ["--endpoints", server.clientURL, "watch", "/a", "--settle", "1s", "--", "sh", "-c", program],
+      timeout: .seconds(180))
+    #expect(try folder.read("log") == "ended\n")
+  }
+
   @Test("It needs a program, and ends when that fails", arguments: [("", "needs a program"), ("-- false", "status 1")])
   func failures(words: String, reason: String) async throws {
     #expect(try await Aftermath("watch /app --settle 1s \(words)").errors.contains(reason))
