@@ -284,7 +284,7 @@ let package = Package(
       .testTarget(
         name: "EtcdClientTests",
         dependencies: ["EtcdClient", "GRPCWire", "EtcdAPI", "TestSupport", nioCore, nioPosix]),
-      .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis", "EtcdAPI"])
+      .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis", "EtcdAPI", "EtcdClient"])
     ),
     tests(
       "Shell",

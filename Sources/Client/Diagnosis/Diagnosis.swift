@@ -4,7 +4,11 @@
 ///       node-c at http://10.0.0.3:2379 does not answer: connection refused: no server is listening there
 ///         remedy: start etcd there, …
 package struct Diagnosis: Sendable {
-  package enum Verdict: String, Sendable { case healthy, unknown, degraded, unhealthy }
+  package enum Verdict: String, Sendable {
+    case healthy, unknown, degraded, unhealthy
+
+    package var sentence: String { self == .unknown ? "the cluster's health is unknown" : "cluster is \(rawValue)" }
+  }
 
   /// Each is a pure function. The limits stand in ``Limits``.
   private static let rules: [@Sendable (Observation) -> [Finding]] = [
@@ -59,7 +63,7 @@ package struct Diagnosis: Sendable {
 
   package var text: String {
     let warnings = findings.count { $0.severity == .warning }
-    var lines = [verdict == .unknown ? "the cluster's health is unknown" : "cluster is \(verdict.rawValue)"]
+    var lines = [verdict.sentence]
     // Scripts compare this line of `status`.
     if verdict == .healthy, warnings > 0, observation.study != nil {
       lines[0] += ", with \(warnings == 1 ? "a warning" : "\(warnings) warnings")"

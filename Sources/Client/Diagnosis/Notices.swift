@@ -53,7 +53,7 @@ package struct Notices {
       }
     }
     guard seen.probes.contains(where: { seen.condition(of: $0).isAnswering }) else {
-      outage = "no answer"
+      outage = seen.probes(.unknown).isEmpty ? "no answer" : "health unknown"
       return sentences
     }
     sentences += leaderSentences(diagnosis, hasReturned) + findingSentences(diagnosis)

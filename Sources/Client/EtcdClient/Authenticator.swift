@@ -23,7 +23,7 @@ final class Authenticator: Sendable {
 
   let user: RemoteEtcd.User?
   private let userIsIgnored: @Sendable () -> Void
-  private let demandsLeader: Bool
+  private let demandsLeader: @Sendable () -> Bool
   /// The metadata of calls without a user.
   private let fixed: Metadata
   private let state = Mutex(State())
@@ -33,7 +33,8 @@ final class Authenticator: Sendable {
   ///   - userIsIgnored: called if authentication is disabled.
   ///   - demandsLeader: whether a member without a leader has to refuse at once, because there are others to ask.
   init(
-    _ user: RemoteEtcd.User?, token: String? = nil, userIsIgnored: @escaping @Sendable () -> Void, demandsLeader: Bool
+    _ user: RemoteEtcd.User?, token: String? = nil, userIsIgnored: @escaping @Sendable () -> Void,
+    demandsLeader: @escaping @Sendable () -> Bool
   ) {
     self.user = user
     self.userIsIgnored = userIsIgnored
@@ -94,7 +95,7 @@ final class Authenticator: Sendable {
     let answer: ByteBuffer
     do throws(GRPCStatus) {
       answer = try await live.connection.unary(
-        path: RPCs.authenticate.path, metadata: demandsLeader ? RemoteEtcd.leaderDemand : [], message: message,
+        path: RPCs.authenticate.path, metadata: demandsLeader() ? RemoteEtcd.leaderDemand : [], message: message,
         timeout: timeout)
     } catch {
       throw EtcdError(

@@ -28,8 +28,11 @@ final class Connector: Sendable {
   }
 
   private struct State {
+    /// The given endpoints, and then all that have ever been stand-ins: the balancer knows them by their positions.
+    var endpoints: [Endpoint]
     var balancer: EndpointBalancer
     var live: Live?
+    var lastEndpoint: Endpoint?
     var attempts: [Int: Task<Void, Never>] = [:]
     var failures: [Int: ConnectionFailure] = [:]
     var waiters: [UInt64: Waiter] = [:]
@@ -40,19 +43,36 @@ final class Connector: Sendable {
     /// Since when a proxy has had no member for the watches.
     var outage: (start: ContinuousClock.Instant, isReported: Bool)?
     var isClosed = false
+
+    mutating func add(_ others: [Endpoint]) {
+      for endpoint in others where !endpoints.contains(endpoint) {
+        endpoints.append(endpoint)
+        balancer.add()
+      }
+    }
   }
 
-  let endpoints: [Endpoint]
+  let given: [Endpoint]
+  let standIns: StandIns?
   private let dialer: Dialer
   private let waitObserver: RemoteEtcd.WaitObserver?
   private let state: Mutex<State>
 
-  init(_ endpoints: [Endpoint], dialer: Dialer, waitObserver: RemoteEtcd.WaitObserver?) {
-    self.endpoints = endpoints
+  init(_ given: [Endpoint], dialer: Dialer, waitObserver: RemoteEtcd.WaitObserver?, standIns: StandIns? = nil) {
+    self.given = given
+    self.standIns = standIns
     self.dialer = dialer
     self.waitObserver = waitObserver
-    state = Mutex(State(balancer: EndpointBalancer(count: endpoints.count)))
+    state = Mutex(State(endpoints: given, balancer: EndpointBalancer(count: given.count)))
   }
+
+  /// All that may be used now.
+  var endpoints: [Endpoint] { given + (standIns?.endpoints ?? []) }
+
+  var hasOthers: Bool { given.count > 1 || standIns?.endpoints.isEmpty == false }
+
+  /// The endpoint of the current connection, or of the last one.
+  var lastEndpoint: Endpoint? { state.withLock { $0.lastEndpoint } }
 
   /// The current connection if it accepts calls.
   var live: Live? {
@@ -90,13 +110,28 @@ final class Connector: Sendable {
   /// - Parameter isDead: whether the connection is of no use, so that a new one is better even if there is only one
   ///   endpoint.
   func leave(_ live: Live, isDead: Bool = false) {
-    guard endpoints.count > 1 || isDead else { return }
+    guard hasOthers || isDead else { return }
+    let endpoints = endpoints
     state.withLock { state in
+      state.add(endpoints)
       guard state.live?.connection === live.connection else { return }
       state.live = nil
       state.balancer.left(live.index, at: .now)
     }
     live.connection.close(graceful: true)
+  }
+
+  /// Leaves the current connection, and tries this endpoint first.
+  func leave(for endpoint: Endpoint) {
+    let endpoints = endpoints
+    let left: Live? = state.withLock { state in
+      state.add(endpoints)
+      let left = state.live.take()
+      if let left { state.balancer.left(left.index, at: .now) }
+      if let index = state.endpoints.firstIndex(of: endpoint) { state.balancer.prefer(index) }
+      return left
+    }
+    left?.connection.close(graceful: true)
   }
 
   func close() {
@@ -141,7 +176,9 @@ final class Connector: Sendable {
     _ continuation: CheckedContinuation<Result<Live, EtcdError>, Never>
   ) {
     let now = ContinuousClock.now
+    let endpoints = endpoints
     let steps: [EndpointBalancer.Step] = state.withLock { state in
+      state.add(endpoints)
       if state.isClosed {
         continuation.resume(returning: .failure(.closedLocally))
         return []
@@ -226,10 +263,16 @@ final class Connector: Sendable {
   }
 
   private func dial(_ index: Int) {
-    let endpoint = endpoints[index]
-    let attempt = Task(executorPreference: dialer.executor) { [weak self, dialer] in
+    let endpoint = state.withLock { $0.endpoints[index] }
+    let attempt = Task(executorPreference: dialer.executor) { [weak self, dialer, standIns] in
+      let whenDialled: @Sendable (ConnectionFailure) -> Void = { [weak self] in self?.dialled(index, $0) }
       do throws(ConnectionFailure) {
-        let connection = try await dialer.connect(to: endpoint) { [weak self] in self?.dialled(index, $0) }
+        let connection =
+          if let standIns {
+            try await standIns.connect(to: endpoint, whenDialled: whenDialled)
+          } else {
+            try await dialer.connect(to: endpoint, whenDialled: whenDialled)
+          }
         self?.connected(Live(endpoint: endpoint, index: index, connection: connection))
       } catch {
         self?.failed(index, error)
@@ -256,6 +299,7 @@ final class Connector: Sendable {
       }
       state.balancer.connected(live.index)
       state.live = live
+      state.lastEndpoint = live.endpoint
       state.hasConnected = true
       state.attempts[live.index] = nil
       state.alarm?.cancel()
@@ -293,7 +337,9 @@ final class Connector: Sendable {
   }
 
   private func combined(_ failures: [Int: ConnectionFailure]) -> EtcdError {
-    ConnectionFailure.combined(endpoints.indices.map { (endpoints[$0], failures[$0] ?? .silent) })
+    let (tried, usable) = (state.withLock { $0.endpoints }, endpoints)
+    return ConnectionFailure.combined(
+      tried.indices.filter { usable.contains(tried[$0]) }.map { (tried[$0], failures[$0] ?? .silent) })
   }
 }
 

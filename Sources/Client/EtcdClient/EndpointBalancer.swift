@@ -49,6 +49,15 @@ struct EndpointBalancer: Sendable {
     failures = Array(repeating: 0, count: count)
   }
 
+  /// Adds an endpoint after the others.
+  mutating func add() {
+    states.append(.idle)
+    failures.append(0)
+  }
+
+  /// Begins the next round with this endpoint.
+  mutating func prefer(_ endpoint: Int) { first = endpoint }
+
   /// Starts a round, unless there is a connection or a round is in progress.
   ///
   /// - Parameter ignoringRest: whether to include endpoints that failed just now. Used for a user's command, which

@@ -14,7 +14,9 @@ extension RemoteEtcd {
       (live, metadata, left) async throws(GRPCStatus) -> ByteBuffer in
       try await live.connection.unary(path: rpc.path, metadata: metadata, message: message, timeout: left)
     }
-    return try Response.decoded(from: answer.result, of: answer.live.endpoint)
+    let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
+    if single == nil { connector.standIns?.learn(from: response, at: answer.live.endpoint) }
+    return response
   }
 
   /// With this, a member without a leader refuses a call before it runs it. Otherwise the call waits there for a leader,
@@ -34,7 +36,7 @@ extension RemoteEtcd {
     _ body: Attempt<Result>
   ) async throws(EtcdError) -> (result: Result, live: Connector.Live) {
     let connector = single ?? self.connector
-    let hasOthers = connector.endpoints.count > 1
+    let hasOthers = connector.hasOthers
     let demandsLeader = hasOthers && needsLeader()
     let timeout = commandTimeout
     let deadline = ContinuousClock.now + timeout
@@ -57,7 +59,7 @@ extension RemoteEtcd {
       }
       if authenticator.metadata == nil {
         do throws(EtcdError) {
-          try await authenticator.renew(after: 0, over: live, timeout: deadline - .now)
+          try await logIn(after: 0, over: live, of: connector, until: deadline)
         } catch {
           guard hasOthers, error.code == .unavailable, deadline > .now else { throw error }
           loginFailure = error
@@ -91,7 +93,7 @@ extension RemoteEtcd {
         let isTimeOver = deadline <= .now || attempts >= RetryPolicy.attemptsMax && !lacksLeader
         switch decision {
         case .againWithNewToken where !isTimeOver:
-          try await authenticator.renew(after: generation, over: live, timeout: deadline - .now)
+          try await logIn(after: generation, over: live, of: connector, until: deadline)
           hasRenewedToken = true
         case .again where !isTimeOver:
           connector.leave(live)
@@ -101,6 +103,20 @@ extension RemoteEtcd {
         }
         if error.isResponse { refusal = (error, facts) }
       }
+    }
+  }
+
+  /// Requests a token. With a roster, an address that a call has only named gets no password: any server may be there.
+  private func logIn(
+    after generation: Int, over live: Connector.Live, of owner: Connector, until deadline: ContinuousClock.Instant
+  ) async throws(EtcdError) {
+    let isTrusted = roster == nil || owner === connector || connector.given.contains(live.endpoint)
+    let trusted = isTrusted ? live : try await connector.connection(until: deadline)
+    do throws(EtcdError) {
+      try await authenticator.renew(after: generation, over: trusted, timeout: deadline - .now)
+    } catch {
+      if !isTrusted, error.code == .unavailable || error.code == .deadlineExceeded { connector.leave(trusted) }
+      throw error
     }
   }
 

@@ -26,6 +26,8 @@ extension RemoteEtcd {
     public var waitObserver: WaitObserver?
     /// Lets the first call wait until a server has started. Otherwise it fails once all endpoints have failed.
     public var waitsForFirstServer = false
+    /// Lets other members of the cluster stand in when the endpoints fail.
+    package var roster: MemberRoster?
 
     public init(endpoints: [String] = ["127.0.0.1:2379"]) { self.endpoints = endpoints }
   }

@@ -13,12 +13,15 @@ import Synchronization
 /// according to ``RetryPolicy``. Before the first connection, a call fails as soon as all endpoints have failed, unless
 /// the configuration demands to wait; later it waits for one to return, within its time limit.
 public final class RemoteEtcd: Etcd {
-  public let endpoints: [String]
+  /// The given endpoints, or the member that stands in for them.
+  public var endpoints: [String] { standIn.map { [$0] } ?? givenEndpoints }
   let configuration: Configuration
   let authenticator: Authenticator
   let dialer: Dialer
   let connector: Connector
   let hasConnected = Atomic(false)
+  /// Kept only with a roster.
+  let openWatches = Mutex<[ResumingWatch.Reference]>([])
   /// Connections for calls to a specific endpoint; nil after ``close()``.
   private let singles = Mutex<[String: Connector]?>([:])
 
@@ -33,22 +36,25 @@ public final class RemoteEtcd: Etcd {
       if !parsed.contains(endpoint) { parsed.append(endpoint) }
     }
     self.configuration = configuration
-    endpoints = configuration.endpoints
-    authenticator = Authenticator(
-      configuration.user, token: configuration.token, userIsIgnored: configuration.userIsIgnored,
-      demandsLeader: parsed.count > 1)
     // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket. Most of
     // them end the process if they can't be opened.
     if (0..<12).contains(sysconf(Int32(_SC_OPEN_MAX))) {
       throw EtcdError(.resourceExhausted, "too many open files", remedy: "raise the limit with `ulimit -n 1024`")
     }
     let tls = try TLSSetup(configuration.tls, for: parsed)
-    dialer = Dialer(
+    let dialer = Dialer(
       loop: Self.loop, executor: Self.executor, timeout: configuration.dialTimeout,
       keepAlive: GRPCKeepAlive(
         interval: max(configuration.keepAliveInterval, .seconds(10)), timeout: configuration.keepAliveTimeout),
       tls: tls)
-    connector = Connector(parsed, dialer: dialer, waitObserver: configuration.waitObserver)
+    let connector = Connector(
+      parsed, dialer: dialer, waitObserver: configuration.waitObserver,
+      standIns: configuration.roster.map { StandIns(roster: $0, given: parsed, dialer: dialer) })
+    self.dialer = dialer
+    self.connector = connector
+    authenticator = Authenticator(
+      configuration.user, token: configuration.token, userIsIgnored: configuration.userIsIgnored,
+      demandsLeader: { connector.hasOthers })
   }
 
   deinit { closeAll() }
@@ -79,7 +85,7 @@ public final class RemoteEtcd: Etcd {
     let single = singles.withLock { singles -> Connector? in
       if let single = singles?[text] { return single }
       let made =
-        connector.endpoints == [endpoint]
+        connector.given == [endpoint] && roster == nil
         ? connector : Connector([endpoint], dialer: dialer, waitObserver: configuration.waitObserver)
       singles?[text] = made
       return singles?[text]

@@ -31,6 +31,10 @@ final class ResumingWatch: Sendable {
     var isOver = false
   }
 
+  struct Reference {
+    weak var watch: ResumingWatch?
+  }
+
   private let etcd: RemoteEtcd
   private let state: Mutex<State>
 
@@ -68,6 +72,9 @@ final class ResumingWatch: Sendable {
       case .deliver(let response), .last(let response):
         watch.state.withLock { $0.pending = response }
         watch.beginFollowing()
+        if etcd.roster != nil {
+          etcd.openWatches.withLock { $0 = $0.filter { $0.watch != nil } + [Reference(watch: watch)] }
+        }
         return watch
       case .refused(let response):
         stream.cancel()
@@ -120,6 +127,11 @@ final class ResumingWatch: Sendable {
 
   func cancel() {
     finish()
+  }
+
+  /// Resumes over this connection, if the watch is on another.
+  func move(to live: Connector.Live) {
+    state.withLock { $0.live?.connection === live.connection ? nil : $0.stream.take() }?.cancel()
   }
 
   func requestProgress() async throws(EtcdError) {
@@ -231,6 +243,7 @@ final class ResumingWatch: Sendable {
     } catch {
       status = error
     }
+    let hasMoved = state.withLock { $0.stream !== stream }
     drop(stream)
     let (live, isOver) = state.withLock { state in
       state.failures += 1
@@ -238,7 +251,7 @@ final class ResumingWatch: Sendable {
     }
     if isOver { return nil }
     if Task.isCancelled { throw .cancelled }
-    try throwIfPermanent(status, over: live)
+    if !hasMoved { try throwIfPermanent(status, over: live) }
     return nil
   }
 

@@ -57,9 +57,10 @@ struct CandidateListing {
     let first = page % pages * perPage
     let last = min(first + perPage, candidates.count)
     let rest = candidates.count - last
-    let count = candidates.last?.display == Completion.Candidate.ellipsis ? "at least \(rest)" : "\(rest)"
+    let isCutOff = candidates.last?.display == Completion.Candidate.ellipsis
+    let limit = isCutOff ? "; only the first \(candidates.count - 1) are listed: type on for others" : ""
     let note = Cell.cells(
-      plain: (rest > 0 ? "\(count) more: Tab" : "end of list; Tab starts over").unicodeScalars, style: dim
+      plain: ((rest > 0 ? "\(rest) more: Tab" : "end of list; Tab starts over") + limit).unicodeScalars, style: dim
     ).truncated(to: columns - 1)
     return lines(first..<last) + (height > 1 ? [note] : [])
   }

@@ -93,7 +93,7 @@ struct PromptTests {
     terminal.type("unwatch 1\recho 'do''ne'\r")
     try terminal.wait(for: "done\r\n")
     try terminal.wait(for: "etch:memory")
-    terminal.type("exit\r")
+    terminal.type("exit -y\r")
     #expect(try terminal.waitForExit() == 0)
   }
 
@@ -301,7 +301,7 @@ struct PromptTests {
     try terminal.wait(for: "User joe created")
     terminal.type("history\r")
     #expect(try terminal.wait(for: "2  history").contains("1  put kept 1"))
-    terminal.type("exit\r")
+    terminal.type("exit -y\r")
     _ = try terminal.waitForExit()
     let file = home.path + "/.etch_history"
     let text = try String(contentsOfFile: file, encoding: .utf8)
@@ -347,7 +347,7 @@ struct PromptTests {
     let colourless = try Self.start(home: home, environment: ["NO_COLOR": "1"])
     colourless.type("put a 1\rget a\r")
     try colourless.wait(for: "OK")
-    colourless.type("exit\r")
+    colourless.type("exit -y\r")
     _ = try colourless.waitForExit()
     #expect(!colourless.output.contains("\u{1b}[3"))
     #expect(!colourless.output.contains("\u{1b}[1;3"))

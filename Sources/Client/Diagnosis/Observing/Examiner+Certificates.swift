@@ -3,8 +3,6 @@ import Keyspace
 import TransportSecurity
 
 extension Examiner {
-  private var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
-
   /// The certificates of this client, of its authority, and of each port with TLS. Open connections outlive them, so only
   /// a new handshake shows their end.
   func certificates(of seen: Observation) async -> [Certificate] {

@@ -37,6 +37,8 @@ package struct Examiner: Sendable {
     self.metricsURLs = metricsURLs
   }
 
+  var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
+
   /// Looks until an election is over, and reads the certificates if they may explain a failure.
   package func examine() async -> Observation {
     let deadline = ContinuousClock.now + Self.settlingTime
@@ -56,13 +58,18 @@ package struct Examiner: Sendable {
   ///   metrics are kept while nothing else changes.
   package func look(_ depth: Depth = .full, after earlier: Observation? = nil) async -> Observation {
     // All endpoints share a login. This call finds a member that can grant it.
-    if logsIn, earlier == nil, etcd.endpoints.count > 1 { _ = try? await etcd.memberList(MemberListRequest()) }
-    var seen = Observation(given: await askAll(etcd.endpoints) { await probe($0, as: nil, depth) })
+    let endpoints = remote?.givenEndpoints ?? etcd.endpoints
+    if logsIn, earlier == nil, endpoints.count > 1 { _ = try? await etcd.memberList(MemberListRequest()) }
+    let given = await askAll(endpoints) { await probe($0, as: nil, depth) }
+    let remembered = remote?.roster?.cluster.flatMap { given.contains(where: $0.isListed(by:)) ? nil : $0 }
+    var seen = remembered.map { Observation(given: given, members: $0.members, of: $0.id) } ?? Observation(given: given)
+    seen.doubtsSilence = remote?.roster != nil
     let others = seen.members.filter { member in !seen.probes.contains { $0.member?.id == member.id } }
-    let unreachable = earlier?.probes(.unreachable, .unknown) ?? []
+    let unreachable = remembered == nil ? earlier?.probes(.unreachable, .unknown) ?? [] : []
     seen.probes += await askAll(others) { member in
       if let known = unreachable.first(where: { $0.member == member }) { return known }
-      return await probe(member, depth)
+      // With no given endpoint to compare it with, a twin of the cluster would pass for it.
+      return await probe(member, at: member.clientUrls.filter { remembered?.trusts($0) ?? true }, depth)
     }
     await compareRevisions(in: &seen)
     if let earlier, depth != .load, earlier.outline == seen.outline {
@@ -79,12 +86,13 @@ package struct Examiner: Sendable {
 
   // MARK: One address
 
-  private func probe(_ member: Member, _ depth: Depth) async -> Probe {
-    let probes = await askAll(member.clientUrls) { await probe($0, as: member, depth) }
+  private func probe(_ member: Member, at urls: [String], _ depth: Depth) async -> Probe {
+    let probes = await askAll(urls) { await probe($0, as: member, depth) }
+    let reason = member.clientUrls.isEmpty ? "it has no client URL" : "this address is not known to lead to it"
     return probes.first { $0.header?.memberID == member.id } ?? probes.first
       ?? Probe(
-        endpoint: member.peerUrls.first ?? "", isGiven: false, member: member,
-        failure: EtcdError(.unavailable, "it has no client URL"))
+        endpoint: (member.clientUrls + member.peerUrls).first ?? "", isGiven: false, member: member,
+        failure: EtcdError(.unavailable, reason))
   }
 
   private func probe(_ endpoint: String, as member: Member?, _ depth: Depth) async -> Probe {
@@ -201,13 +209,16 @@ package struct Examiner: Sendable {
 extension Observation {
   /// Takes the cluster that most endpoints belong to, and finds their members.
   init(given probes: [Probe]) {
-    self.init(probes: probes)
     func rank(_ probe: Probe) -> (Int, Int, Int) {
       let votes = probes.count { $0.header?.clusterID == probe.header?.clusterID }
       return (votes, probe.lastRead == nil ? 0 : 1, probe.members.count)
     }
-    guard let best = probes.filter({ $0.header != nil }).max(by: { rank($0) < rank($1) }) else { return }
-    (members, clusterID) = (best.members, best.header!.clusterID)
+    let best = probes.filter { $0.header != nil }.max { rank($0) < rank($1) }
+    self.init(given: probes, members: best?.members ?? [], of: best?.header?.clusterID ?? 0)
+  }
+
+  fileprivate init(given probes: [Probe], members: [Member], of clusterID: UInt64) {
+    self.init(probes: probes, members: members, clusterID: clusterID)
     for (index, probe) in probes.enumerated() {
       let id = probe.header.flatMap { $0.clusterID == clusterID ? $0.memberID : nil }
       // etcd's gRPC proxy lists itself, without an ID.

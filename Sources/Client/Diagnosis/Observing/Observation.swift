@@ -9,7 +9,7 @@ package struct Observation: Sendable {
   package var probes: [Probe]
   /// Empty if no endpoint returned the member list.
   package var members: [Member] = []
-  var clusterID: UInt64 = 0
+  package var clusterID: UInt64 = 0
   /// Nil if they are unknown.
   package var alarms: [AlarmMember]?
   /// Only for an embedded cluster, whose members still name their leader for a moment after they have lost it.
@@ -18,6 +18,8 @@ package struct Observation: Sendable {
   var otherMetrics: [MetricsPage] = []
   /// True if a member that was given by another address also answers at its own.
   var hasReachedOwnAddress = false
+  /// True at a prompt, where silence may be the end of a port forward. Scripts and monitors take it for a fault.
+  var doubtsSilence = false
   var certificates: [Certificate] = []
   /// Only after a look that took time.
   var study: Study?

@@ -68,7 +68,7 @@ extension Member {
   package var title: String { name.isEmpty ? memberText(id) : name }
 
   /// An embedded cluster's endpoints are its members' names.
-  func hasAddress(_ endpoint: String) -> Bool {
+  package func hasAddress(_ endpoint: String) -> Bool {
     let address = ClusterIdentity.address(endpoint)
     return name == address || clientUrls.contains { ClusterIdentity.address($0) == address }
   }

@@ -58,9 +58,11 @@ extension Rules {
       ? "there is no leader, so nothing can be written" : "no member can serve a read, so nothing can be written"
     guard let voters = seen.voters, voters.areTooFew else {
       let isOnlyView = seen.voters.map { $0.count > waiting.count } ?? true
+      let mayOthersWork = seen.doubtsSilence && seen.voters.map { $0.unknown >= $0.quorum } ?? true
       return [
         Finding(
-          .noLeader, .unhealthy, isOnlyView ? text + " through \(list(waiting.map(\.name)))" : text,
+          .noLeader, mayOthersWork ? .unknown : .unhealthy,
+          isOnlyView ? text + " through \(list(waiting.map(\.name)))" : text,
           remedy: "see whether the members run, and reach each other at their peer URLs; see `help incidents`",
           run: seen.healing)
       ]
@@ -86,7 +88,8 @@ extension Rules {
       switch seen.condition(of: probe) {
       case .down where isSilent:
         let text = "\(probe.place) does not answer: \(reason)"
-        return [Finding(.noAnswer, .unhealthy, of: probe.name, text, remedy: probe.failure?.remedy)]
+        let severity: Finding.Severity = seen.doubtsSilence ? .unknown : .unhealthy
+        return [Finding(.noAnswer, severity, of: probe.name, text, remedy: probe.failure?.remedy)]
       case .down: return [down(probe, because: reason, seen)]
       case .unknown:
         return [

@@ -22,7 +22,7 @@ extension Command {
         status: ExitStatus.badFeature)
     }
     var connection = session.connection
-    connection.endpoints = session.etcd.endpoints
+    if connection.endpoints.isEmpty { connection.endpoints = session.etcd.endpoints }
     connection.password = invocation.given(password)
     connection.setUser(word.text)
     let user = connection.user ?? ""

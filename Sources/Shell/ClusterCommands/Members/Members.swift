@@ -22,7 +22,9 @@ extension Command {
   ) { invocation in
     let etcd = invocation.etcd
     let isSerializable = invocation[Consistency.flag] == .serializable
-    let response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
+    var response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
+    // Scripts get what the member has recorded, as they would from etcd.
+    if invocation.audience == .person { response.members = invocation.withTrueAddresses(response.members) }
     // etcdctl's formats don't show the leader, so don't request it for them.
     let needsLeader = invocation.audience == .person || [.ndjson, .yaml].contains(invocation.format)
     let leader = needsLeader ? await etcd.leader() : nil
@@ -136,6 +138,15 @@ extension Etcd {
 }
 
 extension Invocation {
+  /// A single embedded node records etcd's default addresses, but listens only where `--listen` says, and never for peers.
+  func withTrueAddresses(_ members: [Member]) -> [Member] {
+    let node = session.node
+    guard node.isEmbedded, node.lab == nil, members.count == 1 else { return members }
+    var member = members[0]
+    (member.clientUrls, member.peerUrls) = (node.urls, [])
+    return [member]
+  }
+
   /// Finds the member that the word at `index` names, by ID or by name.
   package func member(at index: Int) async throws -> UInt64 {
     let text = words[index].text

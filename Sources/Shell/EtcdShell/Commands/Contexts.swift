@@ -81,7 +81,7 @@ extension Connection {
   }
 
   /// Adds the password and the endpoints that a context leaves open.
-  fileprivate func completed(in session: Session) async throws -> Connection {
+  func completed(in session: Session) async throws -> Connection {
     var connection = self
     connection.takePassword(from: session.credentials)
     if let user, connection.password == nil {

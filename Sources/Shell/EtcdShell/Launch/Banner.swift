@@ -3,10 +3,16 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// The first lines of a prompt: which node it uses, and what to type next.
 enum Banner {
-  static func text(_ node: Session.Node, _ launch: Launch) async -> String {
+  /// Wraps each line by itself: a long one must not run into the next.
+  static func show(_ node: Session.Node, _ launch: Launch, on console: Console) async {
+    for line in await text(node, launch).split(separator: "\n") { console.writeLine(console.fitted(String(line))) }
+  }
+
+  private static func text(_ node: Session.Node, _ launch: Launch) async -> String {
     let place =
       switch launch.node {
       case _ where node.lab != nil: place(of: node, launch)

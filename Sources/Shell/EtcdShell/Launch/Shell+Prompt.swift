@@ -20,7 +20,10 @@ extension Shell {
     let secrets = SecretDetector(table: launch.table)
     // Answers to questions don't belong in the history.
     configuration.isSecret = { line in
-      secrets.holdsSecret(line, settings: completing.withLock { $0 }?.settings ?? Settings())
+      let session = completing.withLock { $0 }?.session
+      let settings = session?.settings ?? Settings()
+      return secrets.holdsSecret(line, settings: settings)
+        || secrets.holdsSecretValue(line, settings: settings, in: session?.viewpoint.directory ?? [])
         || Answer(line) != nil
     }
     let suggestions = SuggestionFilter(table: launch.table)
@@ -60,7 +63,7 @@ extension Shell {
     let completer = Completer(session: session)
     completing.withLock { $0 = completer }
 
-    console.write(console.fitted(await Banner.text(node, launch)))
+    await Banner.show(node, launch, on: console)
     let style = TerminalStyle(color: plain.isColored)
     node.lab?.observe { event in
       if let notice = event.kind.notice { sink.announce(style.paint(notice, TerminalStyle.dim)) }
@@ -107,7 +110,7 @@ extension Shell {
     let session = session(node, launch, console, .prompt, reader)
     prompted.withLock { $0 = session }
     session.change { $0.keepsGoing = true }
-    console.write(console.fitted(await Banner.text(node, launch)))
+    await Banner.show(node, launch, on: console)
     // Notices would end up within the line being typed.
     let monitoring = await start(ClusterMonitor(session: session) { _ in })
     defer { monitoring.cancel() }

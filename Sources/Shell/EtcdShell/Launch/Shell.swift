@@ -63,6 +63,7 @@ public struct Shell: Sendable {
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withPassword(isInputTaken: launch.readsStandardInput)
         .withDiscoveredEndpoints()
+      if case .prompt = launch.way { launch.connection = launch.connection.followingMembers() }
     }
     let node = try await open(launch, console)
     return await withTaskExecutorPreference(node.executor) { [launch] in

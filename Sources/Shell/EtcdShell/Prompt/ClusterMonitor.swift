@@ -4,7 +4,7 @@ import Keyspace
 import ShellCore
 
 /// Watches the nodes that a prompt uses: notes the time of each revision, prints what changes in a remote cluster above the
-/// line being typed, and shows in the prompt if it accepts no writes.
+/// line being typed, shows in the prompt if it accepts no writes, and moves the session away from an endpoint that fails.
 ///
 /// Uses a separate connection, so that its requests neither delay commands nor appear in `--debug`.
 struct ClusterMonitor: Sendable {
@@ -51,6 +51,8 @@ struct ClusterMonitor: Sendable {
     var notices = Notices()
     var last: Observation?
     var looks = 0
+    var standIn = session.standIn?.url
+    let learning = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
       let seen = await examiner.look(.routine, after: looks % Self.looksPerMetrics == 0 ? nil : last)
@@ -58,13 +60,29 @@ struct ClusterMonitor: Sendable {
       report(notices.sentences(after: Diagnosis(seen)))
       noteNewest(of: seen.reached.map(\.revision))
       show(notices.outage)
+      await session.follow(seen, of: connection)
+      if session.connection != connection { break }
+      standIn = reportStandIn(after: standIn)
       (last, looks) = (seen, looks + 1)
       if looks % looksPerConnection == 0, connection.usesTLS, !seen.reached.isEmpty {
         report(notices.sentences(afterNewConnection: await failureOfNewConnection(connection)))
       }
       try? await Task.sleep(for: pause)
     }
+    learning.cancel()
     await etcd.close()
+  }
+
+  /// - Returns: the address of the member that stands in now.
+  private func reportStandIn(after last: String?) -> String? {
+    let standIn = session.standIn
+    if standIn?.url == last { return last }
+    report([
+      standIn.map { "going on with \($0.name) at \($0.url), a member of the same cluster" }
+        ?? "back at \(session.connection.endpoints.joined(separator: ", "))"
+    ])
+    promptChanged()
+    return standIn?.url
   }
 
   private func reportAccess(of user: String, on etcd: any Etcd) async {
@@ -88,6 +106,9 @@ struct ClusterMonitor: Sendable {
   }
 
   private func failureOfNewConnection(_ connection: Connection) async -> EtcdError? {
+    var connection = connection
+    // Another member would hide that the given endpoints refuse.
+    if session.standIn == nil { connection.roster = nil }
     guard let etcd = open(connection) else { return nil }
     var failure: EtcdError?
     do throws(EtcdError) {

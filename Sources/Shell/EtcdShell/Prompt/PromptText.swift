@@ -1,18 +1,21 @@
 import LineEditing
 import ShellCore
+import ShellLanguage
 
 /// The prompt: which node is in use, and for an embedded cluster its leader and how many members are up and connected.
 ///
 ///     etch:memory>    10.0.0.1:2379>    etch:node-2 5/5>    etch:no leader 4/5>    etch:no quorum 2/5>
 ///     etch:memory /app/>                in a directory
 ///     10.0.0.1:2379 (3)>    joe@prod>   three endpoints; a context, by its name and in its colour
-///     prod no quorum 1/3>    prod no answer>
+///     prod no quorum 1/3>    prod no answer>    prod via node-c>
 struct PromptText {
   var node: Session.Node
   var settings: Settings
   var viewpoint = Viewpoint()
   /// The reason why remote nodes accept no writes; nil if they do.
   var outage: String?
+  /// The member that is used in place of the given endpoints.
+  var standIn: String?
   /// True if the terminal and the user want colours.
   var isColored: Bool
 
@@ -25,7 +28,9 @@ struct PromptText {
   private var place: String {
     guard let quorum = node.lab?.quorum else {
       if node.isEmbedded { return paint("etch:\(node.shortName)", Self.good) }
-      return paint(node.shortName, node.style) + (outage.map { " " + paint($0, Self.bad) } ?? "")
+      let mark =
+        outage.map { paint($0, Self.bad) } ?? standIn.map { paint("via \($0.escapingControls)", Self.doubtful) }
+      return paint(node.shortName, node.style) + (mark.map { " " + $0 } ?? "")
     }
     let count = "\(quorum.reachableCount)/\(quorum.voterCount)"
     guard quorum.isReached else { return paint("etch:no quorum \(count)", Self.bad) }
@@ -45,6 +50,6 @@ extension PromptText {
   init(_ session: Session, isColored: Bool) {
     self.init(
       node: session.node, settings: session.settings, viewpoint: session.viewpoint, outage: session.outage,
-      isColored: isColored)
+      standIn: session.standIn?.name, isColored: isColored)
   }
 }

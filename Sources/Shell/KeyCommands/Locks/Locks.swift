@@ -13,18 +13,20 @@ extension Command {
       Shows one line per client, in the order of their turns: the first one holds the lock or is elected. The time to
       live is what is left of the client's lease in seconds, the value an election's proposal.
 
-      Without a name, finds all of them by their leases, since a client's key is named after its lease.
+      Without a name, finds all of them by their leases, since a client's key is named after its lease. A name
+      that ends in a slash finds those in that directory.
       """,
     examples: ["locks", "locks /locks/backup"], output: .records
   ) { invocation in
     let etcd = invocation.etcd
     let names: [Data]
-    if let word = invocation.words.first {
-      names = [Data(word.bytes)]
+    let given = Data(invocation.words.first?.bytes ?? [])
+    if !invocation.words.isEmpty, given.last != DirectoryPath.separator {
+      names = [given]
     } else {
       let leases = try await etcd.allLeases()
       names = Set(leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } })
-        .sorted { $0.lexicographicallyPrecedes($1) }
+        .filter { $0.starts(with: given) }.sorted { $0.lexicographicallyPrecedes($1) }
     }
     var records = Records(["lock", "state", "lease", "ttl", "value"])
     for name in names {

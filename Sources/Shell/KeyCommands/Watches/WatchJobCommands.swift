@@ -34,16 +34,31 @@ extension Command {
     try Task.checkCancellation()
   }
 
+  private static let allJobs = Flag.bool("all", "end every job")
+
   package static let unwatch = Command(
     "unwatch", group: .watches, summary: "Ends watches in the background, and releases locks",
-    parameters: [Parameter("watch", .watch, repeated: true)], examples: ["watch --prefix /app/ &", "unwatch 1"],
-    place: .session
+    parameters: [Parameter("watch", .watch, optional: true, repeated: true)], flags: [allJobs],
+    details: "Without a number, ends the only job.", examples: ["watch --prefix /app/ &", "unwatch 1"],
+    place: .session, checkForm: checkJobsAreNamedOnce
   ) { invocation in
+    try checkJobsAreNamedOnce(invocation)
     let jobs = invocation.session.jobs
-    var stopping: [Job] = []
+    var stopping = invocation.words.isEmpty ? jobs.all : []
+    if invocation.words.isEmpty, !invocation[allJobs], stopping.count != 1 {
+      guard let last = stopping.last else { return invocation.console.writeErrorLine("no job is running") }
+      throw ShellError.badArguments(
+        "\(stopping.count) jobs are running: \(stopping.map { String($0.number) }.joined(separator: ", "))",
+        remedy: "name one, as in `unwatch \(last.number)`, or end them all with `unwatch --all`")
+    }
     for (index, word) in invocation.words.enumerated() {
       stopping.append(try jobs.job(invocation.integer(at: index), at: word))
     }
     for job in stopping { await jobs.stop(job) }
+  }
+
+  @Sendable private static func checkJobsAreNamedOnce(_ invocation: Invocation) throws {
+    guard invocation[allJobs], let word = invocation.words.first else { return }
+    throw ShellError.badArguments("--all takes no number", remedy: "unwatch --all", at: word)
   }
 }

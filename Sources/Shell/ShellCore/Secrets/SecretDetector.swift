@@ -45,7 +45,7 @@ package struct SecretDetector: Sendable {
   }
 
   /// Splits a text for another shell roughly into words.
-  private static func pieces(_ text: String) -> [String] { text.split { " \t\"'".contains($0) }.map(String.init) }
+  static func pieces(_ text: String) -> [String] { text.split { " \t\"'".contains($0) }.map(String.init) }
 
   func holdsSecret(_ words: [String]) -> Bool {
     let names = Self.names(in: words)

@@ -64,6 +64,7 @@ extension Connection {
       configuration.user = RemoteEtcd.User(name: user, password: password)
     }
     configuration.token = token
+    configuration.roster = roster
     configuration.waitsForFirstServer = followsEtcdctl
     if reportsProblems {
       configuration.waitObserver = RemoteEtcd.WaitObserver { failure in

@@ -5,7 +5,9 @@ import ShellLanguage
 /// variables.
 package struct Connection: Sendable, Equatable {
   /// Empty if neither the flag nor the variable was given.
-  package var endpoints: [String] = []
+  package var endpoints: [String] = [] { didSet { if endpoints != oldValue { roster = nil } } }
+  /// The members that stand in when these endpoints fail. Only a prompt has one.
+  package var roster: MemberRoster?
   /// The name of the `context` that the endpoints come from, and what marks its cluster.
   package var context: String? { didSet { if context == nil { color = nil } } }
   /// The name of the context, if sessions on its cluster begin read-only. `--endpoints` beside `--context` leaves it.
@@ -67,6 +69,13 @@ package struct Connection: Sendable, Equatable {
       else { return nil }
       return String(part[first...last])
     }
+  }
+
+  /// The same connection with an empty roster.
+  package func followingMembers() -> Connection {
+    var connection = self
+    connection.roster = MemberRoster()
+    return connection
   }
 
   package var namesNodes: Bool { !endpoints.isEmpty || !discovery.domain.isEmpty }

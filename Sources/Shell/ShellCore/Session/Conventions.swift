@@ -44,6 +44,8 @@ package struct Conventions: Sendable {
   var guardsUnusedContexts: Bool { mode == .prompt }
   /// Nobody is there to see that a job has failed, or that a lock is lost.
   package var stopsWithJobs: Bool { mode == .script }
+  /// A script stays with the endpoints that its author has named.
+  var followsMembers: Bool { mode == .prompt }
   var keepsJournal: Bool { mode != .oneShot }
   package var choosesEndpoint: Bool { mode != .oneShot }
 }

@@ -225,6 +225,7 @@ package final class Session: Sendable {
   /// Switches to other nodes or another user, once one of the nodes has answered. Stops the watches on the old node.
   package func connect(by connection: Connection, changesOnlyUser: Bool = false) async throws {
     try await HeldWrites(session: self).checkOverlayIsUnused()
+    let connection = conventions.followsMembers && !changesOnlyUser ? connection.followingMembers() : connection
     let next = try connector(connection)
     var identity = ClusterIdentity(addresses: connection.endpoints)
     do throws(EtcdError) {
@@ -255,7 +256,9 @@ package final class Session: Sendable {
   /// Identifies the remote cluster in use, and remembers it if its context is read-only.
   private func leaveCluster() async -> ClusterIdentity? {
     if node.isEmbedded { return nil }
-    let identity = await ClusterIdentity(of: etcd)
+    var identity = await ClusterIdentity(of: etcd)
+    // Another member may stand in for these.
+    identity.add(ClusterIdentity(addresses: connection.endpoints))
     if let context = connection.readOnlyContext {
       state.withLock { $0.guardedClusters[context, default: identity].add(identity) }
     }

@@ -81,9 +81,16 @@ package struct FlagReader {
   private func unknown(_ word: Word, _ name: String) -> ShellError {
     let shown = Quoting.shown(Array("--\(name)".utf8))
     if let flag = GlobalFlags.connection.first(where: { $0.name == name }) {
+      let otherWay =
+        switch name {
+        case GlobalFlags.endpoints.flag.name: ", or connect to other nodes with: connect ENDPOINTS"
+        case GlobalFlags.context.flag.name: ", or switch with: use CONTEXT"
+        case _ where GlobalFlags.identity.contains { $0.name == name }: ", or give it to: connect ENDPOINTS"
+        default: ", or in a context: see `help contexts`"
+        }
       return ShellError(
-        "--\(flag.name) cannot be set for a single command here",
-        remedy: "set it when starting etch, or connect to other nodes with: connect ENDPOINTS", at: word)
+        "--\(flag.name) cannot be set for a single command here", remedy: "set it when starting etch" + otherWay,
+        at: word)
     }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name
     return ShellError(

@@ -1,0 +1,46 @@
+import EtcdAPI
+
+/// The members of a cluster as it last listed them, and which of their addresses can stand in for the given endpoints.
+///
+/// IDs alone are no proof, because clusters that were started with the same flags share them. Behind a port forward,
+/// `localhost` or a private address may lead to such a twin. So an address is trusted only after one of these:
+///
+///     a given endpoint is advertised by its own member     the advertised addresses mean here what they mean there
+///     its server was in step with a trusted one            the same term and revision at the same time
+package struct KnownCluster: Sendable {
+  package let id: UInt64
+  package private(set) var members: [Member] = []
+  private var trustsAll = false
+  private var proven: Set<String> = []
+
+  init(id: UInt64) { self.id = id }
+
+  /// - Parameters:
+  ///   - member: the one that has listed them.
+  ///   - given: the address at which it did, if the user has given that.
+  mutating func learn(_ members: [Member], from member: UInt64, at given: Endpoint?) {
+    // etcd's gRPC proxy lists itself, without an ID.
+    self.members = members.filter { $0.id != 0 }
+    let own = self.members.filter { $0.id == member }.flatMap(\.clientUrls)
+    if let given, own.contains(where: { (try? Endpoint($0))?.address == given.address }) { trustsAll = true }
+  }
+
+  mutating func trust(_ url: String) { proven.insert(url) }
+
+  package func trusts(_ url: String) -> Bool { trustsAll || proven.contains(url) }
+
+  /// The addresses of the voters. A single member has nobody to stand in for it.
+  var candidates: [String] { members.count > 1 ? members.filter { !$0.isLearner }.flatMap(\.clientUrls) : [] }
+
+  func isMember(_ header: ResponseHeader) -> Bool {
+    header.clusterID == id && members.contains { $0.id == header.memberID }
+  }
+
+  /// True if a server with this header and member list belongs here. A founder that is started again without its data has
+  /// the same IDs, but lists only itself.
+  package func isListed(_ list: [Member], by header: ResponseHeader) -> Bool {
+    let others = members.filter { $0.id != header.memberID }
+    return header.clusterID == id && !list.isEmpty
+      && (others.isEmpty || others.contains { other in list.contains { $0.id == other.id } })
+  }
+}

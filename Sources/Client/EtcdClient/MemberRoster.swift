@@ -1,0 +1,54 @@
+import EtcdAPI
+import Synchronization
+
+/// Lets clients outlive their endpoints: it keeps the members that they have learnt of. All clients with the same endpoints
+/// and TLS settings may share one.
+package final class MemberRoster: Sendable, Equatable {
+  private struct State {
+    var cluster: KnownCluster?
+    var strangers: Set<String> = []
+    var nextProof = ContinuousClock.now
+    var proofPause = Duration.zero
+  }
+
+  /// Behind a port forward, no proof ever succeeds.
+  private static let proofPauseMax = Duration.seconds(60)
+
+  private let state = Mutex(State())
+
+  package init() {}
+
+  package static func == (one: MemberRoster, other: MemberRoster) -> Bool { one === other }
+
+  /// Nil until a member has listed the others.
+  package var cluster: KnownCluster? { state.withLock { $0.cluster } }
+
+  /// The given endpoints at which another cluster answers by now. They are not used.
+  package var strangers: Set<String> {
+    get { state.withLock { $0.strangers } }
+    set { state.withLock { $0.strangers = newValue } }
+  }
+
+  func learn(_ members: [Member], from header: ResponseHeader, at given: Endpoint?) {
+    state.withLock { state in
+      var cluster = state.cluster.flatMap { $0.id == header.clusterID ? $0 : nil } ?? KnownCluster(id: header.clusterID)
+      cluster.learn(members, from: header.memberID, at: given)
+      if cluster.candidates != state.cluster?.candidates { (state.nextProof, state.proofPause) = (.now, .zero) }
+      state.cluster = cluster
+    }
+  }
+
+  /// The addresses whose proof is due. Those that fail are due again after ever longer pauses.
+  func takeUnproven() -> [String] {
+    state.withLock { state in
+      guard let cluster = state.cluster, state.nextProof <= .now else { return [] }
+      state.nextProof = .now + state.proofPause
+      state.proofPause = min(state.proofPause * 2 + .seconds(1), Self.proofPauseMax)
+      return cluster.candidates.filter { !cluster.trusts($0) }
+    }
+  }
+
+  func trust(_ url: String, in clusterID: UInt64) {
+    state.withLock { if $0.cluster?.id == clusterID { $0.cluster?.trust(url) } }
+  }
+}

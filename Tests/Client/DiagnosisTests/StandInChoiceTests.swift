@@ -1,0 +1,52 @@
+import EtcdAPI
+import Testing
+
+@testable import Diagnosis
+@testable import EtcdClient
+
+@Suite("A prompt that was given only the member a")
+struct StandInChoiceTests {
+  private let sound = Scene().with { scene in
+    scene["a"].members = scene.members
+    for name in ["b", "c"] { scene[name].isGiven = false }
+  }
+
+  private var cluster: KnownCluster {
+    var cluster = KnownCluster(id: 1)
+    cluster.learn(sound.members, from: Scene.id("a"), at: nil)
+    return cluster
+  }
+
+  private func best(_ scene: Scene) -> [String] {
+    scene.observation.bestEndpoints(without: scene.observation.strangers(to: cluster))
+  }
+
+  @Test("It uses the others only while they do better")
+  func choice() {
+    #expect(best(sound) == ["a:2379"])
+    #expect(best(sound.with { $0.silence("a") }) == ["b:2379", "c:2379"])
+    #expect(best(sound.with { $0.cutOff("a") }) == ["b:2379", "c:2379"])
+    #expect(best(sound.with { for name in ["a", "b", "c"] { $0.cutOff(name) } }) == ["a:2379"])
+  }
+
+  @Test("It doesn't return to a founder that was started again without its data")
+  func impostor() {
+    #expect(best(sound.with { $0["a"].members = [Scene.member("a")] }) == ["b:2379", "c:2379"])
+  }
+
+  @Test(
+    "Without a word from the others, the verdict is unknown; for a script it stays unhealthy", arguments: [true, false])
+  func unknown(isSilent: Bool) {
+    var seen = sound.with { scene in
+      for name in ["b", "c"] { scene.silence(name, isGiven: false) }
+      if isSilent { scene.silence("a") } else { scene.cutOff("a") }
+      (scene.probes[0].endpoint, scene.probes[0].metrics) = ("localhost:1", nil)
+    }.observation
+    #expect(Diagnosis(seen).verdict == .unhealthy)
+    seen.doubtsSilence = true
+    #expect(Diagnosis(seen).verdict == .unknown)
+    var notices = Notices()
+    _ = notices.sentences(after: Diagnosis(seen))
+    if isSilent { #expect(notices.outage == "health unknown") }
+  }
+}
