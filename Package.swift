@@ -302,7 +302,7 @@ let package = Package(
         dependencies: [
           "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
           "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
-          "LineEditing", "GoText", "TestSupport", protobuf,
+          "LineEditing", "GoText", "Documents", "TestSupport", protobuf,
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Released.txt",

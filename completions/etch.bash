@@ -12,7 +12,7 @@ _etch() {
   local everywhere='--write-out --hex --command-timeout --help --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
   for ((index = 1; index < last; index++)); do
     case ${words[index]} in
-      --file|-f|--command|-c|--data-dir|--from-snapshot|--nodes|--listen|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--strip|--depth|--into|--with|--settle|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--config-file|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
+      --file|-f|--command|-c|--data-dir|--from-snapshot|--nodes|--listen|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--max-request-bytes|--max-recv-bytes|--discovery-srv|-d|--discovery-srv-name|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--strip|--depth|--into|--sort|--with|--settle|--count|--timeout|--peer-urls|--metrics-urls|--new-user-password|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--config-file|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
       -*) ;;
       *)
         if [[ -z $first ]]; then first=${words[index]}; else second=${words[index]}; break; fi ;;
@@ -24,6 +24,7 @@ _etch() {
     --sort-by) _etch_words 'CREATE KEY MODIFY VALUE VERSION'; return ;;
     --consistency) _etch_words 'l s'; return ;;
     --format) _etch_words 'ndjson json yaml env folder'; return ;;
+    --sort) _etch_words 'name size count'; return ;;
     --load) _etch_words 's small m medium l large xl xLarge'; return ;;
     --initial-cluster-state) _etch_words 'new existing'; return ;;
     --v2-deprecation) _etch_words 'not-yet write-only write-only-drop-data write-only-skip-check gone'; return ;;
@@ -56,7 +57,7 @@ _etch() {
     get,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --rev $everywhere"; fi ;;
     put,*)
-      if [[ $current == -* ]]; then _etch_words "--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run --yes $everywhere"; fi ;;
     del,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --from-key --prev-kv --range --dry-run --yes --recursive $everywhere"; fi ;;
     txn,*)
@@ -64,7 +65,7 @@ _etch() {
     assert,*)
       if [[ $current == -* ]]; then _etch_words "--within --fails --fails-with --rev $everywhere"; fi ;;
     edit,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes $everywhere"; fi ;;
     cp,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --if-rev --dry-run --yes --recursive --rev $everywhere"; fi ;;
     mv,*)
@@ -84,17 +85,17 @@ _etch() {
     grep,*)
       if [[ $current == -* ]]; then _etch_words "--ignore-case --keys-only --prefix --recursive --rev $everywhere"; fi ;;
     du,*)
-      if [[ $current == -* ]]; then _etch_words "--count-only --prefix --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--count-only --sort --prefix --recursive --rev $everywhere"; fi ;;
     log,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --limit --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --limit --full --recursive --rev $everywhere"; fi ;;
     diff,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --recursive --rev $everywhere"; fi ;;
     revert,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --recursive --rev $everywhere"; fi ;;
     watch,*)
-      if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify --settle --recursive $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive $everywhere"; fi ;;
     await,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --count --timeout --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --count --timeout --full --recursive --rev $everywhere"; fi ;;
     lease,grant)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     lease,revoke)
@@ -120,7 +121,7 @@ _etch() {
     member,remove)
       if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     member,update)
-      if [[ $current == -* ]]; then _etch_words "--peer-urls $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--peer-urls --yes $everywhere"; fi ;;
     member,promote)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     move-leader,*)
@@ -142,7 +143,7 @@ _etch() {
     auth,enable)
       if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     auth,disable)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     auth,status)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     can,*)
@@ -150,21 +151,21 @@ _etch() {
     user,add)
       if [[ $current == -* ]]; then _etch_words "--interactive --new-user-password --no-password --exists-ok $everywhere"; fi ;;
     user,delete)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     user,get)
       if [[ $current == -* ]]; then _etch_words "--detail $everywhere"; fi ;;
     user,list)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     user,passwd)
-      if [[ $current == -* ]]; then _etch_words "--interactive --new-user-password $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--interactive --new-user-password --yes $everywhere"; fi ;;
     user,grant-role)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     user,revoke-role)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     role,add)
       if [[ $current == -* ]]; then _etch_words "--exists-ok $everywhere"; fi ;;
     role,delete)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     role,get)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     role,list)
@@ -172,7 +173,7 @@ _etch() {
     role,grant-permission)
       if [[ $current == -* ]]; then _etch_words "--prefix --from-key --recursive $everywhere"; fi ;;
     role,revoke-permission)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --recursive $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --yes --recursive $everywhere"; fi ;;
     compaction,*)
       if [[ $current == -* ]]; then _etch_words "--physical --yes $everywhere"; fi ;;
     defrag,*)
@@ -190,11 +191,11 @@ _etch() {
     alarm,list)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     alarm,disarm)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     downgrade,validate)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     downgrade,enable)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--yes $everywhere"; fi ;;
     downgrade,cancel)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     fix,nospace)
@@ -202,9 +203,9 @@ _etch() {
     bigkeys,*)
       if [[ $current == -* ]]; then _etch_words "--limit --prefix --recursive --rev $everywhere"; fi ;;
     hotkeys,*)
-      if [[ $current == -* ]]; then _etch_words "--limit --revisions --prefix --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--limit --revisions --depth --sort --prefix --recursive --rev $everywhere"; fi ;;
     make-mirror,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password --yes $everywhere"; fi ;;
     check,perf)
       if [[ $current == -* ]]; then _etch_words "--load --prefix --auto-compact --auto-defrag --yes $everywhere"; fi ;;
     check,datascale)
@@ -240,11 +241,11 @@ _etch() {
     help,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended results recipes contexts time-travel files kubernetes fault-lab serving clusters incidents recovery etcd-tools metrics promises changes benchmarks'; fi ;;
     set,*)
-      if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index --dry-run $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index --dry-run --yes $everywhere"; fi ;;
     mk,*)
-      if [[ $current == -* ]]; then _etch_words "--ttl --dry-run $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ttl --dry-run --yes $everywhere"; fi ;;
     update,*)
-      if [[ $current == -* ]]; then _etch_words "--ttl --dry-run $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ttl --dry-run --yes $everywhere"; fi ;;
     rm,*)
       if [[ $current == -* ]]; then _etch_words "--recursive --with-value --with-index --dry-run --yes --prefix $everywhere"; fi ;;
     mkdir,*)

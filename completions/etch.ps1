@@ -2,7 +2,7 @@
 
 Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   param($current, $line, $cursor)
-  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --with --settle --count --timeout --peer-urls --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
+  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --sort --with --settle --count --timeout --peer-urls --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
   $first = $second = $previous = ''
   foreach ($element in $line.CommandElements | Select-Object -Skip 1) {
     if ($element.Extent.EndOffset -ge $cursor) { break }
@@ -22,6 +22,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       '--sort-by' { 'CREATE KEY MODIFY VALUE VERSION' }
       '--consistency' { 'l s' }
       '--format' { 'ndjson json yaml env folder' }
+      '--sort' { 'name size count' }
       '--load' { 's small m medium l large xl xLarge' }
       '--initial-cluster-state' { 'new existing' }
       '--v2-deprecation' { 'not-yet write-only write-only-drop-data write-only-skip-check gone' }
@@ -33,11 +34,11 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       '' { '--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --echo --check --dry-run --run-let --atomic --batch' }
       'serve' { '--config-file --version --name --data-dir --wal-dir --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-txn-ops --max-request-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --socket-reuse-port --raft-read-timeout --raft-write-timeout --initial-advertise-peer-urls --initial-cluster --initial-cluster-state --initial-cluster-token --advertise-client-urls --strict-reconfig-check --max-learners --pre-vote --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-cert-auth --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --skip-client-san-verification --trusted-ca-file --auto-tls --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-client-cert-auth --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-auto-tls --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --enable-grpc-gateway --logger --log-outputs --log-level --log-format --enable-log-rotation --log-rotation-config-json --feature-gates --experimental-initial-corrupt-check --experimental-corrupt-check-time --experimental-compact-hash-check-enabled --experimental-compact-hash-check-time --experimental-enable-lease-checkpoint --experimental-peer-skip-client-san-verification --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --force-new-cluster --debug --log-output' }
       'get' { '--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --rev' }
-      'put' { '--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run' }
+      'put' { '--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run --yes' }
       'del' { '--prefix --from-key --prev-kv --range --dry-run --yes --recursive' }
       'txn' { '--interactive --dry-run --yes --rev' }
       'assert' { '--within --fails --fails-with --rev' }
-      'edit' { '--dry-run' }
+      'edit' { '--dry-run --yes' }
       'cp' { '--prefix --if-rev --dry-run --yes --recursive --rev' }
       'mv' { '--prefix --if-rev --dry-run --yes --recursive' }
       'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --yes --prefix --recursive --rev' }
@@ -47,12 +48,12 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'tree' { '--depth --prefix --recursive --rev' }
       'find' { '--prefix --recursive --rev' }
       'grep' { '--ignore-case --keys-only --prefix --recursive --rev' }
-      'du' { '--count-only --prefix --recursive --rev' }
-      'log' { '--prefix --limit --recursive --rev' }
+      'du' { '--count-only --sort --prefix --recursive --rev' }
+      'log' { '--prefix --limit --full --recursive --rev' }
       'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --recursive --rev' }
       'revert' { '--prefix --dry-run --yes --recursive --rev' }
-      'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --recursive' }
-      'await' { '--prefix --count --timeout --recursive --rev' }
+      'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive' }
+      'await' { '--prefix --count --timeout --full --recursive --rev' }
       'lease revoke' { '--dry-run --yes' }
       'lease timetolive' { '--keys' }
       'lease list' { '--long' }
@@ -63,7 +64,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'member list' { '--consistency' }
       'member add' { '--peer-urls --learner' }
       'member remove' { '--yes' }
-      'member update' { '--peer-urls' }
+      'member update' { '--peer-urls --yes' }
       'status' { '--metrics-urls' }
       'health' { '--metrics-urls' }
       'top' { '--count --metrics-urls' }
@@ -71,22 +72,28 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'endpoint status' { '--cluster' }
       'endpoint hashkv' { '--cluster --rev' }
       'auth enable' { '--yes' }
+      'auth disable' { '--yes' }
       'can' { '--prefix --from-key --recursive' }
       'user add' { '--interactive --new-user-password --no-password --exists-ok' }
+      'user delete' { '--yes' }
       'user get' { '--detail' }
-      'user passwd' { '--interactive --new-user-password' }
+      'user passwd' { '--interactive --new-user-password --yes' }
+      'user revoke-role' { '--yes' }
       'role add' { '--exists-ok' }
+      'role delete' { '--yes' }
       'role grant-permission' { '--prefix --from-key --recursive' }
-      'role revoke-permission' { '--prefix --from-key --recursive' }
+      'role revoke-permission' { '--prefix --from-key --yes --recursive' }
       'compaction' { '--physical --yes' }
       'defrag' { '--cluster --data-dir --timeout' }
       'snapshot restore' { '--data-dir --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size' }
       'hashkv' { '--rev --timeout' }
       'migrate' { '--data-dir --target-version --force --timeout' }
+      'alarm disarm' { '--yes' }
+      'downgrade enable' { '--yes' }
       'fix nospace' { '--yes --dry-run --metrics-urls' }
       'bigkeys' { '--limit --prefix --recursive --rev' }
-      'hotkeys' { '--limit --revisions --prefix --recursive --rev' }
-      'make-mirror' { '--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password' }
+      'hotkeys' { '--limit --revisions --depth --sort --prefix --recursive --rev' }
+      'make-mirror' { '--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password --yes' }
       'check perf' { '--load --prefix --auto-compact --auto-defrag --yes' }
       'check datascale' { '--load --prefix --auto-compact --auto-defrag --yes' }
       'check v2store' { '--data-dir --wal-dir' }
@@ -94,9 +101,9 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'bench get' { '--total --clients --val-size --prefix --yes --consistency' }
       'bench watch' { '--total --clients --val-size --prefix --yes' }
       'bench txn' { '--total --clients --val-size --prefix --yes' }
-      'set' { '--ttl --swap-with-value --swap-with-index --dry-run' }
-      'mk' { '--ttl --dry-run' }
-      'update' { '--ttl --dry-run' }
+      'set' { '--ttl --swap-with-value --swap-with-index --dry-run --yes' }
+      'mk' { '--ttl --dry-run --yes' }
+      'update' { '--ttl --dry-run --yes' }
       'rm' { '--recursive --with-value --with-index --dry-run --yes --prefix' }
       'mkdir' { '--rev' }
       'rmdir' { '--rev' }

@@ -37,7 +37,7 @@ class Terminal:
 
     def __init__(self, program: str, home: str) -> None:
         self.command = ["tmux", "-u", "-f", os.devnull, "-S", os.path.join(home, "tmux")]
-        variables = [f"HOME={home}", "TERM=xterm-256color", "LC_ALL=C.UTF-8"]
+        variables = [f"HOME={home}", "TERM=xterm-256color", "LC_ALL=C.UTF-8", "VISUAL=sed -i /replicas/s/3/5/"]
         self.tmux("new-session", "-d", "-x", str(COLUMNS), "-y", str(ROWS), "env", "-i", *variables, program, "--nodes", "3")
 
     def tmux(self, *words: str) -> str:
@@ -61,9 +61,9 @@ def screens(terminal: Terminal) -> list[list[str]]:
     terminal.type("", until=r"leads term.*node-. 3/3>$")
     for key, value in KEYS.items():
         terminal.type(f"\fput {key} {value}\r", until=rf"{key}.*OK\n[^\n]*>$")
-    terminal.type("\fwatch /app/flags/ --prefix &\r", until=r"watching.*>$")
+    terminal.type("\fwatch /app/ --prefix &\r", until=r"watching.*>$")
     terminal.type("put /app/flags/new-checkout on\r", until=r"PUT.*>$")
-    terminal.type("diff /app/flags/new-checkout\r", until=r"\+on.*>$")
+    terminal.type("edit /app/web.json > /dev/null\r", until=r"replicas 3 → 5.*>$")
     terminal.type("get /app/\t", until=r"web\.json")
     prompt = terminal.screen()
     terminal.type("\x15browse /app\r", until=r"4 entries.*2 keys")

@@ -12,11 +12,24 @@ package enum DirectoryPath {
     directory.isEmpty || directory.last == separator ? directory : directory + [separator]
   }
 
+  /// The directories that a key is in and another key is not, the outermost first.
+  package static func directories(of key: Data, notContaining other: Data) -> [Data] {
+    let shared = zip(key, other).prefix { $0 == $1 }.count
+    return key.indices.dropFirst(max(shared, 1)).filter { key[$0] == separator }.map { Data(key[...$0]) }
+  }
+
   /// The entry directly below a prefix that a key belongs to: the key itself, or its directory with the slash.
   package static func entry(of key: Data, below prefix: Data) -> (name: Data, isDirectory: Bool) {
     // At the top level a leading slash is part of the name: /app/port is in /app/.
     let first = key.startIndex + (prefix.isEmpty ? 1 : prefix.count)
     guard first < key.endIndex, let slash = key[first...].firstIndex(of: separator) else { return (key, false) }
     return (Data(key[key.startIndex...slash]), true)
+  }
+
+  /// The same some levels further down. A prefix such as `/app` counts as the directory `/app/`.
+  package static func entry(of key: Data, below prefix: Data, depth: Int64) -> Data {
+    var name = key.starts(with: self.prefix(of: prefix)) ? self.prefix(of: prefix) : prefix
+    for _ in 0..<min(depth, Int64(key.count)) { name = entry(of: key, below: name).name }
+    return name
   }
 }

@@ -10,19 +10,21 @@ extension Command {
     parameters: [Parameter("directory", .directory, optional: true)],
     details: """
       Directories with the number and size of their keys, and the selected value beside them. Press ? for the keys: they
-      open, filter, edit, delete and copy, and show earlier values and leases. After q, the prompt suggests a line for
+      open, filter, sort, edit, delete, copy and restore, and show earlier values and leases. After q, the prompt suggests a line for
       the selected key: Right takes it.
 
       Reads only what the screen shows, so that it is as quick with millions of keys. The size of a large directory is
-      estimated from its first keys.
+      estimated from its first keys, until s sorts: that reads every value below the directory.
       """,
     examples: ["browse", "browse /app"], effects: [.readsKeys, .keepsRunning]
   ) { invocation in
     let session = invocation.session
     let loop = try ScreenLoop<Browser>(for: invocation, remedy: "`ls` and `tree` print the keys")
     let revision = invocation.viewpoint.revision
+    let node = session.node
+    let place = Browser.Place(name: node.shortName, style: node.style, isReadOnly: session.settings.isReadOnly)
     let browser = Browser(
-      invocation.directory(at: 0), place: session.node.shortName, at: revision == 0 ? nil : revision,
+      invocation.directory(at: 0), place: place, at: revision == 0 ? nil : revision,
       decodes: session.settings.decodesValues)
     let cluster = BrowsedCluster(invocation)
     try await invocation.untilInterrupted {

@@ -4,17 +4,23 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 import ShellTerminal
+import Synchronization
 
 /// Carries out the requests of ``Browser``.
 actor BrowsedCluster {
   /// Ends the watch if a second has more changes. They are too many to read, and their values could fill a slow link.
   private static let changesMax = 1000
 
+  /// More entries are not sorted, so that memory stays bounded.
+  private static let rankedMax = 1000
+
   private let invocation: Invocation
   private let etcd: any Etcd
   private let revision: Int64
   private var listers: [Int: DirectoryLister] = [:]
   private var watch: WatchStream?
+  private var ranking: (number: Int, task: Task<Browser.Reply, any Error>?) = (0, nil)
+  private let answers = AsyncStream<Bool>.makeStream()
 
   init(_ invocation: Invocation) {
     self.invocation = invocation
@@ -25,7 +31,7 @@ actor BrowsedCluster {
   /// - Parameter lendTerminal: gives the terminal to a command that needs it.
   func perform(
     _ request: Browser.Request, lendTerminal: @Sendable (@Sendable () async throws -> Void) async throws -> Void,
-    _ answer: @Sendable (Browser.Answer) -> Void
+    _ answer: @escaping @Sendable (Browser.Answer) -> Void
   ) async {
     do {
       let reply = try await reply(to: request, lendTerminal: lendTerminal, answer)
@@ -33,7 +39,7 @@ actor BrowsedCluster {
     } catch {
       if Task.isCancelled { return }
       let isTransient = (error as? EtcdError).map { [.unavailable, .deadlineExceeded].contains($0.code) } ?? false
-      let failure = ShellError(any: error)
+      let failure = (error as? ExitAfterReport)?.message.map { ShellError($0) } ?? ShellError(any: error)
       let text = [failure.message, failure.cause, failure.remedy.map { "remedy: \($0)" }].compactMap(\.self)
       answer(.reply(request, .failed(text.joined(separator: "; "), isLasting: !isTransient)))
     }
@@ -41,7 +47,7 @@ actor BrowsedCluster {
 
   private func reply(
     to request: Browser.Request, lendTerminal: @Sendable (@Sendable () async throws -> Void) async throws -> Void,
-    _ answer: @Sendable (Browser.Answer) -> Void
+    _ answer: @escaping @Sendable (Browser.Answer) -> Void
   ) async throws -> Browser.Reply {
     switch request {
     case .list(let prefix, let number): return try await names(below: prefix, number)
@@ -68,26 +74,52 @@ actor BrowsedCluster {
       let lease = try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (id, true) })
       return .lease(LeaseFacts(granted: lease.grantedTtl, timeToLive: lease.ttl, keys: lease.keys, time: .zero))
     case .revision: return .revision(try await etcd.currentRevision())
-    case .edit(let key):
+    case .rank(let prefix, let order, let number): return try await rank(below: prefix, by: order, number)
+    case .answer(let isYes):
+      answers.continuation.yield(isYes)
+      return .none
+    case .run(.edit(let key)):
       let notes = CollectedText()
       try await lendTerminal { [self] in try await run(["edit"], [key], notes) }
       return .done(notes.firstError ?? "changed \(Quoting.quoted(key))")
-    case .delete(let name, let isDirectory):
-      try await run(["del", "--yes"] + (isDirectory ? ["--prefix"] : []), [name], CollectedText())
-      return .done("deleted \(Quoting.quoted(name))")
-    case .copy(let copy, let replaced):
-      if replaced == 0 {
-        let range = copy.isDirectory ? KeyRange(prefix: copy.target) : KeyRange(key: copy.target)
-        let found = try await etcd.range(
-          RangeRequest(range) { $0.countOnly = true })
-        if found.count > 0 { return .targetExists(revision: found.header.revision) }
+    case .run(.delete(let name, let isDirectory)):
+      return try await ask(andRun: ["del"] + (isDirectory ? ["--prefix"] : []), [name], answer) {
+        "deleted \(Quoting.quoted(name))"
       }
-      // Keep a value that another client has written there meanwhile.
-      try await run(
-        ["cp", "--yes", "--if-rev", "\(replaced)"] + (copy.isDirectory ? ["--prefix"] : []),
-        [copy.source, copy.target],
-        CollectedText())
-      return .done("copied to \(Quoting.quoted(copy.target))")
+    case .run(.copy(let source, let target, let isDirectory)):
+      return try await ask(andRun: ["cp"] + (isDirectory ? ["--prefix"] : []), [source, target], answer) {
+        "copied to \(Quoting.quoted(target))"
+      }
+    case .run(.restore(let key, let revision)):
+      return try await ask(andRun: ["revert", "--rev", "\(revision)"], [key], answer) {
+        "restored the value of revision \(revision)"
+      }
+    }
+  }
+
+  private func rank(below prefix: Data, by order: ListOrder, _ number: Int) async throws -> Browser.Reply {
+    guard number > ranking.number else { return .none }
+    ranking.task?.cancel()
+    let task = Task { [etcd, revision] () -> Browser.Reply in
+      if order == .name { return .none }
+      var (entries, count) = ([EntryUsage](), 0)
+      func trim() {
+        entries = Array(order.sorted(entries) { ($0.name, $0.valueBytes, $0.count) }.prefix(Self.rankedMax))
+      }
+      var scan = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision) {}
+      try await scan.measure(below: prefix) { entry in
+        entries.append(entry)
+        count += 1
+        if entries.count == 4 * Self.rankedMax { trim() }
+      }
+      trim()
+      return .ranking(entries, isWhole: count <= Self.rankedMax)
+    }
+    ranking = (number, task)
+    return try await withTaskCancellationHandler {
+      try await task.value
+    } onCancel: {
+      task.cancel()
     }
   }
 
@@ -136,12 +168,26 @@ actor BrowsedCluster {
     }
   }
 
-  /// Runs a command as if it were typed, so that it asks, refuses and protects as usual.
+  /// Runs a command whose question the browser shows.
+  private func ask(
+    andRun words: [String], _ keys: [Data], _ answer: @escaping @Sendable (Browser.Answer) -> Void, done: () -> String
+  ) async throws -> Browser.Reply {
+    let wasAsked = Atomic(false)
+    let ask: @Sendable (Question) async -> Bool = { [answers] question in
+      wasAsked.store(true, ordering: .relaxed)
+      answer(.question("\(question.text) [y/N]", facts: question.facts))
+      return await answers.stream.first { _ in true } ?? false
+    }
+    try await Question.$askInView.withValue(ask) { try await run(words, keys, CollectedText()) }
+    return .done(wasAsked.load(ordering: .relaxed) ? done() : "nothing to change")
+  }
+
+  /// Runs a command as if it were typed, so that it refuses and protects as usual.
   private func run(_ words: [String], _ keys: [Data], _ notes: CollectedText) async throws {
     let session = invocation.session
     let typed = words.map { Word($0) } + [Word("--")] + keys.map { Word([UInt8]($0), origin: .quoted) }
     // The browser's keys are whole, not relative to the session's directory.
     try await session.run(
-      session.table.parse(typed), from: Viewpoint(revision: revision), on: Console(sink: notes))
+      session.table.parse(typed), from: Viewpoint(revision: revision), on: Console(sink: notes, isTerminal: true))
   }
 }

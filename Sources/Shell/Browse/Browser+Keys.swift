@@ -7,21 +7,20 @@ import ShellTerminal
 extension Browser {
   /// Handles a key.
   mutating func press(_ key: Key) {
+    if progress == .editing { return }
     if key == .scalar("\u{3}") {
       isFinished = true
       return
     }
     (message, seeksEnd) = (nil, false)
+    if case .asking = mode {} else if progress == .preparing { progress = .abandoned }
     switch mode {
     case .list: pressInList(key)
     case .value: pressInValue(key)
     case .filtering: pressInFilter(key)
-    case .deleting(let name):
+    case .asking:
       mode = .list
-      if key.isYes { start(.delete(name, isDirectory: isDirectory(name))) }
-    case .overwriting(let copy, let revision):
-      mode = .list
-      if key.isYes { start(.copy(copy, replacing: revision)) }
+      answer(isYes: key.isYes)
     case .copying(let name, let entry): press(key, copying: name, to: entry)
     case .past(let past): press(key, in: past)
     case .leases(let table): press(key, in: table)
@@ -35,7 +34,7 @@ extension Browser {
       return
     }
     switch key {
-    case .scalar("q"): isFinished = true
+    case .scalar("q"): if case .writing = progress { progress = .writing(thenQuits: true) } else { isFinished = true }
     case _ where key.isReturn || key == .right || key == .scalar("\t"):
       guard let name = selection else { return }
       if isDirectory(name) { open(name) } else { mode = .value }
@@ -45,7 +44,12 @@ extension Browser {
     case .scalar("/"): mode = .filtering
     case .scalar("l"): mode = .leases(LeaseTable())
     case .scalar("?"): mode = .keys
-    case .scalar("r"): refresh()
+    case .scalar("r"):
+      refresh()
+      sort(by: order)
+    case .scalar("s"):
+      sort(by: order == .name ? .size : order == .size ? .count : .name)
+      (selected, cursor) = (nil, ListCursor())
     default: pressOnEntry(key)
     }
   }
@@ -59,7 +63,7 @@ extension Browser {
       if let kv = selectedKey { mode = .past(PastValues(of: kv)) }
     case .scalar("e"):
       if !isDirectory(name) { start(.edit(name)) }
-    case .scalar("d"): mode = .deleting(name)
+    case .scalar("d"): start(.delete(name, isDirectory: isDirectory(name)))
     case .scalar("c"): mode = .copying(name, to: TextEntry(text: String(validating: name, as: UTF8.self) ?? ""))
     default: break
     }
@@ -100,9 +104,7 @@ extension Browser {
       var new = Data(entry.text.utf8)
       if new.isEmpty { return }
       if isDirectory(name), new.last != DirectoryPath.separator { new.append(DirectoryPath.separator) }
-      if new != name {
-        start(.copy(Copy(source: name, target: new, isDirectory: isDirectory(name)), replacing: 0))
-      }
+      if new != name { start(.copy(name, to: new, isDirectory: isDirectory(name))) }
     } else {
       var entry = entry
       entry.take(key)
@@ -116,6 +118,7 @@ extension Browser {
     case .scalar("q"), .scalar("\u{1b}"), .left, .scalar("h"), .scalar("\u{7f}"), .scalar("\u{8}"):
       mode = .list
       return
+    case .scalar("r"): start(.restore(past.key, revision: past.values[past.cursor.row].modRevision))
     case .scalar("]"): past.scroll += 1
     case .scalar("["): past.scroll = max(0, past.scroll - 1)
     default:

@@ -47,18 +47,25 @@ extension Browser {
       ]
     }
     let (text, style) = status
-    let last = text.rows(columns: size.columns, atMost: longTextHeight + 1).map { ScreenLine($0, style) } + [footer]
+    var last = text.rows(columns: size.columns, atMost: longTextHeight + 1).map { ScreenLine($0, style) } + [footer]
+    if case .asking(_, let facts) = mode {
+      let room = size.rows - 2 - last.count
+      let shown = facts.count > room ? facts.prefix(room - 1) + ["…"] : facts[...]
+      last = [""] + shown.map { ScreenLine($0.withoutColors.shortened(to: size.columns)) } + last
+    }
     // A long status covers the end of the body.
     return [header] + body.dropLast(last.count - 2) + last.map { $0.fitted(to: size.columns) }
   }
 
-  private var isWhole: Bool { level.isComplete && search?.isComplete != false }
+  private var isWhole: Bool { ranking?.isWhole ?? (level.isComplete && search?.isComplete != false) }
 
   private var header: ScreenLine {
     let revision = pastRevision ?? (newestRevision > 0 ? newestRevision : nil)
-    let count = "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
+    let count =
+      "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
+      + (order == .name ? "" : ranking == nil ? ", measuring" : " by \(order.rawValue)")
     let right = ScreenLine(revision.map { "\(count)  @\($0)" } ?? "reading")
-    var left = ScreenLine("\(place)  ", Style.dim)
+    var left = ScreenLine(place.name, place.style) + (place.isReadOnly ? " (read-only)  " : "  ")
     let width = size.columns - right.columnCount - 1
     let directory = level.prefix.isEmpty ? "all keys" : Quoting.quoted(level.prefix)
     left.add(directory.shortened(to: max(width - left.columnCount, 12)), Style.directory)
@@ -96,7 +103,7 @@ extension Browser {
 
   private func entry(at row: Int) -> ScreenLine {
     let (name, isSelected) = (rows[row], row == cursor.row)
-    let facts = facts[name]
+    let facts = measuredFacts(of: name)
     let (sign, style) =
       switch marks[name]?.change {
       case .added: ("+", Style.good)
@@ -113,6 +120,13 @@ extension Browser {
     var line = ScreenLine((isSelected ? ">" : " ") + sign + shown, style).fitted(to: width)
     line.add(figures)
     return isSelected ? line.painted(Style.selected) : line
+  }
+
+  /// The estimate for a large directory gives way to what was measured for the order.
+  private func measuredFacts(of name: Data) -> KeyFacts? {
+    guard var facts = facts[name], facts.isEstimate, let usage = ranking?.usage[name] else { return facts[name] }
+    (facts.size, facts.isEstimate) = (usage.valueBytes, facts.count != usage.count)
+    return facts
   }
 
   private func shownName(_ name: Data) -> String {
@@ -142,7 +156,7 @@ extension Browser {
   /// The first keys of a directory.
   private func contents(of name: Data) -> [ScreenLine] {
     var lines = title(name, width: sideWidth)
-    guard let facts = facts[name] else { return lines }
+    guard let facts = measuredFacts(of: name) else { return lines }
     let about = facts.isEstimate ? "about " : ""
     lines.append(ScreenLine("\(keyCount(facts.count)), \(about)\(sizeText(Int64(facts.size)))", Style.dim))
     lines.append("")
@@ -165,7 +179,7 @@ extension Browser {
     let lease = kv.lease == 0 ? "" : "lease \(leaseText(kv.lease))" + (rest.map { ", \($0) s left" } ?? "")
     let heading = title(kv.key, width: width) + [ScreenLine(facts, Style.dim), ScreenLine(lease, Style.dim)]
     guard let document else { return heading }
-    return heading + (scroll..<min(document.count, scroll + valueHeight)).map { ScreenLine(document[$0]) }
+    return heading + (scroll..<min(document.count, scroll + valueHeight)).map { document[$0] }
   }
 
   // MARK: Earlier values
@@ -188,7 +202,7 @@ extension Browser {
     for line in past.difference ?? [] {
       func add(_ sign: String, _ text: Data, _ style: String = "") {
         let lineText = sign + Quoting.pastable(text, keepsLines: true).replacing("\t", with: "    ")
-        lines += lineText.cut(to: sideWidth).map { ScreenLine($0, style) }
+        lines += ScreenLine(lineText, style).cut(to: sideWidth)
       }
       switch line {
       case .removed(let text): add("-", text, Style.bad)
@@ -226,12 +240,7 @@ extension Browser {
   private var status: (text: String, style: String) {
     switch mode {
     case .filtering: return ("/\(filter.text)_", "")
-    case .deleting(let name):
-      // Without a current count, a number could be too small.
-      let count = facts[name].flatMap { $0.isStale ? nil : keyCount($0.count) } ?? "all keys"
-      let what = (isDirectory(name) ? "\(count) below " : "") + Quoting.quoted(name)
-      return ("delete \(what)? [y/N]", Style.changed)
-    case .overwriting(let copy, _): return ("\(Quoting.quoted(copy.target)) exists: copy over it? [y/N]", Style.changed)
+    case .asking(let question, _): return (question, Style.changed)
     case .copying(let name, let entry): return ("copy \(Quoting.quoted(name)) to: \(entry.text)_", "")
     default: break
     }
@@ -240,18 +249,22 @@ extension Browser {
     return (filter.text.isEmpty ? "" : "/\(filter.text)  (Esc shows all)", Style.dim)
   }
 
+  /// The last hints stay if the screen is too narrow for all.
   private var footer: ScreenLine {
-    switch mode {
-    case .list: "Enter open  / filter  h history  e edit  d delete  c copy  x hex  l leases  ? q"
-    case .value: "Esc back  x hex  h history  e edit"
-    case .filtering: "Enter keep  Esc show all"
-    case .deleting: "y delete  any other key: keep"
-    case .copying: "Enter copy  Esc cancel"
-    case .overwriting: "y copy  any other key: cancel"
-    case .past: "Esc back  [ ] scroll the difference"
-    case .leases: "Esc back  Enter its first key  r read again"
-    case .keys: "any key: back"
-    }
+    var hints =
+      switch mode {
+      case .list:
+        ["/ filter", "s sort", "h history", "e edit", "d delete", "c copy", "x hex", "l leases", "? help", "q quit"]
+      case .value: ["Esc back", "x hex", "h history", "e edit"]
+      case .filtering: ["Enter keep", "Esc show all"]
+      case .asking: ["y yes", "any other key: no"]
+      case .copying: ["Enter copy", "Esc cancel"]
+      case .past: ["[ ] scroll the difference", "r restore this value", "Esc back"]
+      case .leases: ["Enter its first key", "r read again", "Esc back"]
+      case .keys: ["any key: back"]
+      }
+    while hints.count > 2, hints.joined(separator: "  ").count > size.columns { hints.remove(at: hints.count - 3) }
+    return ScreenLine(hints.joined(separator: "  "))
   }
 
   /// The help behind `?`.
@@ -260,9 +273,10 @@ extension Browser {
     Enter, Right                 open the directory, or the value in full width
     Left, Backspace              go up
     /                            show only entries that contain a text
-    h                            earlier values, each with its difference
+    s                            sort by size, by number of keys, by name
+    h                            earlier values with differences; r restores one
     e                            edit the value in your editor
-    d                            delete the key or directory, after a question
+    d                            delete the key or directory
     c                            copy to another name
     x                            hexadecimal on and off
     l                            leases with their remaining time

@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import Keyspace
 import ShellCore
 
 extension Browser {
@@ -14,24 +15,19 @@ extension Browser {
     case leases
     case lease(Int64)
     case revision
-    // The user's commands.
-    case edit(Data)
-    case delete(Data, isDirectory: Bool)
-    /// - replacing: the user has agreed to replace what was there at this revision; 0 to replace nothing.
-    case copy(Copy, replacing: Int64)
-
-    var isCommand: Bool {
-      switch self {
-      case .edit, .delete, .copy: true
-      default: false
-      }
-    }
+    /// Measures every entry below a prefix, to sort them. By name, it only ends the measuring under way.
+    case rank(Data, by: ListOrder, number: Int)
+    case run(Action)
+    /// Answers the question of the command that runs.
+    case answer(isYes: Bool)
   }
 
-  struct Copy: Sendable, Hashable {
-    var source: Data
-    var target: Data
-    var isDirectory: Bool
+  /// A command that a key stands for.
+  enum Action: Sendable, Hashable {
+    case edit(Data)
+    case delete(Data, isDirectory: Bool)
+    case copy(Data, to: Data, isDirectory: Bool)
+    case restore(Data, revision: Int64)
   }
 
   enum Answer: Sendable {
@@ -39,6 +35,8 @@ extension Browser {
     case reply(Request, Reply)
     /// Changes from the watch on the directory with this number.
     case events([Event], number: Int)
+    /// The command that runs asks for consent.
+    case question(String, facts: [String])
   }
 
   enum Reply: Sendable {
@@ -50,8 +48,9 @@ extension Browser {
     case leases([Int64])
     case lease(LeaseFacts)
     case revision(Int64)
-    /// Nothing was copied yet, because the target exists at this revision.
-    case targetExists(revision: Int64)
+    /// The first entries in their order, and whether there are no others.
+    case ranking([EntryUsage], isWhole: Bool)
+    case none
     /// A command has succeeded, with this message.
     case done(String)
     /// - isLasting: the server has answered, and would give the same answer again.

@@ -15,15 +15,31 @@ struct Browser: ScreenView {
     /// The value fills the width.
     case value
     case filtering
-    /// Asks before the selected entry is deleted.
-    case deleting(Data)
     /// Asks for the name of a copy.
     case copying(Data, to: TextEntry)
-    /// Asks before a copy replaces what has its name.
-    case overwriting(Copy, at: Int64)
+    /// Shows the question of the command that runs.
+    case asking(String, facts: [String])
     case past(PastValues)
     case leases(LeaseTable)
     case keys
+  }
+
+  /// How far the command has come that a key has started. One runs at a time.
+  enum Progress: Sendable, Equatable {
+    /// Its question is still to come.
+    case preparing
+    /// A key was pressed before the question was there. It is no answer, and the question is not shown.
+    case abandoned
+    case writing(thenQuits: Bool)
+    /// The editor has the terminal. Keys that were typed ahead of it are dropped.
+    case editing
+  }
+
+  /// The cluster, as the prompt names it.
+  struct Place: Sendable {
+    var name: String
+    var style = ""
+    var isReadOnly = false
   }
 
   /// A change that the list shows for a moment.
@@ -31,6 +47,12 @@ struct Browser: ScreenView {
     enum Change: Sendable { case added, changed, deleted }
     var change: Change
     var time: Duration
+  }
+
+  struct Ranking: Sendable {
+    var names: [Data]
+    var usage: [Data: EntryUsage]
+    var isWhole: Bool
   }
 
   /// How long a change stands out.
@@ -44,8 +66,7 @@ struct Browser: ScreenView {
 
   // MARK: The place
 
-  /// The cluster's name.
-  let place: String
+  let place: Place
   /// The revision that is shown; nil for the newest, which is followed.
   let pastRevision: Int64?
   let decodes: Bool
@@ -58,6 +79,7 @@ struct Browser: ScreenView {
   var isFinished = false
   var message: String?
   var isHex = false
+  var progress: Progress?
 
   // MARK: The directory
 
@@ -65,6 +87,10 @@ struct Browser: ScreenView {
   /// The entries that begin with the filter, if the directory has not been read up to them.
   var search: Level?
   var filter = TextEntry(text: "")
+  private(set) var order = ListOrder.name
+  /// The largest entries, as they were measured; nil until then, and in the order of names.
+  private(set) var ranking: Ranking?
+  private var rankingNumber = 0
   /// The entries that match the filter.
   private(set) var rows: [Data] = []
   var cursor = ListCursor()
@@ -97,7 +123,7 @@ struct Browser: ScreenView {
   private var wanted: Data?
 
   /// - Parameter prefix: a directory, with or without its slash, or a key.
-  init(_ prefix: Data, place: String, at pastRevision: Int64? = nil, decodes: Bool = true) {
+  init(_ prefix: Data, place: Place, at pastRevision: Int64? = nil, decodes: Bool = true) {
     self.place = place
     self.pastRevision = pastRevision
     self.decodes = decodes
@@ -120,7 +146,25 @@ struct Browser: ScreenView {
     return commands + missing().filter { !refused.contains($0) && asked.insert($0).inserted }
   }
 
-  mutating func start(_ command: Request) { commands.append(command) }
+  mutating func start(_ action: Action) {
+    guard progress == nil else { return message = "the last command is still running" }
+    progress = if case .edit = action { .editing } else { .preparing }
+    commands.append(.run(action))
+  }
+
+  mutating func answer(isYes: Bool) {
+    progress = isYes ? .writing(thenQuits: false) : .abandoned
+    commands.append(.answer(isYes: isYes))
+  }
+
+  /// Sorts the entries as they are now. The order stays while they change.
+  mutating func sort(by order: ListOrder) {
+    if order != .name || self.order != .name {
+      rankingNumber += 1
+      commands.append(.rank(level.prefix, by: order, number: rankingNumber))
+    }
+    (self.order, ranking) = (order, nil)
+  }
 
   // MARK: - Directories
 
@@ -145,6 +189,7 @@ struct Browser: ScreenView {
     (facts, marks, changedMeanwhile) = ([:], [:], [:])
     (mode, message) = (.list, nil)
     refused = []
+    sort(by: order)
   }
 
   /// Reads the directory again, and shows what has changed.
@@ -178,12 +223,15 @@ struct Browser: ScreenView {
   /// Updates the rows, the cursor and the document, which depend on several parts of the state.
   private mutating func settle() {
     let sought = Array(filter.text.utf8)
-    rows = sought.isEmpty ? level.names : level.names.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
-    if let search, !search.names.isEmpty {
+    let names = ranking?.names ?? level.names
+    rows = sought.isEmpty ? names : names.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
+    if ranking == nil, let search, !search.names.isEmpty {
       rows = Set(rows).union(search.names).sorted { $0.lexicographicallyPrecedes($1) }
     }
-    if seeksEnd { (selected, seeksEnd) = (rows.last, !level.isComplete) }
-    if let selected { cursor.row = rows.sortedPosition(of: selected) }
+    if seeksEnd { (selected, seeksEnd) = (rows.last, ranking == nil && !level.isComplete) }
+    if let selected {
+      cursor.row = ranking == nil ? rows.sortedPosition(of: selected) : rows.firstIndex(of: selected) ?? cursor.row
+    }
     cursor.fit(count: rows.count, height: bodyHeight)
     if facts.count > Self.factsMax {
       let visible = Set(rows[cursor.visible(count: rows.count, height: bodyHeight)])
@@ -216,6 +264,7 @@ struct Browser: ScreenView {
   mutating func forget(_ name: Data) {
     level.remove(name)
     search?.remove(name)
+    ranking?.names.removeAll { $0 == name }
     facts[name] = nil
   }
 
@@ -226,7 +275,7 @@ struct Browser: ScreenView {
     let rowsNeeded = cursor.top + 2 * bodyHeight
     // A filter matches anywhere in a name, so the directory is read on until the screen is full.
     let known = filter.text.isEmpty || level.knownCount == 0 ? level.knownCount : rows.count
-    if !level.isComplete, known < rowsNeeded || seeksEnd {
+    if !level.isComplete, ranking == nil || level.revision == nil, known < rowsNeeded || seeksEnd {
       requests.append(.list(level.prefix, number: level.number))
     }
     if let search, !search.isComplete, search.knownCount < rowsNeeded {
@@ -263,11 +312,16 @@ struct Browser: ScreenView {
       lastAnswer = time
       return
     }
+    if case .question(let text, let facts) = answer {
+      if progress == .preparing { mode = .asking(text, facts: facts) } else { self.answer(isYes: false) }
+      return
+    }
     guard case .reply(let request, let reply) = answer else { return }
     asked.remove(request)
+    if case .run = request { return endCommand(with: reply) }
     if case .failed(let text, let isLasting) = reply {
-      if request.isCommand {
-        message = text
+      if case .rank(_, _, let number) = request {
+        if number == rankingNumber { (order, message) = (.name, text) }
         return
       }
       message = nil
@@ -278,6 +332,16 @@ struct Browser: ScreenView {
     lastAnswer = time
     if refused.isEmpty { problem = nil }
     take(reply, to: request)
+  }
+
+  private mutating func endCommand(with reply: Reply) {
+    let thenQuits = progress.take() == .writing(thenQuits: true)
+    if case .asking = mode { mode = .list }
+    switch reply {
+    case .done(let text): (message, isFinished) = (text, thenQuits)
+    case .failed(let text, _): message = text
+    default: break
+    }
   }
 
   private mutating func take(_ reply: Reply, to request: Request) {
@@ -327,14 +391,9 @@ struct Browser: ScreenView {
         if isCompacted { past.endAtCompaction() } else { past.add(kv) }
         mode = .past(past)
       }
-    case (.copy(let copy, _), .targetExists(let revision)):
-      // If the user is busy elsewhere by now, the next key is no answer.
-      if mode == .list {
-        mode = .overwriting(copy, at: revision)
-      } else {
-        message = "\(Quoting.quoted(copy.target)) exists: nothing was copied"
-      }
-    case (_, .done(let text)): message = text
+    case (.rank(_, _, rankingNumber), .ranking(let entries, let isWhole)):
+      let usage = Dictionary(uniqueKeysWithValues: entries.map { ($0.name, $0) })
+      ranking = Ranking(names: entries.map(\.name), usage: usage, isWhole: isWhole)
     default: break
     }
   }

@@ -1,6 +1,7 @@
 import Essentials
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// A value in lines that fit into a part of the screen.
 struct Document: Sendable, Equatable {
@@ -13,19 +14,18 @@ struct Document: Sendable, Equatable {
 
   /// The value and the width that this was made for.
   let source: Source
-  private let text: [String]
+  private let text: [ScreenLine]
   /// The bytes, whose lines are only written when they are shown. Nil for text.
   private let bytes: Data?
 
   init(_ value: Data, _ source: Source) {
     self.source = source
     bytes = source.isHex ? value : nil
-    text = source.isHex ? [] : Self.lines(readable(value), columns: source.columns)
-  }
-
-  static func lines(_ text: String, columns: Int) -> [String] {
-    text.split(separator: "\n", omittingEmptySubsequences: false)
-      .flatMap { String($0).replacing("\t", with: "    ").cut(to: columns) }
+    text = (source.isHex ? [] : ColoredValue(value).lines).flatMap { pieces in
+      var line = ScreenLine()
+      for (text, style) in pieces { line.add(String(text.replacing("\t", with: "    ")), style) }
+      return line.cut(to: source.columns)
+    }
   }
 
   private var bytesPerLine: Int { source.columns >= 72 ? 16 : 8 }
@@ -33,14 +33,14 @@ struct Document: Sendable, Equatable {
   var count: Int { bytes.map { ($0.count + bytesPerLine - 1) / bytesPerLine } ?? text.count }
 
   /// `000010  68 6f 73 74 …  host…`
-  subscript(line: Int) -> String {
+  subscript(line: Int) -> ScreenLine {
     guard let bytes else { return text[line] }
     let start = line * bytesPerLine
     let part = bytes.dropFirst(start).prefix(bytesPerLine)
     let codes = part.map { Self.hex(Int($0), digits: 2) + " " }.joined()
     let characters = part.map { (0x20..<0x7f).contains($0) ? String(Unicode.Scalar($0)) : "." }.joined()
-    return Self.hex(start, digits: 6) + "  " + codes
-      + String(repeating: " ", count: (bytesPerLine - part.count) * 3) + characters
+    let padding = String(repeating: " ", count: (bytesPerLine - part.count) * 3)
+    return "\(Self.hex(start, digits: 6))  \(codes)\(padding)\(characters)"
   }
 
   private static func hex(_ number: Int, digits: Int) -> String {

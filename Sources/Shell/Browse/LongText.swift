@@ -18,7 +18,8 @@ extension String {
     // A wide character can leave the last column of a row empty.
     let text = shortened(to: (columns - 1) * count)
     let filled = wrapped(text, at: columns)
-    return filled.count <= count && filled.allSatisfy { $0.columnCount <= columns } ? filled : text.cut(to: columns)
+    return filled.count <= count && filled.allSatisfy { $0.columnCount <= columns }
+      ? filled : ScreenLine(text).cut(to: columns).map(\.text)
   }
 
   /// The name without as much of the start that it shares with a neighbour as it takes to show where they differ. Its

@@ -34,41 +34,67 @@ struct Plan: Sendable {
   var isDryRun: Bool { invocation[DryRun.flag] }
 
   /// True if the user sees the changes first. Their set must then know each key as it is, and give the same steps twice.
-  var isPreviewed: Bool { isDryRun || isWide && invocation.asks }
+  var isPreviewed: Bool { isDryRun || isWide && invocation.asks || Question.askInView != nil }
 
   /// The revision to compute the changes from: a fixed one for a preview, otherwise 0.
   func baseRevision() async throws(EtcdError) -> Int64 { isPreviewed ? try await invocation.etcd.currentRevision() : 0 }
 
   /// - Parameter done: the action in the past tense, such as `moved`.
-  /// - Returns: nil after a dry run, or if the user declined.
+  /// - Returns: nil after a dry run.
   func carryOut(_ changes: ChangeSet, as done: String) async throws -> Outcome? {
     if try await rehearses(changes) { return nil }
     guard isPreviewed else { return try await write(changes, as: done) }
-    let (summary, same) = try await survey(changes)
-    return try await isConfirmed(summary) ? try await write(same, as: done, total: summary.stepCount) : nil
+    let survey = try await survey(changes)
+    try await confirm(survey)
+    return try await write(survey.changes, as: done, total: survey.summary.stepCount)
   }
 
-  /// The dry run and the question for a request that the server carries out by itself.
+  /// The same for a transaction that the server carries out by itself. After a question, it goes with the condition that
+  /// its keys are still as they were shown.
   ///
-  /// - Returns: true if the request is to be sent.
-  func clears(_ preview: @autoclosure () -> ChangeSet) async throws -> Bool {
+  /// - Parameter send: sends the request without that condition.
+  func carryOut(_ request: TxnRequest, otherwise send: () async throws -> TxnResponse) async throws -> TxnResponse? {
+    guard isPreviewed else { return try await send() }
+    let preview: TransactionPreview
+    do {
+      preview = try await TransactionPreview(of: request, on: invocation.etcd)
+      if try await rehearses(preview.changes) { return nil }
+      try await confirm(try await survey(preview.changes))
+    } catch let error as EtcdError where error.code == .permissionDenied && !isDryRun {
+      try await confirmUnseen()
+      return try await send()
+    }
+    do throws(EtcdError) {
+      var response = try await invocation.etcd.txn(preview.guarded)
+      if response.succeeded {
+        response.succeeded = preview.holds
+        return response
+      }
+    } catch {
+      // A full etcd may refuse every transaction, and still take a plain deletion.
+      guard error.is(.noSpace), request.success.allSatisfy({ !$0.requestDeleteRange.key.isEmpty }) else { throw error }
+      if try await preview.changedKey() == nil { return try await send() }
+    }
+    throw ShellError.changedMeanwhile(try? await preview.changedKey())
+  }
+
+  /// The dry run and the question for a request that can have no condition. Its keys are read again after a yes.
+  ///
+  /// - Returns: false after a dry run.
+  func clears(_ preview: ChangeSet, asking question: (ChangeSet.Summary) -> String) async throws -> Bool {
     guard isPreviewed else { return true }
-    let preview = preview()
     if try await rehearses(preview) { return false }
     var agreed: Set<Int> = []
-    let summary: ChangeSet.Summary
     do {
-      summary = try await survey(preview) { for change in $0.changes { agreed.insert(change.fingerprint) } }.summary
+      let survey = try await survey(preview) { for change in $0.changes { agreed.insert(change.fingerprint) } }
+      try await invocation.confirm(await survey.question(question(survey.summary), by: invocation))
     } catch let error as EtcdError where error.code == .permissionDenied {
-      return try await invocation.isConfirmed("you may not read the keys that this changes. continue?")
+      try await confirmUnseen()
+      return true
     }
-    guard try await isConfirmed(summary) else { return false }
-    if summary.stepCount == 0 { return true }
     try await preview.walk { step in
       for change in step.changes where !agreed.contains(change.fingerprint) {
-        throw ShellError(
-          "by now this would also \(change.kind.rawValue) \(Quoting.quoted(change.key))", cause: "nothing was written",
-          remedy: "run it again to see the new list")
+        throw ShellError.changedMeanwhile(change.key)
       }
     }
     return true
@@ -96,21 +122,23 @@ struct Plan: Sendable {
     return Outcome(summary: summary)
   }
 
-  func survey(
-    _ changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void = { _ in }
-  ) async throws -> (summary: ChangeSet.Summary, changes: ChangeSet) {
+  func survey(_ changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void = { _ in }) async throws -> Survey {
     let progress = ProgressBar(on: invocation.console, total: nil)
     defer { progress.end() }
-    return try await changes.surveyed { step in
+    return try await Survey(of: changes) { step in
       progress.advance()
       visit(step)
     }
   }
 
-  func isConfirmed(_ summary: ChangeSet.Summary, lead: String = "") async throws -> Bool {
-    guard invocation.asks, summary.stepCount > 0 else { return true }
-    for line in summary.lines { invocation.tell(line) }
-    return try await invocation.isConfirmed("\(lead)\(summary.text)?")
+  private func confirm(_ survey: Survey) async throws {
+    if survey.summary.stepCount > 0 {
+      try await invocation.confirm(await survey.question("\(survey.summary.text)?", by: invocation))
+    }
+  }
+
+  private func confirmUnseen() async throws {
+    try await invocation.confirm("you may not read the keys that this changes. continue?")
   }
 
   func write(
@@ -180,8 +208,16 @@ struct Plan: Sendable {
   }
 }
 
+extension ShellError {
+  fileprivate static func changedMeanwhile(_ key: Data?) -> ShellError {
+    ShellError(
+      "\(key.map { Quoting.quoted($0) } ?? "a key") was changed in the meantime", cause: "nothing was written",
+      remedy: "run it again to see the new list; with -y it takes the keys as they are by then")
+  }
+}
+
 extension KeyChange {
-  fileprivate var fingerprint: Int { key.fingerprint(with: kind) }
+  fileprivate var fingerprint: Int { key.fingerprint(with: old?.modRevision) }
 }
 
 extension KeyChange.Kind {
@@ -205,12 +241,5 @@ extension ChangeSet.Summary {
       "\(kind.rawValue) \(index == 0 ? keyCount(self[kind].count) : String(self[kind].count))"
     }
     return parts.isEmpty ? "change no key" : parts.joined(separator: ", ")
-  }
-
-  /// The first keys of each kind.
-  var lines: [String] {
-    KeyChange.Kind.allCases.flatMap { kind in
-      (self[kind].first.map { Quoting.quoted($0) } + self[kind].rest).map { kind.sign + $0 }
-    }
   }
 }

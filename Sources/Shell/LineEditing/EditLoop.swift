@@ -229,7 +229,7 @@ final class EditLoop {
       var entered = scalars(text!, count: Int(length))
       if entered.last == "\n" { entered.removeLast() }
       let entry = String(String.UnicodeScalarView(entered))
-      if !configuration.isSecret(entry) {
+      if !prompt().isQuestion, !configuration.isSecret(entry) {
         do { try history.enter(entry) } catch { SystemCalls.write(history.errorMessage(error), to: output) }
       }
       return .line(entry)
@@ -268,6 +268,10 @@ final class EditLoop {
       // Text typed before the line was read has been echoed where the prompt belongs. It will appear again after the
       // prompt.
       if poll(forInput: true, milliseconds: 0).input { SystemCalls.write("\r\u{1b}[K", to: output) }
+      if prompt().isQuestion, !dropTypedAhead() {
+        ending = .interrupted
+        return nil
+      }
     }
     if !arrivedWithRequest.isEmpty { handleWhileReading() }
     if isEntered { return wchar_t(UInt8(ascii: "\r")) }
@@ -295,6 +299,21 @@ final class EditLoop {
         return nil
       }
     }
+  }
+
+  /// Returns false if Ctrl-C was among the keys.
+  private func dropTypedAhead() -> Bool {
+    while poll(forInput: true, milliseconds: 0).input, let bytes = SystemCalls.read(from: input), !bytes.isEmpty {
+      decoder.feed(bytes)
+    }
+    decoder.expire()
+    var keys: [Key] = []
+    while let key = decoder.next() { keys.append(key) }
+    if keys.contains(.scalar("\u{3}")) { return false }
+    if keys.contains(where: { $0 != .scalar("\n") && $0 != .scalar("\r") }) {
+      SystemCalls.write("what was typed before this question is ignored\r\n", to: output)
+    }
+    return true
   }
 
   /// While history entries are shown, libedit keeps only this many characters of the line that was being typed. When it is

@@ -9,7 +9,8 @@ import Synchronization
 /// They also come back if the process ends in between, by a signal or a crash. Ctrl-Z suspends the process as usual.
 public final class FullScreen: Sendable {
   public enum Event: Sendable, Equatable {
-    case key(Key)
+    /// Keys that arrived together, so that no screen was drawn between them.
+    case keys([Key])
     /// The size may have changed, and the screen is empty.
     case cleared
     /// The terminal is gone.
@@ -125,15 +126,17 @@ public final class FullScreen: Sendable {
         }
         decoder.feed(bytes)
       }
+      var keys: [Key] = []
       while let key = decoder.next() {
         switch key {
         case .scalar("\u{1a}"): suspend()
         case .scalar("\u{c}"):
           clear()
           report(.cleared)
-        default: report(.key(key))
+        default: keys.append(key)
         }
       }
+      if !keys.isEmpty { report(.keys(keys)) }
     }
   }
 

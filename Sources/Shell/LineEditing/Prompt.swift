@@ -7,6 +7,13 @@ public struct Prompt: Sendable, Equatable {
   public var continuation: String
   /// True if the line is a command, and not an answer. Only a command is highlighted, and can be edited elsewhere.
   public var isForCommand: Bool
+  /// True if all that was typed before this prompt is dropped, so that it can't be taken for the answer.
+  public var isQuestion = false
+
+  public init(question: String) {
+    self.init(question)
+    isQuestion = true
+  }
 
   public init(_ text: String, rightText: String = "", continuation: String = "> ", isForCommand: Bool = false) {
     self.text = text

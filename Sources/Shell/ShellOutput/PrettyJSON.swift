@@ -7,16 +7,35 @@ public struct PrettyJSON {
   /// A value that fits into this many columns is left unchanged.
   static let shortEnough = 80
 
+  package enum Spacing: Sendable {
+    /// `{"a":1,"b":2}`
+    case none
+    /// `{"a": 1, "b": 2}`
+    case afterSigns
+    /// `{ "a": 1, "b": 2 }`
+    case insideBrackets
+    case lines
+  }
+
+  private let spacing: Spacing
   private var text: [UInt8] = []
+
+  private init(spacing: Spacing) { self.spacing = spacing }
 
   /// Lays out an object or array that is written on one long line; nil for anything else.
   public static func layOut(_ data: Data) -> String? { layOut(data, longerThan: shortEnough) }
 
   public static func layOut(_ data: Data, longerThan columns: Int) -> String? {
     guard data.count > columns, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "["),
-      !data.contains(UInt8(ascii: "\n")), let value = try? JSONScanner.only(ArraySlice(data))
+      !data.contains(UInt8(ascii: "\n"))
     else { return nil }
-    var layout = PrettyJSON()
+    return text(of: data, spacing: .lines)
+  }
+
+  /// Nil if the bytes are no JSON in UTF-8.
+  package static func text(of data: Data, spacing: Spacing) -> String? {
+    guard let value = try? JSONScanner.only(ArraySlice(data)) else { return nil }
+    var layout = PrettyJSON(spacing: spacing)
     return layout.add(value, depth: 0) ? String(validating: layout.text, as: UTF8.self) : nil
   }
 
@@ -47,14 +66,14 @@ public struct PrettyJSON {
     text += opening.utf8
     for (index, item) in items.enumerated() {
       if index > 0 { text.append(UInt8(ascii: ",")) }
-      newLine(depth + 1)
+      separate(depth + 1, isAfterComma: index > 0)
       if let name = item.name {
         add(quoting: name)
-        text += ": ".utf8
+        text += (spacing == .none ? ":" : ": ").utf8
       }
-      guard depth < 100, add(item.value, depth: depth + 1) else { return false }
+      guard depth < 100 || spacing != .lines, add(item.value, depth: depth + 1) else { return false }
     }
-    if !items.isEmpty { newLine(depth) }
+    if !items.isEmpty { separate(depth, isAfterComma: false) }
     text += closing.utf8
     return true
   }
@@ -65,8 +84,12 @@ public struct PrettyJSON {
     text.append(UInt8(ascii: "\""))
   }
 
-  private mutating func newLine(_ depth: Int) {
-    text.append(UInt8(ascii: "\n"))
-    text.append(contentsOf: repeatElement(0x20, count: depth * 2))
+  private mutating func separate(_ depth: Int, isAfterComma: Bool) {
+    if spacing == .lines {
+      text.append(UInt8(ascii: "\n"))
+      text.append(contentsOf: repeatElement(0x20, count: depth * 2))
+    } else if spacing == .insideBrackets || spacing == .afterSigns && isAfterComma {
+      text.append(0x20)
+    }
   }
 }

@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 import ShellLanguage
 
 /// How to write for a person at this terminal.
@@ -6,7 +7,7 @@ public struct TerminalStyle: Sendable, Equatable {
   /// False with NO_COLOR, TERM=dumb or `:set color off`.
   var color: Bool
   /// Lays out values for reading; false with `:set decode off`.
-  var decodes: Bool
+  package var decodes: Bool
   /// The number of columns; nil if it is unknown.
   var width: Int?
 
@@ -19,6 +20,8 @@ public struct TerminalStyle: Sendable, Equatable {
   public func paint(_ text: String, _ sgr: String) -> String {
     color && !text.isEmpty ? "\u{1b}[\(sgr)m\(text)\u{1b}[m" : text
   }
+
+  package func paint(_ type: Event.EventType) -> String { paint(type.name, type == .delete ? Self.bad : Self.good) }
 
   public func text(ofKey key: Data) -> String { Quoting.quoted(key) }
 

@@ -12,6 +12,7 @@ struct KubernetesTests {
     // The server takes long to start, so all steps share one.
     let cluster = try await Cluster()
     try await cluster.compareAllKinds()
+    try await cluster.showScaling()
     try await cluster.edit()
     try await cluster.refuseEdits()
     try await cluster.removeFinalizer()
@@ -142,6 +143,16 @@ private struct Cluster {
     try await server.kubectl("scale", "-n", "shop", "deployment/web", "--replicas=2")
     let managers = try await server.kubectl("get", "-n", "shop", "secret/db", "--show-managed-fields", "-o", "yaml")
     #expect(managers.contains("f:password"))
+  }
+
+  func showScaling() async throws {
+    for count in ["2", "0"] { try await server.kubectl("-n", "shop", "scale", "deployment/web", "--replicas", count) }
+    let terminal = try PseudoTerminal.run(
+      Program.etch, arguments: ["--endpoints", server.etcd.clientURL, "log", "/registry/deployments/shop/web"],
+      environment: ["NO_COLOR": "1", "TERM": "xterm"])
+    for line in ["new Deployment", "spec.replicas 0 → 2  by kubectl, ", "spec.replicas 2 → 0  by kubectl, "] {
+      try terminal.wait(for: line, seconds: 120)
+    }
   }
 
   func refuseEdits() async throws {

@@ -36,7 +36,7 @@ struct BrowseTerminalTests {
     let home = TemporaryFolder()
     let terminal = try start(home)
     terminal.resize(columns: 60, rows: 12)
-    try terminal.waitForScreen { $0.lines[11].hasPrefix("Enter open") }
+    try terminal.waitForScreen { $0.lines[11].hasPrefix("/ filter") }
     terminal.type("\u{1a}j")
     try terminal.waitForScreen { $0.lines[2].hasPrefix("> b") && $0.lines[0].contains("2 entries") }
     terminal.type("\u{3}")

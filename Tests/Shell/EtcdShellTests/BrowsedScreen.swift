@@ -24,7 +24,9 @@ final class BrowsedScreen {
     cluster = BrowsedCluster(
       Invocation(parsed, session: session, viewpoint: session.viewpoint, console: session.console, etcd: session.etcd))
     let revision = session.viewpoint.revision
-    browser = Browser(directory.data, place: "test", at: revision == 0 ? nil : revision)
+    browser = Browser(
+      directory.data, place: .init(name: "test", isReadOnly: session.settings.isReadOnly),
+      at: revision == 0 ? nil : revision)
     arriving = answers.stream.makeAsyncIterator()
     await send(.size(columns: columns, rows: rows))
   }
@@ -35,10 +37,19 @@ final class BrowsedScreen {
 
   var text: String { lines.joined(separator: "\n") }
 
+  /// True if a command waits for an answer.
+  var isAsking: Bool { if case .asking = browser.mode { true } else { false } }
+
+  /// Types keys that arrive together, before any answer.
+  func burst(_ keys: String) async {
+    for scalar in keys.unicodeScalars { take(.key(.scalar(scalar))) }
+    await send(.time(browser.time))
+  }
+
   /// Handles an input and all answers that it leads to.
   func send(_ input: ScreenInput<Browser.Answer>) async {
     take(input)
-    while openRequests > 0 { await takeAnswer() }
+    while openRequests > (isAsking ? 1 : 0) { await takeAnswer() }
   }
 
   func type(_ keys: String) async { for scalar in keys.unicodeScalars { await send(.key(.scalar(scalar))) } }

@@ -7,6 +7,7 @@ import Testing
 @testable import Browse
 @testable import EtcdShell
 @testable import KeyCommands
+@testable import Keyspace
 @testable import ShellCore
 @testable import ShellLanguage
 
@@ -43,7 +44,7 @@ struct BrowserTests {
                                               │
                                               │
 
-        Enter open  / filter  h history  e edit  d delete  c copy  x hex  l leases  ? q
+        / filter  s sort  h history  e edit  d delete  c copy  x hex  ? help  q quit
         """)
     await screen.type("jj")
     #expect(
@@ -59,7 +60,7 @@ struct BrowserTests {
                                               │     443
                                               │   ],
 
-        Enter open  / filter  h history  e edit  d delete  c copy  x hex  l leases  ? q
+        / filter  s sort  h history  e edit  d delete  c copy  x hex  ? help  q quit
         """)
     let wide = try await BrowsedScreen("/app", of: session, columns: 160, rows: 50)
     await wide.type("G")
@@ -169,13 +170,13 @@ struct BrowserTests {
     let (etcd, session) = try await node(Self.app)
     let screen = try await BrowsedScreen("/app", of: session)
     await screen.type("d")
-    #expect(screen.text.contains("delete 2 keys below /app/db/? [y/N]"))
+    #expect(screen.lines[20...22] == ["- /app/db/host", "- /app/db/port", "delete 2 keys? [y/N]"])
     await screen.type("n")
     #expect(try await etcd.range(.with { $0.key = "/app/db/host".data }).count == 1)
     await screen.type("dy")
     #expect(screen.text.contains("deleted /app/db/"))
     #expect(try await etcd.range(.with { $0.key = "/app/db/host".data }).count == 0)
-    await screen.type("jc2\r")
+    await screen.type("jc2\ry")
     #expect(try await etcd.range(.with { $0.key = "/app/port2".data }).kvs.first?.value == "8080".data)
   }
 
@@ -187,16 +188,16 @@ struct BrowserTests {
     }
     let screen = try await BrowsedScreen("/app", of: session)
     await screen.type("jc\u{15}/other/x\r")
-    #expect(screen.text.contains("/other/x exists: copy over it? [y/N]"))
+    #expect(screen.lines[21...22] == ["~ /other/x", "overwrite 1 key? [y/N]"])
     await screen.type("n")
     #expect(try await value("/other/x") == "1".data)
     await screen.type("c\u{15}/other/x\ry")
     #expect(try await value("/other/x") == "8080".data)
-    await screen.type("gc\u{15}/other/db\r")
+    await screen.type("gc\u{15}/other/db\ry")
     #expect(screen.text.contains("copied to /other/db/"))
     #expect(try await value("/other/db/port") == "5432".data)
     await screen.type("c\u{15}/other/db\r")
-    #expect(screen.text.contains("/other/db/ exists: copy over it? [y/N]"))
+    #expect(screen.text.contains("overwrite 2 keys? [y/N]"))
     // Another client writes while the question is open.
     _ = try await etcd.put(PutRequest("/other/db/port", "theirs"))
     await screen.type("y")
@@ -204,13 +205,54 @@ struct BrowserTests {
     #expect(try await value("/other/db/port") == "theirs".data)
   }
 
-  @Test("The question before a deletion has no number until the keys are counted")
-  func uncounted() {
-    var browser = Browser("/app/".data, place: "test")
-    let names = Browser.Reply.names(["/app/db/".data], frontier: nil, revision: 5)
-    _ = browser.handle(.answer(.reply(.list("/app/".data, number: 0), names)))
-    _ = browser.handle(.key(.scalar("d")))
-    #expect(browser.lines.contains { $0.text.hasPrefix("delete all keys below /app/db/? [y/N]") })
+  @Test("A key that was typed before the question is no answer, and a yes covers only what was shown")
+  func consent() async throws {
+    let (etcd, session) = try await node(Self.app)
+    let screen = try await BrowsedScreen("/app", of: session)
+    await screen.burst("dy")
+    #expect(!screen.isAsking && screen.text.contains("nothing was written"))
+    await screen.type("d")
+    _ = try await etcd.put(PutRequest("/app/db/user", "theirs"))
+    await screen.type("y")
+    #expect(screen.text.contains("/app/db/user was changed in the meantime"))
+    await screen.type("jd")
+    _ = try await etcd.put(PutRequest("/app/port", "theirs"))
+    await screen.type("y")
+    #expect(try await etcd.range(RangeRequest(KeyRange(prefix: "/app/".data))).count == 5)
+  }
+
+  @Test("While the editor has the terminal, no key starts another one or ends the view")
+  func editorOnce() async throws {
+    let (_, session) = try await node(Self.app)
+    var browser = try await BrowsedScreen("/app/port", of: session).browser
+    let requests = "eeq\u{3}e".unicodeScalars.flatMap { browser.handle(.key(.scalar($0))) }
+    #expect(requests == [.run(.edit("/app/port".data))] && !browser.isFinished)
+  }
+
+  @Test("An earlier value is restored after a question that shows the change")
+  func restores() async throws {
+    let (etcd, session) = try await node([("/a", "good"), ("/a", "bad")])
+    let screen = try await BrowsedScreen("", of: session)
+    await screen.type("hjr")
+    #expect(screen.lines.contains("~ /a bad → good"))
+    await screen.type("y")
+    #expect(try await etcd.pair("/a".data).0?.value == "good".data)
+  }
+
+  @Test("s sorts by what was measured, not by the estimate from the first keys")
+  func sorts() async throws {
+    let many = (10..<30).map { ("/many/\($0)", "x") }
+    let large = (10..<20).map { ("/tail/\($0)", $0 == 19 ? String(repeating: "x", count: 5000) : "") }
+    let (_, session) = try await node(many + large + [("/alone", String(repeating: "x", count: 100))])
+    let screen = try await BrowsedScreen("/", of: session)
+    var names: [String] { screen.browser.rows.map { String(decoding: $0, as: UTF8.self) } }
+    await screen.type("s")
+    #expect(names == ["/tail/", "/alone", "/many/"] && screen.lines[0].contains("3 entries by size"))
+    #expect(screen.lines[1].contains(" 5.0 kB"))
+    await screen.type("s")
+    #expect(names == ["/many/", "/tail/", "/alone"])
+    await screen.type("s")
+    #expect(names == ["/alone", "/many/", "/tail/"])
   }
 
   @Test("A read-only session and an earlier revision refuse to write")
@@ -219,12 +261,13 @@ struct BrowserTests {
     session.viewpoint.revision = 3
     let past = try await BrowsedScreen("/app", of: session)
     #expect(past.lines[0].hasSuffix("1 entry  @3"))
-    await past.type("dy")
+    await past.type("d")
     #expect(past.text.contains("del may write, and this session reads revision 3"))
     session.viewpoint.revision = 0
     session.change { $0.isReadOnly = true }
     let screen = try await BrowsedScreen("/app", of: session)
-    await screen.type("dy")
+    #expect(screen.lines[0].hasPrefix("test (read-only)  /app/"))
+    await screen.type("d")
     #expect(screen.text.contains("del may write, and this session is read-only"))
     await screen.type("j")
     #expect(!screen.text.contains("del may write"))
@@ -292,7 +335,7 @@ struct BrowserTests {
       screen.lines[1].prefix(38).contains("abcde") && screen.lines[2].prefix(38).contains("fghij"), "\(screen.text)")
     #expect(screen.lines[1...3].map { $0.dropFirst(40) }.joined() == directory + names[0])
     await screen.type("d")
-    #expect(screen.lines[21...22].joined() == "delete \(directory)\(names[0])? [y/N]")
+    #expect(screen.lines[21].hasSuffix("abcde-with-a-sidecar-container") && screen.lines[22] == "delete 1 key? [y/N]")
     await screen.type("nc-copy")
     #expect(screen.lines[22].hasSuffix("-copy_") && screen.lines.count == 24, "\(screen.text)")
   }

@@ -61,7 +61,8 @@ struct GuardTests {
       let effects = parsed.allEffects
       #expect(!plain.said.contains("may only read"), "\(line) writes, and the table says that it doesn't")
       // A renewal changes nothing that could be taken back.
-      let isRecorded = plain.session.journal.last != nil || name == "lease keep-alive"
+      let isRecorded =
+        plain.session.withWriteLog { $0.journal.last(wholeLine: false) } != nil || name == "lease keep-alive"
       #expect(!plain.hasWritten || isRecorded, "undo would skip over \(line)")
       for wrapper in Wrapper.allCases {
         let (setup, wrapped) = try wrapper.lines(around: line, in: folder)

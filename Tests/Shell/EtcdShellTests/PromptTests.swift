@@ -135,7 +135,7 @@ struct PromptTests {
     let home = TemporaryFolder()
     let terminal = try Self.start(home: home, environment: ["PAGER": "sed 1q"])
     terminal.type("repeat 20 put a old\rput a 'la''st'\rwatch a --rev 2\r")
-    try terminal.wait(for: " = last ")
+    try terminal.wait(for: "last")
   }
 
   @Test("The lines of ~/.etchrc run first, and an alias has the hints of its command")
@@ -248,7 +248,7 @@ struct PromptTests {
     try terminal.wait(for: "ETCD_NAME=\"new\"")
     terminal.type("member update ne")
     try terminal.pressTab(until: "member update new")
-    terminal.type("http://other:2380\r")
+    terminal.type("http://other:2380 -y\r")
     try terminal.wait(for: "updated in cluster")
   }
 

@@ -16,9 +16,9 @@ struct PromptWritingTests {
       try terminal.wait(for: answer)
     }
     for key in 1...6 { try type("put /a/\(key) here", until: "OK") }
-    try type("del --prefix /a/", until: "- /a/1\r\n- /a/2\r\n- /a/3\r\n- /a/4\r\n- /a/5\r\n- … and 1 more\r\n")
+    try type("del --prefix /a/", until: "- /a/1\r\n- /a/2\r\n- /a/3\r\n- /a/4\r\n- /a/5\r\n- /a/6\r\n")
     try terminal.wait(for: "delete 6 keys? [y/N] ")
-    terminal.type("\r")
+    try type("", until: "nothing was written")
     try type("get /a/6", until: "here\r\n")
     try type("del /a/6", until: "1\r\n")
     try type("del --range /a/1 /a/3", until: "delete 2 keys? [y/N] ")
@@ -69,6 +69,8 @@ struct PromptWritingTests {
     try home.write("\(Program.etch) --endpoints \(address) put /a theirs; echo ours >$1", to: "editor")
     terminal.type("edit /a\r")
     try terminal.wait(for: "the key was changed in the meantime, in revision 3")
+    try terminal.wait(for: "edit again, with both changes merged? [Y/n] ")
+    terminal.type("n\r")
     try terminal.wait(for: "nothing was written; your text is in ")
     let file = try terminal.wait(for: "\r\n").trimmingCharacters(in: .whitespacesAndNewlines)
     #expect(try String(contentsOfFile: file, encoding: .utf8) == "ours\n")

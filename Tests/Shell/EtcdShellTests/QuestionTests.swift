@@ -53,6 +53,8 @@ struct QuestionTests {
         "this makes 9000 writes within 60 seconds to remote: its clients wait longer, and its database grows. "
           + "continue? [y/N] "
       ),
+      ("auth disable", true, "every client can then read and write every key. disable authentication? [y/N] "),
+      ("user delete joe", true, "clients of the user joe are locked out, and its password is lost. delete it? [y/N] "),
       ("connect 127.0.0.1:1", false, "this loses the in-memory node and its 2 keys. continue? [y/N] "),
     ])
   func questions(line: String, isRemote: Bool, question: String) async throws {
@@ -60,13 +62,25 @@ struct QuestionTests {
     for key in ["/a", "/b"] { _ = try await etcd.put(PutRequest(key, "1")) }
     let person = Person(answer: "n")
     let captured = CapturedSession(etcd, mode: .prompt, input: person, isRemote: isRemote)
-    try await run(line, in: captured.session)
+    await #expect(throws: ExitAfterReport.self) { try await run(line, in: captured.session) }
     #expect(person.questions == [question])
-    #expect(captured.sink.output == "" && captured.sink.errors == "")
+    #expect(captured.sink.output == "" && ["nothing was written\n", "the node stays\n"].contains(captured.sink.errors))
     #expect(try await etcd.currentRevision() == 3)
     #expect(try await etcd.range(.with { ($0.key, $0.revision) = ("/a".data, 2) }).count == 1)
     #expect(try await !etcd.authStatus(AuthStatusRequest()).enabled)
     await etcd.close()
+  }
+
+  @Test("A command that undo can't take back asks, unless it takes nothing away")
+  func everyCommand() {
+    let harmless: Set = [
+      "lease grant", "lease keep-alive", "lock", "elect", "user add", "user grant-role", "role add",
+      "role grant-permission", "member add", "member promote", "move-leader", "defrag", "downgrade cancel",
+    ]
+    for command in CommandTable.standard.commands where command.effects.contains(.administers) && command.place != .lab
+    {
+      #expect(command.flags.contains { $0.name == "yes" } != harmless.contains(command.name), "\(command.name)")
+    }
   }
 
   @Test("-y and scripts are not asked, nor is a load put on an embedded node, or a compaction that etcd refuses")
@@ -97,7 +111,7 @@ struct QuestionTests {
     for member in cluster.members {
       try await eventually { try await cluster.status(StatusRequest(), at: member.name).leader != 0 }
     }
-    try await run("member remove \(follower)", in: captured.session)
+    await #expect(throws: ExitAfterReport.self) { try await run("member remove \(follower)", in: captured.session) }
     #expect(
       person.questions == [
         "\(follower) is up and healthy; 2 of 2 members must then be up for writes. remove it? [y/N] "

@@ -80,10 +80,10 @@ struct RevisionTimesTests {
     }
     _ = try await etcd.compact(.with { $0.revision = 100 })
     let clock = try #require(await KubernetesClock(of: etcd))
-    #expect(await clock.time(of: 501) == start - -249)
-    #expect(await clock.revision(at: start - -249) == 501)
-    #expect(await clock.revision(at: start - -5000) == 1801)
-    #expect(await clock.revision(at: start - -10) == nil)
+    // Revision 501 may have come after that time.
+    #expect(await clock.renewal(before: start - -249)?.revision == 500)
+    #expect(await clock.renewal(before: start - -5000)?.revision == 1800)
+    #expect(await clock.renewal(before: start - -10) == nil)
     #expect(await KubernetesClock(of: try EtcdNode.boot()) == nil)
 
     let captured = CapturedSession(etcd, mode: .prompt, isTerminal: true, input: QuestionTests.Person(answer: ""))
@@ -92,8 +92,8 @@ struct RevisionTimesTests {
     await captured.session.end()
     // One is from before the compaction.
     let lines = captured.sink.output.split(separator: "\n").filter { $0.contains(" PUT") }
-    #expect(lines.count == 852 && lines.count { $0.contains("about ") } == 851)
-    #expect(lines.last?.contains("about \(start - -899)") == true)
+    #expect(lines.count == 852 && lines.count { $0.contains("about ") } == 850)
+    #expect(lines.last?.contains("between \(start - -899) and ") == true)
   }
 
   @Test("at, diff and revert take a time at the prompt, and print the revision that it stands for")

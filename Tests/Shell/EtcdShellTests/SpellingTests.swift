@@ -56,7 +56,7 @@ struct SpellingTests {
   @Test(
     "A command about changes starts from a revision in three spellings", arguments: ["diff", "revert", "log", "await"])
   func starts(command: String) async throws {
-    let expected = try await Aftermath("\(command) /app/a --rev 3")
+    let expected = try await Aftermath("\(command) /app/a --rev 3", isTyped: true)
     #expect(expected.errors == "" && expected.output != "")
     for revision in ["@3", " 3", " -3"] {
       #expect(try await Aftermath("\(command) /app/a\(revision)", isTyped: true) == expected, "\(revision)")

@@ -21,7 +21,9 @@ package struct KeyOutline {
   package init(below prefix: Data) { self.prefix = prefix }
 
   /// Returns the lines that a key or directory adds.
-  package mutating func add(_ key: Data) -> [Line] {
+  ///
+  /// - Parameter isKey: true if a name that ends with a slash is a key too, which is shown as a dot in that directory.
+  package mutating func add(_ key: Data, isKey: Bool = false) -> [Line] {
     var lines: [Line] = []
     var path = prefix
     var depth = 0
@@ -34,6 +36,9 @@ package struct KeyOutline {
       }
       path = entry
       depth += 1
+    }
+    if isKey, key.last == DirectoryPath.separator, key.count > 1 || !prefix.isEmpty {
+      lines.append(Line(depth: depth, name: Data(".".utf8)))
     }
     return lines
   }

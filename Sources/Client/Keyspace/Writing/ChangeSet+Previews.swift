@@ -3,7 +3,7 @@ import EtcdAPI
 
 // The changes of requests that the server carries out by itself, in one revision. These sets are only for showing.
 extension ChangeSet {
-  package static func deleting(_ ranges: [KeyRange], on etcd: any Etcd, at revision: Int64 = 0) -> ChangeSet {
+  static func deleting(_ ranges: [KeyRange], on etcd: any Etcd, at revision: Int64) -> ChangeSet {
     ChangeSet { take in
       for (index, range) in ranges.enumerated() {
         var scan = KeyScan(range, on: etcd, at: revision, keysOnly: true)
@@ -20,30 +20,11 @@ extension ChangeSet {
     ChangeSet { take in
       let found = try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (lease, true) })
       if found.grantedTtl <= 0 { throw EtcdError.leaseNotFound }
-      for key in found.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
-        try await take(Step(changes: [KeyChange(key: key, old: .with { $0.key = key })]))
+      let keys = found.keys.sorted { $0.lexicographicallyPrecedes($1) }
+      for some in keys.chunks(of: 1000) {
+        let pairs = try await etcd.pairs(of: Array(some))
+        for kv in some.compactMap({ pairs[$0] }) { try await take(Step(changes: [KeyChange(key: kv.key, old: kv)])) }
       }
-    }
-  }
-
-  /// The changes of the branch that would run now. The transaction compares single keys, and nests no other.
-  package static func running(_ request: TxnRequest, on etcd: any Etcd) -> ChangeSet {
-    ChangeSet { take in
-      let revision = try await etcd.currentRevision()
-      let compared = try await etcd.pairs(of: request.compare.map(\.key), at: revision)
-      let holds = request.compare.allSatisfy { $0.holds(for: compared[$0.key]) }
-      var puts: [KeyValue] = []
-      var ranges: [KeyRange] = []
-      for operation in holds ? request.success : request.failure {
-        switch operation.request {
-        case .requestPut(let put): puts.append(KeyValue(put.key, put.value, lease: put.lease))
-        case .requestDeleteRange(let deletion): ranges.append(deletion.range)
-        default: break
-        }
-      }
-      let old = try await etcd.pairs(of: puts.map(\.key), at: revision)
-      for kv in puts { try await take(Step(changes: [KeyChange(key: kv.key, old: old[kv.key], new: kv)])) }
-      try await deleting(ranges, on: etcd, at: revision).walk(take)
     }
   }
 }

@@ -30,6 +30,9 @@ package struct Reversal: Sendable {
 
   private let commits: [RecordedWrite.Commit]
   private let revisions: Set<Int64>
+  /// For the writes of several commands: the revisions at which they deleted single keys and ranges, the newest first.
+  private var deletions: [Data: [Int64]] = [:]
+  private var rangeDeletions: [(range: KeyRange, revision: Int64)] = []
   private let journal: Journal
   private let etcd: any Etcd
   private let isPartial: Bool
@@ -41,6 +44,10 @@ package struct Reversal: Sendable {
     self.journal = journal
     self.etcd = etcd
     self.isPartial = isPartial
+    for commit in commits where write.isJoined {
+      for key in commit.deletions.all { deletions[key, default: []].append(commit.revision) }
+      rangeDeletions += commit.deletedRanges.map { ($0, commit.revision) }
+    }
   }
 
   package var changes: ChangeSet {
@@ -83,16 +90,22 @@ package struct Reversal: Sendable {
     return keys.map { Written(key: $0, revision: revision, isPut: isPut, before: sides[0][$0], now: sides[1][$0]) }
   }
 
+  private func lastDeletion(of key: Data, before revision: Int64) -> Int64? {
+    let inRange = rangeDeletions.first { $0.revision < revision && $0.range.contains(key) }?.revision
+    return [inRange, deletions[key]?.first { $0 < revision }].compactMap(\.self).max()
+  }
+
   private func step(for written: Written, _ leases: inout LeaseCache) async throws -> ChangeSet.Step {
     let key = written.key
-    var before = written.before
-    // The command may have written the key more than once.
-    while let own = before?.modRevision, revisions.contains(own) {
-      before = try await etcd.pairs(of: [key], at: own - 1)[key]
+    var (before, revision) = (written.before, written.revision)
+    // The key may have been written more than once.
+    while let own = before?.modRevision ?? lastDeletion(of: key, before: revision), revisions.contains(own) {
+      (before, revision) = (try await etcd.pairs(of: [key], at: own - 1)[key], own)
     }
     let change = KeyChange(key: key, old: written.now, new: before)
     let isUntouched = written.now.map(journal.origin) == (written.isPut ? written.revision : nil)
-    if !isUntouched, change.isNone { return ChangeSet.Step() }
+    // Keys that came and went within one line leave nothing to take back.
+    if change.isNone, !isUntouched || before == nil { return ChangeSet.Step() }
     if isUntouched, try await leases.contains(before?.lease ?? 0) { return .guarded(change) }
     if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }
     var reason = isUntouched ? Refusal.Reason.leaseEnded : .changed

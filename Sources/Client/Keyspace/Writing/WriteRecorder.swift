@@ -43,6 +43,10 @@ package struct RecordedWrite: Sendable {
 
   /// The command, for a message.
   package var title: String
+  /// The number of the typed line that it was a part of; nil in a script.
+  package var line: Int?
+  /// True if these are the writes of several commands, of which one may put a key that another has deleted.
+  package var isJoined = false
   package var commits: [Commit] = []
   package var obstacle: Obstacle?
   /// True if the user has stopped the command while a write was under way.

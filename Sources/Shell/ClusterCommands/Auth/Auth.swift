@@ -4,20 +4,22 @@ import ShellOutput
 
 extension Command {
   package static let authEnable = Command(
-    "auth enable", group: .auth, summary: "Makes every client log in", flags: [Confirmation.yes],
+    "auth enable", group: .auth, summary: "Makes every client log in",
     details: """
       From then on, clients must authenticate. Needs a user root, and gives it the role root if it does not have it.
-      At the prompt, asks if it would lock out this session.
       """,
     examples: ["user add root --new-user-password secret", "auth enable"], effects: .administers,
-    wordsMessage: "auth enable command does not accept any arguments"
-  ) { invocation in
-    let (etcd, session) = (invocation.etcd, invocation.session)
-    // The prompt of an embedded node is always root.
-    if !session.node.isEmbedded, session.connection.user == nil {
-      let question = "this session has no user, and is locked out until `login root`. enable authentication?"
-      guard try await invocation.isConfirmed(question) else { return }
+    wordsMessage: "auth enable command does not accept any arguments",
+    asking: { invocation in
+      // The prompt of an embedded node is always root.
+      let session = invocation.session
+      if session.node.isEmbedded { return nil }
+      return session.connection.user == nil
+        ? "this session has no user, and is locked out until `login root`. enable authentication?"
+        : "every client without a user is locked out. enable authentication?"
     }
+  ) { invocation in
+    let etcd = invocation.etcd
     do throws(EtcdError) {
       _ = try await etcd.authEnable(AuthEnableRequest())
     } catch  where error.message == EtcdError.rootRoleMissing {
@@ -32,7 +34,8 @@ extension Command {
   package static let authDisable = Command(
     "auth disable", group: .auth, summary: "Lets every client do everything, without a login",
     examples: ["auth disable"], effects: .administers,
-    wordsMessage: "auth disable command does not accept any arguments"
+    wordsMessage: "auth disable command does not accept any arguments",
+    asking: { _ in "every client can then read and write every key. disable authentication?" }
   ) { invocation in
     _ = try await invocation.etcd.authDisable(AuthDisableRequest())
     invocation.report("Authentication Disabled", ["enabled": .flag(false)])

@@ -22,7 +22,8 @@ extension Command {
   package static let roleDelete = Command(
     "role delete", group: .auth, summary: "Removes a role, also from its users", parameters: [Parameter("role", .role)],
     examples: ["role add app", "role delete app"], effects: .administers,
-    output: .plain, wordsMessage: "role delete command requires role name as its argument"
+    output: .plain, wordsMessage: "role delete command requires role name as its argument",
+    asking: { "all users of the role \($0.words[0].shown) lose its permissions. delete it?" }
   ) { invocation in
     let name = invocation.words[0].text
     let response = try await invocation.etcd.roleDelete(.with { $0.role = name })
@@ -80,7 +81,8 @@ extension Command {
     examples: [
       "role add app", "role grant-permission app read /app/ --prefix", "role revoke-permission app /app/ --prefix",
     ], effects: .administers,
-    output: .plain, wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument"
+    output: .plain, wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument",
+    asking: { "all users of the role \($0.words[0].shown) lose this permission. revoke it?" }
   ) { invocation in
     let name = invocation.words[0].text
     let range = try invocation.permittedRange(at: 1, isPrefix: invocation[prefix], isFromKey: invocation[fromKey])

@@ -34,7 +34,8 @@ extension Command {
   package static let userDelete = Command(
     "user delete", group: .auth, summary: "Removes a user", parameters: [Parameter("name", .user)],
     examples: ["user add alice --no-password", "user delete alice"], effects: .administers,
-    output: .plain, wordsMessage: "user delete command requires user name as its argument"
+    output: .plain, wordsMessage: "user delete command requires user name as its argument",
+    asking: { "clients of the user \($0.words[0].shown) are locked out, and its password is lost. delete it?" }
   ) { invocation in
     let name = invocation.words[0].text
     let response = try await invocation.etcd.userDelete(.with { $0.name = name })
@@ -73,7 +74,11 @@ extension Command {
     flags: [isInteractive, newPassword],
     details: "Asks for the password without showing it; --interactive=false reads it from standard input.",
     examples: ["user passwd alice"], effects: .administers,
-    output: .plain, wordsMessage: "user passwd command requires user name as its argument"
+    output: .plain, wordsMessage: "user passwd command requires user name as its argument",
+    asking: { invocation in
+      // Typing a new password twice is consent enough.
+      invocation.isGiven(newPassword) ? "clients with the old password are locked out. change it?" : nil
+    }
   ) { invocation in
     let name = invocation.words[0].text
     let given = invocation.given(newPassword)
@@ -108,7 +113,10 @@ extension Command {
     examples: [
       "user add alice --no-password", "role add app", "user grant-role alice app", "user revoke-role alice app",
     ], effects: .administers, output: .plain,
-    wordsMessage: "user revoke-role requires user name and role name as its argument"
+    wordsMessage: "user revoke-role requires user name and role name as its argument",
+    asking: {
+      "clients of the user \($0.words[0].shown) lose the permissions of \($0.words[1].shown). revoke the role?"
+    }
   ) { invocation in
     let (user, role) = (invocation.words[0].text, invocation.words[1].text)
     let response = try await invocation.etcd.userRevokeRole(

@@ -12,7 +12,12 @@ extension Command {
   package static let alarmDisarm = Command(
     "alarm disarm", group: .maintenance, summary: "Clears the alarms", examples: ["alarm disarm"],
     effects: .administers,
-    output: .plain, wordsMessage: "alarm disarm command accepts no arguments"
+    output: .plain, wordsMessage: "alarm disarm command accepts no arguments",
+    asking: { invocation in
+      // NOSPACE comes back by itself if it is still due.
+      let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
+      return raised.contains { $0.alarm == .corrupt } ? "a member with corrupt data serves clients again. disarm?" : nil
+    }
   ) { invocation in
     let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
     try await invocation.show(.alarm(try await invocation.etcd.disarm(raised)))

@@ -141,7 +141,7 @@ private struct Benchmark: Sendable {
       throw ShellError.badArguments("--total must be 1 or more, --clients 1 to 10000, --val-size at most 1 MiB")
     }
     let test = try await LoadTest(invocation, under: BenchFlags.prefix)
-    guard try await test.isConfirmed("\(total) calls") else { return }
+    try await test.confirm("\(total) calls")
     let (etcd, console) = (invocation.etcd, invocation.console)
     try await test.run {
       let call = try await prepare(BenchPrefix(prefix: test.prefix))

@@ -24,7 +24,7 @@ extension Command {
     let (limit, clients) = [(150, 50), (1000, 200), (8000, 500), (15000, 1000)][invocation[CheckFlags.load].rank]
     let test = try await LoadTest(invocation, under: CheckFlags.performancePrefix)
     let seconds = 60
-    guard try await test.isConfirmed("\(limit * seconds) writes within \(seconds) seconds") else { return }
+    try await test.confirm("\(limit * seconds) writes within \(seconds) seconds")
     let check = LoadCheck(
       clients: clients, rate: limit, duration: .seconds(seconds), prefix: test.prefix, keySize: 256, valueSize: 1024)
     let etcd = invocation.etcd
@@ -59,7 +59,7 @@ extension Command {
     let (count, clients) = [(10_000, 50), (100_000, 200), (1_000_000, 500), (3_000_000, 1000)][
       invocation[CheckFlags.load].rank]
     let test = try await LoadTest(invocation, under: CheckFlags.datascalePrefix, quote: "")
-    guard try await test.isConfirmed("\(count) writes") else { return }
+    try await test.confirm("\(count) writes")
     let check = LoadCheck(clients: clients, count: count, prefix: test.prefix, keySize: 512, valueSize: 512)
     let before = try await test.residentMemory("before")
     invocation.announce(
@@ -131,10 +131,10 @@ struct LoadTest: Sendable {
   }
 
   /// Asks before a remote cluster is put under load.
-  func isConfirmed(_ load: String) async throws -> Bool {
+  func confirm(_ load: String) async throws {
     let node = invocation.session.node
-    if node.isEmbedded { return true }
-    return try await invocation.isConfirmed(
+    if node.isEmbedded { return }
+    try await invocation.confirm(
       "this makes \(load) to \(node.name): its clients wait longer, and its database grows. continue?")
   }
 

@@ -9,17 +9,18 @@ extension Command {
   package static let compaction = Command(
     "compaction", group: .maintenance, summary: "Discards the history before a revision",
     parameters: [Parameter("revision", .integer)],
-    flags: [isPhysical, Confirmation.yes],
+    flags: [isPhysical],
     details: "Older values than those of the revision can no longer be read. At the prompt, asks first.",
     examples: ["put /app/port 8080", "compaction 2"], effects: .administers,
-    wordsMessage: "compaction command needs 1 argument"
+    wordsMessage: "compaction command needs 1 argument",
+    asking: { invocation in
+      let revision = invocation.integer(at: 0)
+      // etcd refuses a revision that hasn't happened yet, so there is nothing to ask.
+      guard try await revision <= invocation.etcd.currentRevision() else { return nil }
+      return "log, at, diff and revert lose everything before revision \(revision). compact?"
+    }
   ) { invocation in
     let revision = invocation.integer(at: 0)
-    // etcd refuses a revision that hasn't happened yet, so there is nothing to ask.
-    if invocation.asks, try await revision <= invocation.etcd.currentRevision() {
-      let question = "log, at, diff and revert lose everything before revision \(revision). compact?"
-      guard try await invocation.isConfirmed(question) else { return }
-    }
     do throws(EtcdError) {
       _ = try await invocation.etcd.compact(
         .with {

@@ -27,7 +27,8 @@ extension Command {
       every member's storage version, replace the members' programs, one after another. The downgrade ends when the last
       one runs the older release. Save a snapshot first.
       """,
-    examples: ["downgrade enable 3.5"], effects: .administers, output: .memberChange, wordsMessage: noVersion
+    examples: ["downgrade enable 3.5"], effects: .administers, output: .memberChange, wordsMessage: noVersion,
+    asking: { _ in "every member changes its data for the older release. begin the downgrade?" }
   ) { try await downgrade(.enable, $0) }
 
   package static let downgradeCancel = Command(

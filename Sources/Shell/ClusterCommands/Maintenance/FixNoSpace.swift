@@ -43,7 +43,7 @@ private struct SpaceFix {
     let plan = try SpaceRepair(Diagnosis(seen))
     showSteps(of: plan, disarms: seen.isRaised(.nospace))
     if invocation[DryRun.flag] { return invocation.report(["needed": .flag(true)]) {} }
-    guard try await invocation.isConfirmed("run these?") else { return }
+    try await invocation.confirm("run these?")
 
     try await makeRoom(plan)
     let after = await examiner.look()

@@ -8,30 +8,37 @@ import ShellOutput
 extension Command {
   private static let revisionCount = Flag.integer(
     "revisions", default: 10_000, "how many of the newest revisions to read")
+  private static let levels = Flag.integer("depth", short: "L", "add up by directory, this many levels down")
+  private static let order = Flag.choice("sort", default: ListOrder.count, "by changes, bytes written, or name")
 
   package static let hotKeys = Command(
     "hotkeys", group: .maintenance, summary: "Lists the keys that are written most often",
     parameters: [Parameter("prefix", .key, optional: true)],
-    flags: [listedKeys, revisionCount],
+    flags: [listedKeys, revisionCount, levels, order],
     details: """
       Counts the changes of each key in the current directory, or with the prefix, in the newest revisions, as far back as
       they have not been compacted. Does not count reads, because etcd does not report them.
       """,
-    examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys"], effects: .readsKeys, output: .records
+    examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys", "hotkeys --depth 1 --sort size"],
+    effects: .readsKeys, output: .records
   ) { invocation in
     let limit = Int(clamping: try invocation.count(listedKeys))
     let depth = try invocation.count(revisionCount)
     let history = try await RecentChanges.read(depth, upTo: invocation.viewpoint.revision, from: invocation.etcd)
     let prefix = invocation.words.first?.bytes ?? invocation.viewpoint.directory
-    let changes = history.changes.filter { $0.key.starts(with: prefix) }.sorted { one, other in
-      one.value.count == other.value.count
-        ? one.key.lexicographicallyPrecedes(other.key) : one.value.count > other.value.count
+    let levels = try invocation.count(levels)
+    var sums: [Data: (count: Int, size: Int)] = [:]
+    for (key, change) in history.changes where key.starts(with: prefix) {
+      let name = levels == 0 ? Data(key) : DirectoryPath.entry(of: Data(key), below: Data(prefix), depth: levels)
+      sums[name, default: (0, 0)].count += change.count
+      sums[name]!.size += change.size
     }
+    let changes = invocation[order].sorted(Array(sums)) { ($0.key, $0.value.size, $0.value.count) }
     try invocation.show(
       Records(
         ["key", "changes", "written"],
         rows: changes.prefix(limit).map { key, change in
-          [.key(Data(key)), .count(Int64(change.count)), .size(Int64(change.size))]
+          [.key(key), .count(Int64(change.count)), .size(Int64(change.size))]
         }))
     invocation.console.writeErrorLine("seen: revisions \(history.first) to \(history.last)")
   }

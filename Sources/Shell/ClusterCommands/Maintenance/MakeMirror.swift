@@ -17,7 +17,8 @@ extension Command {
       """,
     examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"],
     effects: [.administers, .keepsRunning],
-    wordsMessage: "make-mirror takes one destination argument"
+    wordsMessage: "make-mirror takes one destination argument",
+    asking: { "this overwrites keys at \($0.words[0].shown), where undo does not reach. continue?" }
   ) { invocation in
     let prefix = invocation[MirrorFlags.prefix]
     var destinationPrefix = invocation[MirrorFlags.destinationPrefix]

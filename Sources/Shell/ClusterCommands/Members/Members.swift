@@ -47,16 +47,17 @@ extension Command {
 
   package static let memberRemove = Command(
     "member remove", group: .members, summary: "Takes a member out of the cluster for good",
-    parameters: [Parameter("member", .member)], flags: [Confirmation.yes],
+    parameters: [Parameter("member", .member)],
     details: "Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks.",
     examples: ["member remove node-b"], effects: .administers, output: .memberChange,
-    wordsMessage: "member ID is not provided"
+    wordsMessage: "member ID is not provided",
+    asking: { invocation in
+      let id = try await invocation.member(at: 0)
+      let seen = await invocation.session.examiner(through: invocation.etcd).look()
+      return seen.loss(ofMember: id).map { "\($0). remove it?" }
+    }
   ) { invocation in
     let id = try await invocation.member(at: 0)
-    if invocation.asks, let loss = await invocation.session.examiner(through: invocation.etcd).look().loss(ofMember: id)
-    {
-      guard try await invocation.isConfirmed("\(loss). remove it?") else { return }
-    }
     try await invocation.show(.memberRemove(id: id, try await invocation.etcd.memberRemove(.with { $0.id = id })))
   }
 
@@ -66,7 +67,11 @@ extension Command {
     flags: [peerURLs],
     details: "Takes a member's ID or name.",
     examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], effects: .administers,
-    output: .memberChange, wordsMessage: "member ID is not provided"
+    output: .memberChange, wordsMessage: "member ID is not provided",
+    asking: { invocation in
+      let urls = try invocation.peerURLs().joined(separator: ",")
+      return "the others lose \(invocation.words[0].shown) unless it listens at \(urls). change its address?"
+    }
   ) { invocation in
     let urls = try invocation.peerURLs()
     let id = try await invocation.member(at: 0)

@@ -16,7 +16,7 @@ extension Command {
     guard !endpoints.isEmpty else {
       throw ShellError.badArguments("no endpoint in \"\(invocation.words[0].shown)\"", at: invocation.words[0])
     }
-    guard try await invocation.isLeavingConfirmed() else { return }
+    try await invocation.confirmLeaving()
     var connection = invocation.session.connection
     (connection.endpoints, connection.context, connection.readOnlyContext) = (endpoints, nil, nil)
     if invocation.isGiven(GlobalFlags.user) { connection.password = nil }

@@ -48,7 +48,7 @@ extension Command {
       return
     }
     let connection = try contexts.connection(named: word)
-    guard try await invocation.isLeavingConfirmed() else { return }
+    try await invocation.confirmLeaving()
     try await session.connect(by: try await connection.completed(in: session))
     invocation.console.writeErrorLine("connected to \(word.shown) at \(session.node.name)")
   }

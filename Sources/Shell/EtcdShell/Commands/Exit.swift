@@ -14,7 +14,7 @@ extension Command {
       }
       return status
     }
-    guard try await invocation.isLeavingConfirmed() else { return }
+    try await invocation.confirmLeaving()
     throw ExitRequest(status: status)
   }
 }

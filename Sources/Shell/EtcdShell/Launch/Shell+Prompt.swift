@@ -106,6 +106,8 @@ extension Shell {
     }
     let reader = ScriptReader(name: "stdin", isTyped: true) { prompt in
       try await file.next { showPrompt(prompt) }
+    } dropTypedAhead: {
+      file.dropTypedAhead()
     }
     let session = session(node, launch, console, .prompt, reader)
     prompted.withLock { $0 = session }

@@ -81,6 +81,7 @@ public struct Shell: Sendable {
     _ readers: [ScriptReader], _ node: Session.Node, _ launch: Launch, _ console: Console
   ) async -> Int32 {
     let session = session(node, launch, console, .script, readers[0])
+    session.noteBypass(of: (try? session.contexts().known) ?? [:])
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
     return await session.haltingAtSignals {
       let isNodeUnasked = launch.node == .memory && launch.listenURLs.isEmpty
@@ -113,6 +114,7 @@ public struct Shell: Sendable {
 
   private func runOneShot(_ words: [Word], _ session: Session) async -> Int32 {
     var status = ExitStatus.success
+    session.noteBypass(of: (try? session.contexts().known) ?? [:])
     do {
       try await session.run(Statement(words: words))
     } catch let request as ExitRequest {

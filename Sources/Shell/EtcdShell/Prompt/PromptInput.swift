@@ -12,8 +12,12 @@ final class PromptInput: LineInput {
     await sink.readLine(prompt(), start: start)
   }
 
-  func nextLine(prompt: String) async throws -> [UInt8]? {
-    switch await sink.readLine(Prompt(prompt)) {
+  func nextLine(prompt: String) async throws -> [UInt8]? { try await line(after: Prompt(prompt)) }
+
+  func nextAnswer(to question: String) async throws -> [UInt8]? { try await line(after: Prompt(question: question)) }
+
+  private func line(after prompt: Prompt) async throws -> [UInt8]? {
+    switch await sink.readLine(prompt) {
     case .line(let text), .editor(let text): return Array(text.utf8)
     case .interrupted: throw CancellationError()
     case .endOfFile: return nil

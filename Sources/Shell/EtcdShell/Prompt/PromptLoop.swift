@@ -35,7 +35,7 @@ struct PromptLoop {
   /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
   private func isLeavingConfirmed() async -> Bool {
     guard let loss = await session.lossOnLeaving() else { return true }
-    return switch await input.read(Prompt("\(loss). exit? [y/N] ")) {
+    return switch await input.read(Prompt(question: "\(loss). exit? [y/N] ")) {
     case .endOfFile: true
     case .line(let text): Answer(text)?.isYes == true
     case .editor, .interrupted: false

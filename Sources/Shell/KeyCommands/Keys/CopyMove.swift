@@ -46,10 +46,14 @@ private struct Transfer {
     let new = invocation.words[1].data + (isIntoDirectory ? name : Data())
     // Keys of the past don't change, so the copy may replace their present values.
     let past = isMove ? 0 : invocation.viewpoint.revision
-    if isPrefix, past == 0 { try refuseOverlap(old, new) }
+    if isPrefix, past == 0, old != new { try refuseOverlap(old, new) }
     if old == new, past == 0 { throw ShellError.badArguments("both names are the same key", at: invocation.words[1]) }
+    if invocation.session.isAttended { try refuseSteps() }
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
-    let plan = Plan(invocation: invocation, isWide: isPrefix)
+    let target = isPrefix || !invocation.asks ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
+    // The line doesn't name the key that a move into a directory replaces.
+    let plan = Plan(
+      invocation: invocation, isWide: isPrefix || isIntoDirectory && target != nil || Registry.contains(new))
     let revision = try await plan.baseRevision()
     let changes = ChangeSet { take in
       // Each key is guarded, so a later revision will do after a compaction.
@@ -86,6 +90,37 @@ private struct Transfer {
     guard let outcome = try await plan.carryOut(changes, as: done) else { return }
     let moved = outcome.summary.stepCount
     invocation.report("\(keyCount(moved)) \(done)", ["keys": .count(moved)] + outcome.fields)
+    if target != nil, !plan.isPreviewed {
+      invocation.console.writeErrorLine("\(Quoting.quoted(new)) was overwritten; undo brings its value back")
+    }
+  }
+
+  /// The key that would be replaced. Refuses a directory that was typed without its slash.
+  private func existingTarget(_ name: Data, isIntoDirectory: Bool) async throws -> KeyValue? {
+    // A user may write a key without the right to read it.
+    if let found = try? await invocation.etcd.pair(name).0 { return found }
+    guard !isIntoDirectory, !invocation.isGiven(Command.replacedRevision),
+      (try? await invocation.etcd.isDirectoryEmpty(name)) == false
+    else { return nil }
+    var words = invocation.words
+    words[1].bytes.append(DirectoryPath.separator)
+    let revision = invocation.flags.given(Revision.start).map { "--rev \($0) " } ?? ""
+    throw ShellError(
+      "\(Quoting.quoted(name)) is a directory", cause: "nothing was written; --if-rev 0 would make a key of this name",
+      remedy: "\(invocation.command.name) \(revision)\(Quoting.arguments(words))", status: ExitStatus.badFeature,
+      at: invocation.words[1])
+  }
+
+  /// `.` and `..` lead somewhere only at the start of a name, after `cd`. Elsewhere they would become part of the key.
+  private func refuseSteps() throws(ShellError) {
+    let segments = invocation.words[1].bytes.split(separator: DirectoryPath.separator)
+    guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),
+      !invocation.isGiven(Command.replacedRevision)
+    else { return }
+    throw .badArguments(
+      "the dots in \(invocation.words[1].shown) would become part of a key's name",
+      cause: ". and .. are directories only at the start of a name, after cd",
+      remedy: "name the directory itself, with its slash; --if-rev 0 keeps the dots", at: invocation.words[1])
   }
 
   private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {

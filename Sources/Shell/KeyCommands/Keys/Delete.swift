@@ -25,14 +25,13 @@ extension Command {
     var plan = Plan(invocation: invocation, isWide: !range.isSingleKey)
     // Scripts read the bare keys.
     if invocation.audience != .person { plan.show = { Differences(invocation).showKey(of: $0, after: "") } }
-    guard try await plan.clears(.deleting([range], on: invocation.etcd)) else { return }
-    if invocation.words.count == 2, !invocation[DeleteFlags.range] {
+    if invocation.words.count == 2, !invocation[DeleteFlags.range], !plan.isDryRun {
       // Only etcdctl takes two keys for a range without being told.
       let (first, last) = (Quoting.quoted(invocation.words[0].bytes), Quoting.quoted(invocation.words[1].bytes))
       invocation.console.writeErrorLine(
         "warning: every key from \(first) up to, not including, \(last) is deleted; --range says that this is meant")
     }
-    let response = try await invocation.etcd.deleteRange(request)
+    guard let response = try await plan.carryOut(request) else { return }
     try await invocation.show(.deleteRange(response))
     guard invocation.audience == .person else { return }
     if response.deleted > 0 {
@@ -49,6 +48,20 @@ extension Command {
   private static func plainDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try invocation.deleteRequest()
     return request.rangeEnd.isEmpty && invocation.audience != .person ? .with { $0.requestDeleteRange = request } : nil
+  }
+}
+
+extension Plan {
+  fileprivate func carryOut(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
+    guard isPreviewed else { return try await invocation.etcd.deleteRange(request) }
+    let response = try await carryOut(.with { $0.success = [.with { $0.requestDeleteRange = request }] }) {
+      let deleted = try await invocation.etcd.deleteRange(request)
+      return .with { ($0.header, $0.responses) = (deleted.header, [.with { $0.responseDeleteRange = deleted }]) }
+    }
+    guard let response else { return nil }
+    var deleted = response.responses[0].responseDeleteRange
+    deleted.header = response.header
+    return deleted
   }
 }
 

@@ -61,7 +61,7 @@ extension Command {
       let keys = try await pages.allKeys()
       let folder = KeyFolder(name)
       let files = try folder.files(beside: keys)
-      guard try await mayDelete(files, invocation) else { return }
+      try await confirmDeletion(of: files, invocation)
       try folder.write(keys, removing: files.others)
       if !files.others.isEmpty { invocation.console.writeErrorLine("deleted files: \(files.sample.listed)") }
       return report(keys.count)
@@ -118,8 +118,8 @@ extension Command {
   }
 
   /// Decides on the files of a folder that are not among the keys. `undo` can't bring them back.
-  private static func mayDelete(_ files: KeyFolder.Files, _ invocation: Invocation) async throws -> Bool {
-    if files.others.isEmpty { return true }
+  private static func confirmDeletion(of files: KeyFolder.Files, _ invocation: Invocation) async throws {
+    if files.others.isEmpty { return }
     let (folder, names) = (invocation.words[1], files.sample.listed)
     guard invocation[prunes] else {
       throw ShellError(
@@ -133,7 +133,7 @@ extension Command {
         cause: "nothing was written",
         remedy: "check the folder and the prefix; if this is meant, add --allow-empty", at: folder)
     }
-    return try await invocation.isConfirmed("delete the files \(names) in \(folder.shown)?")
+    try await invocation.confirm("delete the files \(names) in \(folder.shown)?")
   }
 
   private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {

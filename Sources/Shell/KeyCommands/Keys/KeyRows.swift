@@ -4,6 +4,7 @@ import ShellCore
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
+import StoredValues
 
 /// The rows of `get -w table`: a key with its size, revision, lease and the beginning of its value.
 struct KeyRows {
@@ -38,6 +39,11 @@ struct KeyRows {
     var isCut: Bool
 
     init(of value: Data) {
+      if value.starts(with: "k8s".utf8), let name = KubernetesObject(value)?.kind ?? EncryptedValue(value)?.description
+      {
+        (text, isCut) = ("(\(name.escapingControls))", false)
+        return
+      }
       // A character has at most four bytes.
       let limit = KeyRows.beginnings.upperBound * 4
       var head = value.prefix(limit).prefix { $0 != UInt8(ascii: "\n") }

@@ -37,7 +37,7 @@ extension Invocation {
   }
 
   /// The line that applies this command to a prefix, or reads the prefix if the command takes none.
-  private func line(forPrefix prefix: Data) -> String {
+  private func line(forPrefix prefix: Data, as flag: String = "--prefix") -> String {
     let index = command.parameters.firstIndex { [.key, .pastKey, .directory].contains($0.kind) }
     guard command.flags.contains(where: { $0.role == .scope }), let index, index < words.count else {
       return "get --prefix \(Quoting.argument(prefix))"
@@ -46,7 +46,7 @@ extension Invocation {
     words[index].bytes = Array(prefix)
     let needsRevision = command.parameters[index].kind == .pastKey && !isGiven(Revision.start)
     let revision = flags.given(Revision.start) ?? (needsRevision ? -1 : nil)
-    return "\(command.name) --prefix \(revision.map { "--rev \($0) " } ?? "")\(Quoting.arguments(words))"
+    return "\(command.name) \(flag) \(revision.map { "--rev \($0) " } ?? "")\(Quoting.arguments(words))"
   }
 
   /// Tells a person who has named a directory where a key was meant.
@@ -81,7 +81,12 @@ extension Invocation {
       let count = counts[2 * index + 1]
       let directory = DirectoryPath.prefix(of: name)
       if count > 0 {
-        let commands = "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
+        var commands = "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
+        if command.parameters.first?.kind == .key, command.name != "get",
+          command.flags.contains(where: { $0.role == .scope })
+        {
+          commands = line(forPrefix: name, as: "-r")
+        }
         return "\(Quoting.quoted(directory)) holds \(keyCount(count)): \(commands)"
       }
     }

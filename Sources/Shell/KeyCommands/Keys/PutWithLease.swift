@@ -17,6 +17,7 @@ extension Invocation {
       throw ShellError.badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
     }
     if self[DryRun.flag] { return try await preview(request, when: condition) }
+    if !request.ignoreValue { try await confirmHarmless(request.value, at: request.key) }
     guard let timeToLive else { return try await etcd.put(request, when: condition) }
     var request = request
     request.lease = try await etcd.leaseGrant(.with { $0.ttl = timeToLive.wholeSeconds }).id
@@ -38,7 +39,8 @@ extension Invocation {
     let plan = Plan(invocation: self)
     let outcome = try await plan.imitation.put(request, when: condition)
     if case .refused = outcome { return outcome }
-    try await plan.rehearses(.running(.with { $0.success = [.with { $0.requestPut = request }] }, on: etcd))
+    let transaction = TxnRequest.with { $0.success = [.with { $0.requestPut = request }] }
+    try await plan.rehearses(try await TransactionPreview(of: transaction, on: etcd).changes)
     return nil
   }
 }

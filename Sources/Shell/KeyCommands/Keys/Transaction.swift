@@ -96,11 +96,15 @@ extension Invocation {
       throw ban.refusal(of: command, session.mode)
     }
     let imitated = plan.isDryRun ? try await plan.imitation.txn(request) : nil
-    guard try await plan.clears(.running(request, on: etcd)) || imitated != nil else { return }
-    let response =
-      if let imitated { imitated } else if viewpoint.revision == 0 { try await etcd.txn(request) } else {
-        try await readInPast(request)
+    if !plan.isPreviewed {
+      for put in (request.success + request.failure).map(\.requestPut) where !put.ignoreValue {
+        try await confirmHarmless(put.value, at: put.key)
       }
+    }
+    let sent = try await plan.carryOut(request) {
+      viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)
+    }
+    guard let response = imitated ?? sent else { return }
     if imitated == nil { try await show(.txn(response)) }
     guard fails, !response.succeeded else { return }
     // The requests after else may have changed the keys.

@@ -8,78 +8,61 @@ import ShellOutput
 
 extension Command {
   private static let countOnly = Flag.bool("count-only", short: "c", "count the keys without reading them")
+  private static let order = Flag.choice("sort", default: ListOrder.name, "size and count put the largest entry first")
 
   package static let diskUsage = Command(
     "du", group: .navigation, summary: "Shows the size and number of keys of each entry in a directory",
     parameters: [Parameter("directory", .directory, optional: true)],
-    flags: [countOnly, Scope.prefix],
+    flags: [countOnly, order, Scope.prefix],
     details: """
       Prints bytes, keys and name; the directory itself comes last. The bytes are those of current keys and values,
       without the history in the backend file. Reads every value, because etcd does not report sizes; --count-only
       only counts the keys.
       """,
-    examples: ["put /app/port 8080", "du", "du /app --count-only"], effects: .readsKeys, output: .lines
+    examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
   ) { invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
-    let meter = Meter(invocation: invocation)
-    let total =
-      invocation[countOnly] ? try await meter.countKeys(below: prefix) : try await meter.measureKeys(below: prefix)
-    if total.keys == 0, !prefix.isEmpty { return invocation.reportRow(key: try await invocation.file(directory)) }
-    meter.show(total, of: prefix.isEmpty ? nil : prefix)
-  }
-}
-
-/// The size of an entry.
-private struct Usage {
-  var keys: Int64 = 0
-  /// Nil if only keys are counted.
-  var bytes: Int64?
-}
-
-/// Reports the usage of each entry, and returns the total.
-private struct Meter {
-  let invocation: Invocation
-
-  func measureKeys(below prefix: Data) async throws -> Usage {
-    var total = Usage(bytes: 0)
-    var entry: (name: Data, usage: Usage)?
-    var pages = invocation.scan(KeyRange(prefix: prefix))
-    while let page = try await pages.next() {
-      for kv in page {
-        let name = DirectoryPath.entry(of: kv.key, below: prefix).name
-        if let last = entry, last.name != name {
-          show(last.usage, of: last.name)
-          entry = nil
-        }
-        let size = Int64(kv.key.count + kv.value.count)
-        let usage = entry?.usage ?? Usage(bytes: 0)
-        entry = (name, Usage(keys: usage.keys + 1, bytes: (usage.bytes ?? 0) + size))
-        total = Usage(keys: total.keys + 1, bytes: (total.bytes ?? 0) + size)
-      }
+    let (isMeasured, order) = (!invocation[countOnly], invocation[order])
+    if order == .size, !isMeasured {
+      throw ShellError.badArguments("--count-only reads no sizes to sort by", at: invocation.word(of: countOnly))
     }
-    if let entry { show(entry.usage, of: entry.name) }
-    return total
+    var table = UsageTable(invocation: invocation, hasSizes: isMeasured)
+    var (total, held) = (EntryUsage(name: prefix), [EntryUsage]())
+    func take(_ entry: EntryUsage) {
+      total.add(entry)
+      if order == .name { table.show(entry) } else { held.append(entry) }
+    }
+    if isMeasured {
+      var scan = invocation.scan(KeyRange(prefix: prefix))
+      try await scan.measure(below: prefix, take)
+    } else {
+      try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take)
+    }
+    if total.count == 0, !prefix.isEmpty {
+      let file = try await invocation.file(directory)
+      total = EntryUsage(name: file.key, count: 1)
+      (total.keyBytes, total.valueBytes) = (file.key.count, file.value.count)
+    }
+    for entry in order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) { table.show(entry) }
+    table.show(total)
   }
+}
 
-  func countKeys(below prefix: Data) async throws -> Usage {
-    var total = Usage()
-    let etcd = invocation.listedEtcd
-    var level = DirectoryLister(below: prefix, on: etcd, at: invocation.viewpoint.revision)
+extension Etcd {
+  fileprivate func countKeys(below prefix: Data, at revision: Int64, _ report: (EntryUsage) -> Void) async throws {
+    var level = DirectoryLister(below: prefix, on: self, at: revision)
     var entries: [Data] = []
     func count() async throws {
       if entries.isEmpty { return }
-      let counts = try await etcd.ranges(
+      let counts = try await ranges(
         entries.map { entry in
           // A key that ends with the slash (`/app/`) is not a directory.
           let isDirectory = entry.last == DirectoryPath.separator && entry != prefix
           let range = isDirectory ? KeyRange(prefix: entry) : KeyRange(key: entry)
           return RangeRequest(range, at: level.revision) { $0.countOnly = true }
         })
-      for (entry, response) in zip(entries, counts) {
-        show(Usage(keys: response.count), of: entry)
-        total.keys += response.count
-      }
+      for (entry, response) in zip(entries, counts) { report(EntryUsage(name: entry, count: Int(response.count))) }
       entries = []
     }
     while let entry = try await level.next() {
@@ -87,22 +70,34 @@ private struct Meter {
       if entries.count == 100 { try await count() }
     }
     try await count()
-    return total
   }
+}
 
-  /// Prints units and aligned columns for a person, and plain numbers for a program.
-  ///
-  /// - Parameter entry: nil for the whole store.
-  func show(_ usage: Usage, of entry: Data?) {
-    let bytes = usage.bytes.map(Records.Field.size) ?? .nothing
-    invocation.reportRow(["key": .key(entry ?? Data()), "keys": .count(usage.keys), "bytes": bytes]) {
-      let isAligned = invocation.audience == .person
-      let numbers = [usage.bytes.map { isAligned ? sizeText($0) : "\($0)" }, "\(usage.keys)"].compactMap(\.self)
-      let columns = numbers.map {
+/// Prints a heading, units and aligned columns for a person, and plain numbers for a program.
+private struct UsageTable {
+  let invocation: Invocation
+  let hasSizes: Bool
+  var hasBegun = false
+
+  /// - Parameter entry: has an empty name for the whole store.
+  mutating func show(_ entry: EntryUsage) {
+    let (bytes, isAligned) = (Int64(entry.keyBytes + entry.valueBytes), invocation.audience == .person)
+    func columns(_ size: String, _ count: String) -> String {
+      (hasSizes ? [size, count] : [count]).map {
         isAligned ? String(repeating: " ", count: max(0, 8 - $0.count)) + $0 + "  " : $0 + "\t"
+      }.joined()
+    }
+    invocation.reportRow([
+      "key": .key(entry.name), "keys": .count(entry.count), "bytes": hasSizes ? .size(bytes) : .nothing,
+    ]) {
+      if isAligned, !hasBegun {
+        let heading = invocation.terminalStyle.paint(columns("SIZE", "KEYS") + "ENTRY", TerminalStyle.heading)
+        invocation.console.writeRaw(heading + "\n")
       }
       invocation.console.writeLine(
-        entry.map { invocation.shownKey(invocation.nameHere($0)) } ?? Data("total".utf8), after: columns.joined())
+        entry.name.isEmpty ? Data("total".utf8) : invocation.shownKey(invocation.nameHere(entry.name)),
+        after: columns(isAligned ? sizeText(bytes) : "\(bytes)", "\(entry.count)"))
     }
+    hasBegun = true
   }
 }

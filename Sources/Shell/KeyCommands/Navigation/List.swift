@@ -16,6 +16,7 @@ extension Command {
     details: """
       A directory is a prefix that ends with a slash, and is listed with the slash. The cost depends on the number of
       entries, not on the number of keys below them. With -l it reads the values, because etcd does not report sizes.
+      A key that has the directory's own name, with the slash, is listed by that whole name; in a script, on standard error.
       """,
     examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
   ) { invocation in
@@ -23,17 +24,24 @@ extension Command {
     let prefix = invocation.prefix(at: 0)
     let revision = invocation.viewpoint.revision
     var listing = Listing(["entry"], by: invocation, isLong: invocation[isLong])
+    var isKey = false
     if invocation[isRecursive] || invocation[Scope.prefix] {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       while let page = try await pages.next() { for kv in page { listing.add(kv.key) } }
     } else {
       var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: revision)
-      // A key that ends with the slash (`/app/`) is the directory itself, not an entry.
       while let entry = try await level.next() {
-        if entry != prefix { listing.add(entry) }
+        // A script that descends into each entry with a slash would never end.
+        guard entry == prefix, invocation.audience != .person else {
+          listing.add(entry)
+          continue
+        }
+        invocation.console.writeErrorLine(
+          "there is also a key with the directory's name: get \(Quoting.argument(entry))")
+        isKey = true
       }
     }
-    if listing.isEmpty, !prefix.isEmpty { listing.add(try await invocation.file(directory)) }
+    if listing.isEmpty, !isKey, !prefix.isEmpty { listing.add(try await invocation.file(directory).key) }
     try await listing.end()
   }
 }
@@ -62,9 +70,9 @@ extension Invocation {
   func reportRow(key: Data) { reportRow(["key": .key(key)]) { console.writeLine(shownKey(key)) } }
 
   /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
-  func file(_ directory: Data) async throws -> Data {
+  func file(_ directory: Data) async throws -> KeyValue {
     let (file, revision) = try await etcd.pair(directory, at: viewpoint.revision)
     guard let file else { throw await missingKey(directory, at: revision, isDirectory: true) }
-    return file.key
+    return file
   }
 }

@@ -11,7 +11,7 @@ extension Command {
   package static let tree = Command(
     "tree", group: .navigation, summary: "Shows the directories and keys below a directory as a tree",
     parameters: [Parameter("directory", .directory, optional: true)],
-    flags: [depth, Scope.prefix],
+    flags: [depth, Scope.prefix], details: "A dot stands for a key that has its directory's name, with the slash.",
     examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], effects: .readsKeys, output: .lines
   ) { invocation in
     let directory = invocation.directory(at: 0)
@@ -20,11 +20,11 @@ extension Command {
     let depth = try invocation.count(depth)
     var outline = KeyOutline(below: root)
     var isEmpty = true
-    func show(_ key: Data) {
+    func show(_ key: Data, isKey: Bool) {
       defer { isEmpty = false }
       invocation.reportRow(["key": .key(key)]) {
         if isEmpty, !root.isEmpty { invocation.console.writeLine(invocation.shownKey(root)) }
-        for line in outline.add(key) {
+        for line in outline.add(key, isKey: isKey) {
           let indentation = String(repeating: "  ", count: line.depth + (root.isEmpty ? 0 : 1))
           invocation.console.writeLine(invocation.shownKey(line.name), after: indentation)
         }
@@ -34,20 +34,22 @@ extension Command {
       try await invocation.listedEtcd.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
     } else {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
-      while let page = try await pages.next() { for kv in page { show(kv.key) } }
+      while let page = try await pages.next() { for kv in page { show(kv.key, isKey: true) } }
     }
-    if isEmpty, !prefix.isEmpty { invocation.reportRow(key: try await invocation.file(directory)) }
+    if isEmpty, !prefix.isEmpty { invocation.reportRow(key: try await invocation.file(directory).key) }
   }
 }
 
 extension Etcd {
   /// Visits the entries of several levels below a prefix, each directory before its contents.
-  fileprivate func eachEntry(below prefix: Data, at revision: Int64, depth: Int64, _ body: (Data) -> Void)
+  fileprivate func eachEntry(
+    below prefix: Data, at revision: Int64, depth: Int64, _ body: (Data, _ isKey: Bool) -> Void
+  )
     async throws(EtcdError)
   {
     var level = DirectoryLister(below: prefix, on: self, at: revision)
     while let entry = try await level.next() {
-      body(entry)
+      body(entry, entry == prefix)
       // A key that ends with the slash has nothing below it.
       if depth > 1, entry.last == DirectoryPath.separator, entry != prefix {
         try await eachEntry(below: entry, at: level.revision, depth: depth - 1, body)

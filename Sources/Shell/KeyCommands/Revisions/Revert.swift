@@ -14,7 +14,8 @@ extension Command {
     parameters: [Parameter("key", .pastKey), .start],
     flags: [prefix, DryRun.described("show what would change, and change nothing"), Confirmation.yes],
     details: """
-      With a key alone, restores its previous value, also after a deletion.
+      With a key alone, restores its previous value, also after a deletion. At the prompt, shows what changes, and asks
+      before it replaces a value that this session has not written.
 
       Writes the old values as a new revision, and keeps the history. Up to 128 changes are made in one transaction.
       Never overwrites a change that another client makes in the meantime. A key gets its old lease back if that has
@@ -52,10 +53,34 @@ extension Command {
       Differences(invocation).warnOfEmptyPrefix(key)
     }
     let done = "reverted to revision \(revision)"
-    guard let outcome = try await plan.carryOut(changes, as: done) else { return }
+    let outcome =
+      if isPrefix || plan.isDryRun || !invocation.asks { try await plan.carryOut(changes, as: done) } else {
+        try await plan.revertOneKey(changes, as: done)
+      }
+    guard let outcome else { return }
     let count = outcome.summary.stepCount
     invocation.report(
       count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(done)",
       ["keys": .count(count), "reverted to": .count(revision)] + outcome.fields)
+  }
+}
+
+extension Plan {
+  /// Shows the difference. "The previous value" may be the mistake that another client has just corrected.
+  fileprivate func revertOneKey(_ changes: ChangeSet, as done: String) async throws -> Outcome {
+    var found: KeyChange?
+    let survey = try await survey(changes) { found = $0.changes.first }
+    guard let change = found else { return try await write(survey.changes, as: done) }
+    let lines = invocation.lines(of: change, after: change.kind.sign + Quoting.quoted(change.key))
+    let journal = invocation.session.withWriteLog { $0.journal }
+    if let old = change.old, !journal.hasWritten(old) {
+      let text = "this session has not written the value of revision \(old.modRevision). \(survey.summary.text)?"
+      try await invocation.confirm(Question(text, facts: lines))
+    } else if Question.askInView != nil {
+      try await invocation.confirm(Question("restore this value?", facts: lines))
+    } else if invocation.audience == .person, invocation.format == .simple {
+      lines.forEach(invocation.tell)
+    }
+    return try await write(survey.changes, as: done)
   }
 }

@@ -13,15 +13,21 @@ extension Command {
     flags: [isPartial.flag] + Plan.flags,
     details: """
       Restores the keys as they were before the command, from the store's history. Changes nothing if another client has
-      written one of them since, or if its lease has ended.
+      written one of them since, or if its lease has ended. At the prompt, takes back one typed line, also if that ran
+      several commands, and asks unless it is the line before and has written one key.
 
       Stops at a command that got no answer, or that changed leases, locks, users, members or the history. Only --partial
       gets past it.
       """,
     examples: ["put /app/port 8080", "del /app/port", "undo"], effects: .undoes, place: .session
   ) { invocation in
-    guard let write = invocation.session.journal.last else {
-      throw ShellError("this session has no write to take back", remedy: "revert KEY restores a key's previous value")
+    let log = invocation.session.withWriteLog { $0 }
+    guard let write = log.journal.last(wholeLine: invocation.session.isAttended) else {
+      let others = log.otherClusters.joined(separator: " and ")
+      throw ShellError(
+        "this session has no write to take back" + (others.isEmpty ? "" : " on this cluster"),
+        cause: others.isEmpty ? nil : "it has written to \(others), and undo works there after switching back",
+        remedy: "revert KEY restores a key's previous value")
     }
     if let obstacle = write.obstacle, !invocation[isPartial] {
       throw ShellError(
@@ -34,7 +40,7 @@ extension Command {
           : "undo --partial takes back the writes that were confirmed")
     }
     do {
-      try await takeBack(write, by: invocation)
+      try await takeBack(write, of: log, by: invocation)
     } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
         "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
@@ -43,8 +49,8 @@ extension Command {
   }
 }
 
-private func takeBack(_ write: RecordedWrite, by invocation: Invocation) async throws {
-  let journal = invocation.session.journal
+private func takeBack(_ write: RecordedWrite, of log: WriteLog, by invocation: Invocation) async throws {
+  let journal = log.journal
   let reversal = Reversal(of: write, in: journal, on: invocation.etcd, isPartial: invocation[Command.isPartial])
   let changes = ChangeSet { take in
     do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal { throw ShellError(refusal) }
@@ -52,14 +58,21 @@ private func takeBack(_ write: RecordedWrite, by invocation: Invocation) async t
   let plan = Plan(invocation: invocation)
   if try await plan.rehearses(changes) { return }
   // Every key is checked before the first is written.
-  let (planned, checked) = try await plan.survey(changes)
-  let isAsked = invocation.asks && planned.stepCount > 1
-  if isAsked, try await !plan.isConfirmed(planned, lead: "take back \(write.title): ") { return }
-  let outcome = try await plan.write(checked, as: "taken back", total: planned.stepCount) {
+  let survey = try await plan.survey(changes)
+  let planned = survey.summary
+  let isExpected = write.line == log.expectedLine
+  let isAsked = invocation.asks && planned.stepCount > (isExpected ? 1 : 0)
+  if isAsked {
+    let doubt = isExpected ? "" : "the last write is from an earlier line. "
+    try await invocation.confirm(
+      await survey.question("\(doubt)take back \(write.title): \(planned.text)?", by: invocation))
+  }
+  let outcome = try await plan.write(survey.changes, as: "taken back", total: planned.stepCount) {
     journal.noteRestored($0, at: $1)
   }
-  journal.removeLast()
-  if !isAsked { outcome.summary.lines.forEach(invocation.announce) }
+  journal.removeLast(wholeLine: invocation.session.isAttended)
+  invocation.session.withWriteLog { $0.noteUndone(write) }
+  if !isAsked { survey.lines.forEach(invocation.announce) }
   let count = outcome.summary.stepCount
   invocation.report(
     write.commits.isEmpty ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(count))",

@@ -117,10 +117,12 @@ private struct V2Writer {
   }
 
   func remove(_ key: Data, when condition: WriteCondition) async throws {
-    let preview = TxnRequest.with {
-      ($0.compare, $0.success) = ([condition.compare(key)], [KeyChange(key: key).operation])
-    }
-    guard try await Plan(invocation: invocation, isWide: false).clears(.running(preview, on: invocation.etcd)) else {
+    if invocation[DryRun.flag] {
+      let request = TxnRequest.with {
+        ($0.compare, $0.success) = ([condition.compare(key)], [KeyChange(key: key).operation])
+      }
+      try await Plan(invocation: invocation).rehearses(
+        try await TransactionPreview(of: request, on: invocation.etcd).changes)
       return
     }
     switch try await invocation.etcd.delete(key, when: condition) {
@@ -142,13 +144,11 @@ private struct V2Writer {
   func removeDirectory(_ key: Data) async throws {
     let prefix = invocation[Scope.prefix] ? key : DirectoryPath.prefix(of: key)
     let ranges = (prefix == key ? [] : [KeyRange(key: key)]) + [KeyRange(prefix: prefix)]
-    guard try await Plan(invocation: invocation).clears(.deleting(ranges, on: invocation.etcd)) else { return }
-    let response = try await invocation.etcd.txn(
-      .with {
-        $0.success = ranges.map { range in
-          .with { $0.requestDeleteRange = DeleteRangeRequest(range) }
-        }
-      })
+    let request = TxnRequest.with {
+      $0.success = ranges.map { range in .with { $0.requestDeleteRange = DeleteRangeRequest(range) } }
+    }
+    let sent = try await Plan(invocation: invocation).carryOut(request) { try await invocation.etcd.txn(request) }
+    guard let response = sent else { return }
     let deleted = response.responses.reduce(0) { $0 + $1.responseDeleteRange.deleted }
     if deleted == 0 { throw V2Error.keyNotFound(key).error(at: response.header.revision, word: invocation.words[0]) }
     try await invocation.show(.deleteRange(.with { ($0.header, $0.deleted) = (response.header, deleted) })) {}

@@ -11,7 +11,7 @@ extension Command {
   package static let awaitChanges = Command(
     "await", group: .watches, summary: "Waits for changes of a key, and shows them",
     parameters: [Parameter("key", .key), .start],
-    flags: [Scope.prefix, changeCount, timeLimit],
+    flags: [Scope.prefix, changeCount, timeLimit, WholeValues.flag],
     details: """
       Like watch, but ends by itself: with success after the given number of changes, with status 5 when the time is
       up. With --rev, no change is missed between two commands.
@@ -22,7 +22,7 @@ extension Command {
     let range = try invocation.keyRange()
     let start = invocation[Revision.start]
     let stream = try await invocation.etcd.watch(
-      WatchCreateRequest(range, from: start))
+      WatchCreateRequest(range, from: start) { $0.prevKv = invocation.showsChanges })
     let timeout = invocation.given(timeLimit)
     let timer = timeout.map { timeout in
       Task {

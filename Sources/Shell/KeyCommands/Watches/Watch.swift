@@ -23,10 +23,10 @@ extension Command {
       Parameter("key", .key, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),
     ],
-    flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress, settle],
+    flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress, settle, WholeValues.flag],
     details: """
-      Prints each event: PUT or DELETE, the key, its value. A terminal gets one line for each, with the time and the
-      revision, and no more than about a screen in a second; the others are counted. Ctrl-C ends it. With a trailing &
+      Prints each event: PUT or DELETE, the key, its value. A terminal gets what has changed, with the time and the
+      revision, and no more than 50 events in a second; the others are counted. Ctrl-C ends it. With a trailing &
       it runs in the background. A program after -- runs for each event, with ETCD_WATCH_KEY, ETCD_WATCH_VALUE,
       ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION in its environment.
 
@@ -173,7 +173,7 @@ struct Watch {
     var request = WatchCreateRequest()
     request.range = range
     request.startRevision = invocation[Revision.start]
-    request.prevKv = invocation[Command.previous]
+    request.prevKv = invocation[Command.previous] || invocation.showsChanges
     request.progressNotify = invocation[Command.progress]
     return (request, program)
   }
@@ -195,8 +195,12 @@ struct Watch {
       invocation.report(["progress": .count(revision)]) { invocation.console.writeLine("progress notify: \(revision)") }
     }
     let shown = limit?.shortened(response) ?? response
-    try await invocation.show(
-      .watch(shown, lead: invocation.audience == .person ? (job.map { "[\($0)] " } ?? "") + "\(ClockTime.now) " : ""))
+    let lead = invocation.audience == .person ? (job.map { "[\($0)] " } ?? "") + "\(ClockTime.now) " : ""
+    if invocation.showsChanges, !invocation.flags[Command.previous] {
+      for event in shown.events { invocation.show(event, after: lead) }
+    } else {
+      try await invocation.show(.watch(shown, lead: lead))
+    }
     if response.canceled {
       var error = ShellError.watchEnded
       if response.compactRevision > 0 {

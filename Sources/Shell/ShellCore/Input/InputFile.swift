@@ -68,6 +68,12 @@ package final class InputFile: Sendable {
     }
   }
 
+  /// Drops all that was typed at this terminal so far.
+  package func dropTypedAhead() {
+    tcflush(descriptor, TCIFLUSH)
+    for _ in state.withLock({ exchange(&$0.pieces, with: []) }) { room.signal() }
+  }
+
   private func take() -> ([UInt8]?, Bool, ShellError?) {
     state.withLock { state in
       if !state.hasStarted {

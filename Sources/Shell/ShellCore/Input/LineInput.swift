@@ -3,6 +3,8 @@
 package protocol LineInput: Sendable {
   /// Returns the next line without its newline; nil at the end. Shows `prompt` if a person types.
   func nextLine(prompt: String) async throws -> [UInt8]?
+  /// Returns a line that a person types after seeing the question. All that was typed before is dropped.
+  func nextAnswer(to question: String) async throws -> [UInt8]?
   /// Passes the lines that have arrived to `take`, which is faster than asking for each. One that it refuses stays unread.
   func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool)
   /// True if a person types the next line.
@@ -25,6 +27,8 @@ package protocol LineInput: Sendable {
 }
 
 extension LineInput {
+  package func nextAnswer(to question: String) async throws -> [UInt8]? { try await nextLine(prompt: question) }
+
   package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {}
 
   package var isTyped: Bool { false }

@@ -13,6 +13,8 @@ struct ScriptInput: LineInput {
 
   func nextLine(prompt: String) async throws -> [UInt8]? { try await reader.nextLine(prompt: prompt) }
 
+  func nextAnswer(to question: String) async throws -> [UInt8]? { try await reader.nextAnswer(to: question) }
+
   func remainingBytes() async throws -> [UInt8]? { try await piped?.remainingBytes() }
 
   func nextSecret(prompt: String) async throws -> String? {

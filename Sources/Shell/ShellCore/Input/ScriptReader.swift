@@ -22,14 +22,17 @@ package final class ScriptReader: LineInput {
   package let size: Int?
   private let state: Mutex<State>
   private let more: @Sendable (_ prompt: String?) async throws -> [UInt8]?
+  private let dropTypedAhead: @Sendable () -> Void
 
   /// - Parameters:
   ///   - isTyped: true if a person types the script at a prompt.
   ///   - more: returns the next bytes; nil at the end. The prompt is that of a command that reads its own lines.
   package init(
     name: String, isTyped: Bool = false, size: Int? = nil,
-    more: @escaping @Sendable (_ prompt: String?) async throws -> [UInt8]?
+    more: @escaping @Sendable (_ prompt: String?) async throws -> [UInt8]?,
+    dropTypedAhead: @escaping @Sendable () -> Void = {}
   ) {
+    self.dropTypedAhead = dropTypedAhead
     self.name = name
     self.isTyped = isTyped
     self.size = size
@@ -97,6 +100,11 @@ package final class ScriptReader: LineInput {
       state.tokenizer = Tokenizer(isTyped: isTyped)
       state.position = state.input.count
     }
+  }
+
+  package func nextAnswer(to question: String) async throws -> [UInt8]? {
+    dropTypedAhead()
+    return try await nextLine(prompt: question)
   }
 
   package var lineNumber: Int { state.withLock { $0.lineNumber } }

@@ -3,38 +3,75 @@ import GoText
 import Keyspace
 import ShellLanguage
 import ShellOutput
-
-/// `--yes`, for commands that ask before they do harm.
-package enum Confirmation {
-  package static let yes = Flag.bool("yes", short: "y", "do not ask")
-}
+import ShellTerminal
 
 extension Invocation {
   /// True if a person will be asked. The facts for a question need not be gathered otherwise.
-  package var asks: Bool { person != nil }
+  package var asks: Bool { person != nil || Question.askInView != nil }
 
-  /// Asks the user at a prompt, unless `--yes` was given. Returns true in a script, which is never asked.
-  package func isConfirmed(_ question: String) async throws -> Bool {
-    guard let person else { return true }
-    // A long question is wrapped between words. The line editor shows a prompt of one line.
-    var lines = console.fitted(question.escapingControls + " [y/N] ").split(
-      separator: "\n", omittingEmptySubsequences: false)
-    let prompt = String(lines.removeLast())
-    for line in lines { tell(String(line)) }
-    console.flush()
-    let answer = try await person.nextLine(prompt: prompt) ?? []
-    return Answer(String(decoding: answer, as: UTF8.self))?.isYes == true
-  }
+  package func confirm(_ question: String) async throws { try await confirm(Question(question)) }
 
-  /// Prints a line that belongs to a question. The person sees it even if a file or a program gets the output.
-  package func tell(_ line: String) {
-    if audience.isPipe { session.console.writeAtOnce(line + "\n") } else { console.writeLine(line) }
+  /// Returns after a yes, and at once in a script or with `--yes`. A no is thrown, so that it also ends the lines that were
+  /// waiting behind this one.
+  ///
+  /// - Parameter state: told after a no.
+  package func confirm(_ question: Question, otherwise state: String = Question.declined) async throws {
+    if try await isConfirmed(question) { return }
+    console.writeErrorLine(state)
+    throw ExitAfterReport(status: ExitStatus.error, message: state)
   }
 
   /// Asks before an in-memory node is left with the keys that it holds.
-  package func isLeavingConfirmed() async throws -> Bool {
-    guard asks, let loss = await session.lossOnLeaving() else { return true }
-    return try await isConfirmed("\(loss). continue?")
+  package func confirmLeaving() async throws {
+    guard asks, let loss = await session.lossOnLeaving() else { return }
+    try await confirm(Question("\(loss). continue?"), otherwise: "the node stays")
+  }
+
+  private func isConfirmed(_ question: Question) async throws -> Bool {
+    if let ask = Question.askInView { return await ask(question) }
+    guard let person else { return true }
+    question.facts.forEach(tell)
+    while true {
+      // A long question is wrapped between words. The line editor shows a prompt of one line.
+      var lines = session.console.fitted("\(question.text.escapingControls) \(question.choices) ").split(
+        separator: "\n", omittingEmptySubsequences: false)
+      let prompt = String(lines.removeLast())
+      for line in lines { tell(String(line)) }
+      console.flush()
+      guard let typed = try await person.nextAnswer(to: prompt) else { return false }
+      let answer = String(decoding: typed, as: UTF8.self).trimmingBlanks().lowercased()
+      if answer.isEmpty { return question.isYesByDefault }
+      if let answer = Answer(answer) { return answer.isYes }
+      if answer == "l", let listAll = question.listAll {
+        try await page(listAll)
+      } else {
+        // A stray line is no no either: the rest of its paste would then run.
+        tell(question.listAll == nil ? "answer y or n" : "answer y or n, or l to list all keys")
+      }
+    }
+  }
+
+  /// Prints a line that belongs to a question. The person sees it even if a file, a program or a view gets the output.
+  package func tell(_ line: String) {
+    if audience.isPipe || divertedOutput != nil { return session.console.writeAtOnce(line + "\n") }
+    // A pager must not open under a question.
+    console.flush()
+    console.writeRaw(line + "\n")
+  }
+
+  private func page(_ list: @escaping @Sendable ((String) -> Void) async throws -> Void) async throws {
+    guard audience == .person, divertedOutput == nil, session.settings.isPaging, let page = Page(on: session.console)
+    else { return try await list(tell) }
+    var failure: (any Error)?
+    do {
+      try await page.run(on: session.node.executor) {
+        try await list { page.write(Array("\($0)\n".utf8), toErrors: false) }
+      }
+    } catch {
+      failure = error
+    }
+    await page.end()
+    if let failure { throw failure }
   }
 
   /// The person to ask; nil in scripts and with `--yes`.
@@ -54,13 +91,4 @@ extension Session {
     guard let count = found?.count, count > 0 else { return nil }
     return "this loses the in-memory node and its \(keyCount(Int(count)))"
   }
-}
-
-/// An answer to a yes-or-no question.
-package enum Answer: String {
-  case y, yes, n, no
-
-  package init?(_ line: String) { self.init(rawValue: line.trimmingBlanks().lowercased()) }
-
-  package var isYes: Bool { self == .y || self == .yes }
 }

@@ -67,8 +67,10 @@ extension Invocation {
   private func revision(at time: ClockTime, _ word: Word) async throws(ShellError) -> Int64 {
     let times = session.revisionTimes
     guard let (revision, lastSeen) = times.revision(at: time) else {
-      if let revision = await KubernetesClock(of: etcd)?.revision(at: time) {
-        console.writeErrorLine("revision \(revision) was the newest at about \(time), by the leases of Kubernetes")
+      if let (revision, renewed) = await KubernetesClock(of: etcd)?.renewal(before: time) {
+        let note =
+          "revision \(revision) was the newest at \(renewed), the last time up to \(time) that Kubernetes has noted"
+        console.writeErrorLine(note)
         return revision
       }
       throw ShellError(

@@ -30,41 +30,41 @@ package struct KubernetesClock {
     (key, newest) = (kv.key, found.header.revision)
   }
 
-  /// The time of the last renewal up to a revision; nil if it can't be read.
-  package func time(of revision: Int64) async -> ClockTime? { await times(of: [revision])[revision] }
-
-  /// The same for many revisions, a hundred of them at a time.
-  package func times(of revisions: [Int64]) async -> [Int64: ClockTime] {
-    var times: [Int64: ClockTime] = [:]
-    for start in stride(from: 0, to: revisions.count, by: 100) {
-      let some = revisions[start...].prefix(100)
-      let found = try? await etcd.ranges(some.map { revision in .with { ($0.key, $0.revision) = (key, revision) } })
-      for (revision, response) in zip(some, found ?? []) { times[revision] = Self.time(in: response) }
+  /// The times of the revisions between the renewals that the history still has.
+  package func times() async -> RevisionTimes {
+    var times = RevisionTimes()
+    _ = try? await KeyHistory(range: KeyRange(key: key), etcd: etcd).read { entry in
+      if let time = Self.time(in: entry.kv) { times.note(entry.kv.modRevision, at: time) }
     }
+    times.note(newest, at: .now)
     return times
   }
 
-  private static func time(in response: RangeResponse) -> ClockTime? {
-    guard let value = response.kvs.first?.value,
-      let text = readable(value).firstMatch(of: /renewTime"?: ?"?([-0-9T:]+)/)?.1,
+  /// The last renewal up to a time. Later revisions may be from after that time, although no renewal lies between.
+  ///
+  /// - Returns: nil if the history doesn't reach back that far.
+  package func renewal(before time: ClockTime) async -> (revision: Int64, time: ClockTime)? {
+    let oldest = await etcd.oldestRevision() ?? 1
+    // The lease may be younger than the history.
+    guard let start = try? await etcd.range(.with { $0.key = key }).kvs.first?.createRevision else { return nil }
+    var (low, high) = (max(oldest, start), newest)
+    while low < high {
+      let middle = low + (high - low + 1) / 2
+      guard let then = await renewal(upTo: middle) else { return nil }
+      if then.time <= time { low = middle } else { high = middle - 1 }
+    }
+    return await renewal(upTo: low).flatMap { $0.time <= time && $0.revision >= oldest ? $0 : nil }
+  }
+
+  private func renewal(upTo revision: Int64) async -> (revision: Int64, time: ClockTime)? {
+    guard let kv = try? await etcd.pairs(of: [key], at: revision)[key] else { return nil }
+    return Self.time(in: kv).map { (kv.modRevision, $0) }
+  }
+
+  private static func time(in kv: KeyValue) -> ClockTime? {
+    guard let text = readable(kv.value).firstMatch(of: /renewTime"?: ?"?([-0-9T:]+)/)?.1,
       let date = try? Date("\(text)Z", strategy: .iso8601)
     else { return nil }
     return ClockTime(seconds: Int(date.timeIntervalSince1970))
-  }
-
-  /// The newest revision at a time; nil if the history doesn't reach back that far.
-  package func revision(at time: ClockTime) async -> Int64? {
-    var low = await etcd.oldestRevision() ?? 1
-    // The lease may be younger than the history.
-    guard let start = try? await etcd.range(.with { $0.key = key }).kvs.first?.createRevision else { return nil }
-    low = max(low, start)
-    guard let first = await self.time(of: low), first <= time else { return nil }
-    var high = newest
-    while low < high {
-      let middle = low + (high - low + 1) / 2
-      guard let then = await self.time(of: middle) else { return nil }
-      if then <= time { low = middle } else { high = middle - 1 }
-    }
-    return low
   }
 }

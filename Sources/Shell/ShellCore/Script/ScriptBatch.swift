@@ -36,6 +36,7 @@ struct ScriptBatch {
     do {
       try Guards(session, settings, viewpoint).checkForm(of: parsed, isKept: false)
       try invocation.checkFormat()
+      session.warnOfBypass()
       return try await plainWrite(invocation).map { Write(line: line, invocation: invocation, operation: $0) }
     } catch {
       return nil
@@ -85,7 +86,7 @@ struct ScriptBatch {
 
   private func record(_ write: Write, _ response: ResponseOp?) {
     if let recorded = RecordedWrite(title: write.invocation.command.name, of: write.operation, response) {
-      session.journal.add(recorded)
+      session.record(recorded)
       session.script.noteWrite()
     }
   }

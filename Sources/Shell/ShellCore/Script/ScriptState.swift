@@ -12,6 +12,8 @@ package final class ScriptState: Sendable {
     var warningCount = 0
     var leftOut = LeftOutSteps()
     var unmeantNode: Habit?
+    /// A read-only context that has the addresses in use, until the first write has warned of it.
+    var bypassedContext: String?
     /// True if the script runs on a node in memory only because it names no other.
     var isNodeUnasked = false
     fileprivate var haltReason: ShellError?
@@ -43,6 +45,8 @@ package final class ScriptState: Sendable {
     get { state.withLock { $0.unmeantNode } }
     set { self[\.unmeantNode] = newValue }
   }
+
+  func takeBypassedContext() -> String? { state.withLock { $0.bypassedContext.take() } }
 
   /// Why the script must not go on, not even with `keep-going`: a signal, or a lost lock.
   package var haltReason: ShellError? { state.withLock { $0.haltReason } }

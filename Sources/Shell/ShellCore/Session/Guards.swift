@@ -38,6 +38,7 @@ package struct Guards {
       if !settings.isStrict || session.isAttended { session.script.unmeantNode = nil }
       if session.node.isEmbedded { try session.object(to: habit) }
     }
+    if effects.writes, !settings.writes.isDryRun { session.warnOfBypass() }
     if effects.writes || parsed.flags[DryRun.flag] { try checkRange(of: parsed) }
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
       parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory

@@ -7,6 +7,7 @@ extension Session {
   func guardCluster(_ identity: ClusterIdentity) {
     let context = connection.readOnlyContext ?? readOnlyContext(guarding: identity)
     let wasReadOnly = settings.isReadOnly
+    script[\.bypassedContext] = nil
     change { $0.isReadOnly = $0.staysReadOnly || context != nil }
     if let context, context != connection.context {
       console.writeErrorLine("read-only, because this looks like the cluster of the context \(context)")
@@ -19,6 +20,19 @@ extension Session {
   package func guardFirstCluster() async {
     if node.isEmbedded || connection.readOnlyContext != nil || guardedClusters.isEmpty { return }
     guardCluster(await ClusterIdentity(of: etcd))
+  }
+
+  /// A script depends only on the contexts that it uses, so one that reaches a read-only cluster by its addresses is warned.
+  package func noteBypass(of contexts: @autoclosure () -> [String: Connection]) {
+    guard program == .etch, !node.isEmbedded, connection.context == nil else { return }
+    let used = ClusterIdentity(addresses: connection.endpoints)
+    script[\.bypassedContext] =
+      contexts().filter { $1.readOnlyContext != nil && used.mayBe(ClusterIdentity(addresses: $1.endpoints)) }.keys.min()
+  }
+
+  func warnOfBypass() {
+    guard let context = script.takeBypassedContext() else { return }
+    console.writeErrorLine("warning: this writes to the cluster of the read-only context \(context)")
   }
 
   /// The name of a read-only context for these nodes; nil if there is none.

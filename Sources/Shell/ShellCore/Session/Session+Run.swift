@@ -26,6 +26,7 @@ extension Session {
   }
 
   func run(_ line: Line, on other: Console?) async throws {
+    if isAttended { withWriteLog { $0.beginLine((try? line.command.get().command.name) ?? "") } }
     do {
       try await run(try review(line), on: other)
     } catch {
@@ -76,7 +77,7 @@ extension Session {
     }
     defer {
       if let write = recorder?.write {
-        journal.add(write)
+        record(write)
         // Locks, leases and upkeep leave nothing to back up.
         let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: [.keepsRunning, .runsPrograms])
         if hasKeys || parsed.command.group == .auth { script.noteWrite() }

@@ -72,7 +72,7 @@ package final class Session: Sendable {
   package let table: CommandTable
   package let console: Console
   package let jobs: Jobs
-  package let journal = Journal()
+  private let writeLog = Mutex(WriteLog())
   package let script = ScriptState()
   /// Starts embedded nodes and restores folders.
   package let localNodes: LocalNodes
@@ -137,6 +137,10 @@ package final class Session: Sendable {
   var format: OutputFormat { state.withLock { $0.settings.format } }
   var isHex: Bool { state.withLock { $0.settings.isHex } }
   var hasAliases: Bool { state.withLock { !$0.settings.aliases.isEmpty } }
+
+  package func withWriteLog<Value: Sendable>(_ body: (inout WriteLog) -> Value) -> Value {
+    writeLog.withLock { body(&$0) }
+  }
 
   package func change(_ body: (inout Settings) -> Void) { state.withLock { body(&$0.settings) } }
 
@@ -239,7 +243,9 @@ package final class Session: Sendable {
     }
     for job in jobs.all { console.writeErrorLine("[\(job.number)] stopped: \(job.title)") }
     await jobs.stopAll()
-    let isSameCluster = await leaveCluster().map(identity.isCertainly) ?? false
+    let oldIdentity = await leaveCluster()
+    let isSameCluster = oldIdentity.map(identity.isCertainly) ?? false
+    withWriteLog { $0.switchCluster(from: oldIdentity, named: self.connection.context ?? node.name, to: identity) }
     let left = state.withLock { state in
       defer { (state.node, state.connection, state.outage) = (next, connection, nil) }
       state.viewpoint.revision = 0
@@ -248,7 +254,6 @@ package final class Session: Sendable {
       return state.node
     }
     holdWritesBack()
-    if !isSameCluster { journal.removeAll() }
     if !changesOnlyUser || !isSameCluster { guardCluster(identity) }
     await left.close()
   }

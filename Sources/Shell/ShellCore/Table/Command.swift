@@ -35,6 +35,9 @@ package final class Command: Sendable {
   package let checkForm: (@Sendable (Invocation) throws -> Void)?
   package let run: @Sendable (Invocation) async throws -> Void
 
+  /// Names what a command takes away that `undo` can't bring back, as a question; nil if this line takes nothing.
+  package typealias Loss = @Sendable (Invocation) async throws -> String?
+
   package enum Group: String, Sendable, CaseIterable {
     case keys, navigation, revisions, watches, leases, locks, members, health, lab, auth, maintenance, session, v2
 
@@ -103,15 +106,22 @@ package final class Command: Sendable {
     place: Place = .anywhere,
     syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
-    checkForm: (@Sendable (Invocation) throws -> Void)? = nil,
-    run: @escaping @Sendable (Invocation) async throws -> Void
+    checkForm: (@Sendable (Invocation) throws -> Void)? = nil, asking loss: Loss? = nil,
+    run body: @escaping @Sendable (Invocation) async throws -> Void
   ) {
+    var run = body
+    if let loss {
+      run = { invocation in
+        if invocation.asks, let question = try await loss(invocation) { try await invocation.confirm(question) }
+        try await body(invocation)
+      }
+    }
     self.name = name
     self.aliases = aliases
     self.group = group
     self.summary = summary
     self.parameters = parameters
-    let ownFlags = flags.map(\.flag)
+    let ownFlags = flags.map(\.flag) + (loss == nil ? [] : [Confirmation.yes.flag])
     self.flags = ownFlags.completed(for: parameters, effects)
     self.details = details
     self.examples = examples
@@ -128,7 +138,7 @@ package final class Command: Sendable {
     spellings = Spellings(own: ownFlags, all: self.flags)
     if let spellings {
       self.plainWrite = plainWrite.map { write in { @Sendable in try await write(try await spellings.reduced($0)) } }
-      self.run = { try await run(try await spellings.reduced($0)) }
+      self.run = { [run] in try await run(try await spellings.reduced($0)) }
     } else {
       (self.plainWrite, self.run) = (plainWrite, run)
     }

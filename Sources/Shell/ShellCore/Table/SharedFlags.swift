@@ -31,7 +31,7 @@ extension [Flag] {
     } else if parameters.first?.isKey == true, parameters.contains(where: { $0.kind == .revision }) {
       implied.append(Revision.start.flag)
     }
-    if effects.contains(.writesKeys) { implied.append(DryRun.flag.flag) }
+    if effects.contains(.writesKeys) { implied += Flag.list(DryRun.flag, Confirmation.yes) }
     return self + implied.filter { flag in !contains { $0.name == flag.name } }
   }
 

@@ -44,7 +44,7 @@ struct TerminalForm: KeyLines {
   ///     }
   private func write(_ event: Event, after lead: String, to out: inout ByteWriter) {
     let isDeletion = event.type == .delete
-    let name = style.paint(event.type.name, isDeletion ? TerminalStyle.bad : TerminalStyle.good)
+    let name = style.paint(event.type)
     let key = style.text(ofKey: event.kv.key)
     let revision = " " + style.paint("@\(event.kv.modRevision)", TerminalStyle.dim)
     let start = style.paint(lead, TerminalStyle.dim) + name + " " + style.paint(key, TerminalStyle.key)
@@ -80,7 +80,11 @@ struct TerminalForm: KeyLines {
 
   func pair(_ kv: KeyValue, valueOnly: Bool = false, to out: inout ByteWriter) {
     if !valueOnly { key(kv.key, to: &out) }
-    out.line(style.decodes ? readable(kv.value).escapingControls : Quoting.pastable(kv.value, keepsLines: true))
+    guard style.decodes else { return out.line(Quoting.pastable(kv.value, keepsLines: true)) }
+    guard style.color else { return out.line(readable(kv.value).escapingControls) }
+    for line in ColoredValue(kv.value).lines {
+      out.line(line.map { $1.isEmpty ? String($0) : style.paint(String($0), $1) }.joined())
+    }
   }
 
   /// Joins three of etcdctl's columns into one, so that a member fits into 80 characters.
@@ -104,7 +108,7 @@ struct TerminalForm: KeyLines {
   }
 
   /// Writes columns of equal width, two spaces apart, without trailing blanks. Leaves out empty columns. If a row doesn't
-  /// fit on the terminal, writes each field on its own line instead.
+  /// fit on the terminal, long keys go last and run on in the next line. Otherwise each field gets its own line.
   private func aligned(_ table: OutputTable, to out: inout ByteWriter) {
     let filled = table.headings.indices.filter { column in
       table.rows.isEmpty || table.rows.contains { !$0[column].isEmpty }
@@ -114,14 +118,18 @@ struct TerminalForm: KeyLines {
       rows: table.rows.map { row in filled.map { row[$0].escapingControls } })
     let lines = [table.headings.map { $0.uppercased() }] + table.rows
     let widths = table.headings.indices.map { column in lines.map { $0[column].columnCount }.max() ?? 0 }
-    if let limit = style.width, !table.rows.isEmpty, widths.reduce(-2, { $0 + $1 + 2 }) > limit {
-      return stacked(table, to: &out)
+    var columns = Array(widths.indices)
+    let total = widths.reduce(-2) { $0 + $1 + 2 }
+    if let limit = style.width, !table.rows.isEmpty, total > limit {
+      guard let key = lines[0].firstIndex(where: ["KEY", "ENTRY"].contains), total - widths[key] <= limit / 2 else {
+        return stacked(table, to: &out)
+      }
+      columns.append(columns.remove(at: key))
     }
     for (index, cells) in lines.enumerated() {
       var line = ""
-      for (column, cell) in cells.enumerated() {
-        line += cell
-        if column < cells.count - 1 { line += String(repeating: " ", count: widths[column] - cell.columnCount + 2) }
+      for column in columns {
+        line += cells[column] + String(repeating: " ", count: widths[column] - cells[column].columnCount + 2)
       }
       while line.last == " " { line.removeLast() }
       out.line(index == 0 ? style.paint(line, TerminalStyle.heading) : line)

@@ -1,4 +1,5 @@
 import ShellLanguage
+import ShellOutput
 import Synchronization
 
 /// The output of one command at a prompt: printed if it fits on the screen, otherwise shown in a pager.
@@ -101,10 +102,7 @@ package final class Page: Console.Sink {
   /// The number of screen rows that a text takes. Colours take no space.
   package static func rows(of bytes: [UInt8], columns width: Int) -> Int {
     bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast().reduce(0) { rows, line in
-      var text = String(decoding: line, as: UTF8.self)
-      while let start = text.firstRange(of: "\u{1b}["), let end = text[start.upperBound...].firstIndex(of: "m") {
-        text.removeSubrange(start.lowerBound...end)
-      }
+      let text = String(decoding: line, as: UTF8.self).withoutColors
       return rows + max(1, (text.columnCount + width - 1) / width)
     }
   }

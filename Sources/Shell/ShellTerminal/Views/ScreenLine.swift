@@ -54,6 +54,27 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
     return line.fitted(to: columns)
   }
 
+  /// The line in rows of at most this width, cut where they are full.
+  package func cut(to columns: Int) -> [ScreenLine] {
+    var rows = [ScreenLine()]
+    var taken = 0
+    for piece in pieces {
+      var text = ""
+      for character in piece.text {
+        let width = character.isASCII ? 1 : String(character).columnCount
+        if taken + width > max(columns, 2) {
+          rows[rows.count - 1].add(exchange(&text, with: ""), piece.style)
+          rows.append(ScreenLine())
+          taken = 0
+        }
+        text.append(character)
+        taken += width
+      }
+      rows[rows.count - 1].add(text, piece.style)
+    }
+    return rows
+  }
+
   /// The same text in one style.
   package func painted(_ style: String) -> ScreenLine { ScreenLine(text, style) }
 
@@ -61,30 +82,5 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
   package func written(isColored: Bool) -> String {
     guard isColored else { return text }
     return pieces.map { $0.style.isEmpty ? $0.text : "\u{1b}[\($0.style)m\($0.text)\u{1b}[m" }.joined()
-  }
-}
-
-extension String {
-  /// The beginning of the text that fits into this many columns.
-  package func prefix(columns: Int) -> String {
-    if utf8.count <= columns { return self }
-    var rest = columns
-    return String(
-      prefix { character in
-        rest -= String(character).columnCount
-        return rest >= 0
-      })
-  }
-
-  /// The text in lines of at most this width, cut where they are full.
-  package func cut(to columns: Int) -> [String] {
-    var lines: [String] = []
-    var rest = self[...]
-    repeat {
-      let line = String(rest).prefix(columns: max(columns, 2))
-      lines.append(line)
-      rest = rest.dropFirst(max(line.count, 1))
-    } while !rest.isEmpty
-    return lines
   }
 }

@@ -25,7 +25,7 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
   package func run(_ view: View, perform: @escaping Perform) async throws -> View {
     let screen = FullScreen { [self] event in
       switch event {
-      case .key(let key): post(.key(key))
+      case .keys(let keys): post(keys.map { .key($0) })
       case .cleared: postSize()
       case .closed: arrivals.continuation.finish()
       }
@@ -44,14 +44,14 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
     await withDiscardingTaskGroup { group in
       group.addTask { [self] in
         let start = ContinuousClock.now
-        while (try? await Task.sleep(for: .seconds(1))) != nil { post(.time(.now - start)) }
+        while (try? await Task.sleep(for: .seconds(1))) != nil { post([.time(.now - start)]) }
       }
       for await _ in arrivals.stream {
-        for input in inputs.withLock({ inputs in
-          defer { inputs = [] }; return inputs
-        }) {
+        let arrived = inputs.withLock { exchange(&$0, with: []) }
+        // Keys refer to the screen that was drawn, not to a question that has arrived since.
+        for input in arrived.filter(\.isKey) + arrived.filter({ !$0.isKey }) {
           for request in view.handle(input) {
-            group.addTask { [self] in await perform(request) { self.post(.answer($0)) } }
+            group.addTask { [self] in await perform(request) { self.post([.answer($0)]) } }
           }
         }
         if view.isFinished { break }
@@ -63,7 +63,8 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
     return view
   }
 
-  /// Lends the terminal to a command, such as one that opens an editor.
+  /// Lends the terminal to a command, such as one that opens an editor. The view must neither finish nor lend it again
+  /// before this returns.
   package func lendTerminal<Result>(to body: () async throws -> Result) async rethrows -> Result {
     let screen = screen.withLock { $0 }
     screen?.end()
@@ -77,11 +78,15 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
 
   private func postSize() {
     guard let size = screen.withLock({ $0 })?.size else { return }
-    post(.size(columns: size.columns, rows: size.rows))
+    post([.size(columns: size.columns, rows: size.rows)])
   }
 
-  private func post(_ input: ScreenInput<View.Answer>) {
-    inputs.withLock { $0.append(input) }
+  private func post(_ more: [ScreenInput<View.Answer>]) {
+    inputs.withLock { $0 += more }
     arrivals.continuation.yield()
   }
+}
+
+extension ScreenInput {
+  fileprivate var isKey: Bool { if case .key = self { true } else { false } }
 }

@@ -17,7 +17,7 @@ package struct KubernetesObject {
 
   let encoding: Encoding
   /// The data that the API server would send, before it adds the resource version and defaults.
-  let document: Document
+  package let document: Document
 
   /// Nil for any other value.
   package init?(_ value: Data) {
@@ -38,6 +38,14 @@ package struct KubernetesObject {
       else { return nil }
       (encoding, self.document) = (.json, document)
     }
+  }
+
+  package var kind: String { document["kind"]?.string ?? "" }
+
+  /// The end of the object's key: `shop/web`, or without a namespace `web`. Nil if it has no name.
+  package var path: String? {
+    let names = ["namespace", "name"].compactMap { document["metadata"]?[$0]?.string }.filter { !$0.isEmpty }
+    return names.isEmpty ? nil : names.joined(separator: "/")
   }
 
   /// True if the stored value is text, which can be read and edited as it is.

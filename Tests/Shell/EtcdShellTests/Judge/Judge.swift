@@ -73,8 +73,8 @@ struct Judge {
       ((chance(8) ? ["repeat", "1"] : []) + name + (isDryRun ? ["--dry-run"] : []) + words[name.count...] + end)
       .joined(separator: " ")
     var faults = one(of: [[], [], [], FaultyEtcd.Fault.allCases] + FaultyEtcd.Fault.allCases.map { [$0] })
-    // The server decides which keys such a request meets, so its question holds only up to the last look at them.
-    if line.isOneRequest, person != nil { faults.removeAll { $0 == .otherWriter || $0 == .expiry } }
+    // The question holds only up to the last look at the keys.
+    if !line.carriesConsent, person != nil { faults.removeAll { $0 == .otherWriter || $0 == .expiry } }
     person?.prepare(agrees: !chance(6), isSlow: chance(4))
 
     let (start, sink) = (etcd.ledger.states.count - 1, captured.sink)

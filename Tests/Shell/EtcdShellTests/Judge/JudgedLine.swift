@@ -25,6 +25,8 @@ struct JudgedLine: Sendable {
   /// True if it has a dry run and a question.
   var isPlanned = true
   var isOneRequest = false
+  /// False for the one request that can have no condition.
+  var carriesConsent: Bool { !text.hasPrefix("lease revoke") }
   var isReversible = true
   /// True if a person who may read only some of its keys gets those.
   var narrows = false

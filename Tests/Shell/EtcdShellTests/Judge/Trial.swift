@@ -53,12 +53,13 @@ struct Trial {
     if isDryRun || isReadOnly || isDeclined, hasChangedStore { return "it must write nothing" }
     if let other = writes.first(where: { !names($0.key) }) { return "it does not name \(other.key)" }
     if let lost = writes.first(where: overwritesOtherClient) { return "another client's write to \(lost.key) is lost" }
+    if isDeclined { return failure != nil && errors.contains("nothing was written") ? nil : "a no must end the line" }
     if failure != nil { return mustSucceed ? "it has no reason to fail" : untrueAccount(of: writes) }
     if line.warns, !errors.contains("warning: ") { return "it must warn" }
     switch line.meaning {
     case .prints(let lines): return wrongOutput(lines)
     case .history(let isPrefix): return wrongHistory(isPrefix: isPrefix)
-    case .writes, .undo: return isDeclined ? nil : isDryRun ? wrongDryRun : wrongResult(writes) ?? wrongQuestion(writes)
+    case .writes, .undo: return isDryRun ? wrongDryRun : wrongResult(writes) ?? wrongQuestion(writes)
     }
   }
 
@@ -106,11 +107,11 @@ struct Trial {
   // MARK: The promises
 
   private func overwritesOtherClient(_ write: Write) -> Bool {
-    guard write.old != nil else { return false }
+    guard write.old != nil, exchange?.question.contains("may not read") != true else { return false }
     let last = ledger.states[..<write.index].lastIndex { $0.writes[write.key] != nil }!
     if ledger.states[last].isByShell { return false }
     if case .undo = line.meaning { return true }
-    let isGuarded = line.guarded.map(write.key.hasPrefix) ?? false || exchange != nil && !line.isOneRequest
+    let isGuarded = line.guarded.map(write.key.hasPrefix) ?? false || exchange != nil && line.carriesConsent
     return isGuarded && events.shown[write.key]?.contains(ledger.states[last].revision) != true
   }
 
@@ -213,7 +214,7 @@ struct Trial {
 
   var outcome: String {
     let name = line.text.prefix { $0 != " " }
-    if failure == nil { return "\(name) \(isDryRun || isDeclined ? "left alone" : "done")" }
+    if isDeclined || failure == nil { return "\(name) \(isDryRun || isDeclined ? "left alone" : "done")" }
     return "\(name) \(hasChangedStore ? "stopped halfway" : "failed")"
   }
 

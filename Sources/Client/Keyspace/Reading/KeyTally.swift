@@ -1,0 +1,59 @@
+import Essentials
+
+/// Describes any number of keys in a few lines, so that strays stand out: by the entries of the directory that they share.
+///
+///     /app/1 … /app/900   /app2/y   /apple/a   /apple/b         /app/ 900    /app2/y    /apple/ 2
+package struct KeyTally: Sendable {
+  /// A key, or a directory with the number of its keys.
+  package struct Entry: Sendable, Equatable {
+    package var name: Data
+    package var count = 1
+    /// The first key in it.
+    package var key: Data
+  }
+
+  /// A slash sorts after `-` and `.`, and before digits and letters, so strays come first or last.
+  package static let keptAtEachEnd = 3
+  private static let linesMax = 2 * keptAtEachEnd + 1
+
+  package private(set) var count = 0
+  /// The number of keys between the first and the last entries.
+  package private(set) var betweenCount = 0
+  private var first: [Data] = []
+  private var directory = Data()
+  private var grouped: [Entry] = []
+
+  package init() {}
+
+  /// In key order. Each key is one if there are few.
+  package var entries: [Entry] {
+    count > Self.linesMax ? grouped : first.sorted { $0.lexicographicallyPrecedes($1) }.map { Entry(name: $0, key: $0) }
+  }
+
+  /// True if the entries name every key.
+  package var isComplete: Bool { count <= Self.linesMax }
+
+  package mutating func add(_ key: Data) {
+    if count == 0 || !key.starts(with: directory) { widen(to: key) }
+    if count < Self.linesMax { first.append(key) }
+    count += 1
+    let name = DirectoryPath.entry(of: key, below: directory).name
+    let position = grouped.firstIndex { !$0.name.lexicographicallyPrecedes(name) } ?? grouped.count
+    if position < grouped.count, grouped[position].name == name { return grouped[position].count += 1 }
+    grouped.insert(Entry(name: name, key: key), at: position)
+    while grouped.count > Self.linesMax - (betweenCount == 0 ? 0 : 1) {
+      betweenCount += grouped.remove(at: Self.keptAtEachEnd).count
+    }
+  }
+
+  /// Moves up to the directory that also contains this key. All earlier keys are in one of its entries.
+  private mutating func widen(to key: Data) {
+    let narrower = directory
+    let shared = count == 0 ? key : key.prefix(zip(key, directory).prefix { $0 == $1 }.count)
+    directory = shared.lastIndex(of: DirectoryPath.separator).map { Data(shared[...$0]) } ?? Data()
+    // The entries of `/` are those of the top level too.
+    guard let earlier = first.first, narrower != Data([DirectoryPath.separator]) else { return }
+    grouped = [Entry(name: DirectoryPath.entry(of: earlier, below: directory).name, count: count, key: earlier)]
+    betweenCount = 0
+  }
+}

@@ -1,0 +1,60 @@
+import Essentials
+import EtcdAPI
+
+/// What a transaction would do at one revision, and the request that does exactly this or nothing. The transaction compares
+/// single keys, and nests no other.
+package struct TransactionPreview: Sendable {
+  package let changes: ChangeSet
+  /// True if the comparisons hold.
+  package let holds: Bool
+  private let etcd: any Etcd
+  private let revision: Int64
+  private let operations: [RequestOp]
+  /// The keys that are compared or put, as they were.
+  private let keys: [KeyChange]
+  private let deleted: [KeyRange]
+
+  package init(of request: TxnRequest, on etcd: any Etcd) async throws(EtcdError) {
+    let revision = try await etcd.currentRevision()
+    let compared = try await etcd.pairs(of: request.compare.map(\.key), at: revision)
+    holds = request.compare.allSatisfy { $0.holds(for: compared[$0.key]) }
+    operations = holds ? request.success : request.failure
+    var (puts, ranges) = ([PutRequest](), [KeyRange]())
+    for operation in operations {
+      switch operation.request {
+      case .requestPut(let put): puts.append(put)
+      case .requestDeleteRange(let deletion): ranges.append(deletion.range)
+      default: break
+      }
+    }
+    let old = try await etcd.pairs(of: puts.map(\.key), at: revision)
+    let written = puts.map { put in
+      let value = put.ignoreValue ? old[put.key]?.value ?? Data() : put.value
+      return KeyChange(key: put.key, old: old[put.key], new: KeyValue(put.key, value, lease: put.lease))
+    }
+    changes = ChangeSet { [ranges] take in
+      for change in written { try await take(ChangeSet.Step(changes: [change])) }
+      try await ChangeSet.deleting(ranges, on: etcd, at: revision).walk(take)
+    }
+    keys = request.compare.map { KeyChange(key: $0.key, old: compared[$0.key]) } + written
+    (self.etcd, self.revision, deleted) = (etcd, revision, ranges)
+  }
+
+  /// Succeeds only if no key that it compares, puts or deletes has been added or changed since the preview.
+  package var guarded: TxnRequest {
+    let unchanged = deleted.map { range in
+      Compare(range) { ($0.target, $0.result, $0.modRevision) = (.mod, .less, revision + 1) }
+    }
+    return .with { ($0.compare, $0.success) = (keys.map(\.condition) + unchanged, operations) }
+  }
+
+  /// A key that keeps ``guarded`` from succeeding; nil if there is none.
+  package func changedKey() async throws(EtcdError) -> Data? {
+    let now = try await etcd.pairs(of: keys.map(\.key))
+    if let changed = keys.first(where: { $0.old?.modRevision != now[$0.key]?.modRevision }) { return changed.key }
+    let requests = deleted.map { range in
+      RangeRequest(range) { ($0.minModRevision, $0.limit, $0.keysOnly) = (revision + 1, 1, true) }
+    }
+    return try await etcd.ranges(requests).compactMap(\.kvs.first).first?.key
+  }
+}

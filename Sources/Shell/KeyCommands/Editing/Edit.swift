@@ -1,0 +1,176 @@
+import Documents
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  package static let edit = Command(
+    "edit", group: .keys, summary: "Edits a value in your editor", parameters: [Parameter("key", .key)],
+    details: """
+      Opens $VISUAL, $EDITOR or vi. Shows the changes, and writes them unless the key was changed in the meantime.
+      Creates a missing key, and keeps the key's lease.
+
+      At a terminal, JSON on one line is laid out for the editor, and stored as compact as it was. A change that breaks
+      JSON, YAML or protobuf is not written: the prompt points at the mistake, and offers another try. It does so too
+      after another client has changed the key, with both changes merged.
+
+      A Kubernetes object is edited as kubectl prints it, and fields can be added and removed. Only their types are
+      checked, so kubectl is the better way while the API server accepts the change. Encrypted values are refused.
+      """,
+    examples: ["put /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
+  ) { invocation in
+    var editing = try await Editing(invocation)
+    while try await !editing.tryOnce() {}
+  }
+}
+
+/// The tries to edit one key. The user's text stays in its file until it is written.
+private struct Editing {
+  private let invocation: Invocation
+  private let key: Data
+  private var old: KeyValue?
+  private var revision: Int64
+  private var value: EditedValue
+  private var file: EditedFile
+  private var isMerged = false
+
+  private var loss: String { "nothing was written; your text is in \(file.path)" }
+
+  init(_ invocation: Invocation) async throws {
+    self.invocation = invocation
+    key = invocation.words[0].data
+    (old, revision) = try await invocation.etcd.pair(key)
+    if old == nil, invocation.asks, (try? await invocation.etcd.isDirectoryEmpty(key)) == false {
+      try await invocation.confirm("\(Quoting.quoted(key)) is a directory. create a key of this name?")
+    }
+    value = try invocation.edited(old)
+    file = try EditedFile(value.text, of: key.ending(in: value.suffix))
+  }
+
+  /// - Returns: false if the user wants another try.
+  mutating func tryOnce() async throws -> Bool {
+    let status = try await invocation.runInSystemShell(EditedFile.editor, file.path)
+    let text = try file.read()
+    guard status == 0 else {
+      if text == value.text { file.remove() }
+      throw ShellError(
+        "the editor exited with status \(status), so nothing was written",
+        cause: text == value.text ? nil : "your text is in \(file.path)")
+    }
+    let new: Data
+    do throws(Document.Flaw) {
+      if isMerged, let line = LineMerge.markedLine(in: text) {
+        throw Document.Flaw("keep one of the two versions, and remove the marks", at: .init(line: line, column: 1))
+      }
+      new = try value.value(afterEdit: text)
+    } catch {
+      try await offerAnotherTry(after: error, in: text)
+      return false
+    }
+    guard new != old?.value ?? Data() else {
+      file.remove()
+      invocation.console.writeErrorLine("nothing was changed")
+      return true
+    }
+    return try await write(new, from: text)
+  }
+
+  private mutating func write(_ new: Data, from text: Data) async throws -> Bool {
+    let change = KeyChange(key: key, old: old, new: KeyValue(key, new, lease: old?.lease ?? 0))
+    if invocation[DryRun.flag] {
+      let plan = Plan(invocation: invocation) { [invocation, revision] in
+        Differences(invocation).show($0, between: (revision, revision + 1))
+      }
+      try await plan.rehearses(ChangeSet { try await $0(.guarded(change)) })
+      invocation.console.writeErrorLine("your text is in \(file.path)")
+      return true
+    }
+    try await invocation.confirmHarmless(new, at: key, otherwise: loss)
+    let request = PutRequest.with { ($0.key, $0.value, $0.ignoreLease) = (key, new, old != nil) }
+    let outcome: WriteOutcome<PutResponse>
+    do {
+      outcome = try await invocation.etcd.put(request, when: .modified(old?.modRevision ?? 0))
+    } catch {
+      throw invocation.failure(error, leaving: "your text is in \(file.path)")
+    }
+    switch outcome {
+    case .done(let response):
+      file.remove()
+      Differences(invocation).show(change, between: (revision, response.header.revision))
+      return true
+    case .refused(let current, let now):
+      try await offerMerge(of: text, with: current)
+      (old, revision) = (current, now)
+      return false
+    }
+  }
+
+  private func offerAnotherTry(after flaw: Document.Flaw, in text: Data) async throws {
+    let message = (flaw.place.map { "line \($0.line): " } ?? "") + flaw.text.escapingControls
+    guard invocation.asks else {
+      let put = "put \(Quoting.argument(key)) < \(file.path) writes the text as it is"
+      throw ShellError(
+        message, cause: loss, remedy: value.isTextStorable ? put : "edit it again, and copy your text from that file")
+    }
+    try await askAgain(Question("edit again?", facts: [message] + (flaw.place?.excerpt(of: text) ?? [])))
+  }
+
+  private mutating func offerMerge(of text: Data, with current: KeyValue?) async throws {
+    let message =
+      current.map { "the key was changed in the meantime, in revision \($0.modRevision)" }
+      ?? "the key was deleted in the meantime"
+    guard invocation.asks else {
+      throw ShellError(message, cause: loss, remedy: "edit it again, and copy your text from that file")
+    }
+    guard let current else { return try await askAgain(Question("edit again, to create it anew?", facts: [message])) }
+    let facts = invocation.lines(of: KeyChange(key: key, old: old, new: current), after: message + ":")
+    try await askAgain(Question("edit again, with both changes merged?", facts: facts))
+    do {
+      let theirs = try invocation.edited(current)
+      let merged = try EditedFile(
+        LineMerge.merged(text, theirs.text, from: value.text), of: key.ending(in: theirs.suffix))
+      file.remove()
+      (value, file, isMerged) = (theirs, merged, true)
+    } catch {
+      throw invocation.failure(error, leaving: loss)
+    }
+  }
+
+  private func askAgain(_ question: Question) async throws {
+    var question = question
+    question.isYesByDefault = true
+    do {
+      try await invocation.confirm(question, otherwise: loss)
+    } catch let error as CancellationError {
+      invocation.console.writeErrorLine(loss)
+      throw error
+    }
+  }
+}
+
+extension Invocation {
+  fileprivate func edited(_ kv: KeyValue?) throws(ShellError) -> EditedValue {
+    try EditedValue(kv?.value ?? Data(), of: words[0], isForPerson: decodesValues)
+  }
+}
+
+extension Data {
+  fileprivate func ending(in suffix: String) -> Data {
+    self.suffix(suffix.utf8.count).elementsEqual(suffix.utf8) ? self : self + suffix.utf8
+  }
+}
+
+extension Document.Place {
+  /// The line and the one before it, where a comma is often missing or left over, and a mark below the column.
+  fileprivate func excerpt(of text: Data) -> [String] {
+    let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).prefix(line).suffix(2)
+      .map { String(decoding: $0, as: UTF8.self).replacing("\t", with: " ") }
+    let skipped = Swift.max(0, column - 60)
+    let before = String((lines.last ?? "").prefix(column - 1).dropFirst(skipped)).escapingControls
+    return lines.map { "  " + String($0.dropFirst(skipped)).escapingControls.truncated(to: 76) }
+      + [String(repeating: " ", count: 2 + before.columnCount) + "^"]
+  }
+}

@@ -1,0 +1,82 @@
+import Documents
+import Essentials
+import ShellLanguage
+import ShellOutput
+import StoredValues
+
+/// A value as the editor gets it, and the way back from an edited text.
+struct EditedValue {
+  private enum Form {
+    case kubernetes(KubernetesObject)
+    /// The spacing to restore, for JSON that was on one line.
+    case json(PrettyJSON.Spacing?)
+    case yaml, protobuf, other
+  }
+
+  let text: Data
+  private let stored: Data
+  private let form: Form
+
+  /// - Parameter isForPerson: false if a script's editor gets the value, and expects it as it is stored.
+  init(_ stored: Data, of key: Word, isForPerson: Bool) throws(ShellError) {
+    self.stored = stored
+    let fragile = FragileForm(of: stored)
+    if let object = KubernetesObject(stored), isForPerson || !object.isJSON {
+      (form, text) = (.kubernetes(object), Data(object.yaml()))
+    } else if fragile == .kubernetes {
+      let what =
+        EncryptedValue(stored).map { "is \($0.description)" }
+        ?? "holds a Kubernetes object in a form that cannot be read here"
+      throw ShellError("\(key.shown) \(what)", remedy: "change it with kubectl", status: ExitStatus.badFeature, at: key)
+    } else if fragile == .json, isForPerson {
+      let laidOut = stored.dropLast().contains(.newline) ? nil : PrettyJSON.text(of: stored, spacing: .lines)
+      // The spacing that gives the length nearest to the stored one.
+      let spacing = [PrettyJSON.Spacing.none, .afterSigns, .insideBrackets].map { spacing in
+        (
+          spacing,
+          abs(
+            (PrettyJSON.text(of: stored, spacing: spacing)?.utf8.count ?? 0) - stored.count(where: { $0 != .newline }))
+        )
+      }.min { $0.1 < $1.1 }?.0
+      (form, text) = (.json(laidOut == nil ? nil : spacing), laidOut.map { Data($0.utf8) } ?? stored)
+    } else if isForPerson, case .yaml = StructuredValue(stored) {
+      (form, text) = (.yaml, stored)
+    } else {
+      (form, text) = (fragile == .protobuf ? .protobuf : .other, stored)
+    }
+  }
+
+  /// The end of a file's name, by which an editor knows the language.
+  var suffix: String {
+    switch form {
+    case .kubernetes, .yaml: ".yaml"
+    case .json: ".json"
+    case .protobuf, .other: ""
+    }
+  }
+
+  /// False if the text is another form of the value, so that `put` of it would do harm.
+  var isTextStorable: Bool { if case .kubernetes = form { false } else { true } }
+
+  /// The value to store; the old one if the text has the same data.
+  func value(afterEdit edited: Data) throws(Document.Flaw) -> Data {
+    if edited == text { return stored }
+    switch form {
+    case .kubernetes(let object): return try object.value(afterEdit: edited) ?? stored
+    case .json(let spacing):
+      _ = try Document(json: Array(edited))
+      guard let spacing, let line = PrettyJSON.text(of: edited, spacing: spacing) else { return edited }
+      if PrettyJSON.text(of: stored, spacing: spacing)?.utf8.elementsEqual(line.utf8) == true { return stored }
+      return Data(line.utf8) + (stored.last == .newline ? [.newline] : [])
+    case .yaml: _ = try Document.all(inYAML: Array(edited))
+    case .protobuf where FragileForm(of: edited) != .protobuf:
+      throw Document.Flaw("the value was a protobuf message, but isn't one after this change")
+    case .protobuf, .other: break
+    }
+    return edited
+  }
+}
+
+extension UInt8 {
+  fileprivate static let newline = UInt8(ascii: "\n")
+}

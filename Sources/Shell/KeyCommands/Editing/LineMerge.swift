@@ -1,0 +1,57 @@
+import Essentials
+
+/// Joins two edits of one text, as git does. Where both have changed the same lines, it keeps both between marks.
+enum LineMerge {
+  private static let marks = ["<<<<<<< yours", "=======", ">>>>>>> theirs"].map { Data($0.utf8) }
+
+  /// The number of the first line that is a mark; nil if none is left.
+  static func markedLine(in text: Data) -> Int? {
+    lines(of: text).firstIndex { $0 == marks[0] || $0 == marks[2] }.map { $0 + 1 }
+  }
+
+  static func merged(_ yours: Data, _ theirs: Data, from base: Data) -> Data {
+    let (base, sides) = (lines(of: base), [lines(of: yours), lines(of: theirs)])
+    let kept = sides.map { positions(of: base, in: $0) }
+    var result: [Data] = []
+    var (baseStart, starts) = (0, [0, 0])
+    // Each line that both have kept ends a part that one of them, both or none has changed.
+    for index in 0...base.count {
+      let ends = index == base.count ? sides.map(\.count) : kept.compactMap { $0[index] }
+      guard ends.count == 2 else { continue }
+      let (old, your, their) = (base[baseStart..<index], sides[0][starts[0]..<ends[0]], sides[1][starts[1]..<ends[1]])
+      result += joined(Array(your), Array(their), from: Array(old))
+      if index < base.count { result.append(base[index]) }
+      (baseStart, starts) = (index + 1, ends.map { $0 + 1 })
+    }
+    return Data(result.joined(separator: [UInt8(ascii: "\n")]))
+  }
+
+  private static func joined(_ yours: [Data], _ theirs: [Data], from base: [Data]) -> [Data] {
+    if yours == base || yours == theirs { return theirs }
+    if theirs == base { return yours }
+    // Two fields in neighbouring lines are no conflict.
+    if base.count > 1, yours.count == base.count, theirs.count == base.count,
+      base.indices.allSatisfy({ yours[$0] == base[$0] || theirs[$0] == base[$0] })
+    {
+      return base.indices.map { yours[$0] == base[$0] ? theirs[$0] : yours[$0] }
+    }
+    return Array([[marks[0]], yours, [marks[1]], theirs, [marks[2]]].joined())
+  }
+
+  /// Where each line of the base is in an edited text; nil if it is gone.
+  private static func positions(of base: [Data], in edited: [Data]) -> [Int?] {
+    var (removed, added) = (Set<Int>(), Set<Int>())
+    for change in edited.difference(from: base) {
+      switch change {
+      case .remove(let offset, _, _): removed.insert(offset)
+      case .insert(let offset, _, _): added.insert(offset)
+      }
+    }
+    var others = edited.indices.filter { !added.contains($0) }[...]
+    return base.indices.map { removed.contains($0) ? nil : others.popFirst() }
+  }
+
+  private static func lines(of text: Data) -> [Data] {
+    text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { Data($0) }
+  }
+}

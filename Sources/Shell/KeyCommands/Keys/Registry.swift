@@ -1,0 +1,49 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import StoredValues
+
+/// The keys of Kubernetes. One wrong value there breaks the API server's list of all objects of that kind.
+enum Registry {
+  static func contains(_ key: Data) -> Bool { key.starts(with: KubernetesClock.prefix) }
+
+  /// The harm that a value would do at this key; nil if none is known.
+  ///
+  /// - Parameter neighbours: other keys of the same resource, if some were read.
+  static func harm(of value: Data, at key: Data, beside neighbours: [KeyValue] = []) -> String? {
+    guard contains(key), EncryptedValue(value) == nil else { return nil }
+    let kinds = neighbours.compactMap { EncryptedValue($0.value) == nil ? KubernetesObject($0.value)?.kind : "" }
+    // Other programs keep a /registry too.
+    if kinds.isEmpty, !neighbours.isEmpty { return nil }
+    let (name, failure) = (Quoting.quoted(key), "and the API server would fail to list its neighbours")
+    guard let object = KubernetesObject(value) else { return "\(name) would be no object of Kubernetes, \(failure)" }
+    if let usual = kinds.first(where: { !$0.isEmpty }), !kinds.contains(object.kind) {
+      return "\(name) would be of the kind \(object.kind), not \(usual), \(failure)"
+    }
+    guard let path = object.path, !key.reversed().starts(with: "/\(path)".utf8.reversed()) else { return nil }
+    return "the API server would take \(name) for \(path), and drop that object from its lists when this key is deleted"
+  }
+}
+
+extension Invocation {
+  /// Asks before a value goes among the objects of Kubernetes that would do harm there.
+  func confirmHarmless(_ value: Data, at key: Data, otherwise state: String = Question.declined) async throws {
+    guard Registry.contains(key), asks, let harm = await harm(of: value, at: key) else { return }
+    try await confirm(Question("\(harm). write it?"), otherwise: state)
+  }
+
+  func harm(of value: Data, at key: Data) async -> String? {
+    var directory = key[...]
+    var neighbours: [KeyValue] = []
+    // The namespace may have no other object of this kind.
+    for _ in 0..<(KubernetesObject(value)?.path?.contains("/") == true ? 2 : 1) where neighbours.isEmpty {
+      guard let slash = directory.dropLast().lastIndex(of: DirectoryPath.separator) else { break }
+      directory = directory[...slash]
+      let request = RangeRequest(KeyRange(prefix: Data(directory))) { ($0.limit, $0.serializable) = (3, true) }
+      neighbours = (try? await etcd.range(request).kvs) ?? []
+    }
+    return Registry.harm(of: value, at: key, beside: neighbours)
+  }
+}

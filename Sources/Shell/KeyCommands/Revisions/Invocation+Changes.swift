@@ -1,0 +1,36 @@
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellOutput
+
+enum WholeValues {
+  static let flag = Flag.bool("full", "at a terminal, print whole values instead of what has changed")
+}
+
+extension Invocation {
+  /// True if a person gets what has changed in each value. Pipes and the other formats get whole values.
+  var showsChanges: Bool {
+    audience == .person && format == .simple && !isHex && !flags[WholeValues.flag]
+  }
+
+  /// A change in one line or a few, between a head and a tail that may have colours.
+  func lines(of change: KeyChange, after head: String, before tail: String = "") -> [String] {
+    guard let new = change.new else { return [head + tail] }
+    return ValueChange(from: change.old?.value, to: new.value, isNew: new.version == 1, style: terminalStyle)
+      .lines(after: head, before: tail)
+  }
+
+  func show(_ change: KeyChange, after head: String, before tail: String) {
+    console.writeRaw(lines(of: change, after: head, before: tail).map { $0 + "\n" }.joined())
+  }
+
+  /// `15:24:07 PUT /app/port 8080 → 9090 @7`
+  func show(_ event: Event, after lead: String) {
+    let (style, key) = (terminalStyle, event.kv.key)
+    show(
+      KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
+      after: "\(style.paint(lead, TerminalStyle.dim))\(style.paint(event.type)) "
+        + style.paint(style.text(ofKey: key), TerminalStyle.key),
+      before: " " + style.paint("@\(event.kv.modRevision)", TerminalStyle.dim))
+  }
+}

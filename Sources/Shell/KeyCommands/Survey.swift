@@ -1,0 +1,60 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+/// A change set as a question shows it.
+///
+///     + /new/ (900 keys)
+///     - /app/ (900 keys)
+///     - /apple/billing
+struct Survey {
+  let summary: ChangeSet.Summary
+  /// The same steps again.
+  let changes: ChangeSet
+  private let tallies: [KeyChange.Kind: KeyTally]
+  /// The first value for the keys of Kubernetes that looks harmful, or else the first of all.
+  private let suspect: KeyValue?
+
+  init(of changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void) async throws {
+    var tallies: [KeyChange.Kind: KeyTally] = [:]
+    var first, harmful: KeyValue?
+    (summary, self.changes) = try await changes.surveyed { step in
+      visit(step)
+      for change in step.changes {
+        tallies[change.kind, default: KeyTally()].add(change.key)
+        guard harmful == nil, let kv = change.new, Registry.contains(kv.key) else { continue }
+        first = first ?? kv
+        if Registry.harm(of: kv.value, at: kv.key) != nil { harmful = kv }
+      }
+    }
+    (self.tallies, suspect) = (tallies, harmful ?? first)
+  }
+
+  var lines: [String] {
+    KeyChange.Kind.allCases.flatMap { kind -> [String] in
+      guard let tally = tallies[kind] else { return [] }
+      var lines = tally.entries.map {
+        $0.count == 1 ? Quoting.quoted($0.key) : "\(Quoting.quoted($0.name)) (\(keyCount($0.count)))"
+      }
+      if tally.betweenCount > 0 { lines.insert("… \(keyCount(tally.betweenCount)) …", at: KeyTally.keptAtEachEnd) }
+      return lines.map { kind.sign + $0 }
+    }
+  }
+
+  func question(_ text: String, by invocation: Invocation) async -> Question {
+    var question = Question(text, facts: lines)
+    if let suspect, let harm = await invocation.harm(of: suspect.value, at: suspect.key) {
+      question.text = "\(harm). \(text)"
+    }
+    guard tallies.values.contains(where: { !$0.isComplete }) else { return question }
+    question.listAll = { [changes] show in
+      try await changes.walk { step in
+        for change in step.changes { show(change.kind.sign + Quoting.quoted(change.key)) }
+      }
+    }
+    return question
+  }
+}

@@ -1,0 +1,37 @@
+import GoText
+
+/// A question for consent, with the facts that the answer is about.
+package struct Question: Sendable {
+  /// The usual words after a no.
+  package static let declined = "nothing was written"
+
+  package var text: String
+  /// Printed before the question, with control characters already escaped.
+  package var facts: [String]
+  /// Gives every line of which the facts are a summary; nil if they leave nothing out.
+  package var listAll: (@Sendable (_ show: (String) -> Void) async throws -> Void)?
+  /// True if Enter alone means yes, for a question whose yes writes nothing.
+  package var isYesByDefault = false
+
+  package init(_ text: String, facts: [String] = []) { (self.text, self.facts) = (text, facts) }
+
+  /// Asks in the place of the prompt, for the commands that a full-screen view runs. A key there names nothing, so even the
+  /// write of one key is asked.
+  @TaskLocal package static var askInView: (@Sendable (Question) async -> Bool)?
+
+  var choices: String { "[\(isYesByDefault ? "Y/n" : "y/N")\(listAll == nil ? "" : "/l")]" }
+}
+
+/// `--yes`, for commands that ask before they do harm.
+package enum Confirmation {
+  package static let yes = Flag.bool("yes", short: "y", "do not ask")
+}
+
+/// An answer to a yes-or-no question.
+package enum Answer: String {
+  case y, yes, n, no
+
+  package init?(_ line: String) { self.init(rawValue: line.trimmingBlanks().lowercased()) }
+
+  package var isYes: Bool { self == .y || self == .yes }
+}

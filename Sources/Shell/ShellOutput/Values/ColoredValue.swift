@@ -1,0 +1,72 @@
+import Essentials
+import ShellLanguage
+import StoredValues
+
+/// A value as ``readable(_:)`` lays it out, with colours for the names, texts and other scalars of JSON and YAML.
+package struct ColoredValue {
+  package typealias Line = [(text: Substring, style: String)]
+
+  private static let (name, text, scalar) = ("34", "32", "33")
+
+  /// Without control characters.
+  package let lines: [Line]
+
+  package init(_ value: Data) {
+    let shown = readable(value).escapingControls
+    let lines = shown.split(separator: "\n", omittingEmptySubsequences: false)
+    switch shown.hasPrefix("$'") ? nil : StructuredValue(value) {
+    case .json: self.lines = lines.map(Self.json)
+    case .yaml, .kubernetes: self.lines = Self.yaml(lines)
+    case nil: self.lines = lines.map { [($0, "")] }
+    }
+  }
+
+  private static func json(_ line: Substring) -> Line {
+    var (pieces, rest) = (Line(), line)
+    while let first = rest.first {
+      let isPunctuation = " \t{}[],:".contains(first)
+      let piece = first == "\"" ? quoted(rest) : rest.prefix { " \t{}[],:".contains($0) == isPunctuation && $0 != "\"" }
+      rest = rest[piece.endIndex...]
+      let isName = rest.first { $0 != " " } == ":"
+      pieces.append((piece, isPunctuation ? "" : first != "\"" ? scalar : isName ? name : text))
+    }
+    return pieces
+  }
+
+  /// The string in double quotes that the text begins with.
+  private static func quoted(_ text: Substring) -> Substring {
+    var isEscaped = true
+    for index in text.indices {
+      if text[index] == "\"", !isEscaped { return text[...index] }
+      isEscaped = text[index] == "\\" && !isEscaped
+    }
+    return text
+  }
+
+  private static func yaml(_ lines: [Substring]) -> [Line] {
+    /// The column of the name above a block of text, whose lines may look like anything.
+    var blockColumn: Int?
+    return lines.map { line in
+      if let column = blockColumn, line.prefix(column + 1).allSatisfy({ $0 == " " }) { return [(line, text)] }
+      var rest = line.drop { $0 == " " }
+      var column = line.prefix { $0 == " " }.count
+      while rest.hasPrefix("- ") { rest = rest.dropFirst(2) }
+      var pieces: Line = [(line[..<rest.startIndex], "")]
+      if rest.first == "#" { return pieces + [(rest, TerminalStyle.dim)] }
+      let afterQuotes = rest.first == "\"" ? rest[quoted(rest).endIndex...] : rest
+      let colon =
+        afterQuotes.firstRange(of: ": ")?.lowerBound
+        ?? (afterQuotes.last == ":" ? rest.index(before: rest.endIndex) : nil)
+      if let colon, !"'{[".contains(rest.first!) {
+        column = line.distance(from: line.startIndex, to: rest.startIndex)
+        let value = rest[colon...].dropFirst().drop { $0 == " " }
+        pieces += [(rest[..<colon], name), (rest[colon..<value.startIndex], "")]
+        rest = value
+      }
+      let beginsBlock = rest.first == "|" || rest.first == ">"
+      blockColumn = beginsBlock ? column : nil
+      let isScalar = Double(rest) != nil || ["true", "false", "null"].contains(rest)
+      return pieces + [(rest, beginsBlock || rest.first == "{" || rest.first == "[" ? "" : isScalar ? scalar : text)]
+    }
+  }
+}

@@ -1,0 +1,177 @@
+import Documents
+import Essentials
+import GoText
+import ShellLanguage
+import StoredValues
+
+/// What a write has changed in a value, in a few lines for a person.
+///
+///     8080 → 9090                                                         a short text
+///     spec.replicas 3 → 5   by kubectl, 2 bookkeeping fields              JSON, YAML, Kubernetes
+///     - old line                                                          other text
+///     + new line
+package struct ValueChange {
+  private typealias Piece = (text: String, style: String)
+
+  private static let partsMax = 12
+
+  private var parts: [[Piece]] = []
+  private var notes: [String] = []
+  /// False for lines of a text, which can't be joined by commas.
+  private var joinsParts = true
+  private let style: TerminalStyle
+  private var width: Int { max(style.width ?? 80, 40) }
+
+  /// - Parameters:
+  ///   - old: nil if the key is new, or its earlier value isn't known.
+  ///   - isNew: true if this write has created the key.
+  package init(from old: Data?, to new: Data, isNew: Bool, style: TerminalStyle) {
+    self.style = style
+    let structured = style.decodes ? StructuredValue(new) : nil
+    guard let old else {
+      describe(new, structured, isNew: isNew)
+      return
+    }
+    if old == new {
+      notes = ["the same value"]
+    } else if let structured, let before = StructuredValue(old), compare(before, structured) {
+      if case .yaml = structured, Self.comments(in: old) != Self.comments(in: new) { notes.append("and comments") }
+    } else {
+      compareText(old, new)
+    }
+  }
+
+  /// The change on the line of its key if it fits there, and otherwise below.
+  ///
+  /// - Parameters:
+  ///   - head: stands before the change, and `tail` after it. Both may have colours.
+  package func lines(after head: String, before tail: String = "") -> [String] {
+    let note = style.paint(notes.joined(separator: ", "), TerminalStyle.dim)
+    func fits(_ line: String) -> Bool { !line.contains("\n") && line.withoutColors.columnCount <= width }
+    func painted(_ part: [Piece]) -> String { part.map { $1.isEmpty ? $0 : style.paint($0, $1) }.joined() }
+    func noted(_ line: String) -> String { notes.isEmpty ? line : "\(line)  \(note)" }
+    let shown = parts.prefix(parts.count > Self.partsMax ? Self.partsMax - 1 : Self.partsMax).map(painted)
+    let line = noted(head + (shown.isEmpty ? "" : " " + shown.joined(separator: ", ")) + tail)
+    if joinsParts, shown.count == parts.count, fits(line) { return [line] }
+    var lines = [head + tail] + shown.flatMap { ("  " + $0).split(separator: "\n").map(String.init) }
+    if shown.count < parts.count {
+      lines.append(style.paint("  … and \(parts.count - shown.count) more", TerminalStyle.dim))
+    }
+    guard !notes.isEmpty else { return lines }
+    guard let row = [lines.count == 2 ? 1 : 0, 0].first(where: { fits(noted(lines[$0])) }) else {
+      return lines + ["  " + note]
+    }
+    lines[row] = noted(lines[row])
+    return lines
+  }
+
+  // MARK: A value without an earlier one
+
+  private mutating func describe(_ value: Data, _ structured: StructuredValue?, isNew: Bool) {
+    let size = sizeText(Int64(value.count))
+    if case .kubernetes(let object) = structured {
+      parts = [[("\(isNew ? "new " : "")\(object.kind.escapingControls)", "")]]
+      notes = [size]
+      if isNew, let writer = object.writer(since: nil) { notes.append("by \(writer.escapingControls)") }
+      return
+    }
+    let text = EncryptedValue(value) == nil ? Self.oneLine(value.prefix(4 * width + 4)) : readable(value)
+    let shown = text.truncated(to: width - 4)
+    parts = [[("= " + shown, "")]]
+    if shown != text { notes = [size] }
+  }
+
+  // MARK: Fields
+
+  /// - Returns: false if the fields don't show the change.
+  private mutating func compare(_ old: StructuredValue, _ new: StructuredValue) -> Bool {
+    guard old.document.repeatedMember == nil, new.document.repeatedMember == nil else { return false }
+    var fields: [FieldChange]
+    if case (.kubernetes(let old), .kubernetes(let new)) = (old, new) {
+      let bookkeepingCount: Int
+      (fields, bookkeepingCount) = new.changes(since: old)
+      if let writer = new.writer(since: old, of: fields) { notes.append("by \(writer.escapingControls)") }
+      if bookkeepingCount > 0 {
+        notes.append("\(bookkeepingCount) bookkeeping field\(bookkeepingCount == 1 ? "" : "s")")
+      }
+    } else {
+      fields = FieldChange.all(from: old.document, to: new.document)
+    }
+    parts = fields.map(pieces)
+    guard parts.isEmpty, notes.isEmpty else { return true }
+    // A comment in YAML is worth seeing.
+    if case .yaml = new { return false }
+    notes = ["the same fields, written differently"]
+    return true
+  }
+
+  private static func comments(in yaml: Data) -> [Data] {
+    yaml.split(separator: UInt8(ascii: "\n")).compactMap { line in
+      let line = Data(" ".utf8) + line
+      return line.firstRange(of: Data(" #".utf8)).map { line[$0.lowerBound...] }
+    }
+  }
+
+  private func pieces(of change: FieldChange) -> [Piece] {
+    let name = change.name.escapingControls.replacing("\n", with: "\\n")
+    let (old, new) = (change.old.map(Self.text), change.new.map(Self.text))
+    var lead = (old == nil ? "+ " : new == nil ? "- " : "") + (name.isEmpty ? "" : name + " ")
+    var room = width - 2 - lead.columnCount
+    // After a long name, the values get a line of their own.
+    if room < min(width / 2, [old, new].compactMap(\.self).joined(separator: " → ").columnCount) {
+      (lead, room) = (lead.dropLast() + "\n    ", width - 4)
+    }
+    if let old, let new { return [(lead, "")] + Self.arrow(from: old, to: new, within: room) }
+    return [(lead + (old ?? new ?? "").truncated(to: room), old == nil ? TerminalStyle.good : TerminalStyle.bad)]
+  }
+
+  /// A text has quotes if it could be taken for something else, such as a number.
+  private static func text(of field: Document) -> String {
+    if field.meaning == .null { return "null" }
+    if let word = field.string, !word.isEmpty, Quoting.isPrintable(word), !word.contains(where: " ,\"{[".contains) {
+      if case .plain = field.content { return word }
+      if Document.plain(word).meaning == .text { return word }
+    }
+    return ((try? field.json()) ?? Quoting.pastable(field.bytes ?? field.yaml)).escapingControls
+  }
+
+  // MARK: Text
+
+  private mutating func compareText(_ old: Data, _ new: Data) {
+    if EncryptedValue(new) != nil { return describe(new, nil, isNew: false) }
+    // Protobuf of unknown type is compared by its numbered fields, unless those look the same.
+    var texts = [old, new].map { style.decodes && FragileForm(of: $0) == .protobuf ? Data(readable($0).utf8) : $0 }
+    if texts[0] == texts[1] { texts = [old, new] }
+    let isText = texts.allSatisfy { !Quoting.pastable($0, keepsLines: true).hasPrefix("$'") }
+    guard isText, texts.contains(where: { $0.dropLast().contains(UInt8(ascii: "\n")) }) else {
+      parts = [Self.arrow(from: Self.oneLine(texts[0]), to: Self.oneLine(texts[1]), within: width - 2)]
+      return
+    }
+    joinsParts = false
+    let room = width - 4
+    parts = LineDifference.lines(from: texts[0], to: texts[1]).compactMap { line in
+      switch line {
+      case .removed(let text): [("- " + Self.oneLine(text).truncated(to: room), TerminalStyle.bad)]
+      case .added(let text): [("+ " + Self.oneLine(text).truncated(to: room), TerminalStyle.good)]
+      case .kept, .skipped: nil
+      }
+    }
+  }
+
+  private static func oneLine(_ bytes: Data) -> String {
+    if bytes.isEmpty { return "''" }
+    return bytes.first == 0x20 || bytes.last == 0x20 ? Quoting.quoted(bytes) : Quoting.pastable(bytes)
+  }
+
+  /// Two texts that are too wide are shown from just before their first difference.
+  private static func arrow(from old: String, to new: String, within columns: Int) -> [Piece] {
+    var texts = [old, new]
+    let half = (columns - 3) / 2
+    if old.utf8.count + new.utf8.count > columns - 3, old.columnCount + new.columnCount > columns - 3 {
+      let shared = zip(old, new).prefix { $0 == $1 }.count
+      let skipped = min(shared - half / 3, max(old.count, new.count) - half + 1)
+      texts = texts.map { (skipped > 1 ? "…" + $0.dropFirst(skipped) : $0).truncated(to: half) }
+    }
+    return [(texts[0], TerminalStyle.bad), (" → ", ""), (texts[1], TerminalStyle.good)]
+  }
+}
