@@ -327,7 +327,7 @@ complete -c etch -n '__etch_at export' -l strip -x -d 'the directory to take off
 complete -c etch -n '__etch_at export' -l nested -d 'write a map for each directory; --depth and --spread-lists do so too'
 complete -c etch -n '__etch_at export' -l depth -x -d 'only this many levels of a map are names; what lies below is a JSON value'
 complete -c etch -n '__etch_at export' -l spread-lists -d 'a list stands for the keys /0, /1 and so on'
-complete -c etch -n '__etch_at export' -l prune -d 'delete the files in the folder that are not among the keys'
+complete -c etch -n '__etch_at export' -l prune -d 'delete the folder\'s files that have the prefix and are not among the keys'
 complete -c etch -n '__etch_at export' -l allow-empty -d 'replace a file by no keys, or let --prune delete all files of a folder'
 complete -c etch -n '__etch_at export' -s y -l yes -d 'do not ask'
 complete -c etch -n '__etch_at export' -l prefix -d 'all keys with this prefix'

@@ -101,6 +101,7 @@ struct PlainFileTests {
       ("a.yaml", "a: &Pass word", "word", "taken as an anchor"), ("a.env", "a=`b c`", "b c", "no command is run"),
       ("a.env", "a=1 b=2", "1 b=2", "a second NAME="), ("a.env", #"a=b\:c"#, #"b\:c"#, "--format properties"),
       ("a.properties", #"a=C:\dir"#, "C:dir", "a backslash that Java drops"),
+      ("a.json", #"{"key":"a","value":"b"}"#, "b", "--format json reads it as a map"),
       ("a.properties", "a='b'", "'b'", "which Java keeps"),
       ("a.json", #"{"/skydns/www": {"host": "h"}}"#, "h", "--depth 1 keeps it"),
       ("a.yaml", "a: {b: 1}\n---\na: {b: 1}", "1", "line 3 of"),

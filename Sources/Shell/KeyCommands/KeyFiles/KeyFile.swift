@@ -21,7 +21,7 @@ struct KeyFile: KeyPages {
   private var pending: ArraySlice<KeyValue> = []
 
   var isAscending = false
-  private(set) var hasContent = false
+  private(set) var content = SourceContent.nothing
 
   var lives: [Int64: Int64] { records.lives }
 
@@ -99,8 +99,7 @@ struct KeyFile: KeyPages {
   private mutating func start() async throws -> [KeyValue]? {
     isStarted = true
     guard let head = try await text.head() else { return nil }
-    // An export of no keys is `{}`.
-    hasContent = !["{}", "[]"].contains(head.joined())
+    content = ["{}", "[]"].contains(head.joined()) ? .empty : .text
     if let format = UnreadFormat(firstLine: head.first { !$0.isEmpty } ?? "") { throw text.error(format) }
     let keys: [KeyValue]?
     do {
@@ -108,7 +107,7 @@ struct KeyFile: KeyPages {
     } catch let error as ShellError where error.status == ExitStatus.invalidInput && requested == nil {
       throw UnreadFormat(ending: KeyFileFormat.ending(of: text.name), head: head).map(text.error) ?? error
     }
-    if !isMap, hasContent, layout != MapLayout() {
+    if !isMap, content == .text, layout != MapLayout() {
       throw text.error(
         "--depth and --spread-lists are for maps of JSON or YAML, and \(text.name) is none", remedy: "leave them out")
     }
@@ -133,6 +132,9 @@ struct KeyFile: KeyPages {
       guard let first = try await text.nextJSON() else { return nil }
       if requested == nil, let format = UnreadFormat(first) { throw text.error(format) }
       guard first.members != nil, requested != nil || !KeyRecords.isRecord(first) else {
+        if first.members?.map(\.name) == ["key", "value"], KeyFileFormat.ending(of: text.name) == "json" {
+          text.warn("is taken for the record of one key; --format json reads it as a map", kind: "record")
+        }
         return try records.keys(in: first, &text)
       }
       if try await text.nextJSON() != nil {

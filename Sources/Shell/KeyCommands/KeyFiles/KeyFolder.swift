@@ -19,6 +19,8 @@ struct KeyFolder {
   private static let slash = DirectoryPath.separator
   /// etcd warns of a `--max-request-bytes` above this.
   private static let fileSizeMax = 10 << 20
+  /// The file that is in the folder while an export changes it, and stays if that fails.
+  private static let unfinishedMark = ".etch.unfinished"
   /// Linux's and macOS's `NAME_MAX`.
   private static let nameSizeMax = 255
 
@@ -91,6 +93,13 @@ struct KeyFolder {
   func keys(in directory: Data, warn: (String) -> Void) throws -> KeptKeys {
     do {
       let listing = try listing(followsLinks: true)
+      if let mark = listing.hidden.first(where: { $0.hasSuffix(Self.unfinishedMark) }) {
+        throw refusal(
+          mark, "shows that an export has not finished", remedy: "export again; files may be missing or old")
+      }
+      if let name = listing.files.first(where: { $0.contains(/(~|\.orig|\.bak|Thumbs\.db|desktop\.ini)$/) }) {
+        warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a leftover file, and is taken for a key")
+      }
       var hidden = ChangeSet.Sample()
       for name in listing.hidden where !name.contains(/(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/) {
         hidden.add(Data(name.utf8))
@@ -145,11 +154,14 @@ struct KeyFolder {
   }
 
   /// Makes sure that each key can be a file, and finds the files that are there already.
-  func files(beside keys: [KeyValue]) throws -> Files {
+  ///
+  /// - Parameter prefix: the beginning of all names that the export is about. Other files are none of its business.
+  func files(beside keys: [KeyValue], within prefix: Data) throws -> Files {
     let names = Set(keys.map { Array($0.key) })
     for kv in keys { try Self.checkName(Array(kv.key), among: names) }
     do {
-      let present = try disk.exists(path) ? try listing(followsLinks: false).files : []
+      let present =
+        try disk.exists(path) ? try listing(followsLinks: false).files.filter { $0.utf8.starts(with: prefix) } : []
       let others = present.filter { !names.contains(Array($0.utf8)) }
       return Files(others: others, hasKeys: others.count < present.count)
     } catch let error as DiskError {
@@ -157,19 +169,24 @@ struct KeyFolder {
     }
   }
 
-  /// Makes the folder's files equal to the keys, after ``files(beside:)``. Leaves equal files untouched.
+  /// Makes the folder's files equal to the keys, after ``files(beside:within:)``. Leaves equal files untouched.
   func write(_ keys: [KeyValue], removing others: [String]) throws {
     do {
-      for name in others { try remove(name) }
       try disk.createDirectory(path)
+      let mark = "\(path)/\(Self.unfinishedMark)"
+      try createAnew(mark).close()
+      for name in others { try remove(name) }
       for kv in keys { try write(kv) }
       // Some file systems ignore case, or change the spelling of accents.
       let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
       if let lost = Set(keys.map { Array($0.key) }).subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
         throw Self.unfit(lost, cause: "this file system has changed its name")
       }
+      try disk.remove(mark)
     } catch let error as DiskError {
-      throw ShellError(error)
+      throw ShellError(
+        error.description, cause: "the folder may be incomplete, and can't be imported until an export succeeds",
+        remedy: error.remedy, status: ExitStatus.io)
     }
   }
 
@@ -181,14 +198,19 @@ struct KeyFolder {
     let folder = PosixDisk.folder(of: target)
     try disk.createDirectory(folder)
     if PeekedFile.isFolder(target) { try disk.remove(target) }
-    // A reader never sees half a file. The hidden name is no key, and removing it first keeps a link from being followed.
+    // A reader never sees half a file.
     let part = "\(folder)/.etch.part"
-    try? disk.remove(part)
-    let file = try disk.open(part, .create)
+    let file = try createAnew(part)
     defer { file.close() }
     try file.write(Array(kv.value) + (Self.isOneLine(kv.value) ? [0x0a] : []), at: 0)
     copyAccessRights(from: target, to: part)
     try disk.rename(part, to: target)
+  }
+
+  /// Removes the name first, so that a link is not followed.
+  private func createAnew(_ file: String) throws(DiskError) -> any DiskFile {
+    try? disk.remove(file)
+    return try disk.open(file, .create)
   }
 
   /// Removes a file, and the folders that become empty.

@@ -12,7 +12,8 @@ extension Command {
     "format", default: ExportFormat.ndjson,
     "only ndjson keeps leases; json and yaml are maps, and a folder has a file for each key")
   private static let nests = Flag.bool("nested", "write a map for each directory; --depth and --spread-lists do so too")
-  private static let prunes = Flag.bool("prune", "delete the files in the folder that are not among the keys")
+  private static let prunes = Flag.bool(
+    "prune", "delete the folder's files that have the prefix and are not among the keys")
   private static let allowsEmpty = Flag.bool(
     "allow-empty", "replace a file by no keys, or let --prune delete all files of a folder")
 
@@ -30,7 +31,7 @@ extension Command {
       --format json and --format yaml write a map for people to edit. Only YAML can hold values that are not text.
 
       An import with the same --depth and --spread-lists, and with --into for --strip, gives the keys back, apart
-      from the spacing of JSON below the depth. Keys for which it would not are refused. A file that is replaced keeps
+      from the spacing and escapes of JSON values. Keys for which it would not are refused. A file that is replaced keeps
       its owner and mode; only the owner can read a new one. See `help files`.
 
         export /app/ config --format folder --strip /app --prune
@@ -60,7 +61,7 @@ extension Command {
     if form.format == .folder {
       let keys = try await pages.allKeys()
       let folder = KeyFolder(name)
-      let files = try folder.files(beside: keys)
+      let files = try folder.files(beside: keys, within: invocation.words[0].data.dropFirst(form.renaming.strip.count))
       try await confirmDeletion(of: files, invocation)
       try folder.write(keys, removing: files.others)
       if !files.others.isEmpty { invocation.console.writeErrorLine("deleted files: \(files.sample.listed)") }

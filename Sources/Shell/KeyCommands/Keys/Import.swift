@@ -65,7 +65,7 @@ extension Command {
     else { return }
     let summary = outcome.summary
     let count = summary.stepCount + summary.idleCount - summary[.delete].count
-    if !plan.isPreviewed, summary[.delete].count > 0 {
+    if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || invocation.audience != .person {

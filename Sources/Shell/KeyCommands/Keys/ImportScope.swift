@@ -67,7 +67,7 @@ struct ImportScope {
 
     var lives: [Int64: Int64] { base.lives }
     var isAscending: Bool { base.isAscending && scope.renaming.keepsOrder }
-    var hasContent: Bool { base.hasContent }
+    var content: SourceContent { base.content }
     var skipped: [Data] { base.skipped.compactMap(scope.renaming.newName) }
 
     mutating func next() async throws -> [KeyValue]? {

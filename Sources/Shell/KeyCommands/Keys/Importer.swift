@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import Platform
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -33,11 +34,11 @@ struct Importer {
 
   /// Makes sure that the line says where keys may be deleted.
   private func checkTarget() throws(ShellError) {
-    if let word = invocation.word(of: KeyFileFlags.allowsIncomplete), invocation[KeyFileFlags.allowsIncomplete] {
+    for flag in [KeyFileFlags.allowsIncomplete, GlobalFlags.salvage] where invocation[flag] {
       throw .badArguments(
-        "--prune and --allow-incomplete cannot be combined",
+        "--prune and --\(flag.flag.name) cannot be combined",
         cause: "the keys that the source has lost would be deleted",
-        remedy: "--allow-empty takes a source without keys", at: word)
+        remedy: "import without --prune", at: invocation.word(of: flag))
     }
     let flagWords = Flag.list(KeyFileFlags.into, KeyFileFlags.strip).compactMap(invocation.word)
     if let word = (names + flagWords).first(where: { $0.endsInEmptyVariable(asPrefix: false) }) {
@@ -53,11 +54,18 @@ struct Importer {
           + (renaming.strip.isEmpty ? ", or the keys to take from the source" : ""),
         at: invocation.word(of: KeyFileFlags.prunes))
     }
-    // The system's shell makes this of "/$ENVIRONMENT" if the variable is not set.
-    if into == Data([DirectoryPath.separator]), names.isEmpty {
+    // The system's shell makes such a word of "/env/$NAME" if the variable is not set. A prompt shows the keys and asks.
+    guard names.isEmpty, let word = invocation.word(of: KeyFileFlags.into) else { return }
+    if into == Data([DirectoryPath.separator]) {
       throw .badArguments(
         "--prune with --into / would reach every key", remedy: "if that is meant, also give / as the name to take",
-        at: invocation.word(of: KeyFileFlags.into))
+        at: word)
+    }
+    if word.bytes.last == DirectoryPath.separator, !invocation.asks {
+      throw .badArguments(
+        "with --prune, --into must not end in a slash",
+        cause: "a variable that is not set leaves one, and its whole parent directory would be pruned",
+        remedy: "if \(Quoting.quoted(into)) is meant, leave out the slash", at: word)
     }
   }
 
@@ -87,6 +95,7 @@ struct Importer {
           for kv in page { try await take(try await puts.step(to: kv, replacing: stored[kv.key], lives: lives)) }
         }
         try checkComplete(keys)
+        if puts.released.count > 0 { invocation.warn("these keys lose their leases: \(puts.released.listed)") }
       }
     }
   }
@@ -115,20 +124,23 @@ struct Importer {
     try checkComplete(keys)
     // An error page or another program's file must not replace a directory. A single key may just have been renamed.
     let isUnrelated = sameCount == 0 && changes.allSatisfy { $0.kind == .create } && deletions.count > 1
+    var refusal: ShellError?
     if isUnrelated, !invocation[KeyFileFlags.allowsEmpty] {
-      try refuse(
+      refusal = ShellError(
         "\(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count)",
         cause: changes.first.map {
           "it has \(Quoting.quoted($0.key)), and the target \(Quoting.quoted(deletions[0].key))"
         },
-        remedy: "check the source and the flags; if this is meant, add --allow-empty")
-    }
-    if contested.count > 0 {
-      try refuse(
+        remedy: "check the source and the flags; if this is meant, add --allow-empty", status: ExitStatus.invalidInput)
+    } else if contested.count > 0 {
+      refusal = ShellError(
         "\(sourceName) has other values for keys with a lease: \(contested.listed)",
         cause: "such keys belong to running programs, so --prune leaves them as they are",
-        remedy: "take them out of the source, or overwrite them by an import without --prune")
+        remedy: "take them out of the source, or overwrite them by an import without --prune",
+        status: ExitStatus.invalidInput)
     }
+    // A diff shows the differences first.
+    if let refusal, invocation.command.effects.contains(.writesKeys) { throw refusal }
     if leased.count > 0 { invocation.console.writeErrorLine("kept, since they have a lease: \(leased.listed)") }
 
     // The first write goes alone. If the server refuses the largest value, nothing has been written.
@@ -147,14 +159,9 @@ struct Importer {
       step.isFinal = true
       try await take(step)
     }
-  }
-
-  /// Stops an import. A `diff` goes on, since it is there to show the differences.
-  private func refuse(_ message: String, cause: String?, remedy: String) throws(ShellError) {
-    guard invocation.command.effects.contains(.writesKeys) else {
-      return invocation.warn("the import would be refused: \(message)")
-    }
-    throw ShellError(message, cause: cause, remedy: remedy, status: ExitStatus.invalidInput)
+    guard let refusal = refusal?.rewording({ "the import would be refused: \($0)" }) else { return }
+    guard invocation.flags[Command.setsStatus] else { throw refusal }
+    invocation.warn(refusal.message)
   }
 
   /// Passes on all keys that differ, the stored one as the old side, with the revision that was read.
@@ -179,6 +186,12 @@ struct Importer {
 
   private var sourceName: String { source.text == "-" ? "standard input" : source.shown }
 
+  private var isPipe: Bool {
+    var facts = stat()
+    return ["-", "/dev/stdin"].contains(source.text)
+      || stat(source.text, &facts) == 0 && facts.st_mode & S_IFMT == S_IFIFO
+  }
+
   private func warnOfNames(in keys: ImportScope.ImportedKeys) {
     if keys.outside.count > 0 {
       invocation.warn("keys that are not below \(Quoting.quoted(renaming.strip)) are left out: \(keys.outside.listed)")
@@ -199,23 +212,33 @@ struct Importer {
   /// Refuses, or warns of, a source that has given no keys, or none for one of the names.
   private func checkComplete(_ keys: ImportScope.ImportedKeys) throws(ShellError) {
     warnOfNames(in: keys)
+    if prunes, keys.content == .nothing, isPipe {
+      throw ShellError(
+        "nothing came from \(sourceName)", cause: "a program that has failed looks the same, so nothing is pruned",
+        remedy: "for a source without keys, let it print {}, as `export --format json` does",
+        status: ExitStatus.invalidInput)
+    }
     let allowance = prunes ? "--allow-empty" : "--allow-incomplete"
     let isAllowed = invocation[prunes ? KeyFileFlags.allowsEmpty : KeyFileFlags.allowsIncomplete]
     if selection.hasNames, let first = keys.unused.first, !(prunes && isAllowed) {
       let message =
         "\(sourceName) has no key at or below \(keys.unused.map { names[$0].shown }.joined(separator: " or "))"
       guard keys.unused.count == names.count || invocation.refusesIncomplete else { return invocation.warn(message) }
-      let remedy = prunes ? "; --allow-empty deletes the keys there" : ""
-      throw ShellError(
-        message, remedy: "a name ends at a slash; add * for all keys that begin with it" + remedy, at: names[first])
+      let (name, directory) = (names[first], renaming.strip.isEmpty ? renaming.into : renaming.strip)
+      let remedy =
+        directory.first == DirectoryPath.separator && name.bytes.first != DirectoryPath.separator
+        ? "a name is a whole key, such as \(Quoting.quoted(directory + name.bytes))"
+        : "a name ends at a slash; add * for all keys that begin with it"
+          + (prunes ? "; --allow-empty deletes the keys there" : "")
+      throw ShellError(message, remedy: remedy, at: name)
     }
     guard keys.count == 0 else { return }
     let isStripped = !renaming.strip.isEmpty
     let message =
       "\(sourceName) "
       + (isStripped
-        ? "has no key below \(Quoting.quoted(renaming.strip))" : keys.hasContent ? "has no keys" : "is empty")
-    guard !isAllowed, isStripped || keys.hasContent || invocation.refusesIncomplete else {
+        ? "has no key below \(Quoting.quoted(renaming.strip))" : keys.content == .text ? "has no keys" : "is empty")
+    guard !isAllowed, isStripped || keys.content == .text || invocation.refusesIncomplete else {
       return invocation.warn(message)
     }
     throw ShellError(
@@ -232,6 +255,8 @@ private struct Puts {
   /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written. Nil if
   /// it doesn't.
   private var planned: [Int: Int]?
+  /// The stored keys whose lease is taken off.
+  private(set) var released = ChangeSet.Sample()
 
   init(on etcd: any Etcd, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
     (self.layout, self.isGuarded) = (layout, isGuarded)
@@ -243,6 +268,7 @@ private struct Puts {
   mutating func step(to kv: KeyValue, replacing stored: KeyValue?, lives: [Int64: Int64]) async throws -> ChangeSet.Step
   {
     var (kv, step) = (kv, ChangeSet.Step())
+    if kv.lease == 0, stored?.lease ?? 0 != 0 { released.add(kv.key) }
     if kv.lease != 0, try await !leases.contains(kv.lease) {
       if let life = lives[kv.lease] {
         step.lease = .with { ($0.id, $0.ttl) = (kv.lease, life) }

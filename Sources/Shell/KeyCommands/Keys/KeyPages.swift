@@ -3,14 +3,23 @@ import EtcdAPI
 import Keyspace
 import ShellLanguage
 
+/// The reason why a source may have given no keys.
+enum SourceContent {
+  /// Not a single line.
+  case nothing
+  /// An empty map or list, as an export of no keys is; or a store or folder.
+  case empty
+  /// Anything else, even if no keys were found in it.
+  case text
+}
+
 /// Keys that come a page at a time.
 protocol KeyPages {
   /// The time to live of the leases that have been met, in seconds.
   var lives: [Int64: Int64] { get }
   /// True if it is certain that the keys ascend, so that none comes twice.
   var isAscending: Bool { get }
-  /// True for a file that has text, even if no keys were found in it.
-  var hasContent: Bool { get }
+  var content: SourceContent { get }
   /// The names that the source has but leaves out, each as a directory. It says nothing about the keys at or below them.
   var skipped: [Data] { get }
 
@@ -19,7 +28,7 @@ protocol KeyPages {
 }
 
 extension KeyPages {
-  var hasContent: Bool { false }
+  var content: SourceContent { .empty }
   var skipped: [Data] { [] }
 
   /// Reads to the end, and passes on in order each key that differs from the stored ones, which are the old side.

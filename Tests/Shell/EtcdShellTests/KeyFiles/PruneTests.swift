@@ -47,9 +47,14 @@ struct PruneTests {
     #expect(pruned.keys == "/app=0 /app/a=2 /app/x=1 /app/y=1 /apple=1" && !pruned.errors.contains("Error"))
     #expect(pruned.errors.hasPrefix("kept, since they have a lease: /app/x /app/y\n"))
     let refused = try await after(
-      puts + "diff --keys-only --with \(flags)\nimport \(flags)", ["f.yaml": "a: 2\ny: 2\n"])
-    #expect(refused.output.hasSuffix("~ /app/y\n- /app/b\n") && refused.keys.contains("/app/b=1 /app/x=1 /app/y=1"))
+      puts + "import \(flags)", ["f.yaml": "a: 2\ny: 2\n"])
+    #expect(refused.keys.contains("/app/b=1 /app/x=1 /app/y=1"))
     #expect(refused.errors.contains("Error: %f.yaml has other values for keys with a lease: /app/y\n"))
+    let review = try await after(puts + "diff --keys-only --with \(flags)")
+    #expect(
+      review.output.hasSuffix("~ /app/y\n- /app/b\n") && review.errors.contains("Error: the import would be refused"))
+    #expect(
+      try await after(puts + "import %f.yaml --into /app").errors == "warning: these keys lose their leases: /app/y\n")
   }
 
   @Test("A value that the server refuses fails the import before anything is written")
@@ -100,6 +105,8 @@ struct PruneTests {
       ("/app/a: 9", "--strip /ap --into /app", "no key below"),
       ("/app/a: 2\n/app/b: 1", "--into /app", "--strip /app/ would keep"),
       ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
+      ("a: 9", "--into /app/", "must not end in a slash"), ("a: 9", "/app --salvage", "cannot be combined"),
+      ("a: 9", "a --into /app", "such as /app/a"),
       ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"), ("a: 9", "--into /", "every key"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
       ("a: 9", "--into /app --allow-incomplete", "cannot be combined"),
@@ -108,6 +115,30 @@ struct PruneTests {
     let refused = try await after("let none = echo ''\nimport %f \(flags) --prune", ["f": text])
     #expect(refused.keys == SpellingTests.untouched && refused.errors.contains(reason), "\(refused)")
     #expect(refused.errors.contains("Error: "))
+  }
+
+  @Test("A pipe that says nothing is not an empty source", arguments: [("", 3), ("{}", 0)])
+  func silentPipe(text: String, status: Int32) async throws {
+    let script = "import - --into /app --prune --allow-empty"
+    #expect(try await Program.run(Program.etch, ["-c", script], input: Array(text.utf8)).status == status)
+  }
+
+  @Test("A folder whose export has failed cannot be imported until one succeeds")
+  func unfinishedFolder() async throws {
+    // The hidden file keeps the key b from replacing the folder b.
+    let export = "export /app/ %d --strip /app --format folder"
+    #expect(try await after(export, ["d/b/.keep": ""]).errors.contains("may be incomplete"))
+    let refused = try await after("import %d --into /app --prune")
+    #expect(refused.errors.contains("has not finished") && refused.keys == SpellingTests.untouched)
+    try FileManager.default.removeItem(atPath: folder.file("d/b"))
+    #expect(try await after(export + "\nimport %d --into /app --prune").errors == "")
+  }
+
+  @Test("The export of a subdirectory prunes only its part of the folder")
+  func exportsPart() async throws {
+    let files = ["d/a": "1", "d/e/n": "0", "d/e/old": "1"]
+    let pruned = try await after("put /app/e/n 1\nexport /app/e/ %d --strip /app --format folder --prune", files)
+    #expect(try pruned.errors == "deleted files: e/old\n" && folder.read("d/a") == "1")
   }
 
   @Test("--allow-empty empties the target")
