@@ -63,7 +63,7 @@ def screens(terminal: Terminal) -> list[list[str]]:
         terminal.type(f"\fput {key} {value}\r", until=rf"{key}.*OK\n[^\n]*>$")
     terminal.type("\fwatch /app/ --prefix &\r", until=r"watching.*>$")
     terminal.type("put /app/flags/new-checkout on\r", until=r"PUT.*>$")
-    terminal.type("edit /app/web.json > /dev/null\r", until=r"replicas 3 → 5.*>$")
+    terminal.type("edit /app/web.json\r", until=r"replicas 3 → 5.*replicas 3 → 5.*>$")
     terminal.type("get /app/\t", until=r"web\.json")
     prompt = terminal.screen()
     terminal.type("\x15browse /app\r", until=r"4 entries.*2 keys")

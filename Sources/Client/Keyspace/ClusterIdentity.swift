@@ -34,7 +34,8 @@ package struct ClusterIdentity: Sendable {
   }
 
   package func isCertainly(_ other: ClusterIdentity) -> Bool {
-    id != nil && id == other.id && !reached.isDisjoint(with: other.reached)
+    let areNeighbours = !reached.isDisjoint(with: other.advertised) && !advertised.isDisjoint(with: other.reached)
+    return id != nil && id == other.id && (areNeighbours || !reached.isDisjoint(with: other.reached))
   }
 
   /// Reduces `http://10.0.0.1:2379/` and `10.0.0.1:2379` to the same text.

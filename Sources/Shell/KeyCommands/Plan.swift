@@ -192,8 +192,11 @@ struct Plan: Sendable {
     let isUntouched = writer.writtenCount + writer.unknownCount == 0
     if isUntouched, !isConflict, !Task.isCancelled { return error }
     var error = error
-    if isConflict {
-      error = ShellError("these keys were changed in the meantime", remedy: "check the new values, and run it again")
+    if let conflict = error as? ChangeWriter.Conflict {
+      let key = invocation.asks ? await conflict.key(on: invocation.etcd) : nil
+      let example = key.map { ", such as \(Quoting.quoted($0))" } ?? ""
+      error = ShellError(
+        "these keys were changed in the meantime\(example)", remedy: "check the new values, and run it again")
     } else if let refusal = error as? EtcdError {
       error = await invocation.explained(refusal)
     }
@@ -212,7 +215,8 @@ extension ShellError {
   fileprivate static func changedMeanwhile(_ key: Data?) -> ShellError {
     ShellError(
       "\(key.map { Quoting.quoted($0) } ?? "a key") was changed in the meantime", cause: "nothing was written",
-      remedy: "run it again to see the new list; with -y it takes the keys as they are by then")
+      remedy: "run it again to see the new list"
+        + (Question.askInView == nil ? "; with -y it takes the keys as they are by then" : ""))
   }
 }
 

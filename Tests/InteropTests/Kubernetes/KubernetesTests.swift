@@ -146,11 +146,13 @@ private struct Cluster {
   }
 
   func showScaling() async throws {
-    for count in ["2", "0"] { try await server.kubectl("-n", "shop", "scale", "deployment/web", "--replicas", count) }
+    for count in ["2", "3", "0"] {
+      try await server.kubectl("-n", "shop", "scale", "deployment/web", "--replicas", count)
+    }
     let terminal = try PseudoTerminal.run(
       Program.etch, arguments: ["--endpoints", server.etcd.clientURL, "log", "/registry/deployments/shop/web"],
       environment: ["NO_COLOR": "1", "TERM": "xterm"])
-    for line in ["new Deployment", "spec.replicas 0 → 2  by kubectl, ", "spec.replicas 2 → 0  by kubectl, "] {
+    for line in ["new Deployment", "spec.replicas 0 → 2  by kubectl, ", "spec.replicas 2 → 3  by kubectl, "] {
       try terminal.wait(for: line, seconds: 120)
     }
   }

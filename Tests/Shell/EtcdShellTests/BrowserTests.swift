@@ -201,7 +201,7 @@ struct BrowserTests {
     // Another client writes while the question is open.
     _ = try await etcd.put(PutRequest("/other/db/port", "theirs"))
     await screen.type("y")
-    #expect(screen.text.contains("these keys were changed in the meantime"))
+    #expect(screen.text.contains("were changed in the meantime, such as /other/db/port"))
     #expect(try await value("/other/db/port") == "theirs".data)
   }
 

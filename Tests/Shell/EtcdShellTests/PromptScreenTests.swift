@@ -149,6 +149,7 @@ struct PromptScreenTests {
     try display.type("\r", until: "in revision 3: host a → b")
     try display.terminal.wait(for: "with both changes merged? [Y/n] ")
     try display.home.write("true", to: "editor")
-    try display.type("\r", until: #"+{"host":"b","port":81,"tls":true}"#)
+    try display.type("\r", until: "~ /j port 80 → 81\r\n")
+    try display.type("get /j\r", until: #"{"host":"b","port":81,"tls":true}"#)
   }
 }

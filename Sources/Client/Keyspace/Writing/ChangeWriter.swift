@@ -5,7 +5,15 @@ import EtcdAPI
 /// server, a proxy and the link. Keeps an account that is true after any failure.
 package struct ChangeWriter: Sendable {
   /// A condition didn't hold.
-  package struct Conflict: Error {}
+  package struct Conflict: Error {
+    let conditions: [Compare]
+
+    /// A key whose condition doesn't hold now; nil if none is found.
+    package func key(on etcd: any Etcd) async -> Data? {
+      guard let found = try? await etcd.pairs(of: conditions.map(\.key)) else { return nil }
+      return conditions.first { !$0.holds(for: found[$0.key]) }?.key
+    }
+  }
 
   /// The default of etcd's `--max-txn-ops`.
   package static let defaultOperationsMax = 128
@@ -120,7 +128,7 @@ package struct ChangeWriter: Sendable {
     for (batch, answer) in zip(batches, answers) {
       switch answer {
       case .success(let response) where response.succeeded: note(batch, writtenAt: response.header.revision)
-      case .success: failure = failure ?? Conflict()
+      case .success: failure = failure ?? Conflict(conditions: batch.steps.flatMap(\.conditions))
       case .failure(let error)
       where batch.steps.count > 1 && limits.shrink(after: error, operations: batch.operationCount, bytes: batch.size):
         refused += batch.steps

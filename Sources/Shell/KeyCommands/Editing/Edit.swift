@@ -99,7 +99,11 @@ private struct Editing {
     switch outcome {
     case .done(let response):
       file.remove()
-      Differences(invocation).show(change, between: (revision, response.header.revision))
+      if invocation.showsChanges, value.isLaidOut {
+        invocation.show(change, after: change.kind.sign + Quoting.quoted(key), before: "")
+      } else {
+        Differences(invocation).show(change, between: (revision, response.header.revision))
+      }
       return true
     case .refused(let current, let now):
       try await offerMerge(of: text, with: current)

@@ -55,6 +55,9 @@ struct EditedValue {
     }
   }
 
+  /// True for JSON that is stored on one line, of which a difference by lines would show the whole.
+  var isLaidOut: Bool { if case .json(_?) = form { true } else { false } }
+
   /// False if the text is another form of the value, so that `put` of it would do harm.
   var isTextStorable: Bool { if case .kubernetes = form { false } else { true } }
 

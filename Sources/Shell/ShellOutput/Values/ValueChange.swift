@@ -151,8 +151,8 @@ package struct ValueChange {
     let room = width - 4
     parts = LineDifference.lines(from: texts[0], to: texts[1]).compactMap { line in
       switch line {
-      case .removed(let text): [("- " + Self.oneLine(text).truncated(to: room), TerminalStyle.bad)]
-      case .added(let text): [("+ " + Self.oneLine(text).truncated(to: room), TerminalStyle.good)]
+      case .removed(let text): [("- " + Quoting.pastable(text).truncated(to: room), TerminalStyle.bad)]
+      case .added(let text): [("+ " + Quoting.pastable(text).truncated(to: room), TerminalStyle.good)]
       case .kept, .skipped: nil
       }
     }

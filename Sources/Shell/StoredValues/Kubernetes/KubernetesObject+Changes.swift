@@ -55,12 +55,19 @@ extension KubernetesObject {
 }
 
 extension Document {
-  /// True if this entry of `managedFields` has the field, or for the item of a list, a part of that list.
+  /// True if this entry of `managedFields` has the field, or the list whose items it doesn't tell apart.
   fileprivate func owns(_ path: [FieldChange.Step]) -> Bool {
     var fields = self["fieldsV1"]
     for step in path {
-      guard case .member(let name) = step else { break }
-      fields = fields?["f:\(name)"]
+      switch step {
+      case .member(let name): fields = fields?["f:\(name)"]
+      case .item(let name):
+        // `k:{"name":"web"}`
+        guard let item = fields?.members?.first(where: { $0.name.contains(":\"\(name)\"") }) else {
+          return fields != nil
+        }
+        fields = item.value
+      }
     }
     return fields != nil
   }
