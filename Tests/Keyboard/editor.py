@@ -21,11 +21,12 @@ def edit(path: str) -> int:
     while (key := os.read(0, 1)) not in (b"\r", b"\n", b"q", b"\3", b""):
         pass
     termios.tcsetattr(0, termios.TCSANOW, settings)
-    if key not in (b"\r", b"\n"):
-        return int(key != b"q")
-    new = json.dumps({"g": time.monotonic_ns()})
-    with open("edits", "a") as edits, open(path, "w") as file:
+    new = json.dumps({"g": time.monotonic_ns()}) if key in (b"\r", b"\n") else None
+    with open("edits", "a") as edits:
         print(json.dumps([path, old, new]), file=edits)
+    if new is None:
+        return int(key != b"q")
+    with open(path, "w") as file:
         print(new, file=file)
     return 0
 

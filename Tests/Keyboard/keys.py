@@ -30,7 +30,7 @@ from cluster import Cluster, Member
 from store import Store, Write
 from terminal import BRACKETED_PASTE, LIMIT, USUAL_MODES, Terminal, Violation
 
-ENTER, INTERRUPT, ESCAPE, CLEAR_SCREEN = "\r", "\3", "\x1b", "\f"
+ENTER, INTERRUPT, ESCAPE, CLEAR_SCREEN, LINE_START = "\r", "\3", "\x1b", "\f", "\1"
 UP, DOWN, RIGHT, LEFT = (f"\x1b[{letter}" for letter in "ABCD")
 
 # Random keys can't reach anything outside: they have no sign for a program or a file, and Tab never follows a letter, where
@@ -57,6 +57,10 @@ def without_layout(text: str | None) -> str:
     return "".join((text or "").split())
 
 
+def numbers(text: str) -> set[str]:
+    return set(re.findall(r"\d+", text))
+
+
 class User:
     """One session of etch. The methods in ROUNDS begin at the prompt."""
 
@@ -66,7 +70,8 @@ class User:
         variables = {
             "HOME": str(folder), "PATH": str(folder / "bin"), "TERM": "xterm", "LC_ALL": "C.UTF-8", "ETCH_HISTORY": "",
             "EDITOR": shlex.join([sys.executable, "-IS", editor.__file__]), "LESSSECURE": "1", "LESSHISTFILE": "-"}
-        self.terminal = Terminal([etch, "--endpoints", store.member.endpoint], variables, folder)
+        limits = [f"--{name}-timeout={LIMIT}s" for name in ("dial", "command", "keepalive")]
+        self.terminal = Terminal([etch, "--endpoints", store.member.endpoint, *limits], variables, folder)
         self.screen = self.terminal.screen
         self.prompt_settings: object = None
         self.marks = 1_000_000
@@ -137,9 +142,11 @@ class User:
     # The model
 
     def is_covered(self, write: Write) -> bool:
-        """For the writes of random keys: a saved edit of that very version, and a copy in `browse` to a new name."""
+        """For the writes of random keys: a saved edit of a version that was shown, and a copy in `browse` to a new name."""
         self.read_edits()
-        if write.value is not None and self.saved.get(without_layout(write.value)) == without_layout(write.old):
+        shown = self.saved.get(without_layout(write.value))
+        # After a conflict, the editor shows the other version merged into the text. Its number tells it from all others.
+        if write.value and shown is not None and numbers(write.old or "") <= numbers(shown):
             self.values.add(write.value)
             return True
         # An interrupted write may arrive in the next round.
@@ -148,7 +155,7 @@ class User:
 
     def read_edits(self) -> None:
         for path, old, new in map(json.loads, self.edits.read_text().splitlines()):
-            self.saved[without_layout(new)] = without_layout(old)
+            self.saved[without_layout(new)] = old
             # After a conflict, etch keeps the text for the user.
             pathlib.Path(path).unlink(missing_ok=True)
         self.edits.write_text("")
@@ -172,10 +179,10 @@ class User:
         # One at a time, because less drops a key that comes with Ctrl-C.
         for key in itertools.cycle(self.random.sample([INTERRUPT, "q"], 2)):
             self.marks += 1
-            self.terminal.type(key + str(self.marks))
-            # Without the prompt before them, they may be the terminal's echo.
-            shown = f"> {key.strip(INTERRUPT)}{self.marks}"
-            if self.terminal.reaches(functools.partial(self.screen.reads_after, shown), patience):
+            # The terminal's echo can show the digits too, but only the line editor moves the cursor back before them.
+            self.terminal.type(f"{key}{self.marks}{LINE_START}")
+            line = f"{key.strip(INTERRUPT)}{self.marks} "
+            if self.terminal.reaches(functools.partial(self.screen.reads_after, "> ", before=line), patience):
                 self.answer(INTERRUPT)
                 if self.screen.reads_after("> "):
                     break
@@ -339,7 +346,7 @@ def install_programs(folder: pathlib.Path) -> None:
     less = shutil.which("less") or sys.exit("less is not installed")
     folder.mkdir()
     (folder / "less").symlink_to(less)
-    (folder / "sh").write_text('#!/bin/sh\ncase $2 in *EDITOR*) exec /bin/sh "$@" ;; esac\nexit 126\n')
+    (folder / "sh").write_text('#!/bin/sh\ncase $2 in *EDITOR*) exec /bin/sh -c "exec $2" sh "$4" ;; esac\nexit 126\n')
     (folder / "sh").chmod(0o755)
 
 

@@ -56,10 +56,11 @@ class Screen:
         """True in a full-screen view."""
         return ALTERNATE_SCREEN in self.modes
 
-    def reads_after(self, text: str) -> bool:
-        """True if a line is being read, and the cursor follows this text, which may be wrapped."""
-        before = "".join(map("".join, self.rows[:self.row])) + "".join(self.rows[self.row][:self.column])
-        return BRACKETED_PASTE in self.modes and not self.is_full and before.endswith(text)
+    def reads_after(self, text: str, before: str = "") -> bool:
+        """True if a line is being read, and the cursor is between these texts, which may be wrapped."""
+        cells, cursor = "".join(map("".join, self.rows)), self.row * COLUMNS + self.column
+        is_reading = BRACKETED_PASTE in self.modes and not self.is_full
+        return is_reading and cells.endswith(text, 0, cursor) and cells.startswith(before, cursor)
 
     def take(self, output: bytes) -> None:
         text, position = self.unread + self.decoder.decode(output), 0

@@ -31,6 +31,8 @@ enum Sameness {
     text.replace(/\b[0-9a-f]{13,16}\b/, with: "ID")
     text.replace(/\d{15,}/, with: "ID")
     text.replace(/http:\/\/(127\.0\.0\.1|localhost):\d+/, with: "URL")
+    // An embedded node has no address.
+    text.replace("result from embedded", with: "result from URL")
     return text
   }
 

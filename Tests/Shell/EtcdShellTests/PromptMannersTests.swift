@@ -19,12 +19,16 @@ struct PromptMannersTests {
     "pt /db/password x",
     "value(\"/db/password\") = \"x\"", "put /db/password <<E\nx\nE", "put a 1\nput /db/password x",
     "put /db/password 'x",
+    #"put /c {"user":"u","password":"x"}"#, "put /c password=x", "put /c 'password: x'", #"put /c {"Token" : "x"}"#,
+    "put /c <<E\ndb:\n  secret_key: x\nE", "put /s/password=x", #"put /c "{\"secret\":\"x\"}""#,
+    "put /c <password>x</password>",
   ])
   func secretValue(_ line: String) { #expect(SecretDetector(table: .standard).holdsSecretValue(line)) }
 
   @Test(arguments: [
     "get /db/password", "get /db/password --rev 3", "put /db/password < file", "put /db/password $x", "put /a password",
     "cp /secrets/a /b", "user passwd joe", "edit /db/password", "get /db/password | wc -c",
+    "get session:token:1", #"put /c {"user":"u","kind":"password"}"#, "put /c a=b",
   ])
   func noSecretValue(_ line: String) { #expect(!SecretDetector(table: .standard).holdsSecretValue(line)) }
 

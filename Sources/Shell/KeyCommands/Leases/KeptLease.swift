@@ -1,17 +1,35 @@
 import EtcdAPI
+import Synchronization
 
 /// A lease that is renewed every third of its time to live, until it is revoked.
 final class KeptLease: Sendable {
   let id: Int64
   private let etcd: any Etcd
   private let renewing: Task<Void, Never>
+  private let term: Term
+  private let endsWhenInDoubt: Bool
 
-  /// - Parameter timeToLive: in seconds.
-  init(_ etcd: any Etcd, timeToLive: Int64) async throws(EtcdError) {
+  /// The time up to which the lease is certain to live.
+  private final class Term: Sendable {
+    let end: Mutex<ContinuousClock.Instant>
+    let isOver = Atomic(false)
+
+    init(until end: ContinuousClock.Instant) { self.end = Mutex(end) }
+  }
+
+  /// - Parameters:
+  ///   - timeToLive: in seconds.
+  ///   - endsWhenInDoubt: counts the lease as lost as soon as it may have expired, without waiting for a late answer.
+  init(_ etcd: any Etcd, timeToLive: Int64, endsWhenInDoubt: Bool = false) async throws(EtcdError) {
+    let asked = ContinuousClock.now
     let granted = try await etcd.leaseGrant(.with { $0.ttl = timeToLive })
-    self.etcd = etcd
+    let term = Term(until: asked + .seconds(granted.ttl))
+    (self.etcd, self.term, self.endsWhenInDoubt) = (etcd, term, endsWhenInDoubt)
     id = granted.id
-    renewing = Task { try? await etcd.keepAlive(granted.id, grantedFor: granted.ttl) { _ in } }
+    renewing = Task {
+      try? await etcd.keepAlive(
+        granted.id, grantedFor: granted.ttl, extended: { end in term.end.withLock { $0 = end } }, { _ in })
+    }
   }
 
   deinit { renewing.cancel() }
@@ -20,12 +38,20 @@ final class KeptLease: Sendable {
   ///
   /// - Throws: `CancellationError` if the caller is cancelled. The lease is no longer renewed then.
   func lost() async throws {
+    let timer = endsWhenInDoubt ? Task { try await stopRenewingInDoubt() } : nil
+    defer { timer?.cancel() }
     await withTaskCancellationHandler {
       await renewing.value
     } onCancel: {
       renewing.cancel()
     }
     try Task.checkCancellation()
+    term.isOver.store(true, ordering: .relaxed)
+  }
+
+  private func stopRenewingInDoubt() async throws {
+    while case let end = term.end.withLock({ $0 }), .now < end { try await Task.sleep(until: end) }
+    renewing.cancel()
   }
 
   /// Revokes the lease, which deletes every key attached to it, even if the caller has been cancelled. If that fails,
@@ -33,7 +59,9 @@ final class KeptLease: Sendable {
   func revoke() async {
     renewing.cancel()
     let (etcd, id) = (etcd, id)
-    await Task { _ = try? await etcd.leaseRevoke(.with { $0.id = id }) }.value
+    let revoking = Task { _ = try? await etcd.leaseRevoke(.with { $0.id = id }) }
+    // The news of a loss must not wait for a server that doesn't answer.
+    if !term.isOver.load(ordering: .relaxed) { await revoking.value }
   }
 }
 
@@ -42,10 +70,12 @@ extension Etcd {
   ///
   /// - Parameters:
   ///   - timeToLive: in seconds, if the lease was granted just now; nil renews it at once.
+  ///   - extended: called with the time up to which the lease is now certain to live.
   ///   - renewed: called after each renewal.
   /// - Throws: the error of the first renewal, or of the last one in the lease's time to live.
   func keepAlive(
-    _ id: Int64, grantedFor timeToLive: Int64? = nil, _ renewed: (LeaseKeepAliveResponse) async throws -> Void
+    _ id: Int64, grantedFor timeToLive: Int64? = nil, extended: (ContinuousClock.Instant) -> Void = { _ in },
+    _ renewed: (LeaseKeepAliveResponse) async throws -> Void
   ) async throws {
     var life = Duration.seconds(timeToLive ?? 0)
     var pause = life / 3
@@ -63,6 +93,7 @@ extension Etcd {
         life = .seconds(response.ttl)
         pause = life / 3
         end = asked + life
+        extended(end)
       } catch let error as EtcdError {
         if ContinuousClock.now >= end { throw error }
         pause = min(life / 3, .milliseconds(500))

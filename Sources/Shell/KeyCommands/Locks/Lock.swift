@@ -97,7 +97,8 @@ private struct Contender {
     as title: String, timeToLive: Int64, _ wait: (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
     then begin: (Turn, KeptLease) async throws -> Use
   ) async throws {
-    let lease = try await KeptLease(invocation.etcd, timeToLive: timeToLive)
+    let lease = try await KeptLease(
+      invocation.etcd, timeToLive: timeToLive, endsWhenInDoubt: invocation.session.mode == .prompt)
     let use: Use
     do {
       use = try await begin(
@@ -138,14 +139,18 @@ private struct Contender {
     )
   }
 
-  /// In a script, the program is ended if the lock is lost. etcdctl lets it go on.
+  /// The program is ended if the lock is lost. A single command lets it go on, as etcdctl does.
   func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
-    guard invocation.session.conventions.stopsWithJobs else { return try await run(program, holding: lock) }
+    guard invocation.session.mode != .oneShot else { return try await run(program, holding: lock) }
     let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) ran")
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { try await run(program, holding: lock) }
       group.addTask {
         try await lease.lost()
+        // The program may take long to end.
+        if invocation.session.mode == .prompt {
+          invocation.session.console.writeErrorLine("the lock is lost: stopping \(program[0].escapingControls)")
+        }
         throw loss
       }
       try await group.next()

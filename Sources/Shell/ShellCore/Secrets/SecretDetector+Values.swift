@@ -14,7 +14,7 @@ extension SecretDetector {
     return Self.isSecretName(key.hasPrefix("/") ? key : directory + key)
   }
 
-  /// True if a line has such a value, also after flags or in a comparison.
+  /// True if a line has such a value, also after flags or in a comparison, or a value with a secret field.
   package func holdsSecretValue(_ text: String, settings: Settings = Settings(), in directory: [UInt8] = []) -> Bool {
     let lines =
       (try? Tokenizer.statements(in: text).map { settings.expanded($0.words) })
@@ -25,11 +25,21 @@ extension SecretDetector {
       // A comparison of `txn` stands on a line without a command.
       var words = (line.first?.text.contains("(") == true ? [Word("txn")] : []) + line
       words = Array(words.prefix { $0.sign == nil || command?.syntax != .usual })
+      if Self.assignsSecretField(words.flatMap { $0.bytes + " ".utf8 }) { return true }
       let dashes = words.firstIndex { $0.text == "--" } ?? words.endIndex
       words =
         words[..<dashes].filter { !$0.looksLikeFlag && !["=", "!=", "=="].contains($0.text) }
         + words[dashes...].dropFirst().map { $0.looksLikeFlag ? Word("value") : $0 }
       return words.indices.contains { isSecretValue(at: $0, of: words, in: String(decoding: directory, as: UTF8.self)) }
+    }
+  }
+
+  /// `password=x`, `token: x`, `{"secret":"x"}`, `<password>x`
+  private static func assignsSecretField(_ text: [UInt8]) -> Bool {
+    let pieces = text.split(omittingEmptySubsequences: false) { ":=>".utf8.contains($0) }
+    return pieces.dropLast().contains { piece in
+      let name = piece.reversed().drop { " \t\"'\\".utf8.contains($0) }.prefix { !" \t\n\"'/,{<".utf8.contains($0) }
+      return isSecretName(String(decoding: name.reversed(), as: UTF8.self))
     }
   }
 }
