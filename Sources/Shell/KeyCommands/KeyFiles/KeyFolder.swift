@@ -51,6 +51,7 @@ struct KeyFolder {
     /// Paths from the folder.
     var files: [String] = []
     var hidden: [String] = []
+    var empty: [String] = []
   }
 
   /// - Parameter followsLinks: true to follow links that stay within the folder, as in a volume of Kubernetes.
@@ -59,7 +60,9 @@ struct KeyFolder {
     let root = withoutLinks(path)
     func add(_ directory: String, within parents: [String]) throws {
       try Task.checkCancellation()
-      for entry in try disk.list("\(path)/\(directory)") {
+      let entries = try disk.list("\(path)/\(directory)")
+      if entries.isEmpty, !directory.isEmpty { listing.empty.append(directory) }
+      for entry in entries {
         let name = directory + entry
         if entry.utf8.first == UInt8(ascii: ".") {
           listing.hidden.append(name)
@@ -100,6 +103,8 @@ struct KeyFolder {
       if let name = listing.files.first(where: { $0.contains(/(~|\.orig|\.bak|Thumbs\.db|desktop\.ini)$/) }) {
         warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a leftover file, and is taken for a key")
       }
+      // git keeps no empty folder, except for a submodule that is not checked out.
+      if let name = listing.empty.first { warn("the folder \(Quoting.quoted(name.utf8)) in \(path) is empty") }
       var hidden = ChangeSet.Sample()
       for name in listing.hidden where !name.contains(/(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/) {
         hidden.add(Data(name.utf8))
@@ -109,6 +114,9 @@ struct KeyFolder {
       let keys = try listing.files.map { name in
         try Task.checkCancellation()
         let kv = KeyValue(directory + name.utf8, try value(in: name))
+        if kv.value.split(separator: 0x0a).contains(where: { $0.starts(with: "<<<<<<< ".utf8) }) {
+          warn("\(Quoting.quoted(name.utf8)) in \(path) has the marks of a conflict of git")
+        }
         if Self.hasMarksOfWindows(kv.value) { marked.add(kv.key) }
         if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { warn(warning) }
         return kv

@@ -54,18 +54,25 @@ struct Importer {
           + (renaming.strip.isEmpty ? ", or the keys to take from the source" : ""),
         at: invocation.word(of: KeyFileFlags.prunes))
     }
-    // The system's shell makes such a word of "/env/$NAME" if the variable is not set. A prompt shows the keys and asks.
-    guard names.isEmpty, let word = invocation.word(of: KeyFileFlags.into) else { return }
-    if into == Data([DirectoryPath.separator]) {
+    let word = invocation.word(of: KeyFileFlags.into)
+    if let word, word.bytes.isEmpty || word.text == "--into=" {
       throw .badArguments(
-        "--prune with --into / would reach every key", remedy: "if that is meant, also give / as the name to take",
+        "--prune needs a target, and --into is empty", remedy: "name a directory, such as .", at: word)
+    }
+    if names.isEmpty, into == Data([DirectoryPath.separator]) {
+      throw .badArguments(
+        "--prune with --into / would reach every key", remedy: "if that is meant, also give '/*' as the name to take",
         at: word)
     }
-    if word.bytes.last == DirectoryPath.separator, !invocation.asks {
+    // The system's shell makes such a word of "/env/$NAME" if the variable is not set. A prompt shows the keys and asks.
+    let targets = names.isEmpty ? [word].compactMap(\.self) : selection.hasNames ? names : []
+    if !invocation.asks, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
       throw .badArguments(
-        "with --prune, --into must not end in a slash",
+        "with --prune, \(names.isEmpty ? "--into" : "a name") must not end in a slash",
         cause: "a variable that is not set leaves one, and its whole parent directory would be pruned",
-        remedy: "if \(Quoting.quoted(into)) is meant, leave out the slash", at: word)
+        remedy: names.isEmpty
+          ? "if \(Quoting.quoted(into)) is meant, leave out the slash"
+          : "if all below it is meant, write \(Quoting.quoted(target.bytes + "*".utf8, always: true))", at: target)
     }
   }
 
@@ -131,7 +138,8 @@ struct Importer {
         cause: changes.first.map {
           "it has \(Quoting.quoted($0.key)), and the target \(Quoting.quoted(deletions[0].key))"
         },
-        remedy: "check the source and the flags; if this is meant, add --allow-empty", status: ExitStatus.invalidInput)
+        remedy: "check the source and the flags; if this is meant, add --allow-empty for this one run",
+        status: ExitStatus.invalidInput)
     } else if contested.count > 0 {
       refusal = ShellError(
         "\(sourceName) has other values for keys with a lease: \(contested.listed)",

@@ -12,25 +12,40 @@ final class Bursts: Sendable {
   static let lengthMax = 30
 
   private struct State {
+    /// The highest revision that the store is known to have reached.
+    var newest: Int64
     /// The last response of the burst, and the times of its first and last one.
     var burst: (response: WatchResponse, start: ContinuousClock.Instant, end: ContinuousClock.Instant)?
     /// The end of the watch, to pass on after the burst.
     var outcome: Result<WatchResponse?, EtcdError>?
   }
 
+  private enum Interruption {
+    case end(Result<WatchResponse?, EtcdError>)
+    /// Changes up to this revision may have been missed.
+    case gap(Int64)
+  }
+
   private let quiet: Duration
-  private let state = Mutex(State())
+  private let checkInterval: Duration?
+  private let state: Mutex<State>
   private let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-  private init(quiet: Duration) { self.quiet = quiet }
+  private init(quiet: Duration, checkInterval: Duration?, revision: Int64) {
+    (self.quiet, self.checkInterval) = (quiet, checkInterval)
+    state = Mutex(State(newest: revision))
+  }
 
   /// - Parameters:
   ///   - stream: the open watch of the request.
+  ///   - revision: that of the store when the watch was opened.
   ///   - quiet: the time without a change that ends a burst.
-  static func of(_ stream: WatchStream, _ request: WatchCreateRequest, on etcd: any Etcd, after quiet: Duration)
-    -> WatchStream
-  {
-    let bursts = Bursts(quiet: quiet)
+  ///   - checkInterval: the time between two looks for a restored cluster; nil for none.
+  static func of(
+    _ stream: WatchStream, _ request: WatchCreateRequest, on etcd: any Etcd, at revision: Int64, after quiet: Duration,
+    checkInterval: Duration?
+  ) -> WatchStream {
+    let bursts = Bursts(quiet: quiet, checkInterval: checkInterval, revision: revision)
     let reader = Task {
       let outcome = await bursts.read(stream, request, on: etcd)
       bursts.state.withLock { $0.outcome = Task.isCancelled ? .success(nil) : outcome }
@@ -45,24 +60,61 @@ final class Bursts: Sendable {
     WatchResponse?, EtcdError
   > {
     var (stream, request) = (first, request)
-    do throws(EtcdError) {
-      while var response = try await Self.response(of: stream) {
-        if response.compactRevision > 0 {
-          // The lost events don't matter to a program that reads the keys anew.
-          stream.cancel()
-          request.startRevision = response.compactRevision
-          stream = try await etcd.watch(request)
-          response = .with { $0.events = [.with { $0.kv.modRevision = request.startRevision }] }
-        }
-        if response.canceled { return .success(response) }
-        if response.events.isEmpty { continue }
-        state.withLock { [response] in $0.burst = (response, $0.burst?.start ?? .now, .now) }
-        news.continuation.yield()
+    while true {
+      let interruption = await withTaskGroup(of: Interruption.self) { [stream] group in
+        group.addTask { await self.follow(stream) }
+        if let checkInterval { group.addTask { await self.awaitRestore(of: etcd, every: checkInterval) } }
+        defer { group.cancelAll() }
+        return await group.next()!
       }
-      return .success(nil)
-    } catch {
-      return .failure(error)
+      stream.cancel()
+      switch interruption {
+      case .end(let outcome): return outcome
+      case .gap(let revision):
+        // The lost events don't matter to a program that reads the keys anew.
+        request.startRevision = revision + 1
+        do { stream = try await etcd.watch(request) } catch { return .failure(error) }
+        state.withLock { $0.newest = revision }
+        note(.with { $0.events = [.with { $0.kv.modRevision = revision }] })
+      }
     }
+  }
+
+  private func follow(_ stream: WatchStream) async -> Interruption {
+    do throws(EtcdError) {
+      while let response = try await Self.response(of: stream) {
+        if response.compactRevision > 0 { return .gap(response.compactRevision) }
+        if response.canceled { return .end(.success(response)) }
+        if !response.events.isEmpty { note(response) }
+      }
+      return .end(.success(nil))
+    } catch {
+      return .end(.failure(error))
+    }
+  }
+
+  private func note(_ response: WatchResponse) {
+    state.withLock { state in
+      state.burst = (response, state.burst?.start ?? .now, .now)
+      state.newest = max(state.newest, response.header.revision)
+    }
+    news.continuation.yield()
+  }
+
+  /// A watch resumes in silence on a cluster that was restored from a snapshot, and waits there for its old revision. A
+  /// lower revision gives that away, and after an outage the revision may have caught up already.
+  private func awaitRestore(of etcd: any Etcd, every interval: Duration) async -> Interruption {
+    var wasAway = false
+    while (try? await Task.sleep(for: interval)) != nil {
+      let known = state.withLock { $0.newest }
+      guard let revision = try? await etcd.currentRevision() else {
+        wasAway = true
+        continue
+      }
+      if wasAway || revision < known { return .gap(revision) }
+      state.withLock { $0.newest = max($0.newest, revision) }
+    }
+    return .end(.success(nil))
   }
 
   private static func response(of stream: WatchStream) async throws(EtcdError) -> WatchResponse? {

@@ -32,7 +32,7 @@ extension Command {
 
       With --settle, the program runs once at the start and once after each burst of changes, never twice at once. It
       gets no event, and none is printed. Changes that don't pause wait for at most \(Bursts.lengthMax) times the duration. If the program
-      fails, the watch ends.
+      fails, the watch ends. It also runs after an outage or a restore, and finds the cluster in ETCH_ENDPOINTS.
 
       After a lost connection, the watch resumes where it stopped.
 
@@ -53,7 +53,9 @@ extension Command {
     var stream = try await watch.open(request)
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
     if let quiet = invocation.given(settle) {
-      stream = Bursts.of(stream, request, on: invocation.etcd, after: quiet)
+      stream = Bursts.of(
+        stream, request, on: invocation.etcd, at: created.header.revision, after: quiet,
+        checkInterval: invocation.session.node.isEmbedded ? nil : .seconds(2))
       // The watch is open, so a change that this run misses causes another.
       do {
         try await watch.runSettled(program)
@@ -223,7 +225,10 @@ struct Watch {
 
   /// A signal that ends etch ends the program first. Otherwise it could run beside that of the next start.
   fileprivate func runSettled(_ program: [String]) async throws {
-    try await invocation.accountingForSignals { try await run(program, adding: []) }
+    // The program must read the cluster that is watched. An embedded node names itself.
+    let endpoints =
+      invocation.session.node.isEmbedded ? [] : [("ETCH_ENDPOINTS", invocation.etcd.endpoints.joined(separator: ","))]
+    try await invocation.accountingForSignals { try await run(program, adding: endpoints) }
   }
 
   private func run(_ program: [String], adding variables: [(String, String)]) async throws {

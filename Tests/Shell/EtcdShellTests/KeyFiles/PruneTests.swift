@@ -106,7 +106,7 @@ struct PruneTests {
       ("/app/a: 2\n/app/b: 1", "--into /app", "--strip /app/ would keep"),
       ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
       ("a: 9", "--into /app/", "must not end in a slash"), ("a: 9", "/app --salvage", "cannot be combined"),
-      ("a: 9", "a --into /app", "such as /app/a"),
+      ("/app/a: 9", "/app/", "write '/app/*'"), ("a: 9", "a --into /app", "such as /app/a"),
       ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"), ("a: 9", "--into /", "every key"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
       ("a: 9", "--into /app --allow-incomplete", "cannot be combined"),
@@ -141,6 +141,18 @@ struct PruneTests {
     #expect(try pruned.errors == "deleted files: e/old\n" && folder.read("d/a") == "1")
   }
 
+  @Test("An empty --into is no target, also in a directory")
+  func emptyTarget() async throws {
+    #expect(try await after("cd /app\nimport %f --into '' --prune", ["f": "a: 2"]).errors.contains("--into is empty"))
+  }
+
+  @Test("A conflict of git and an empty subfolder are warned of")
+  func doubtfulFolder() async throws {
+    try FileManager.default.createDirectory(atPath: folder.file("d/sub"), withIntermediateDirectories: true)
+    let errors = try await after("import %d --into /d", ["d/a": "<<<<<<< HEAD\n1\n=======\n"]).errors
+    #expect(errors.contains("conflict of git") && errors.contains("sub/ in %d is empty"))
+  }
+
   @Test("--allow-empty empties the target")
   func allowsEmpty() async throws {
     #expect(try await after("import %f --into /app --prune --allow-empty", ["f": ""]).keys == "/app=0 /apple=1")
@@ -148,7 +160,7 @@ struct PruneTests {
 
   @Test(
     "--strip and --into rename the keys of any source",
-    arguments: ["snapshot save %f", "export / %f", "export / %f --format yaml"], ["", "/app/", "/new"])
+    arguments: ["snapshot save %f", "export / %f", "export / %f --format yaml"], ["", "/app", "'/app/*'", "/new"])
   func renames(saving: String, name: String) async throws {
     let flags = "--strip /app --into /new --prune"
     let copied = try await after(

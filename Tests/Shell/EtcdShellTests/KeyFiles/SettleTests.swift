@@ -34,23 +34,38 @@ struct SettleTests {
     for value in 1...5 { _ = try await etcd.put(.init("/a", "\(value)")) }
     _ = try await etcd.compact(.with { $0.revision = 5 })
     let request = WatchCreateRequest(KeyRange(key: "/a".data), from: 2)
-    let bursts = Bursts.of(try await etcd.watch(request), request, on: etcd, after: .milliseconds(5))
+    let bursts = Bursts.of(
+      try await etcd.watch(request), request, on: etcd, at: 6, after: .milliseconds(5), checkInterval: nil)
     while try await bursts.next().events.last?.kv.modRevision != 6 {}
     bursts.cancel()
     #expect(try await bursts.responses.next() == nil)
     await etcd.close()
   }
 
-  @Test("SIGTERM ends the program too")
+  @Test("A cluster whose revision has gone back is watched anew")
+  func restore() async throws {
+    let etcd = try EtcdNode.boot()
+    let request = WatchCreateRequest(KeyRange(key: "/a".data), from: 101)
+    let bursts = Bursts.of(
+      try await etcd.watch(request), request, on: etcd, at: 100, after: .milliseconds(5),
+      checkInterval: .milliseconds(5))
+    _ = try await bursts.next()
+    let revision = try await etcd.put(.init("/a", "1")).header.revision
+    #expect(try await bursts.next().events.last?.kv.modRevision == revision)
+    bursts.cancel()
+    await etcd.close()
+  }
+
+  @Test("The program is told the cluster, and SIGTERM ends it too")
   func termination() async throws {
     let (server, folder) = (try await RealEtcd.start(.etch), TemporaryFolder())
     defer { server.stop() }
     let program =
-      "trap 'echo ended > \(folder.file("log")); exit' TERM; kill $PPID; for i in $(seq 600); do sleep 0.1; done"
+      "trap 'echo $ETCH_ENDPOINTS > \(folder.file("log")); exit' TERM; kill $PPID; for i in $(seq 600); do sleep 0.1; done"
     _ = try await Program.run(
       Program.etch, ["--endpoints", server.clientURL, "watch", "/a", "--settle", "1s", "--", "sh", "-c", program],
       timeout: .seconds(180))
-    #expect(try folder.read("log") == "ended\n")
+    #expect(try folder.read("log") == server.clientURL + "\n")
   }
 
   @Test("It needs a program, and ends when that fails", arguments: [("", "needs a program"), ("-- false", "status 1")])
