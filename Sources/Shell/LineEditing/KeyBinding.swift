@@ -93,6 +93,10 @@ enum KeyBinding: UInt8, CaseIterable {
     ("j", "etch-next-history", .command),
     ("k", "etch-prev-history", .command),
     ("v", "etch-edit-line", .command),
+    // These open libedit's own command line, which crashes on an open quote.
+    ("\u{1b}x", "ed-unassigned", .emacs),
+    ("\u{1b}X", "ed-unassigned", .emacs),
+    (":", "ed-unassigned", .command),
   ]
 
   /// The modes in which a key is bound: vi has one for typing and one for commands. Only in emacs can ESC begin a
