@@ -202,6 +202,18 @@ struct ConsentTests {
     }
   }
 
+  @Test("On a full database, del promises no undo, and undo and revert tell how to save the old values")
+  func fullDatabase() async throws {
+    let prompt = try await Prompt(keys: ["/a"])
+    let member = try await prompt.etcd.range(RangeRequest(.all)).header.memberID
+    _ = try await prompt.etcd.alarm(.with { ($0.action, $0.memberID, $0.alarm) = (.activate, member, .nospace) })
+    #expect(try await prompt.type("del /a") == "1\nundo cannot bring it back while the database is full\n")
+    for line in ["undo", "revert /a"] {
+      #expect(try await prompt.type(line).contains("first, with `export --rev 2 > before.ndjson`"), "\(line)")
+    }
+    #expect(try await prompt.type("export --rev 2").contains("/a"))
+  }
+
   @Test("The journal forgets whole lines only")
   func longLine() {
     let journal = Journal()

@@ -43,7 +43,10 @@ private struct SpaceFix {
     let plan = try SpaceRepair(Diagnosis(seen))
     showSteps(of: plan, disarms: seen.isRaised(.nospace))
     if invocation[DryRun.flag] { return invocation.report(["needed": .flag(true)]) {} }
-    try await invocation.confirm("run these?")
+    let loss = invocation.session.withWriteLog { $0.journal.last(wholeLine: true) }.flatMap(\.rescueLine).map {
+      "undo can then no longer take back this session's writes; \($0) saves the keys from before the last one. "
+    }
+    try await invocation.confirm("\(loss ?? "")run these?")
 
     try await makeRoom(plan)
     let after = await examiner.look()

@@ -88,6 +88,8 @@ private struct Editing {
       invocation.console.writeErrorLine("your text is in \(file.path)")
       return true
     }
+    // In git, an emptied file means "never mind".
+    if new.allSatisfy(" \n".utf8.contains) { try await invocation.confirm("the text is empty. write it?") }
     try await invocation.confirmHarmless(new, at: key, otherwise: loss)
     let request = PutRequest.with { ($0.key, $0.value, $0.ignoreLease) = (key, new, old != nil) }
     let outcome: WriteOutcome<PutResponse>

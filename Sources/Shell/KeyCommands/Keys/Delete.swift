@@ -36,7 +36,10 @@ extension Command {
     guard invocation.audience == .person else { return }
     if response.deleted > 0 {
       if invocation.session.conventions.givesAdvice {
-        invocation.console.writeErrorLine("undo brings \(response.deleted == 1 ? "it" : "them") back")
+        let them = response.deleted == 1 ? "it" : "them"
+        invocation.console.writeErrorLine(
+          await invocation.etcd.isFull
+            ? "undo cannot bring \(them) back while the database is full" : "undo brings \(them) back")
       }
     } else if let hint = await invocation.wildcardHint(for: request.key) {
       invocation.console.writeErrorLine("* is an ordinary character here; \(hint)")
@@ -48,6 +51,18 @@ extension Command {
   private static func plainDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try invocation.deleteRequest()
     return request.rangeEnd.isEmpty && invocation.audience != .person ? .with { $0.requestDeleteRange = request } : nil
+  }
+}
+
+extension Etcd {
+  /// False also if the member doesn't tell soon.
+  fileprivate var isFull: Bool {
+    get async {
+      let status = await CommandTimeout.$current.withValue(.milliseconds(500)) {
+        try? await self.call(RPCs.status, StatusRequest(), at: nil)
+      }
+      return status?.errors.contains { $0.contains("NOSPACE") } ?? false
+    }
   }
 }
 

@@ -53,10 +53,15 @@ extension Command {
       Differences(invocation).warnOfEmptyPrefix(key)
     }
     let done = "reverted to revision \(revision)"
-    let outcome =
-      if isPrefix || plan.isDryRun || !invocation.asks { try await plan.carryOut(changes, as: done) } else {
-        try await plan.revertOneKey(changes, as: done)
-      }
+    let outcome: Plan.Outcome?
+    do {
+      outcome =
+        if isPrefix || plan.isDryRun || !invocation.asks { try await plan.carryOut(changes, as: done) } else {
+          try await plan.revertOneKey(changes, as: done)
+        }
+    } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
+      throw ShellError.noSpace(error, savedBy: "`export --rev \(revision) > before.ndjson`")
+    }
     guard let outcome else { return }
     let count = outcome.summary.stepCount
     invocation.report(

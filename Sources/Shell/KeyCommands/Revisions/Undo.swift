@@ -45,6 +45,8 @@ extension Command {
       throw ShellError(
         "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
         remedy: "a backup may have them: see `help recovery`")
+    } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
+      throw ShellError.noSpace(error, savedBy: write.rescueLine ?? "`export`")
     }
   }
 }
@@ -73,6 +75,9 @@ private func takeBack(_ write: RecordedWrite, of log: WriteLog, by invocation: I
   journal.removeLast(wholeLine: invocation.session.isAttended)
   invocation.session.withWriteLog { $0.noteUndone(write) }
   if !isAsked { survey.lines.forEach(invocation.announce) }
+  if write.obstacle == .unknownOutcome, !write.commits.isEmpty {
+    invocation.console.writeErrorLine("warning: the writes that etcd did not confirm stay, if they were made")
+  }
   let count = outcome.summary.stepCount
   invocation.report(
     write.commits.isEmpty ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(count))",
@@ -80,6 +85,13 @@ private func takeBack(_ write: RecordedWrite, of log: WriteLog, by invocation: I
 }
 
 extension ShellError {
+  /// The usual remedy would destroy the values that the user is trying to get back.
+  static func noSpace(_ error: any Error, savedBy line: String) -> ShellError {
+    var failure = ShellError(any: error)
+    failure.remedy = "save the old values first, with \(line): `fix nospace` frees space, but compacts them away"
+    return failure
+  }
+
   fileprivate init(_ refusal: Reversal.Refusal) {
     let name = Quoting.quoted(refusal.key)
     let message =

@@ -28,6 +28,11 @@ package struct WriteLog: Sendable {
   }
 }
 
+extension RecordedWrite {
+  /// The line that saves the keys as they were before this write; nil if it wrote none.
+  package var rescueLine: String? { commits.map(\.revision).min().map { "`export --rev \($0 - 1) > before.ndjson`" } }
+}
+
 extension Session {
   /// Remembers the writes of a command, as a part of the line that was typed.
   func record(_ write: RecordedWrite) {
