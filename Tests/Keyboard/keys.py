@@ -279,7 +279,8 @@ class User:
         if self.screen.reads_after("/l] ") and self.random.random() < 0.3:
             self.answer("l" + ENTER)
         if self.random.random() < 0.5:
-            stray = "".join(self.random.choices(LETTERS, k=2))
+            # Two letters alone can spell the end of "yes".
+            stray = "".join(self.random.choices(LETTERS, k=2)) + "x"
             return self.answer(self.random.choice([ENTER, INTERRUPT, *(f"{no}{ENTER}" for no in ["n", stray, f"y{stray}"])]))
         self.course.append("yes")
         self.store.cover(writes + below)
