@@ -209,9 +209,9 @@ struct ConsentTests {
     _ = try await prompt.etcd.alarm(.with { ($0.action, $0.memberID, $0.alarm) = (.activate, member, .nospace) })
     #expect(try await prompt.type("del /a") == "1\nundo cannot bring it back while the database is full\n")
     for line in ["undo", "revert /a"] {
-      #expect(try await prompt.type(line).contains("first, with `export --rev 2 > before.ndjson`"), "\(line)")
+      #expect(try await prompt.type(line).contains("first, with `export '' --rev 2 > before.ndjson`"), "\(line)")
     }
-    #expect(try await prompt.type("export --rev 2").contains("/a"))
+    #expect(try await prompt.type("export '' --rev 2").contains(#""key":"/a""#))
   }
 
   @Test("The journal forgets whole lines only")

@@ -17,8 +17,10 @@ struct PromptScreenTests {
 
     func type(_ keys: String, until text: String) throws {
       terminal.type(keys)
-      try terminal.wait(for: text, seconds: 120)
+      try wait(for: text)
     }
+
+    func wait(for text: String) throws { try terminal.wait(for: text, seconds: 120) }
 
     func expect(_ end: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
       func text(_ screen: Screen) -> String {
@@ -30,6 +32,8 @@ struct PromptScreenTests {
       #expect(text(terminal.screen).suffix(end.count) == end, sourceLocation: sourceLocation)
     }
   }
+
+  private static let patience = ["--dial-timeout=2m", "--command-timeout=2m"]
 
   private static func deployment(replicas: Int, image: String, generation: Int, by manager: String) -> String {
     let managers = #"[{"manager":"\#(manager)","operation":"Update","time":"2026-01-01T10:00:0\#(generation)Z"}]"#
@@ -62,7 +66,8 @@ struct PromptScreenTests {
     try display.type("\u{3}", until: "etch:memory")
     // A single command knows no times, which would decide what fits into a line.
     try display.type(
-      "!\(Program.etch) --endpoints \(address) log /registry/deployments/shop/web\r", until: "nginx:1.27")
+      "!\(Program.etch) --endpoints \(address) \(Self.patience.joined(separator: " ")) log /registry/deployments/shop/web\r",
+      until: "nginx:1.27")
     try display.expect(
       """
       /registry/deployments/shop/web@2 PUT new Deployment  278 B, by helm
@@ -79,9 +84,9 @@ struct PromptScreenTests {
     let display = try Display(type: type)
     try display.type("put /s/1 a\rput /s/2 b\rsleep 0.2\rdel -r /s\ry\rdel /s/1\r", until: "delete 2 keys? [y/N] ")
     try display.type("jjq\r", until: "answer y or n\r\n")
-    try display.terminal.wait(for: "[y/N] ")
+    try display.wait(for: "[y/N] ")
     try display.type("n\r", until: "nothing was written")
-    try display.terminal.wait(for: "etch:memory")
+    try display.wait(for: "etch:memory")
     try display.type("ls /s\r", until: "/s/2\r\n")
     try display.expect(
       """
@@ -110,7 +115,7 @@ struct PromptScreenTests {
   func clusters() async throws {
     let addresses = (0..<2).map { _ in "127.0.0.1:\(FreePort.pick())" }
     let nodes = try addresses.map { try Display(["--listen", "http://\($0)"]) }
-    let display = try Display(["--endpoints", addresses[0]])
+    let display = try Display(["--endpoints", addresses[0]] + Self.patience)
     try display.type("put /x 1\rconnect \(addresses[1])\rundo\r", until: "it has written to \(addresses[0])")
     try display.type("connect \(addresses[0])\rundo\r", until: "[y/N] ")
     try display.type("y\r", until: "took back put: 1 key")
@@ -124,7 +129,7 @@ struct PromptScreenTests {
       (0, ["get", "a"], ""), (1, ["put", "a", "1"], ""),
     ] {
       let output = try await Program.run(
-        Program.etch, ["--endpoints", addresses[address]] + words, environment: variables)
+        Program.etch, ["--endpoints", addresses[address]] + Self.patience + words, environment: variables)
       #expect(output.status == 0 && output.errorText == errors, "\(words)")
     }
     withExtendedLifetime(nodes) {}
@@ -144,10 +149,11 @@ struct PromptScreenTests {
           ^
       edit again? [Y/n]
       """)
-    let theirs = #"\#(Program.etch) --endpoints \#(address) put /j '{"host":"b","port":80,"tls":true}' >/dev/null"#
+    let theirs =
+      #"\#(Program.etch) --endpoints \#(address) \#(Self.patience.joined(separator: " ")) put /j '{"host":"b","port":80,"tls":true}' >/dev/null"#
     try display.home.write("sed -i s/81/81,/ $1; \(theirs)", to: "editor")
     try display.type("\r", until: "in revision 3: host a → b")
-    try display.terminal.wait(for: "with both changes merged? [Y/n] ")
+    try display.wait(for: "with both changes merged? [Y/n] ")
     try display.home.write("true", to: "editor")
     try display.type("\r", until: "~ /j port 80 → 81\r\n")
     try display.type("get /j\r", until: #"{"host":"b","port":81,"tls":true}"#)

@@ -43,8 +43,10 @@ private struct SpaceFix {
     let plan = try SpaceRepair(Diagnosis(seen))
     showSteps(of: plan, disarms: seen.isRaised(.nospace))
     if invocation[DryRun.flag] { return invocation.report(["needed": .flag(true)]) {} }
-    let loss = invocation.session.withWriteLog { $0.journal.last(wholeLine: true) }.flatMap(\.rescueLine).map {
-      "undo can then no longer take back this session's writes; \($0) saves the keys from before the last one. "
+    let session = invocation.session
+    let loss = session.withWriteLog { $0.journal.last(wholeLine: true) }?.revisionBefore.map {
+      "this session's writes can then no longer be undone; save the keys from before the last one with "
+        + "\(session.rescueLines(for: $0)). "
     }
     try await invocation.confirm("\(loss ?? "")run these?")
 

@@ -60,7 +60,7 @@ extension Command {
           try await plan.revertOneKey(changes, as: done)
         }
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
-      throw ShellError.noSpace(error, savedBy: "`export --rev \(revision) > before.ndjson`")
+      throw ShellError.noSpace(error, savedBy: invocation.session.rescueLines(for: revision))
     }
     guard let outcome else { return }
     let count = outcome.summary.stepCount

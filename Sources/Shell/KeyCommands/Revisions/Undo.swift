@@ -46,7 +46,8 @@ extension Command {
         "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
         remedy: "a backup may have them: see `help recovery`")
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
-      throw ShellError.noSpace(error, savedBy: write.rescueLine ?? "`export`")
+      throw write.revisionBefore.map { ShellError.noSpace(error, savedBy: invocation.session.rescueLines(for: $0)) }
+        ?? error
     }
   }
 }

@@ -245,7 +245,8 @@ package final class Session: Sendable {
     await jobs.stopAll()
     let oldIdentity = await leaveCluster()
     let isSameCluster = oldIdentity.map(identity.isCertainly) ?? false
-    withWriteLog { $0.switchCluster(from: oldIdentity, named: self.connection.context ?? node.name, to: identity) }
+    let old = oldIdentity.map { (self.connection.context ?? node.name, $0) }
+    withWriteLog { $0.switchCluster(from: old, to: (connection.context ?? next.name, identity)) }
     let left = state.withLock { state in
       defer { (state.node, state.connection, state.outage) = (next, connection, nil) }
       state.viewpoint.revision = 0

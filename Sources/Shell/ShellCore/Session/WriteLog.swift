@@ -2,9 +2,11 @@ import Keyspace
 
 /// What `undo` knows: the writes to each cluster that the session has used, and which typed line made them.
 package struct WriteLog: Sendable {
+  typealias Cluster = (name: String, identity: ClusterIdentity)
+
   /// The writes to the cluster in use.
   package private(set) var journal = Journal()
-  private var left: [(name: String, identity: ClusterIdentity, journal: Journal)] = []
+  private var left: [(cluster: Cluster, journal: Journal)] = []
   /// The line that runs, or that has started the script that runs; nil if none was typed.
   var line: (number: Int, command: String)?
   /// The line that an `undo` takes back as a matter of course: the one before it, or before the one just taken back.
@@ -12,7 +14,7 @@ package struct WriteLog: Sendable {
   private var undoneLine: Int?
 
   /// The names of the other clusters that have writes to take back.
-  package var otherClusters: [String] { left.filter { $0.journal.last(wholeLine: false) != nil }.map(\.name) }
+  package var otherClusters: [String] { left.filter { $0.journal.last(wholeLine: false) != nil }.map(\.cluster.name) }
 
   mutating func beginLine(_ command: String) {
     expectedLine = undoneLine.take().map { $0 - 1 } ?? line?.number
@@ -22,18 +24,27 @@ package struct WriteLog: Sendable {
   package mutating func noteUndone(_ write: RecordedWrite) { undoneLine = write.line }
 
   /// - Parameter old: nil for an embedded node, to which there is no way back.
-  mutating func switchCluster(from old: ClusterIdentity?, named name: String, to new: ClusterIdentity) {
-    if let old { left.append((name, old, journal)) }
-    journal = left.lastIndex { new.isCertainly($0.identity) }.map { left.remove(at: $0).journal } ?? Journal()
+  mutating func switchCluster(from old: Cluster?, to new: Cluster) {
+    if let old { left.append((old, journal)) }
+    // A cluster that didn't answer when it was left has shown no ID.
+    let known = left.lastIndex { cluster, _ in
+      new.identity.isCertainly(cluster.identity) || new.name == cluster.name && new.identity.mayBe(cluster.identity)
+    }
+    journal = known.map { left.remove(at: $0).journal } ?? Journal()
   }
 }
 
 extension RecordedWrite {
-  /// The line that saves the keys as they were before this write; nil if it wrote none.
-  package var rescueLine: String? { commits.map(\.revision).min().map { "`export --rev \($0 - 1) > before.ndjson`" } }
+  /// The last revision before this write; nil if it wrote no key.
+  package var revisionBefore: Int64? { commits.map(\.revision).min().map { $0 - 1 } }
 }
 
 extension Session {
+  /// The lines to type that save all keys as they were at a revision.
+  package func rescueLines(for revision: Int64) -> String {
+    (viewpoint.directory.isEmpty ? "" : "`cd` and ") + "`export '' --rev \(revision) > before.ndjson`"
+  }
+
   /// Remembers the writes of a command, as a part of the line that was typed.
   func record(_ write: RecordedWrite) {
     var write = write
