@@ -54,7 +54,7 @@ struct EditorTests {
       ("abcd\u{1b}[H\u{1b}[3~", "bcd"), ("one two\u{17}2", "one 2"), ("one two\u{15}2", "2"),
       ("one two\u{1b}[1;5D1", "one 1two"), ("one two\u{1b}bx", "one xtwo"), ("ab\u{14}", "ba"),
       ("one two\u{1}\u{b}\u{19}\u{19}", "one twoone two"), ("a\u{16}\u{1}b", "a\\u{01}b"),
-      ("\u{1b}xa'", "a'"), ("\u{1b}Xa'", "a'"),
+      ("\u{1b}xa'", #"a\'"#), ("\u{1b}Xa'", #"a\'"#),
     ] {
       try enter(terminal, typed, reads: read)
     }
