@@ -173,12 +173,12 @@ actor BrowsedCluster {
     andRun words: [String], _ keys: [Data], _ answer: @escaping @Sendable (Browser.Answer) -> Void, done: () -> String
   ) async throws -> Browser.Reply {
     let wasAsked = Atomic(false)
-    let ask: @Sendable (Question) async -> Bool = { [answers] question in
+    let asker = Question.Asker { [answers] question in
       wasAsked.store(true, ordering: .relaxed)
       answer(.question("\(question.text) [y/N]", facts: question.facts))
       return await answers.stream.first { _ in true } ?? false
     }
-    try await Question.$askInView.withValue(ask) { try await run(words, keys, CollectedText()) }
+    try await Question.$askInView.withValue(asker) { try await run(words, keys, CollectedText()) }
     return .done(wasAsked.load(ordering: .relaxed) ? done() : "nothing to change")
   }
 

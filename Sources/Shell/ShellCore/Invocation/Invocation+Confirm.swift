@@ -28,7 +28,7 @@ extension Invocation {
   }
 
   private func isConfirmed(_ question: Question) async throws -> Bool {
-    if let ask = Question.askInView { return await ask(question) }
+    if let asker = Question.askInView { return await asker.ask(question) }
     guard let person else { return true }
     question.facts.forEach(tell)
     while true {

@@ -17,7 +17,14 @@ package struct Question: Sendable {
 
   /// Asks in the place of the prompt, for the commands that a full-screen view runs. A key there names nothing, so even the
   /// write of one key is asked.
-  @TaskLocal package static var askInView: (@Sendable (Question) async -> Bool)?
+  @TaskLocal package static var askInView: Asker?
+
+  /// A class, because optimised code of Swift 6.3 crashes when it binds a task-local value that is an async function.
+  package final class Asker: Sendable {
+    let ask: @Sendable (Question) async -> Bool
+
+    package init(_ ask: @escaping @Sendable (Question) async -> Bool) { self.ask = ask }
+  }
 
   var choices: String { "[\(isYesByDefault ? "Y/n" : "y/N")\(listAll == nil ? "" : "/l")]" }
 }
