@@ -239,6 +239,13 @@ extension ChangeSet.Sample {
 }
 
 extension ChangeSet.Summary {
+  /// The first keys of each kind, in the form that scripts know.
+  var firstKeys: [String] {
+    KeyChange.Kind.allCases.flatMap { kind in
+      (self[kind].first.map { Quoting.quoted($0) } + self[kind].rest).map { kind.sign + $0 }
+    }
+  }
+
   /// `create 3 keys, overwrite 1, delete 86`
   var text: String {
     let parts = KeyChange.Kind.allCases.filter { self[$0].count > 0 }.enumerated().map { index, kind in

@@ -75,7 +75,7 @@ private func takeBack(_ write: RecordedWrite, of log: WriteLog, by invocation: I
   }
   journal.removeLast(wholeLine: invocation.session.isAttended)
   invocation.session.withWriteLog { $0.noteUndone(write) }
-  if !isAsked { survey.lines.forEach(invocation.announce) }
+  if !isAsked { (invocation.session.isAttended ? survey.lines : planned.firstKeys).forEach(invocation.announce) }
   if write.obstacle == .unknownOutcome, !write.commits.isEmpty {
     invocation.console.writeErrorLine("warning: the writes that etcd did not confirm stay, if they were made")
   }
