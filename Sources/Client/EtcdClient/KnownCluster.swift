@@ -29,7 +29,7 @@ package struct KnownCluster: Sendable {
 
   package func trusts(_ url: String) -> Bool { trustsAll || proven.contains(url) }
 
-  /// The addresses of the voters. A single member has nobody to stand in for it.
+  /// The voters' client URLs; empty for a cluster of one member.
   var candidates: [String] { members.count > 1 ? members.filter { !$0.isLearner }.flatMap(\.clientUrls) : [] }
 
   func isMember(_ header: ResponseHeader) -> Bool {

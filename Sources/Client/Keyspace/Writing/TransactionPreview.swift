@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// What a transaction would do at one revision, and the request that does exactly this or nothing. The transaction compares
-/// single keys, and nests no other.
+/// A transaction's changes at one revision, and a request that makes exactly these changes or none. The transaction must
+/// compare only single keys, and contain no nested one.
 package struct TransactionPreview: Sendable {
   package let changes: ChangeSet
   /// True if the comparisons hold.

@@ -98,7 +98,7 @@ extension Observation {
       switch condition {
       case .serving: alarms?.isEmpty == false ? .unhealthy : .healthy
       case .unreachable, .unknown, .refusing: .unseen
-      // If nobody answers, the way there may be what is broken.
+      // If no member answers, the fault may be in the network and not in the cluster.
       case .down: reached.isEmpty ? .unseen : .unhealthy
       case .leaderless, .stalled, .unstarted, .foreign: .unhealthy
       }

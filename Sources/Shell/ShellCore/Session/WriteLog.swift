@@ -1,6 +1,6 @@
 import Keyspace
 
-/// What `undo` knows: the writes to each cluster that the session has used, and which typed line made them.
+/// The session's writes for `undo`, by cluster and by typed line.
 package struct WriteLog: Sendable {
   typealias Cluster = (name: String, identity: ClusterIdentity)
 

@@ -4,7 +4,7 @@ import GoText
 import ShellLanguage
 import StoredValues
 
-/// What a write has changed in a value, in a few lines for a person.
+/// The difference between two values of a key, in a few lines for a person.
 ///
 ///     8080 → 9090                                                         a short text
 ///     spec.replicas 3 → 5   by kubectl, 2 bookkeeping fields              JSON, YAML, Kubernetes
