@@ -35,6 +35,14 @@ extension Observation {
       unknown: conditions.count { $0 == .unknown || $0 == .refusing })
   }
 
+  /// The reason why writes might not go on while this member is stopped or busy; nil if they are known to.
+  package func objection(toStopping member: Member) -> String? {
+    if member.isLearner { return nil }
+    guard let all = voters, let others = voters(without: member.id) else { return "no member has listed the others" }
+    return others.working >= all.quorum
+      ? nil : "without \(member.title), only \(others.working) of \(all.count) members are known to work"
+  }
+
   /// True if the other voters are known to be enough.
   func canSpare(_ member: Member) -> Bool { voters(without: member.id).map { $0.working >= $0.quorum } ?? false }
 
