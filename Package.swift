@@ -218,7 +218,7 @@ let package = Package(
           "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Released", "Tours",
           "Guides/README.md",
           "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/sound.py",
-          "Incidents/stage.py",
+          "Incidents/stage.py", "Walks/walks.py",
         ]),
     ],
     tests(

@@ -6,7 +6,7 @@ function __etch_words
     for word in (commandline -opc)[2..]
         if test $skip = 1
             set skip 0
-        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --sort --with --settle --count --timeout --peer-urls --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
+        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
             set skip 1
         else if not string match -q -- '-*' $word
             echo $word
@@ -103,12 +103,14 @@ complete -c etch -n '__etch_after lease' -a 'keep-alive' -d 'Renews a lease agai
 complete -c etch -n '__etch_after' -a 'lock' -d 'Waits for a lock, and holds it'
 complete -c etch -n '__etch_after' -a 'elect' -d 'Stands for an election, or follows who is elected'
 complete -c etch -n '__etch_after' -a 'locks' -d 'Lists the clients that hold or wait for locks and elections'
-complete -c etch -n '__etch_after' -a 'member' -d 'list, add, remove, update, promote'
+complete -c etch -n '__etch_after' -a 'member' -d 'list, add, remove, update, promote, replace, restart'
 complete -c etch -n '__etch_after member' -a 'list' -d 'Lists the members with their addresses'
 complete -c etch -n '__etch_after member' -a 'add' -d 'Adds a member, and prints the settings to start it'
 complete -c etch -n '__etch_after member' -a 'remove' -d 'Takes a member out of the cluster for good'
 complete -c etch -n '__etch_after member' -a 'update' -d 'Changes the peer URLs of a member'
 complete -c etch -n '__etch_after member' -a 'promote' -d 'Makes a learner a voter'
+complete -c etch -n '__etch_after member' -a 'replace' -d 'Replaces a lost, damaged or moving member by one with fresh data'
+complete -c etch -n '__etch_after member' -a 'restart' -d 'Restarts or upgrades one member after another, keeping the quorum'
 complete -c etch -n '__etch_after' -a 'move-leader' -d 'Makes another member the leader'
 complete -c etch -n '__etch_after' -a 'status' -d 'Shows every member, what is wrong, and how to fix it'
 complete -c etch -n '__etch_after' -a 'health' -d 'Looks for the cause of trouble, for a few seconds'
@@ -419,9 +421,21 @@ complete -c etch -n '__etch_at elect' -l ttl -x -d 'time after which a dead lead
 complete -c etch -n '__etch_at member list' -l consistency -x -a 'l s' -d 'l confirms each read with the leader; s takes the member\'s own data, which may be old'
 complete -c etch -n '__etch_at member add' -l peer-urls -x -d 'the URLs at which peers reach the member, separated by commas'
 complete -c etch -n '__etch_at member add' -l learner -d 'add it without a vote, until `member promote`'
+complete -c etch -n '__etch_at member add' -l wait -d 'add it as a learner, wait until it has caught up, and promote it'
+complete -c etch -n '__etch_at member add' -l dry-run -d 'only show the steps'
+complete -c etch -n '__etch_at member add' -s y -l yes -d 'do not ask'
+complete -c etch -n '__etch_at member add' -l wait-timeout -x -d 'how long to wait for each member'
 complete -c etch -n '__etch_at member remove' -s y -l yes -d 'do not ask'
 complete -c etch -n '__etch_at member update' -l peer-urls -x -d 'the URLs at which peers reach the member, separated by commas'
 complete -c etch -n '__etch_at member update' -s y -l yes -d 'do not ask'
+complete -c etch -n '__etch_at member replace' -l dry-run -d 'only show the steps'
+complete -c etch -n '__etch_at member replace' -s y -l yes -d 'do not ask'
+complete -c etch -n '__etch_at member replace' -l wait-timeout -x -d 'how long to wait for each member'
+complete -c etch -n '__etch_at member replace' -l metrics-urls -x -d 'where members serve their metrics, if not at their client URLs; separated by commas'
+complete -c etch -n '__etch_at member restart' -l dry-run -d 'only show the steps'
+complete -c etch -n '__etch_at member restart' -s y -l yes -d 'do not ask'
+complete -c etch -n '__etch_at member restart' -l wait-timeout -x -d 'how long to wait for each member'
+complete -c etch -n '__etch_at member restart' -l metrics-urls -x -d 'where members serve their metrics, if not at their client URLs; separated by commas'
 complete -c etch -n '__etch_at status' -l metrics-urls -x -d 'where members serve their metrics, if not at their client URLs; separated by commas'
 complete -c etch -n '__etch_at health' -l metrics-urls -x -d 'where members serve their metrics, if not at their client URLs; separated by commas'
 complete -c etch -n '__etch_at top' -s n -l count -x -d 'exit after this many tables'
@@ -456,9 +470,13 @@ complete -c etch -n '__etch_at role revoke-permission' -s y -l yes -d 'do not as
 complete -c etch -n '__etch_at role revoke-permission' -s r -l recursive -d 'all keys below this directory'
 complete -c etch -n '__etch_at compaction' -l physical -d 'return only when the old revisions are gone from the database'
 complete -c etch -n '__etch_at compaction' -s y -l yes -d 'do not ask'
+complete -c etch -n '__etch_at defrag' -l rolling -d 'all members, each only while the others work, the leader last'
+complete -c etch -n '__etch_at defrag' -l dry-run -d 'only show the steps'
+complete -c etch -n '__etch_at defrag' -s y -l yes -d 'do not ask'
 complete -c etch -n '__etch_at defrag' -l cluster -d 'ask every member, not only the endpoints given'
 complete -c etch -n '__etch_at defrag' -l data-dir -r -F -d 'defragment a data folder that no running etcd uses'
 complete -c etch -n '__etch_at defrag' -l timeout -x -d 'how long to wait until no etcd uses the data (0 for no limit; etcdutl waits 10s by default)'
+complete -c etch -n '__etch_at defrag' -l metrics-urls -x -d 'where members serve their metrics, if not at their client URLs; separated by commas'
 complete -c etch -n '__etch_at snapshot save' -F
 complete -c etch -n '__etch_at snapshot status' -F
 complete -c etch -n '__etch_at snapshot restore' -l data-dir -r -F -d 'the data folder to make; NAME.etcd by default'

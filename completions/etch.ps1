@@ -2,7 +2,7 @@
 
 Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   param($current, $line, $cursor)
-  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --sort --with --settle --count --timeout --peer-urls --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
+  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
   $first = $second = $previous = ''
   foreach ($element in $line.CommandElements | Select-Object -Skip 1) {
     if ($element.Extent.EndOffset -ge $cursor) { break }
@@ -62,9 +62,11 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'lock' { '--ttl' }
       'elect' { '--listen --ttl' }
       'member list' { '--consistency' }
-      'member add' { '--peer-urls --learner' }
+      'member add' { '--peer-urls --learner --wait --dry-run --yes --wait-timeout' }
       'member remove' { '--yes' }
       'member update' { '--peer-urls --yes' }
+      'member replace' { '--dry-run --yes --wait-timeout --metrics-urls' }
+      'member restart' { '--dry-run --yes --wait-timeout --metrics-urls' }
       'status' { '--metrics-urls' }
       'health' { '--metrics-urls' }
       'top' { '--count --metrics-urls' }
@@ -84,7 +86,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'role grant-permission' { '--prefix --from-key --recursive' }
       'role revoke-permission' { '--prefix --from-key --yes --recursive' }
       'compaction' { '--physical --yes' }
-      'defrag' { '--cluster --data-dir --timeout' }
+      'defrag' { '--rolling --dry-run --yes --cluster --data-dir --timeout --metrics-urls' }
       'snapshot restore' { '--data-dir --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --skip-hash-check --bump-revision --mark-compacted --initial-memory-map-size' }
       'hashkv' { '--rev --timeout' }
       'migrate' { '--data-dir --target-version --force --timeout' }
@@ -112,7 +114,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
     switch -CaseSensitive ($first) {
       '' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual' }
       'lease' { 'grant revoke timetolive list of keep-alive' }
-      'member' { 'list add remove update promote' }
+      'member' { 'list add remove update promote replace restart' }
       'endpoint' { 'health status hashkv' }
       'auth' { 'enable disable status' }
       'user' { 'add delete get list passwd grant-role revoke-role' }

@@ -6,10 +6,11 @@ package struct SpaceRepair: Sendable {
   /// A defragmentation rewrites the whole database, and the member doesn't answer meanwhile.
   package static let timeout = Duration.seconds(600)
   package static let timeoutFlag = "--command-timeout 10m"
+  /// etcd's default. One such request can raise the alarm of a small quota long before the file has reached it.
+  private static let requestSizeMax: Int64 = 1536 << 10
 
   package let revision: Int64
-  /// The members to defragment. The leader is last: while it is busy, all of them wait.
-  package let members: [Probe]
+  package let defragmentation: DefragmentationPlan
   /// Warnings for the operator, to be shown beforehand.
   package let warnings: [String]
 
@@ -36,17 +37,21 @@ package struct SpaceRepair: Sendable {
       throw Self.refusal("no member tells its revision", "see `status`")
     }
     self.revision = revision
-    let working = seen.reached.filter { seen.condition(of: $0) == .serving && !$0.isLearner }
-    members = working.filter { $0.id != seen.leader?.id } + working.filter { $0.id == seen.leader?.id }
-    let skipped = seen.members.filter { member in !member.name.isEmpty && !working.contains { $0.id == member.id } }
+    defragmentation = DefragmentationPlan(seen, isAfterCompaction: true)
+    let isAnyDown = defragmentation.leftOut.contains { !$0.isLearner }
     warnings =
-      skipped.map { member in
-        seen.condition(of: member) == .serving
-          ? "\(member.title) is left out: etcd can't defragment a learner"
-          : "\(member.title) is left out, as it doesn't work now; if the alarm returns with it, run `fix nospace` again"
+      defragmentation.warnings
+      + (isAnyDown ? ["if the alarm returns with a member that is left out, run `fix nospace` again"] : [])
+  }
+
+  /// True if the alarm has outlived its cause, as after a restart with a larger quota. Disarming it is then enough, and the
+  /// history can stay.
+  package static func needsOnlyDisarming(_ seen: Observation) -> Bool {
+    seen.isRaised(.nospace) && !seen.serving.isEmpty && seen.probes(.unreachable, .unknown).isEmpty
+      && seen.reached.allSatisfy { probe in
+        guard let size = probe.size, let quota = probe.quota else { return false }
+        return Double(size) < Double(quota) * Limits.quotaWarning && quota - size > requestSizeMax
       }
-      + (seen.voters.map { $0.count > 1 && $0.spare == 0 } == true
-        ? ["no member can be spared, so the cluster pauses during each defragmentation"] : [])
   }
 
   /// Throws if the cluster is in no state for the next step.
@@ -76,6 +81,14 @@ package struct SpaceRepair: Sendable {
     return
       "etcd can't defragment the learner \(learner.title), which would raise the alarm again. First `member promote \(word)`, "
       + "or `member remove \(word)` and add it again afterwards"
+  }
+
+  /// For a database that is still full after all steps. Only keys that were counted are blamed.
+  package static func remedyAfterwards(_ seen: Observation) -> String {
+    if let contents = seen.contents, let quota = seen.fullest?.quota, contents.bytes > quota / 2 {
+      return keysRemedy(contents)
+    }
+    return "restart the members with a larger --quota-backend-bytes; `du` shows how much of the space the keys take"
   }
 
   /// For a database that its current keys fill.

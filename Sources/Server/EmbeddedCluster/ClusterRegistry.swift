@@ -34,6 +34,8 @@ final class ClusterRegistry: Sendable {
   }
 
   private let state: Mutex<State>
+  /// Taken before `state`.
+  private let removal = Mutex(())
   private let folder: ClusterFolder
   private let runtime: any NodeRuntime
   private let start: Duration
@@ -82,12 +84,16 @@ final class ClusterRegistry: Sendable {
     }
   }
 
-  /// Removes the slot of a node that was removed from the cluster, and has stopped.
-  func remove(_ name: String) {
-    change { state in state.slots.removeAll { $0.name == name } }
-    // If this fails, the node is started once more next time, and finds out again that it was removed.
-    try? folder.remove(name)
-    note(.removed(name))
+  /// Removes the slot of a node that was removed from the cluster, and has stopped. A new member may take its name at once, so
+  /// the folder goes first, and a second call does nothing.
+  func remove(_ name: String, member id: UInt64?) {
+    removal.withLock { _ in
+      guard read({ $0.slots.contains { $0.name == name && $0.memberID == id } }) else { return }
+      // If this fails, the node is started once more next time, and finds out again that it was removed.
+      try? folder.remove(name)
+      change { state in state.slots.removeAll { $0.name == name } }
+      note(.removed(name))
+    }
   }
 
   /// Waits until the quorum differs from this one.
@@ -153,7 +159,7 @@ final class ClusterRegistry: Sendable {
         slot.process == nil && slot.memberID.map(state.membership.removed.contains) ?? false
       }
     }
-    for slot in gone { remove(slot.name) }
+    for slot in gone { remove(slot.name, member: slot.memberID) }
   }
 
   // MARK: Leader and quorum

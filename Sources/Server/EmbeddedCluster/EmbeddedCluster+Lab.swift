@@ -96,10 +96,14 @@ extension EmbeddedCluster: Lab {
 
   /// Called when a node has stopped by itself, with the reason.
   func hasEnded(_ name: String, _ error: EtcdError) {
+    let id = board.read { $0[name]?.memberID }
     runtime.run(on: .reads) { [self] in
+      let current = board.read { $0[name]?.memberID }
+      // A new member may have the name by now.
+      if id != nil, current != id { return }
       board.takeNode(name)?.kill(because: error)
       if error.is(.memberRemoved) {
-        board.remove(name)
+        board.remove(name, member: current)
       } else {
         board.note(.failed(name, reason: error.message))
       }

@@ -71,9 +71,10 @@ struct SpaceRuleTests {
 
   @Test("The plan takes the leader last, and leaves out a member that is down")
   func plan() throws {
-    #expect(try SpaceRepair(full.diagnosis).members.map(\.name) == ["b", "c", "a"])
+    #expect(try SpaceRepair(full.diagnosis).defragmentation.members.map(\.name) == ["b", "c", "a"])
     let plan = try SpaceRepair(full.with { $0.silence("b") }.diagnosis)
-    #expect(plan.members.map(\.name) == ["c", "a"] && plan.warnings.first?.hasPrefix("b is left out") == true)
+    #expect(plan.defragmentation.members.map(\.name) == ["c", "a"])
+    #expect(plan.warnings.first?.hasPrefix("b is left out") == true)
   }
 
   @Test("There is no plan that would lose the history in vain")

@@ -12,7 +12,8 @@ import Testing
 @Suite(.timeLimit(.minutes(5))) struct ExampleTests {
   /// Commands that need a lease, peers or a downgrade that a fresh node doesn't have. etcd refuses them.
   static let needingOthers = [
-    "lease revoke", "lease keep-alive", "member add", "downgrade validate", "downgrade enable", "downgrade cancel",
+    "lease revoke", "lease keep-alive", "member add", "member replace", "member restart", "downgrade validate",
+    "downgrade enable", "downgrade cancel",
   ]
   /// Commands that need the member `node-b`.
   static let needingMember = ["member remove", "member update", "member promote", "move-leader"]

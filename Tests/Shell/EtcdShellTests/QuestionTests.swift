@@ -75,7 +75,7 @@ struct QuestionTests {
   func everyCommand() {
     let harmless: Set = [
       "lease grant", "lease keep-alive", "lock", "elect", "user add", "user grant-role", "role add",
-      "role grant-permission", "member add", "member promote", "move-leader", "defrag", "downgrade cancel",
+      "role grant-permission", "member promote", "move-leader", "downgrade cancel",
     ]
     for command in CommandTable.standard.commands where command.effects.contains(.administers) && command.place != .lab
     {

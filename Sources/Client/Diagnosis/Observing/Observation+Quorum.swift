@@ -26,7 +26,7 @@ extension Observation {
   /// Nil if no endpoint returned the member list.
   package var voters: Voters? { voters(without: nil) }
 
-  private func voters(without id: UInt64?) -> Voters? {
+  func voters(without id: UInt64?) -> Voters? {
     let conditions = members.filter { !$0.isLearner && $0.id != id }.map(condition(of:))
     if conditions.isEmpty { return nil }
     return Voters(
@@ -50,24 +50,28 @@ extension Observation {
   /// cluster has no such member.
   package func loss(ofMember id: UInt64) -> String? {
     guard let member = members.first(where: { $0.id == id }) else { return nil }
-    let state =
-      switch condition(of: member) {
-      case .down, .unknown: "does not answer"
-      case .unstarted: "has not been started"
-      case .foreign: "does not answer: another cluster has its address"
-      case .unreachable: "is up, but not reachable from here"
-      case .leaderless: "is up, but knows no leader"
-      case .stalled: "is up, but can't serve reads"
-      case .refusing: "is up"
-      case .serving where alarms?.isEmpty == false: "is up, with an alarm"
-      case .serving where leader?.id == id: "is up and healthy, and is the leader"
-      case .serving: "is up and healthy"
-      }
+    let state = state(of: member)
     if member.isLearner { return "\(member.title) \(state), and is a learner" }
     guard let others = voters(without: id) else { return "\(member.title) \(state); it is the only voting member" }
     let shortage =
       others.working >= others.quorum
       ? "" : ", and only \(others.working) \(others.unknown > 0 ? "could be checked" : "would be")"
     return "\(member.title) \(state); \(others.quorum) of \(others.count) members must then be up for writes\(shortage)"
+  }
+
+  /// The rest of a sentence that begins with the member's name.
+  package func state(of member: Member) -> String {
+    switch condition(of: member) {
+    case .down, .unknown: "does not answer"
+    case .unstarted: "has not been started"
+    case .foreign: "does not answer: another cluster has its address"
+    case .unreachable: "is up, but not reachable from here"
+    case .leaderless: "is up, but knows no leader"
+    case .stalled: "is up, but can't serve reads"
+    case .refusing: "is up"
+    case .serving where alarms?.isEmpty == false: "is up, with an alarm"
+    case .serving where leader?.id == member.id: "is up and healthy, and is the leader"
+    case .serving: "is up and healthy"
+    }
   }
 }

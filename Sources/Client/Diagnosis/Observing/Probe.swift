@@ -84,7 +84,7 @@ extension EtcdError {
   var shortReason: String { isDenial ? "not permitted to this user" : reason }
 
   /// True if etcd has answered, but won't deal with this client.
-  var isRefusedAccess: Bool {
+  package var isRefusedAccess: Bool {
     isDenial || code == .unauthenticated
       || self.is(.authFailed, .notSupportedForLearner)
   }

@@ -53,7 +53,7 @@ extension Observation {
   var isLab: Bool { labQuorum != nil }
 
   /// A member as a word in a command.
-  func word(for member: Member) -> String {
+  package func word(for member: Member) -> String {
     member.name.isPlainWord && members.count { $0.name == member.name } == 1 ? member.name : memberText(member.id)
   }
 

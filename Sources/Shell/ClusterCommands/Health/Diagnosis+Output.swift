@@ -11,8 +11,11 @@ enum MetricsURLs {
 
 extension Invocation {
   /// For commands that have ``MetricsURLs/flag``.
-  var examiner: Examiner {
-    session.examiner(through: etcd, metricsURLs: self[MetricsURLs.flag].split(separator: ",").map(String.init))
+  var examiner: Examiner { examiner(through: etcd) }
+
+  /// Reads ``MetricsURLs/flag`` if the command has it.
+  func examiner(through etcd: any Etcd) -> Examiner {
+    session.examiner(through: etcd, metricsURLs: flags[MetricsURLs.flag].split(separator: ",").map(String.init))
   }
 }
 

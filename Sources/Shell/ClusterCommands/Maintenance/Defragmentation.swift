@@ -9,13 +9,27 @@ extension Command {
   private static let defragmentedFolder = Flag.file(
     "data-dir", "defragment a data folder that no running etcd uses"
   ).adding(.writesFiles)
+  private static let rolling = Flag.bool("rolling", "all members, each only while the others work, the leader last")
 
   package static let defrag = Command(
     "defrag", group: .maintenance, summary: "Returns the unused space of databases to the disk",
-    flags: [EndpointFlags.cluster, defragmentedFolder, GlobalFlags.lockTimeout],
-    details: "Defragments one member after another, because a member does not answer meanwhile.", examples: ["defrag"],
-    effects: .administers, output: .list, place: .nodeOrFile
+    flags: [
+      rolling, Walk.dryRun, Confirmation.yes, EndpointFlags.cluster, defragmentedFolder, GlobalFlags.lockTimeout,
+      MetricsURLs.flag,
+    ],
+    details: """
+      A member does not answer while it is defragmented, and needs room on its disk for a copy of its data.
+
+      With --rolling, all members take their turns: each only while the others have a quorum, and the leader last, after it
+      has handed over the lead. The first failure ends it. The same line then goes on, and leaves out the members that
+      are done. At the prompt, this is what `defrag` does if there are several members.
+
+      Otherwise it defragments the endpoints as etcdctl does, without these checks.
+      """,
+    examples: ["defrag", "defrag --rolling"], effects: .administers, output: .list, place: .nodeOrFile,
+    checkForm: checkDefragmentationFlags
   ) { invocation in
+    try checkDefragmentationFlags(invocation)
     if invocation.session.conventions.needsDataFolder { try invocation.require(defragmentedFolder) }
     let folder = invocation[defragmentedFolder]
     if !folder.isEmpty {
@@ -36,6 +50,11 @@ extension Command {
         throw failure
       }
     }
+    if try await isRolling(invocation) { return try await RollingDefragmentation.run(for: invocation) }
+    if invocation[Walk.dryRun] {
+      throw ShellError.badArguments(
+        "--dry-run needs --rolling", remedy: "defrag --rolling --dry-run", at: invocation.word(of: Walk.dryRun))
+    }
     let endpoints = try await invocation.endpoints()
     var failures = 0
     for endpoint in endpoints {
@@ -50,5 +69,18 @@ extension Command {
       }
     }
     if failures > 0 { throw ShellError("\(failures) of \(endpoints.count) members could not be defragmented") }
+  }
+
+  private static func checkDefragmentationFlags(_ invocation: Invocation) throws {
+    guard invocation.isGiven(defragmentedFolder), let flag = [rolling, Walk.dryRun].first(where: { invocation[$0] })
+    else { return }
+    throw ShellError.badArguments(
+      "--\(flag.flag.name) and --data-dir cannot be combined", at: invocation.word(of: flag))
+  }
+
+  private static func isRolling(_ invocation: Invocation) async throws -> Bool {
+    if let isRolling = invocation.given(rolling) { return isRolling }
+    guard invocation.session.isAttended, invocation.session.conventions.helpsWithMembers else { return false }
+    return try await invocation.etcd.memberList(MemberListRequest()).members.count > 1
   }
 }

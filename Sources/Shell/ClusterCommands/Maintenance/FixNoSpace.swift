@@ -11,12 +11,12 @@ import ShellTerminal
 extension Command {
   package static let fixNoSpace = Command(
     "fix nospace", group: .maintenance, summary: "Makes room in a full database, and allows writes again",
-    flags: [Confirmation.yes, DryRun.described("only show the steps"), MetricsURLs.flag],
+    flags: [Confirmation.yes, Walk.dryRun, MetricsURLs.flag],
     details: """
       When a database reaches its quota, etcd raises the alarm NOSPACE and refuses every write. The way out is to
       compact the history, defragment each member to return the free space to the disk, and disarm the alarm. The steps
       are shown first and then run; the prompt asks before it runs them. Also works before the alarm, from 80% of the
-      quota on.
+      quota on. If there is room again, as after a restart with a larger quota, it only disarms the alarm.
 
       Older values can no longer be read afterwards. Keys and their current values stay. So it first checks that the
       steps can work, and changes nothing otherwise. The leader comes last, and each member has to work again before
@@ -28,6 +28,8 @@ extension Command {
 
 /// Carries out a ``SpaceRepair``.
 private struct SpaceFix {
+  private static let disarming = "disarm the alarm, to allow writes again"
+
   let invocation: Invocation
   private var etcd: any Etcd { invocation.etcd }
   private var console: Console { invocation.console }
@@ -38,37 +40,55 @@ private struct SpaceFix {
     try Task.checkCancellation()
     guard seen.isShortOfSpace else { return try showNothingToFix(Diagnosis(seen)) }
     try SpaceRepair.checkSafety(Diagnosis(seen))
-    try await checkMayDefragment()
+    try await Walk.checkIsRoot(invocation, to: "defragment")
+    if SpaceRepair.needsOnlyDisarming(seen) { return try await onlyDisarm(seen) }
     seen.contents = try? await Contents(of: etcd)
-    let plan = try SpaceRepair(Diagnosis(seen))
-    showSteps(of: plan, disarms: seen.isRaised(.nospace))
-    if invocation[DryRun.flag] { return invocation.report(["needed": .flag(true)]) {} }
+    let repair = try SpaceRepair(Diagnosis(seen))
+    // Writes fail already, or soon will, so a pause is the lesser harm.
+    let pauses = seen.voters?.spare == 0
+    let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: pauses)
+    var plan = Walk.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
+    plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(seen)
+    if seen.isRaised(.nospace) { plan.steps.append(Self.disarming) }
+    if pauses, seen.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
     let session = invocation.session
-    let loss = session.withWriteLog { $0.journal.last(wholeLine: true) }?.revisionBefore.map {
+    plan.loss = session.withWriteLog { $0.journal.last(wholeLine: true) }?.revisionBefore.map {
       "this session's writes can then no longer be undone; save the keys from before the last one with "
-        + "\(session.rescueLines(for: $0)). "
+        + "\(session.rescueLines(for: $0))"
     }
-    try await invocation.confirm("\(loss ?? "")run these?")
+    try await Walk.run(plan, for: invocation, after: seen) { [seen] walk in
+      try await makeRoom(repair, defragmentation, on: walk)
+      walk.standing = nil
+      try await finish(after: seen)
+    }
+  }
 
-    try await makeRoom(plan)
-    let after = await examiner.look()
-    let (old, new) = (sizeText(seen.largestDatabase), sizeText(after.largestDatabase))
+  private func onlyDisarm(_ seen: Observation) async throws {
+    console.writeErrorLine("every database has room, so the history can stay")
+    let plan = Walk.Plan(steps: [Self.disarming], fields: ["needed": .flag(true)])
+    try await Walk.run(plan, for: invocation, after: seen) { _ in try await finish(after: seen) }
+  }
+
+  private func finish(after before: Observation) async throws {
+    var after = await examiner.look()
+    after.contents = before.contents
+    let (old, new) = (sizeText(before.largestDatabase), sizeText(after.largestDatabase))
     if let fullest = after.fullest, let fullness = fullest.fullness, fullness >= Limits.quotaFault {
       throw ShellError(
         "the database of \(fullest.name) still takes \(Int64(figure: fullness * 100))% of its quota",
         cause: "it had \(old) and has \(new) now"
           + (after.isRaised(.nospace) ? "; the alarm stays, as it would return" : ""),
-        remedy: SpaceRepair.keysRemedy(seen.contents))
+        remedy: SpaceRepair.remedyAfterwards(after))
     }
-    try await allowWrites()
+    try await allowWrites(after)
     invocation.announce("the database had \(old) and has \(new) now")
     var last = try await lookOnceDisarmed()
-    last.contents = seen.contents
+    last.contents = before.contents
     let diagnosis = Diagnosis(last)
     invocation.report(
       diagnosis.text,
       [
-        "needed": .flag(true), "size_before": .size(seen.largestDatabase), "size": .size(after.largestDatabase),
+        "needed": .flag(true), "size_before": .size(before.largestDatabase), "size": .size(after.largestDatabase),
         "verdict": .text(diagnosis.verdict.rawValue),
       ])
   }
@@ -83,85 +103,31 @@ private struct SpaceFix {
     for sentence in diagnosis.omissions.sentences { console.writeErrorLine(sentence) }
   }
 
-  /// etcd lets any user compact, but only root defragment. A hash needs the same right, and one of the future costs nothing.
-  private func checkMayDefragment() async throws {
-    do throws(EtcdError) {
-      _ = try await etcd.call(RPCs.hashKV, .with { $0.revision = .max })
-    } catch {
-      guard error.isDenial else { return }
-      throw ShellError("cannot make room", cause: "only root may defragment", remedy: "give --user root")
-    }
-  }
-
-  private func showSteps(of plan: SpaceRepair, disarms: Bool) {
-    for warning in plan.warnings { console.writeErrorLine("warning: \(warning)") }
-    console.writeErrorLine("compaction \(plan.revision) --physical \(SpaceRepair.timeoutFlag)  # drop old revisions")
-    for member in plan.members {
-      let place = invocation.session.node.isEmbedded ? "" : "--endpoints \(member.endpoint) "
-      let role = member.isLeader == true && plan.members.count > 1 ? ", the leader" : ""
-      console.writeErrorLine("defrag \(place)\(SpaceRepair.timeoutFlag)  # \(member.name)\(role)")
-    }
-    if disarms { console.writeErrorLine("alarm disarm  # allow writes again") }
-  }
-
-  private func makeRoom(_ plan: SpaceRepair) async throws {
-    var waiting = plan.members
-    var seen = await examiner.look(.routine)
+  private func makeRoom(_ repair: SpaceRepair, _ defragmentation: RollingDefragmentation, on walk: Walk) async throws {
     // The question may have been open for long.
-    try SpaceRepair.checkSafety(Diagnosis(seen))
-    try await compact(to: plan.revision, at: nil)
-    invocation.reportRow("compacted revision \(plan.revision)", ["compacted": .count(plan.revision)])
-    while !waiting.isEmpty {
-      let member = waiting.remove(at: waiting.firstIndex { $0.member != seen.leader?.member } ?? 0)
-      do throws(EtcdError) {
-        // Each member deletes the old revisions at its own pace. A second compaction waits for that.
-        try await compact(to: plan.revision, at: member.endpoint)
-        try await patiently { () async throws(EtcdError) in
-          _ = try await etcd.defragment(DefragmentRequest(), at: member.endpoint)
-        }
-        invocation.reportRow(
-          "Finished defragmenting etcd member[\(member.endpoint)]", ["endpoint": .text(member.endpoint)])
-        console.flush()
-        seen = try await lookOnceWorking(plan.members)
-      } catch {
-        throw ShellError(
-          "stopped at \(member.name): \(error.message)", cause: error.cause,
-          remedy: "the history is compacted; see `status` and that member's log, then run `fix nospace` again")
-      }
+    try SpaceRepair.checkSafety(Diagnosis(await walk.look()))
+    try await compact(to: repair.revision, at: nil, on: walk)
+    invocation.reportRow("compacted revision \(repair.revision)", ["compacted": .count(repair.revision)])
+    try await defragmentation.run(on: walk, resumedBy: "fix nospace", after: "the history is compacted") {
+      endpoint, seen in
+      try SpaceRepair.checkSafety(Diagnosis(seen))
+      // Each member deletes the old revisions at its own pace. A second compaction waits for that.
+      try await compact(to: repair.revision, at: endpoint, on: walk)
     }
   }
 
-  private func compact(to revision: Int64, at endpoint: String?) async throws(EtcdError) {
+  private func compact(to revision: Int64, at endpoint: String?, on walk: Walk) async throws(EtcdError) {
     do throws(EtcdError) {
-      try await patiently { () async throws(EtcdError) in
-        _ = try await etcd.call(RPCs.compact, .with { ($0.revision, $0.physical) = (revision, true) }, at: endpoint)
+      try await walk.patiently { () async throws(EtcdError) in
+        let request = CompactionRequest.with { ($0.revision, $0.physical) = (revision, true) }
+        _ = try await walk.etcd.call(RPCs.compact, request, at: endpoint)
       }
     } catch {
       guard error.is(.compacted) else { throw error }
     }
   }
 
-  private func patiently(_ call: () async throws(EtcdError) -> Void) async throws(EtcdError) {
-    try await CommandTimeout.$current.withValue(SpaceRepair.timeout) {
-      await outcome(of: call)
-    }.get()
-  }
-
-  /// Waits until all these members serve reads again, so that the next pause costs no quorum.
-  private func lookOnceWorking(_ members: [Probe]) async throws(EtcdError) -> Observation {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while true {
-      let seen = await examiner.look(.routine)
-      guard let idle = members.compactMap(\.member).first(where: { seen.condition(of: $0) != .serving }) else {
-        try SpaceRepair.checkSafety(Diagnosis(seen))
-        return seen
-      }
-      if .now > deadline { throw EtcdError(.unavailable, "\(idle.title) has not served a read for a minute") }
-      guard (try? await Task.sleep(for: .milliseconds(200))) != nil else { throw .cancelled }
-    }
-  }
-
-  private func allowWrites() async throws {
+  private func allowWrites(_ seen: Observation) async throws {
     // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
     let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms.filter { $0.alarm == .nospace }
     if !alarms.isEmpty { try await invocation.show(.alarm(try await etcd.disarm(alarms))) }
@@ -176,7 +142,7 @@ private struct SpaceFix {
     } catch {
       throw ShellError(
         "writes still fail: \(error.message)", cause: error.cause,
-        remedy: error.is(.noSpace) ? SpaceRepair.keysRemedy(nil) : error.remedy)
+        remedy: error.is(.noSpace) ? SpaceRepair.remedyAfterwards(seen) : error.remedy)
     }
   }
 

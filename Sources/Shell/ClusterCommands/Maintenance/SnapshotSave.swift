@@ -66,6 +66,13 @@ extension Command {
       failure.status = ExitStatus.interrupted
       throw failure
     }
+    if invocation.session.conventions.helpsWithMembers,
+      (try? await invocation.etcd.status(StatusRequest(), at: endpoints[0]))?.leader == 0
+    {
+      invocation.console.writeErrorLine(
+        "warning: the member at \(endpoints[0]) has no leader, so the snapshot may lack recent writes; "
+          + "`status` shows whether other members have them")
+    }
     if isStandardOutput { return }
     // This reads the file again, so it is left to the formats that print it.
     func fields() -> Record {

@@ -1,15 +1,15 @@
 import Diagnosis
 import EtcdAPI
-import GoText
 import ShellCore
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
 extension Command {
-  fileprivate static let peerURLs = Flag.text(
+  static let peerURLs = Flag.text(
     "peer-urls", "the URLs at which peers reach the member, separated by commas")
-  fileprivate static let isLearner = Flag.bool("learner", "add it without a vote, until `member promote`")
+  static let isLearner = Flag.bool("learner", "add it without a vote, until `member promote`")
+  static let waitsForMember = Flag.bool("wait", "add it as a learner, wait until it has caught up, and promote it")
 
   package static let memberList = Command(
     "member list", group: .members, summary: "Lists the members with their addresses", flags: [Consistency.flag],
@@ -34,21 +34,32 @@ extension Command {
   package static let memberAdd = Command(
     "member add", group: .members, summary: "Adds a member, and prints the settings to start it",
     parameters: [Parameter("name", .text), Parameter("peer_url", .url, optional: true)],
-    flags: [peerURLs, isLearner],
+    flags: [peerURLs, isLearner, waitsForMember, Walk.dryRun, Confirmation.yes, Walk.timeout],
     details: """
       Prints the variables to start the new member with. Give its address with --peer-urls as in etcdctl, or as a
       second word as in etcdctl v2.
+
+      With --wait, the member gets its vote only when it runs and has caught up, so a mistake can't cost the quorum. After
+      Ctrl-C, the same line goes on. With --learner too, it stays a learner.
       """,
     examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
     effects: .administers, output: .memberChange, wordsMessage: "member name not provided"
   ) { invocation in
+    if invocation[waitsForMember] { return try await MemberReplacement.add(for: invocation) }
+    if invocation[Walk.dryRun] || invocation.isGiven(Walk.timeout) {
+      let flag = invocation[Walk.dryRun] ? Walk.dryRun.flag : Walk.timeout.flag
+      throw ShellError.badArguments("--\(flag.name) needs --wait", at: invocation.word(of: flag))
+    }
     try await MemberAddition(invocation: invocation).run()
   }
 
   package static let memberRemove = Command(
     "member remove", group: .members, summary: "Takes a member out of the cluster for good",
     parameters: [Parameter("member", .member)],
-    details: "Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks.",
+    details: """
+      Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks. Elsewhere, a removal that would
+      cost the quorum is refused, unless --yes is given.
+      """,
     examples: ["member remove node-b"], effects: .administers, output: .memberChange,
     wordsMessage: "member ID is not provided",
     asking: { invocation in
@@ -58,7 +69,7 @@ extension Command {
     }
   ) { invocation in
     let id = try await invocation.member(at: 0)
-    try await invocation.show(.memberRemove(id: id, try await invocation.etcd.memberRemove(.with { $0.id = id })))
+    try await invocation.show(.memberRemove(id: id, try await MemberRemoval(of: id, for: invocation).run()))
   }
 
   package static let memberUpdate = Command(
@@ -100,7 +111,11 @@ extension Command {
     wordsMessage: "move-leader command needs 1 argument"
   ) { invocation in
     let target = try await invocation.member(at: 0)
-    if !invocation.session.conventions.helpsWithMembers { try await invocation.etcd.checkLeaderIsGiven() }
+    if invocation.session.conventions.helpsWithMembers {
+      try await invocation.checkCanLead(target)
+    } else {
+      try await invocation.etcd.checkLeaderIsGiven()
+    }
     let from = await invocation.etcd.leader() ?? 0
     let response = try await invocation.etcd.transferLeadership(to: target)
     try await invocation.show(.moveLeader(from: from, to: target, response))
@@ -152,6 +167,16 @@ extension Invocation {
     return [member]
   }
 
+  /// Refuses a member that can't take over. The leader would take no writes while it tries.
+  fileprivate func checkCanLead(_ id: UInt64) async throws {
+    let seen = await session.examiner(through: etcd).examine()
+    guard !seen.serving.isEmpty, let member = seen.members.first(where: { $0.id == id }), !member.isLearner,
+      [.down, .leaderless, .unstarted].contains(seen.condition(of: member))
+    else { return }
+    throw ShellError(
+      "\(member.title) can't take the lead", cause: "it \(seen.state(of: member))", remedy: "see `status`")
+  }
+
   /// Finds the member that the word at `index` names, by ID or by name.
   package func member(at index: Int) async throws -> UInt64 {
     let text = words[index].text
@@ -179,7 +204,7 @@ extension Invocation {
   }
 
   /// The addresses from `--peer-urls`, or from the second word.
-  fileprivate func peerURLs() throws(ShellError) -> [String] {
+  func peerURLs() throws(ShellError) -> [String] {
     let given = given(Command.peerURLs) ?? (words.count > 1 ? words[1].text : "")
     if isGiven(Command.peerURLs), words.count > 1 {
       throw .badArguments("too many arguments: the address is given twice", at: words[1])
@@ -197,86 +222,5 @@ extension Invocation {
       throw ShellError(error.message, remedy: error.remedy, at: word)
     }
     return urls
-  }
-}
-
-private struct MemberAddition {
-  let invocation: Invocation
-  private var session: Session { invocation.session }
-  private var console: Console { invocation.console }
-
-  func run() async throws {
-    let urls = try invocation.peerURLs()
-    let name = invocation.words[0].text
-    let isLearner = invocation[Command.isLearner]
-    let response = try await addWhenHealthy(
-      .with {
-        $0.peerUrls = urls
-        $0.isLearner = isLearner
-      })
-    session.node.lab?.name(response.member.id, name)
-    session.nameMember(response.member.id, name)
-    try await invocation.show(.memberAdd(response)) { try await showSettings(of: name, at: urls, response) }
-  }
-
-  private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {
-    func showVariable(_ name: String, _ value: String) { console.writeLine("\(name)=\(GoValue.quoted(value))") }
-    let isV2Style = !invocation.isGiven(Command.peerURLs)
-    if isV2Style {
-      console.writeLine("Added member named \(name) with ID \(memberText(response.member.id)) to cluster")
-    } else {
-      try await invocation.show(.memberAdd(response))
-    }
-    let cluster = response.members.flatMap { member in
-      member.peerUrls.map { "\(member.id == response.member.id ? name : member.name)=\($0)" }
-    }
-    console.writeLine("")
-    showVariable("ETCD_NAME", name)
-    showVariable("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ","))
-    if !isV2Style { showVariable("ETCD_INITIAL_ADVERTISE_PEER_URLS", urls.joined(separator: ",")) }
-    showVariable("ETCD_INITIAL_CLUSTER_STATE", "existing")
-    warnOfQuorum(response, added: name)
-    if session.node.lab != nil { console.writeErrorLine("lab start \(name) starts it in this process") }
-  }
-
-  /// Adds a member, and tries again if etcd refuses because another one has only just been added, so that a script needs no
-  /// pauses. Under the name etcdctl, the first answer counts.
-  private func addWhenHealthy(_ request: MemberAddRequest) async throws -> MemberAddResponse {
-    var deadline: ContinuousClock.Instant?
-    var explained: String?
-    while true {
-      do throws(EtcdError) {
-        return try await invocation.etcd.memberAdd(request)
-      } catch {
-        guard let reason = reasonToWait(after: error) else { throw error }
-        if reason != explained {
-          console.writeErrorLine("waiting until \(reason)")
-          (explained, deadline) = (reason, .now + .seconds(10))
-        }
-        if let deadline, deadline < .now { throw error }
-      }
-      try await Task.sleep(for: .milliseconds(250))
-    }
-  }
-
-  private func reasonToWait(after error: EtcdError) -> String? {
-    guard session.conventions.helpsWithMembers else { return nil }
-    return switch error.message {
-    case EtcdError.unhealthy.message: "every member has been connected for five seconds, as etcd demands"
-    // At a prompt, the user has yet to start it.
-    case EtcdError.memberNotEnoughStarted.message where session.mode != .prompt: "the members added before have started"
-    default: nil
-    }
-  }
-
-  /// Warns that the cluster needs the new member for quorum. It counts as soon as it is added, even before it runs: a
-  /// cluster of one cannot write until then.
-  private func warnOfQuorum(_ response: MemberAddResponse, added name: String) {
-    let voters = response.members.filter { !$0.isLearner }
-    let started = voters.count { !$0.name.isEmpty && $0.id != response.member.id }
-    let quorum = voters.count / 2 + 1
-    guard !response.member.isLearner, quorum > started else { return }
-    console.writeErrorLine(
-      "warning: quorum is now \(quorum) of \(voters.count): nothing can be written until \(name) has been started")
   }
 }

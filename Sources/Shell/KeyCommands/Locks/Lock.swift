@@ -178,14 +178,3 @@ private struct Contender {
     }
   }
 }
-
-extension Invocation {
-  /// Runs the program of `lock` or `watch`, whose output is the command's.
-  func run(_ program: [String], adding variables: [(String, String)]) async throws(ShellError) -> Int32 {
-    console.flush()
-    return try await ChildProcess.run(
-      program, adding: session.endpointVariables + variables,
-      printingOn: divertedOutput ?? (isBackground && session.conventions.collectsJobOutput ? console : nil),
-      withErrors: divertedOutput == nil, input: session.programInput)
-  }
-}

@@ -12,7 +12,8 @@ package struct Conventions: Sendable {
   package var failsOnMissingKey: Bool { program == .etch }
   package var readsInPages: Bool { program == .etch }
   package var warnsOfUnlikeHashes: Bool { program == .etch }
-  /// `member add` waits until the cluster takes the change, and `move-leader` looks for the leader.
+  /// `member add` waits until the cluster takes the change, `move-leader` looks for the leader, and commands check the
+  /// state of the members that they act on.
   package var helpsWithMembers: Bool { program == .etch }
   package var deletesBetweenTwoKeys: Bool { program == .etcdctl }
   package var pointsToEtcdutl: Bool { program == .etcdctl }

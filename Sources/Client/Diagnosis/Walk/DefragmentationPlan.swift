@@ -1,0 +1,64 @@
+import EtcdAPI
+
+/// The members to defragment, and what the operator should know beforehand.
+package struct DefragmentationPlan: Sendable {
+  /// Files that differ by less than this share count as equally large.
+  private static let tolerance = 0.1
+
+  /// The leader is last.
+  package let members: [Member]
+  /// Members with a small file and no free pages, as after an interrupted run. etcd's figure for the free pages can be out of
+  /// date, so they are left alone only if ``isAsSmall(_:as:)`` a freshly defragmented one.
+  package let seemDone: [Member]
+  package let leftOut: [Member]
+  package let warnings: [String]
+
+  /// - Parameter isAfterCompaction: true if a compaction comes first, which leaves free pages in every member's file.
+  package init(_ seen: Observation, isAfterCompaction: Bool = false) {
+    let largest = seen.serving.compactMap(\.size).max() ?? 0
+    let done = seen.serving.filter { probe in
+      guard !isAfterCompaction, let size = probe.size, let used = probe.sizeInUse else { return false }
+      return Self.isAsSmall(size, as: used) && !Self.isAsSmall(largest, as: size)
+    }.compactMap(\.member)
+    let working = seen.serving.compactMap(\.member)
+    members = seen.inTurn(working.filter { !done.contains($0) })
+    seemDone = done
+    leftOut = seen.members.filter { !$0.name.isEmpty && !working.contains($0) }
+    warnings =
+      leftOut.map { member in
+        let isHidden = [.unreachable, .unknown].contains(seen.condition(of: member))
+        let reason =
+          member.isLearner
+          ? "etcd can't defragment a learner"
+          : isHidden
+            ? "it can't be reached from here; give its address with --endpoints" : "it \(seen.state(of: member))"
+        return "\(member.title) is left out: \(reason)"
+      } + Self.faultWarnings(seen.serving)
+  }
+
+  package static func isAsSmall(_ size: Int64, as other: Int64) -> Bool {
+    Double(size) <= Double(other) * (1 + tolerance)
+  }
+
+  private static func faultWarnings(_ probes: [Probe]) -> [String] {
+    Dictionary(grouping: probes) { $0.version ?? "" }.sorted { $0.key < $1.key }.compactMap { version, probes in
+      guard let mended = mendedRelease(of: version, patches: [4: 38, 5: 23, 6: 5]) else { return nil }
+      return
+        "etcd \(version) (\(Rules.list(probes.map(\.name)))) can corrupt its data if it receives a snapshot while it "
+        + "defragments; \(mended) has mended that. Snapshots go to members that fall far behind, so choose a time with few writes"
+    }
+  }
+
+  /// True for releases that panic at the next write after a defragmentation has failed.
+  package static func panicsAfterFailure(_ version: String) -> Bool {
+    mendedRelease(of: version, patches: [4: 35, 5: 17]) != nil
+  }
+
+  /// - Parameter patches: the first patch without a fault, for each minor release.
+  /// - Returns: nil if this version doesn't have the fault.
+  private static func mendedRelease(of version: String, patches: [Int: Int]) -> String? {
+    let numbers = version.split { !$0.isNumber }.compactMap { Int($0) }
+    guard numbers.count >= 3, numbers[0] == 3, let patch = patches[numbers[1]], numbers[2] < patch else { return nil }
+    return "3.\(numbers[1]).\(patch)"
+  }
+}

@@ -1,0 +1,96 @@
+import Diagnosis
+import EtcdAPI
+import GoText
+import ShellCore
+import ShellOutput
+import ShellTerminal
+
+/// `member add` as etcdctl has it: the member counts at once.
+struct MemberAddition {
+  let invocation: Invocation
+  private var session: Session { invocation.session }
+  private var console: Console { invocation.console }
+
+  func run() async throws {
+    let urls = try invocation.peerURLs()
+    let name = invocation.words[0].text
+    let isLearner = invocation[Command.isLearner]
+    let response = try await addWhenHealthy(
+      .with {
+        $0.peerUrls = urls
+        $0.isLearner = isLearner
+      })
+    session.node.lab?.name(response.member.id, name)
+    session.nameMember(response.member.id, name)
+    try await invocation.show(.memberAdd(response)) { try await showSettings(of: name, at: urls, response) }
+  }
+
+  private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {
+    func showVariable(_ name: String, _ value: String) { console.writeLine("\(name)=\(GoValue.quoted(value))") }
+    let isV2Style = !invocation.isGiven(Command.peerURLs)
+    if isV2Style {
+      console.writeLine("Added member named \(name) with ID \(memberText(response.member.id)) to cluster")
+    } else {
+      try await invocation.show(.memberAdd(response))
+    }
+    let cluster = response.members.flatMap { member in
+      member.peerUrls.map { "\(member.id == response.member.id ? name : member.name)=\($0)" }
+    }
+    console.writeLine("")
+    showVariable("ETCD_NAME", name)
+    showVariable("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ","))
+    if !isV2Style { showVariable("ETCD_INITIAL_ADVERTISE_PEER_URLS", urls.joined(separator: ",")) }
+    showVariable("ETCD_INITIAL_CLUSTER_STATE", "existing")
+    warnOfQuorum(response, added: name)
+    if session.node.lab != nil { console.writeErrorLine("lab start \(name) starts it in this process") }
+  }
+
+  /// Adds a member, and tries again if etcd refuses because another one has only just been added, so that a script needs no
+  /// pauses. Under the name etcdctl, the first answer counts.
+  private func addWhenHealthy(_ request: MemberAddRequest) async throws -> MemberAddResponse {
+    var deadline: ContinuousClock.Instant?
+    var explained: String?
+    while true {
+      do throws(EtcdError) {
+        return try await invocation.etcd.memberAdd(request)
+      } catch {
+        guard let reason = reasonToWait(after: error) else { throw error }
+        if reason != explained {
+          console.writeErrorLine("waiting until \(reason)")
+          (explained, deadline) = (reason, .now + .seconds(10))
+        }
+        if let deadline, deadline < .now { throw await withCause(error) }
+      }
+      try await Task.sleep(for: .milliseconds(250))
+    }
+  }
+
+  private func withCause(_ error: EtcdError) async -> EtcdError {
+    guard error.is(.unhealthy), let absences = await session.examiner(through: invocation.etcd).look().absences()
+    else { return error }
+    return error.explained(
+      cause: "\(absences), and etcd adds no member meanwhile",
+      remedy: "mend that first; for a member that is lost for good, use `member replace` instead")
+  }
+
+  private func reasonToWait(after error: EtcdError) -> String? {
+    guard session.conventions.helpsWithMembers else { return nil }
+    return switch error.message {
+    case EtcdError.unhealthy.message: "every member has been connected for five seconds, as etcd demands"
+    // At a prompt, the user has yet to start it.
+    case EtcdError.memberNotEnoughStarted.message where session.mode != .prompt: "the members added before have started"
+    default: nil
+    }
+  }
+
+  /// Warns that the cluster needs the new member for quorum. It counts as soon as it is added, even before it runs: a
+  /// cluster of one cannot write until then.
+  private func warnOfQuorum(_ response: MemberAddResponse, added name: String) {
+    let voters = response.members.filter { !$0.isLearner }
+    let started = voters.count { !$0.name.isEmpty && $0.id != response.member.id }
+    let quorum = voters.count / 2 + 1
+    guard !response.member.isLearner, quorum > started else { return }
+    console.writeErrorLine(
+      "warning: quorum is now \(quorum) of \(voters.count): nothing can be written until \(name) has been started")
+  }
+}

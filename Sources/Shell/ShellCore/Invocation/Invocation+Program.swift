@@ -1,0 +1,13 @@
+import ShellLanguage
+import ShellTerminal
+
+extension Invocation {
+  /// Runs a program that the line names, whose output is the command's.
+  package func run(_ program: [String], adding variables: [(String, String)]) async throws(ShellError) -> Int32 {
+    console.flush()
+    return try await ChildProcess.run(
+      program, adding: session.endpointVariables + variables,
+      printingOn: divertedOutput ?? (isBackground && session.conventions.collectsJobOutput ? console : nil),
+      withErrors: divertedOutput == nil, input: session.programInput)
+  }
+}

@@ -1,0 +1,597 @@
+#!/usr/bin/env python3
+"""Walks over real members under a writer: restarts, upgrades, replaces and defragments them, with interruptions and a second
+failure. Checks that no acknowledged write is lost, and prints the longest time without one.
+
+    walks.py --etch PATH --etcd PATH [--from-etcd PATH] [NAME…]
+"""
+
+import argparse
+import base64
+import contextlib
+import http.client
+import itertools
+import json
+import pathlib
+import re
+import shlex
+import signal
+import subprocess
+import sys
+import time
+import traceback
+from collections.abc import Callable, Iterator
+
+sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "Incidents"))
+from stage import Cluster, Member, Relay, background, encoded, free_port, spawn, until  # noqa: E402
+
+parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+parser.add_argument("--etch", required=True)
+parser.add_argument("--etcd", required=True, help="the members' program: etcd, or etch under that name")
+parser.add_argument("--from-etcd", help="the program that `upgrade` begins with")
+parser.add_argument("--verbose", action="store_true", help="print what etch prints")
+parser.add_argument("names", nargs="*")
+given = parser.parse_args()
+
+WALKS: dict[str, Callable[[], None]] = {}
+# Members are children of this script, so etch's program only asks for the restart, and waits for it.
+PROGRAM = ["--", "sh", "-c", 'echo "turn of $ETCH_MEMBER_NAME at $ETCH_MEMBER_HOST"; '
+           'until rm "$ETCH_MEMBER_NAME.done" 2>/dev/null; do sleep 0.05; done']
+BRIEFLY = ["--wait-timeout", "6s"]
+cluster: Cluster
+writer: "Writer"
+
+
+def walk(function: Callable[[], None]) -> None:
+    WALKS[function.__name__.replace("_", "-")] = function
+
+
+class Writer:
+    """Writes new keys without pause. Like a client with all endpoints, it tries the next member after a failure."""
+
+    def __init__(self) -> None:
+        self.acknowledged: list[str] = []
+        self.longest_pause, self.is_writing = 0.0, True
+        self.thread = background(self.write)
+
+    def write(self) -> None:
+        last, turn = time.monotonic(), 0
+        for number in itertools.takewhile(lambda _: self.is_writing, itertools.count()):
+            members = list(cluster.members)
+            member = members[turn % len(members)]
+            try:
+                with contextlib.closing(member.connect(1)) as connection:
+                    member.put(f"/written/{number}", over=connection)
+                self.acknowledged.append(f"/written/{number}")
+                self.longest_pause, last = max(self.longest_pause, time.monotonic() - last), time.monotonic()
+            except (AssertionError, OSError, http.client.HTTPException):
+                turn += 1
+            time.sleep(0.02)
+
+    def check(self) -> None:
+        count = len(self.acknowledged)
+        until(lambda: expect(len(self.acknowledged) > count, "writes have stopped"))
+        self.is_writing = False
+        self.thread.join()
+        request = {"key": encoded("/written/"), "range_end": encoded("/written0"), "keys_only": True}
+        for member in cluster.members:
+            kvs = until(lambda member=member: member.ask("kv/range", request))["kvs"]
+            lost = set(self.acknowledged) - {base64.b64decode(kv["key"]).decode() for kv in kvs}
+            expect(not lost, f"{member.name} lacks {lost}")
+
+
+def expect(condition: object, message: object) -> None:
+    assert condition, message
+
+
+def start(size: int = 3, program: str | None = None, has_writer: bool = True, **options: object) -> Cluster:
+    global cluster
+    cluster = Cluster(given.etch, [program or given.etcd], size=size, **options).start()
+    if has_writer:
+        start_writer()
+    return cluster
+
+
+def start_writer() -> None:
+    global writer
+    writer = Writer()
+
+
+def named(name: str) -> Member:
+    return next(member for member in cluster.members if member.name == name)
+
+
+def followers() -> list[Member]:
+    leader = cluster.leader()
+    return [member for member in cluster.members if member is not leader]
+
+
+def restart(member: Member, *flags: object) -> None:
+    member.process.terminate()
+    member.process.wait()
+    member.start(*flags)
+
+
+def revive(member: Member) -> None:
+    member.start()
+    member.await_service()
+
+
+class Run:
+    """One line of etch. Iterating gives its output, and plays the operator: it restarts and starts members when told to."""
+
+    def __init__(self, *words: object, joining: Member | None = None) -> None:
+        self.joining, self.text, self.restarted, self.settings = joining, "", [], {}
+        self.endpoints = [] if "--endpoints" in words else ["--endpoints", ",".join(cluster.endpoints)]
+        self.process = spawn([given.etch, *self.endpoints, *cluster.options, *words], cwd=cluster.desk, text=True,
+                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.is_interrupted = False
+
+    def __iter__(self) -> Iterator[str]:
+        for line in self.process.stdout:
+            self.text += line
+            if given.verbose:
+                print("   ", line, end="", flush=True)
+            yield line
+            if not self.is_interrupted:
+                self.obey(line)
+        self.process.wait()
+
+    def obey(self, line: str) -> None:
+        if turn := re.match(r"turn of (\w+) at 127.0.0.1|restart (\w+) on 127.0.0.1 now", line):
+            member = named(turn[1] or turn[2])
+            restart(member)
+            self.restarted.append(member.name)
+            if turn[1]:
+                (cluster.desk / f"{member.name}.done").touch()
+        if setting := re.match(r'ETCD_(\w+)="(.*)"', line):
+            self.settings["--" + setting[1].lower().replace("_", "-")] = setting[2]
+            if setting[1] == "INITIAL_CLUSTER_STATE" and self.joining:
+                self.start_joining()
+
+    def start_joining(self) -> None:
+        if self.joining.process:
+            self.joining.discard()
+        self.joining.start(*itertools.chain(*self.settings.items()))
+
+    def until(self, pattern: str) -> "Run":
+        """Returns before the operator has acted on the line."""
+        expect(any(re.search(pattern, line) for line in self), f"no {pattern!r} in:\n{self.text}")
+        return self
+
+    def interrupt(self) -> "Run":
+        self.is_interrupted = True
+        self.process.send_signal(signal.SIGINT)
+        return self.ends(-signal.SIGINT, "go on with: ")
+
+    def ends(self, status: int = 0, text: str = "") -> "Run":
+        list(self)
+        expect(self.process.returncode == status and text in self.text, f"status {self.process.returncode}:\n{self.text}")
+        return self
+
+    def next_line(self) -> list[str]:
+        return shlex.split(re.findall(r"go on with: (.*)", self.text)[-1])
+
+
+def listed() -> list[dict[str, object]]:
+    return [json.loads(line) for line in until(lambda: cluster.run("member", "list", "-w", "ndjson")).splitlines()]
+
+
+def expect_voters() -> None:
+    cluster.endpoints = [member.url for member in cluster.members]
+    for member in cluster.members:
+        member.await_service()
+    found = sorted((row["name"], row["peer_urls"], row["learner"]) for row in listed())
+    expect(found == sorted((member.name, [member.peer_url], False) for member in cluster.members), found)
+
+
+def elsewhere(name: str) -> Member:
+    """A member with new ports and a new folder."""
+    member = Member(cluster, name)
+    member.folder = cluster.desk / f"{name}.new"
+    return member
+
+
+def add_history(count: int = 300) -> None:
+    for _ in range(count):
+        until(lambda: cluster.members[0].put("/history", "x" * 100_000))
+
+
+def compact() -> None:
+    revision = cluster.members[0].status()["header"]["revision"]
+    cluster.run("compaction", revision, "--physical", "--command-timeout", "1m")
+    # etcd counts pages as free only after further commits.
+    time.sleep(0.5)
+
+
+def size_of(member: Member) -> int:
+    return int(until(member.status)["dbSize"])
+
+
+# MARK: Restarting
+
+@walk
+def restart_all() -> None:
+    """The only endpoint is restarted, too."""
+    start()
+    cluster.endpoints = [cluster.members[0].url]
+    run = Run("member", "restart", *PROGRAM).ends()
+    expect(sorted(run.restarted) == ["m1", "m2", "m3"], run.text)
+
+
+@walk
+def restart_by_hand() -> None:
+    leader = start().leader()
+    expect(not Run("member", "restart", "--dry-run", *PROGRAM).ends().restarted, "a dry run has acted")
+    run = Run("member", "restart").ends(0, f"{leader.name} has handed the lead")
+    expect(run.restarted[2] == leader.name, run.text)
+
+
+@walk
+def restart_interrupted() -> None:
+    leader = start().leader()
+    first, second = followers()
+    cluster.endpoints = [first.url]
+    line, restarted = ["member", "restart", first.name, second.name, leader.name, *PROGRAM], []
+    # While the program has the only endpoint down, after a member is back, and after the lead has moved.
+    run = Run(*line).until("turn of")
+    first.kill()
+    line = run.interrupt().next_line()
+    for step in "is back", "handed the lead":
+        run = Run(*line).until(step).interrupt()
+        line, restarted = run.next_line(), restarted + run.restarted
+    restarted += Run(*line).ends().restarted
+    expect(sorted(restarted) == ["m1", "m2", "m3"], restarted)
+
+
+@walk
+def restart_with_a_second_failure() -> None:
+    start()
+    first, second = followers()
+    second.kill()
+    Run("member", "restart", first.name, *PROGRAM).ends(1, "cannot restart")
+    expect(Run("member", "restart", first.name, second.name, *PROGRAM).ends().restarted == [second.name, first.name], "order")
+    run = Run("member", "restart", first.name, second.name, *BRIEFLY).until("restart .* now")
+    second.kill()
+    run.ends(1, "so stop no other member now")
+    revive(second)
+
+
+@walk
+def restart_stops_at_a_failure() -> None:
+    """Of five members, two could be spared."""
+    start(size=5)
+    first, second, third = followers()[:3]
+    run = Run("member", "restart", first.name, second.name, *BRIEFLY, *PROGRAM).until("turn of")
+    third.kill()
+    run.obey(run.text.splitlines()[-1])
+    expect(run.ends(1, f"{third.name} does not answer").restarted == [first.name], run.text)
+    revive(third)
+
+
+@walk
+def restart_with_bad_programs() -> None:
+    start()
+    Run("member", "restart", "--", "false").ends(1, "has failed with status 1")
+    Run("member", "restart", "--", "no-such-program").ends(1, "cannot run")
+    Run("member", "restart", "--wait-timeout", "2s", "--", "true").ends(1, "has not restarted")
+    Run("member", "restart", "--wait-timeout", "2s", "--", "sleep", "600").ends(1, "was stopped after 2s")
+    member = followers()[0]
+    run = Run("member", "restart", member.name, "--", "true").until("has not restarted")
+    restart(member)
+    run.ends()
+
+
+@walk
+def restart_small_clusters() -> None:
+    start(size=2)
+    Run("member", "restart", *PROGRAM).ends(0, "the cluster pauses")
+
+
+@walk
+def restart_through_forwarded_ports() -> None:
+    start(has_writer=False)
+    cluster.forward(cluster.members[0])
+    start_writer()
+    Run("member", "restart", *PROGRAM).ends(1, "can't be reached from here")
+    cluster.endpoints = [f"127.0.0.1:{Relay(free_port(), [member.port]).port}" for member in cluster.members]
+    Run("member", "restart", *PROGRAM).ends()
+
+
+@walk
+def upgrade() -> None:
+    start(program=given.from_etcd)
+    for member in cluster.members:
+        member.program = [given.etcd]
+    run = Run("member", "restart", *PROGRAM).ends()
+    expect(len(run.restarted) == 3, run.text)
+
+
+@walk
+def renew_certificates() -> None:
+    """A new authority: all trust both, then all get new certificates, then all trust only the new one."""
+    start(tls=True)
+    authority = cluster.desk / "ca.crt"
+    old = authority.read_text()
+    cluster.openssl("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout ca.key -subj /CN=new-ca "
+                    "-days 365 -out new-ca.crt")
+    new = (cluster.desk / "new-ca.crt").read_text()
+    authority.write_text(new + old)
+    Run("member", "restart", *PROGRAM).ends()
+    for member, use in itertools.product(cluster.members, ("server", "peer")):
+        cluster.certify(f"{member.name}-{use}", 300)
+    # The members show their new certificates without a restart.
+    cluster.options = ["--cacert", "new-ca.crt"]
+    cluster.run("endpoint", "health")
+    authority.write_text(new)
+    Run("member", "restart", *PROGRAM).ends()
+
+
+# MARK: Replacing
+
+@walk
+def replace_dead() -> None:
+    start()
+    dead = followers()[0]
+    dead.kill()
+    Run("member", "replace", dead.name, joining=dead).ends()
+    expect_voters()
+
+
+@walk
+def replace_the_leader() -> None:
+    """It is the only endpoint."""
+    leader = start().leader()
+    cluster.endpoints = [leader.url]
+    Run("member", "replace", f"{leader.id:x}", joining=leader).ends(0, "handed the lead")
+    expect_voters()
+
+
+@walk
+def replace_interrupted() -> None:
+    leader = start().leader()
+    line = ["member", "replace", leader.name]
+    Run(*line).until("handed the lead").interrupt()
+    run = Run(*line).until("removed|is taken for").interrupt()
+    run = Run(*line, joining=leader).until("CLUSTER_STATE").interrupt()
+    run.settings["--initial-cluster-state"] = "existing"
+    run.start_joining()
+    until(lambda: expect(leader.name in [row["name"] for row in listed()], "not started"))
+    Run(*line).ends(0, "only promoted")
+    expect_voters()
+    # As after a kill between the removal and the addition.
+    until(lambda: cluster.run("member", "remove", leader.name))
+    run = Run(*line, leader.peer_url).ends(1, "--wait")
+    Run(*shlex.split(re.search("`(.*)`", run.text)[1]), joining=leader).ends()
+    expect_voters()
+
+
+def move(old: Member, *steps: str) -> None:
+    new = elsewhere(old.name)
+    line = ["member", "replace", old.name, new.peer_url]
+    cluster.members.append(new)
+    for step in steps:
+        Run(*line).until(step).interrupt()
+    Run(*line, joining=new).ends()
+    cluster.members.remove(old)
+    old.kill()
+    expect_voters()
+    Run(*line).ends(1, "already")
+
+
+@walk
+def replace_elsewhere() -> None:
+    move(start().leader(), "added", "CLUSTER_STATE")
+    dead = followers()[0]
+    dead.kill()
+    move(dead, "added")
+
+
+@walk
+def replace_elsewhere_after_the_promotion() -> None:
+    old, new = start().members[0], elsewhere("m1")
+    cluster.members.append(new)
+    run = Run("member", "replace", "m1", new.peer_url, joining=new).until("CLUSTER_STATE").interrupt()
+    run.settings["--initial-cluster-state"] = "existing"
+    run.start_joining()
+    until(lambda: cluster.run("member", "promote", re.search(r"learner with ID (\w+)", run.text)[1]))
+    new.await_service()
+    Run("member", "replace", "m1", new.peer_url).ends(0, "removed m1")
+    cluster.members.remove(old)
+    old.kill()
+    expect_voters()
+
+
+@walk
+def replace_the_only_member() -> None:
+    start(size=1)
+    Run("member", "replace", "m1").ends(1, "give a new URL")
+    move(cluster.members[0])
+
+
+@walk
+def replace_with_a_second_failure() -> None:
+    start()
+    first, second = followers()
+    second.kill()
+    Run("member", "replace", first.name).ends(1, f"{second.name} does not answer")
+    Run("member", "remove", first.name).ends(1, "would cost the quorum")
+    Run("move-leader", second.name).ends(1, "can't take the lead")
+    revive(second)
+    run = Run("member", "replace", first.name, *BRIEFLY).until("CLUSTER_STATE")
+    second.kill()
+    run.ends(1, f"{second.name} does not answer")
+    revive(second)
+    Run(*run.next_line(), joining=first).ends()
+    expect_voters()
+
+
+@walk
+def replace_corrupt() -> None:
+    bad = start(has_writer=False).members[2]
+    bad.ask("maintenance/alarm", {"action": "ACTIVATE", "alarm": "CORRUPT", "memberID": str(bad.id)})
+    Run("member", "replace", bad.name, joining=bad).ends(0, "alarm disarm")
+    cluster.run("alarm", "disarm")
+    start_writer()
+    expect_voters()
+
+
+@walk
+def replace_foreign() -> None:
+    stray = start().members[2]
+    stray.discard()
+    stray.start("--initial-cluster", f"{stray.name}={stray.peer_url}", "--initial-cluster-token", "other")
+    writer.is_writing = False
+    writer.thread.join()
+    stray.await_service()
+    cluster.endpoints.reverse()
+    Run("member", "replace", stray.name, joining=stray).ends()
+    start_writer()
+    expect_voters()
+
+
+@walk
+def add() -> None:
+    start(size=1)
+    for name in "m2", "m3":
+        new = Member(cluster, name)
+        Run("member", "add", name, new.peer_url, "--wait").until("added").interrupt()
+        Run("member", "add", name, new.peer_url, "--wait", joining=new).ends()
+        cluster.members.append(new)
+    expect_voters()
+
+
+@walk
+def with_a_learner() -> None:
+    learner = Member(start(), "m4")
+    Run("member", "add", "m4", learner.peer_url, "--wait", "--learner", joining=learner).ends(0, "is a learner")
+    Run("member", "replace", "m1").ends(1, "member promote m4")
+    Run("defrag", "--rolling").ends(0, "m4 is left out")
+    cluster.members.append(learner)
+    expect(len(Run("member", "restart", *PROGRAM).ends().restarted) == 4, "the learner was left out")
+    Run("member", "add", "m4", learner.peer_url, "--wait").ends()
+    expect_voters()
+
+
+@walk
+def remove_the_endpoint() -> None:
+    old = start().members[0]
+    cluster.endpoints = [old.url]
+    time.sleep(6)
+    Run("member", "remove", old.name).ends()
+    cluster.members.remove(old)
+    old.kill()
+
+
+@walk
+def with_logins_and_tls() -> None:
+    start(tls=True, has_writer=False, flags=["--bcrypt-cost", 4]).enable_authentication()
+    cluster.endpoints = [cluster.members[0].url]
+    cluster.options += ["--user", "joe:secret"]
+    for line in ["member", "restart", *PROGRAM], ["member", "replace", "m1"], ["defrag", "--rolling"]:
+        Run(*line).ends(1, "root")
+    cluster.options[-1] = "root:secret"
+    Run("member", "restart", *PROGRAM).ends()
+    Run("defrag", "--rolling").ends()
+    Run("member", "replace", "m1", joining=cluster.members[0]).ends()
+    cluster.run("auth", "disable")
+    cluster.headers, cluster.options = {}, cluster.options[:-2]
+    start_writer()
+    expect_voters()
+
+
+# MARK: Defragmenting
+
+@walk
+def defragment() -> None:
+    leader = start().leader()
+    cluster.endpoints = [leader.url]
+    add_history(50)
+    compact()
+    run = Run("defrag", "--rolling").ends()
+    expect(run.text.count("Finished") >= 1, run.text)
+
+
+@walk
+def defragment_interrupted() -> None:
+    start()
+    add_history()
+    compact()
+    finished = ""
+    for step in "defragmenting", "Finished", "handed the lead":
+        run = Run("defrag", "--rolling")
+        # A defragmentation may be quicker than the signal.
+        if any(re.match(f"(m. has )?{step}", line) for line in run):
+            run.process.send_signal(signal.SIGINT)
+        list(run)
+        finished += run.text
+        for member in cluster.members:
+            member.await_service()
+    Run("defrag", "--rolling").ends()
+    expect(all(size_of(member) < 5_000_000 for member in cluster.members), finished)
+
+
+@walk
+def defragment_with_a_second_failure() -> None:
+    start()
+    first, second = followers()
+    second.kill()
+    Run("defrag", "--rolling").ends(1, "cannot defragment now")
+    revive(second)
+    # Without this folder, the copy can't be written, as on a full disk.
+    for member in cluster.members:
+        (member.folder / "member/snap").rename(member.folder / "member/snap.away")
+    writer.is_writing = False
+    writer.thread.join()
+    run = Run("defrag", "--rolling")
+    list(run)
+    expect(run.text.count("defragmenting m") == 1 and "could not be defragmented" in run.text, run.text)
+    for member in cluster.members:
+        (member.folder / "member/snap.away").rename(member.folder / "member/snap")
+    member = named(re.search(r"defragmenting (m\d)", run.text)[1])
+    Run("member", "restart", member.name, *PROGRAM).ends()
+    Run(*run.next_line()).ends()
+    start_writer()
+
+
+def fill() -> None:
+    with contextlib.suppress(AssertionError):
+        while True:
+            cluster.members[0].put("/history", "x" * 100_000)
+
+
+@walk
+def fix_nospace_interrupted() -> None:
+    start(flags=["--quota-backend-bytes", 20_000_000])
+    fill()
+    for step in "compacted", "Finished":
+        Run("fix", "nospace").until(step).interrupt()
+    Run("fix", "nospace").ends()
+
+
+@walk
+def fix_nospace_with_room() -> None:
+    start(flags=["--quota-backend-bytes", 4_000_000], has_writer=False)
+    fill()
+    for member in cluster.members:
+        member.flags += ["--quota-backend-bytes", 2_000_000_000]
+    Run("member", "restart", *PROGRAM).ends()
+    Run("fix", "nospace").ends(0, "has room")
+    cluster.run("get", "/history", "--rev", 2)
+    start_writer()
+
+
+failures = 0
+for name in given.names or [name for name in WALKS if name != "upgrade" or given.from_etcd]:
+    began = time.monotonic()
+    try:
+        WALKS[name]()
+        writer.check()
+        print(f"{name}: {len(writer.acknowledged)} writes kept, longest pause {writer.longest_pause:.2f} s, "
+              f"took {time.monotonic() - began:.0f} s", flush=True)
+    except Exception:
+        failures += 1
+        print(f"{name} has failed: {traceback.format_exc()}", flush=True)
+    with contextlib.suppress(NameError):
+        writer.is_writing = False
+    cluster.end()
+sys.exit(1 if failures else 0)
