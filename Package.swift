@@ -217,8 +217,8 @@ let package = Package(
           "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",
           "ShellTranscripts/etcdctl", "ShellTranscripts/ours", "HTTPRequests.txt", "Released", "Tours",
           "Guides/README.md",
-          "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/sound.py",
-          "Incidents/stage.py", "Walks/walks.py",
+          "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
+          "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
         ]),
     ],
     tests(

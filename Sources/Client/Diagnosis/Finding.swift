@@ -3,6 +3,7 @@ package struct Finding: Sendable, Equatable {
   /// Programs depend on these names. The order is that of a report: causes before their effects.
   package enum Code: String, Sendable, CaseIterable {
     case certificateExpired = "certificate-expired"
+    case otherAuthority = "other-authority"
     case noAnswer = "no-answer"
     case notPermitted = "not-permitted"
     case onlyLearner = "only-learner"
@@ -10,13 +11,21 @@ package struct Finding: Sendable, Equatable {
     case twoLeaders = "two-leaders"
     case corruptAlarm = "corrupt-alarm"
     case dataDiffers = "data-differs"
+    case hungDisk = "hung-disk"
+    case defragmenting
     case noQuorum = "no-quorum"
     case noSpaceAlarm = "nospace-alarm"
     case slowDisk = "slow-disk"
+    case memberPauses = "member-pauses"
+    case descriptors
+    case snapshotsFail = "snapshots-fail"
+    case receivingSnapshot = "receiving-snapshot"
+    case linkDown = "link-down"
     case oneWayLink = "one-way-link"
     case slowLink = "slow-link"
     case noLeader = "no-leader"
     case memberDown = "member-down"
+    case memberRestarted = "member-restarted"
     case memberUnstarted = "member-unstarted"
     case memberCutOff = "member-cut-off"
     case memberStalled = "member-stalled"
@@ -24,8 +33,13 @@ package struct Finding: Sendable, Equatable {
     case memberBehind = "member-behind"
     case memberUnknown = "member-unknown"
     case elections
+    case slowAnswers = "slow-answers"
+    case largeReads = "large-reads"
+    case frequentLogins = "frequent-logins"
+    case slowWatchers = "slow-watchers"
     case uncompactedHistory = "uncompacted-history"
     case quota
+    case quotasDiffer = "quotas-differ"
     case fragmentation
     case leaseLeak = "lease-leak"
     case watcherLeak = "watcher-leak"
@@ -76,6 +90,8 @@ package struct Finding: Sendable, Equatable {
   package var remedy: String?
   /// Lines for the shell that carry out the remedy, as far as any can. They are safe in the state that was seen.
   package var commands: [String]
+  /// The words around the members' names, for findings that a report may join in one sentence.
+  var joint: [String]?
 
   init(
     _ code: Code, _ severity: Severity, of member: String? = nil, _ text: String, _ measure: Measure? = nil,
@@ -87,7 +103,7 @@ package struct Finding: Sendable, Equatable {
 
   /// The lines below the text.
   package var advice: [String] {
-    remedy.map { ["remedy: \($0)"] + commands.map { "run: \($0)" } } ?? commands.map { "remedy: \($0)" }
+    (remedy.map { ["remedy: \($0)"] } ?? []) + commands.map { "run: \($0)" }
   }
 }
 

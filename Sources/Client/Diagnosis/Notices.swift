@@ -17,7 +17,8 @@ package struct Notices {
     .noSpaceAlarm: "the alarm NOSPACE is cleared: writes are accepted again",
     .corruptAlarm: "the alarm CORRUPT is cleared", .quota: "the databases have room again",
     .memberCutOff: "is no longer cut off", .memberStalled: "is no longer stalled",
-    .foreignCluster: "no longer answers for another cluster", .twoLeaders: "there are no longer two leaders",
+    .defragmenting: "has finished defragmenting", .foreignCluster: "no longer answers for another cluster",
+    .twoLeaders: "there are no longer two leaders",
     .dataDiffers: "no longer shows different revisions",
   ]
 
@@ -98,7 +99,8 @@ package struct Notices {
       present.insert(subject)
       guard !announced.contains(subject), isOfStore || suspected.contains(subject) else { continue }
       announced.append(subject)
-      sentences.append("\(finding.text): see `\(finding.commands == ["fix nospace"] ? "fix nospace" : "status")`")
+      sentences.append(
+        "\(finding.text): see `\(finding.commands.first?.hasPrefix("fix nospace") == true ? "fix nospace" : "status")`")
     }
     let seen = diagnosis.observation
     for subject in announced where !present.contains(subject) {

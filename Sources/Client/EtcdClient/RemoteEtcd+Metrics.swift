@@ -1,6 +1,7 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
+import Platform
 
 extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
@@ -13,7 +14,8 @@ extension RemoteEtcd: MetricsSource {
     } catch GRPCConnectionError.proxy(let proxy, let failure) {
       throw ConnectionFailure.combined([(endpoint, ConnectionFailure(failure, of: proxy))])
     } catch {
-      throw EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: "\(error)")
+      let cause = (error as? IOError).map { String(cString: strerror($0.errnoCode)).lowercased() } ?? "\(error)"
+      throw EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: cause)
     }
   }
 }

@@ -68,7 +68,8 @@ public final class RemoteEtcd: Etcd {
   private static let executor = EventLoopTaskExecutor(loop)
 
   /// How long a unary call of the current task may take.
-  var commandTimeout: Duration { CommandTimeout.current ?? configuration.commandTimeout }
+  package var commandTimeout: Duration { CommandTimeout.current ?? configuration.commandTimeout }
+  package var dialTimeout: Duration { configuration.dialTimeout }
 
   public func close() async { closeAll() }
 

@@ -20,5 +20,5 @@ public func decimal(_ value: Double, places: Int) -> String {
   let digits = String(scaled)
   let padded = String(repeating: "0", count: max(0, places + 1 - digits.count)) + digits
   let sign = value < 0 && scaled != 0 ? "-" : ""
-  return "\(sign)\(padded.dropLast(places)).\(padded.suffix(places))"
+  return "\(sign)\(padded.dropLast(places))\(places > 0 ? "." : "")\(padded.suffix(places))"
 }

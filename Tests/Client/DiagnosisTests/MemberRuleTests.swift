@@ -6,12 +6,11 @@ import Testing
 
 @Suite("The diagnosis of members")
 struct MemberRuleTests {
-  private let linked = "etcd_network_active_peers{Local=\"a\",Remote=\"c\"} 1"
+  private let linked = Scene.connections(to: ["b", "c"])
 
-  @Test("A sound cluster has no findings, and can spare a member")
+  @Test("A sound cluster has no findings")
   func sound() {
     #expect(Scene().diagnosis.text == "cluster is healthy")
-    #expect(Scene().diagnosis.spareMembers == 1)
     #expect(Scene().with { $0.grow() }.diagnosis.text == "cluster is healthy")
   }
 
@@ -23,13 +22,14 @@ struct MemberRuleTests {
       scene.diagnosis.text == """
         cluster is degraded
           c at c:2379 does not answer: connection refused
-            remedy: start it; if it is lost for good, replace it: see `help incidents`
+            remedy: start it; only if its folder is lost: `member replace c`
         """)
     #expect(scene.diagnosis.spareMembers == 0)
     scene.silence("a")
     scene.cutOff("b")
     #expect(scene.findings == ["no-quorum", "member-down a", "member-down c"])
     #expect(scene.diagnosis.text.contains("start 1 more: 1 of 3 members answers, and 2 are needed"))
+    #expect(scene.commands == ["snapshot save survivor.db --endpoints b:2379"])
     scene.silence("b")
     #expect(scene.diagnosis.verdict == .unhealthy)
   }
@@ -72,7 +72,7 @@ struct MemberRuleTests {
     var scene = Scene()
     scene["c"].isGiven = isGiven
     scene["c"].header?.clusterID = 2
-    #expect(scene.commands.first == "member remove c")
+    #expect(scene.commands == ["member replace c" + (isGiven ? " --endpoints a:2379,b:2379" : "")])
     scene["a"].metrics = Scene.page("a", linked)
     #expect(scene.commands == [] && scene.findings == (isGiven ? ["foreign-cluster c"] : []))
   }
@@ -141,7 +141,7 @@ struct MemberRuleTests {
       }
     }
     #expect(scene([52, 55, 53], before: 52).findings == [])
-    #expect(scene([52, 53, 2], before: 52).commands == ["member remove c", "member add c --peer-urls http://c:2380"])
+    #expect(scene([52, 53, 2], before: 52).commands == ["member replace c --endpoints a:2379,b:2379"])
     #expect(scene([4, 6, 4], before: 6).findings == ["data-differs b"])
     for scene in [scene([4, 5, 6], before: 6), scene([4, 6, 4], before: 6).with { $0.silence("c") }] {
       #expect(scene.findings.first == "data-differs" && scene.commands == [])
@@ -153,6 +153,17 @@ struct MemberRuleTests {
     var scene = Scene().with { $0.grow() }
     scene.study?.hashes = .init(revision: 50, byMember: [0xa: 1, 0xb: 2, 0xc: 1])
     #expect(scene.findings == ["data-differs b"])
+  }
+
+  @Test("The alarm CORRUPT is offered for disarming only once the hashes of all voters agree")
+  func corruption() {
+    var scene = Scene().with { $0.alarms = [.with { $0.alarm = .corrupt }] }
+    #expect(scene.commands == ["health"])
+    scene.grow()
+    for (hashes, disarms) in [([1, 1, 1], true), ([1, 1], false), ([1, 2, 1], false)] as [([UInt32], Bool)] {
+      scene.study?.hashes = .init(revision: 50, byMember: Dictionary(uniqueKeysWithValues: zip(0xa..., hashes)))
+      #expect(scene.commands.contains("alarm disarm") == disarms)
+    }
   }
 
   @Test("An embedded cluster without a quorum is unhealthy, even while its members name a leader")
@@ -178,8 +189,30 @@ struct MemberRuleTests {
   func releases(version: String, isFaulty: Bool) {
     var scene = Scene().with { $0.grow() }
     scene["b"].status?.version = version
-    #expect(scene.findings.contains("faulty-release b") == isFaulty)
+    #expect(scene.diagnosis.findings.contains { $0.code == .faultyRelease && $0.severity == .warning } == isFaulty)
     #expect(scene.diagnosis.findings.contains { $0.code == .mixedVersions })
+  }
+
+  @Test("etch beside etcd is no unfinished upgrade, and neither is a downgrade")
+  func programs() {
+    var scene = Scene().with { $0.grow("c", "etcd_server_go_version{server_go_version=\"none (Swift)\"} 1") }
+    for name in ["a", "b"] { scene[name].status?.version = "3.7.1" }
+    #expect(scene.diagnosis.text == "cluster is healthy\n  note: c runs etch, beside etcd 3.7.1")
+    scene["a"].status?.downgradeInfo = .with { ($0.enabled, $0.targetVersion) = (true, "3.5.0") }
+    #expect(scene.diagnosis.text.contains("c runs etch, which takes no part in one"))
+    scene.grow("c")
+    #expect(scene.diagnosis.findings.map(\.text) == ["a downgrade to 3.5 is enabled, and a, b run 3.7.1"])
+  }
+
+  @Test("Certificates that end together take one sentence, and a short life is no reason for a warning")
+  func endingCertificates() {
+    var scene = Scene()
+    let end = Date.now + 80_000
+    scene.certificates = ["a", "b", "c"].map { Certificate(use: .server, member: $0, subject: $0, end: end) }
+    #expect(scene.findings.count == 3 && scene.diagnosis.text.split(separator: "\n").count == 3)
+    #expect(scene.diagnosis.text.contains("the server certificates of a, b, c end in 22 hours"))
+    for index in 0..<3 { scene.certificates[index].start = .now - 3600 }
+    #expect(scene.findings == [])
   }
 
   @Test("An expired certificate stands before the member that it keeps away")

@@ -11,6 +11,8 @@ struct Scene {
   var study: Study?
   var members = ["a", "b", "c"].map(Scene.member)
 
+  private static let start = ContinuousClock.now
+
   static func id(_ name: String) -> UInt64 { UInt64(name, radix: 16)! }
 
   static func member(_ name: String) -> Member {
@@ -27,8 +29,14 @@ struct Scene {
       read: .success(.init(took: .milliseconds(1), revision: 50)), metrics: page(name, ""))
   }
 
-  static func page(_ name: String, _ lines: String) -> MetricsPage {
-    MetricsPage("etcd_server_id{server_id=\"\(name)\"} 1\n\(lines)")
+  static func page(_ name: String, _ lines: String, isLater: Bool = false) -> MetricsPage {
+    MetricsPage("etcd_server_id{server_id=\"\(name)\"} 1\n\(lines)", time: start + (isLater ? .seconds(5.2) : .zero))
+  }
+
+  /// The lines of a member that is connected to these peers, and has lost the others.
+  static func connections(to peers: [String]) -> String {
+    ["a", "b", "c", "d", "e"].map { "etcd_network_active_peers{Remote=\"\($0)\"} \(peers.contains($0) ? 1 : 0)\n" }
+      .joined()
   }
 
   subscript(name: String) -> Probe {
@@ -64,7 +72,20 @@ struct Scene {
   /// Begins a study of five seconds, in which the member's metrics grow by these lines.
   mutating func grow(_ name: String = "a", _ lines: String = "") {
     if study == nil { study = Study(seconds: 5, start: probes) }
-    self[name].metrics = Self.page(name, lines)
+    self[name].metrics = Self.page(name, lines, isLater: true)
+  }
+
+  /// Gives a member the times of twenty calls of each kind, in milliseconds, spread evenly over these ranges.
+  mutating func time(_ name: String, way: ClosedRange<Int> = 1...1, read: ClosedRange<Int>, write: ClosedRange<Int>) {
+    func times(_ range: ClosedRange<Int>) -> [Duration] {
+      (0..<20).map { .milliseconds(range.lowerBound + (range.count - 1) * $0 / 20) }
+    }
+    if study == nil { study = Study(seconds: 5, start: probes) }
+    var waits = Waits()
+    waits.way.add(times(way))
+    waits.read.add(times(read))
+    waits.write.add(times(write))
+    study?.waits["\(name):2379"] = waits
   }
 
   var observation: Observation {
@@ -76,6 +97,7 @@ struct Scene {
 
   /// `member-down c`
   var findings: [String] { diagnosis.findings.map { $0.code.rawValue + ($0.member.map { " \($0)" } ?? "") } }
+  var advice: String { diagnosis.findings.flatMap(\.advice).joined(separator: "\n") }
   var commands: [String] { diagnosis.findings.flatMap(\.commands) }
 }
 
@@ -86,4 +108,10 @@ func histogram(_ metric: Metric, _ seconds: [Double]) -> String {
   }
   return buckets.joined()
     + "\(metric.rawValue)_sum \(seconds.reduce(0, +))\n\(metric.rawValue)_count \(seconds.count)\n"
+}
+
+/// The lines for the bytes that a member has exchanged with a peer.
+func bytes(from peer: String, _ received: Int, sent: Int) -> String {
+  "etcd_network_peer_received_bytes_total{From=\"\(peer)\"} \(received)\n"
+    + "etcd_network_peer_sent_bytes_total{To=\"\(peer)\"} \(sent)\n"
 }

@@ -25,10 +25,33 @@ struct SpaceRuleTests {
       scene(900).diagnosis.text == """
         cluster is healthy
           warning: the database of b has reached 90% of its quota
-            remedy: fix nospace
+            remedy: drop the history, and give its space back
+            run: fix nospace
         """)
     #expect(scene(970).diagnosis.verdict == .degraded)
     #expect(full.findings == ["nospace-alarm a"] && full.commands == ["fix nospace"])
+  }
+
+  @Test("Deleting keys is advised only from keys that were counted, and an old alarm is told from a full database")
+  func causes() {
+    var scene = full
+    scene["a"].status?.dbSizeInUse = 1000
+    scene["a"].metrics = Scene.page("a", "etcd_debugging_mvcc_compact_revision 50")
+    #expect(scene.commands == ["fix nospace"])
+    var seen = scene.observation
+    seen.contents = Contents(bytes: 900, directories: [Data("/events/".utf8): 900])
+    #expect(Diagnosis(seen).findings.flatMap(\.commands) == ["du"])
+    for index in scene.probes.indices { scene.probes[index].status?.dbSizeQuota = 2 << 30 }
+    #expect(scene.diagnosis.text.contains("no database takes more than 1% of its quota"))
+  }
+
+  @Test("A defragmentation is offered only while every member works")
+  func fragmentation() {
+    var scene = Scene()
+    (scene["b"].status!.dbSize, scene["b"].status!.dbSizeInUse, scene["b"].status!.dbSizeQuota) = (
+      200 << 20, 1, 2 << 30
+    )
+    #expect(scene.commands == ["defrag --rolling"] && scene.with { $0.silence("c") }.commands == [])
   }
 
   @Test("A database that is half full and grows is told when it will be full")

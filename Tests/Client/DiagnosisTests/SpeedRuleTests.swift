@@ -8,8 +8,10 @@ import Testing
 struct SpeedRuleTests {
   private func waits(_ milliseconds: Int...) -> Scene {
     Scene().with { scene in
-      scene.grow()
-      for (id, time) in zip(UInt64(0xa)..., milliseconds) { scene.study?.readWaits[id] = .milliseconds(time) }
+      for (name, time) in zip(["a", "b", "c"], milliseconds) {
+        scene.time(name, read: time + 1...time + 1, write: time + 3...time + 3)
+        scene.grow(name)
+      }
     }
   }
 
@@ -45,14 +47,101 @@ struct SpeedRuleTests {
     #expect(waits(400, 800, 800).findings == ["slow-link a"])
   }
 
-  @Test("A stalled member from which the leader receives nothing has a one-way link")
-  func oneWay() {
+  @Test("Uneven waits are a finding, but no link is blamed for them")
+  func unknownCause() throws {
+    var scene = waits(1, 1, 1)
+    scene.time("b", read: 300...900, write: 500...1100)
+    scene.grow("b", histogram(.fsync, [0.001, 0.001]))
+    #expect(scene.findings == ["slow-answers b"] && scene.diagnosis.verdict == .degraded)
+    #expect(scene.diagnosis.text.contains("clients of b wait: a write takes 800 ms, and a read takes 600 ms"))
+    #expect(scene.advice.contains("the cause is unknown. The log is synced quickly at b.") && scene.commands == [])
+    scene.grow("b", histogram(.fsync, [0.4, 0.4]))
+    #expect(scene.findings == ["slow-disk b"])
+  }
+
+  @Test("A member pauses only if the way to the others is steady; a bad way to all is no fault of the cluster")
+  func pauses() {
+    var scene = waits(1, 1, 1)
+    scene.time("a", way: 1...400, read: 1...400, write: 3...400)
+    #expect(scene.findings == ["member-pauses a"] && scene.commands == ["move-leader b"])
+    for name in ["b", "c"] { scene.time(name, way: 1...400, read: 1...400, write: 3...400) }
+    #expect(scene.findings == [])
+  }
+
+  @Test("A quick look mentions a slow answer, and leaves the verdict to health")
+  func slowAnswer() {
+    let scene = Scene().with { $0["b"].slowAnswer = .milliseconds(600) }
+    #expect(scene.findings == ["slow-answers b"] && scene.commands == ["health"] && scene.diagnosis.verdict == .healthy)
+  }
+
+  @Test("A member of which the leader hears nothing is told apart by what it sends and syncs")
+  func silentFollower() {
+    func scene(sent: Int, synced: Int, heard: Int = 0) -> Scene {
+      var scene = Scene()
+      scene["c"].read = .failure(.timeout)
+      scene["c"].metrics = Scene.page("c", histogram(.fsync, [0.001]))
+      scene.grow("a", bytes(from: "c", heard, sent: 5000))
+      scene.grow(
+        "c", bytes(from: "a", 5000, sent: sent) + histogram(.fsync, Array(repeating: 0.001, count: 1 + synced)))
+      return scene
+    }
+    #expect(scene(sent: 5000, synced: 20).findings == ["one-way-link c"])
+    #expect(scene(sent: 180, synced: 0).findings == ["hung-disk c"])
+    #expect(scene(sent: 5000, synced: 20, heard: 5000).findings == ["member-stalled c"])
+    #expect(scene(sent: 5000, synced: 20, heard: 5000).advice.contains("the cause is unknown"))
+    #expect(scene(sent: 180, synced: 0).with { $0["c"].metrics = nil }.findings == ["member-stalled c"])
+  }
+
+  @Test("A leader that hangs is not shown as one beside its successor")
+  func hungLeader() {
+    var scene = Scene()
+    scene["a"].metrics = Scene.page("a", histogram(.fsync, [0.001]))
+    scene.grow("a", histogram(.fsync, [0.001]))
+    let old = scene["a"].status
+    scene.elect("b", term: 3)
+    (scene["a"].status, scene["a"].read, scene["a"].write) = (old, .failure(.timeout), .failure(.timeout))
+    #expect(scene.findings == ["hung-disk a"] && scene.probes.map(scene.observation.isLeading) == [false, true, false])
+  }
+
+  @Test("A busy member is told to be left alone")
+  func busy() {
     var scene = Scene()
     scene["c"].read = .failure(.timeout)
-    scene.grow("a", "etcd_network_peer_received_bytes_total{From=\"b\"} 900")
-    #expect(scene.findings == ["one-way-link c"])
-    scene.grow("a", "etcd_network_peer_received_bytes_total{From=\"c\"} 900")
-    #expect(scene.findings == ["member-stalled c"])
+    #expect(
+      scene.with { $0["c"].metrics = Scene.page("c", "etcd_disk_defrag_inflight 1") }.findings == ["defragmenting c"])
+    for (line, code) in [
+      ("inflights_total{To=\"c\"} 1", "receiving-snapshot"), ("failures{To=\"c\"} 16", "snapshots-fail"),
+    ] {
+      scene["a"].metrics = Scene.page("a", "etcd_network_snapshot_send_" + line)
+      #expect(scene.findings == ["\(code) c"])
+    }
+    scene.silence("c")
+    #expect(scene.findings == ["member-down c"])
+  }
+
+  @Test(
+    "Clients that strain a member are named",
+    arguments: [
+      ("process_open_fds 890\nprocess_max_fds 1000", ["descriptors b"]),
+      ("process_open_fds 790\nprocess_max_fds 1000", []),
+      ("grpc_server_handled_total{grpc_method=\"Authenticate\"} 100", ["frequent-logins b"]),
+      ("grpc_server_handled_total{grpc_method=\"Authenticate\"} 12", []),
+      (sending + "grpc_server_msg_sent_total{grpc_method=\"Range\"} 9", ["large-reads b"]),
+      (sending + "grpc_server_msg_sent_total{grpc_method=\"Range\"} 9000", []),
+      (sending + "grpc_server_msg_sent_total{grpc_method=\"Snapshot\"} 9", []),
+      ("etcd_debugging_mvcc_slow_watcher_total 200", []),
+    ])
+  func clients(lines: String, findings: [String]) { #expect(Scene().with { $0.grow("b", lines) }.findings == findings) }
+
+  private static let sending = "etcd_network_client_grpc_sent_bytes_total 170e6\n"
+
+  @Test("Planned handovers of the lead are no elections")
+  func handovers() {
+    var scene = Scene().with {
+      $0.grow("b", "grpc_server_handled_total{grpc_method=\"MoveLeader\",grpc_code=\"OK\"} 3")
+    }
+    scene.study?.leaders = zip([0xb, 0xc, 0xb, 0xa], 2...).map { .init(member: $0, term: $1) }
+    #expect(scene.findings == [])
   }
 
   @Test("Elections count during the study, and before it if they are many for a member's age")

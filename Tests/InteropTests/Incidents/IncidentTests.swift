@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Stages incidents on real processes, with `incidents.py`. With ETCH_INCIDENTS=all in the environment, all of them run,
-/// also on etch's own members, and so do the 216 runs on sound clusters. That takes about half an hour.
+/// also on etch's own members, and so do 150 incidents of `judge.py` and the runs on sound clusters. That takes about an hour.
 @Suite(.serialized, .timeLimit(.minutes(60)), .needsProgram("python3"), .needsOpenSSL) struct IncidentTests {
   private static let runsAll = ProcessInfo.processInfo.environment["ETCH_INCIDENTS"] == "all"
   /// These wait for conditions, and judge no times.
@@ -31,6 +31,18 @@ import Testing
   func allIncidents(release: RealEtcd.Release) async throws {
     let old = try #require(RealEtcd.program("etcd", .v35))
     try await run("incidents.py", on: release, ["--seed", "\(TestSeed.make())", "--old-etcd", old])
+  }
+
+  /// These faults look the same on an overloaded machine.
+  @Test("A few incidents by seed are diagnosed truly", .needsEtcd35)
+  func judged() async throws {
+    let kinds = "killed,never-started,other-quota,certificate-ends-soon,alarm-left-over"
+    try await run("judge.py", on: RealEtcd.newest, ["--busy", "--kinds", kinds, "\(TestSeed.make() % 1_000_000)", "2"])
+  }
+
+  @Test("So are many", .enabled(if: runsAll), arguments: [RealEtcd.Release.v34, .newest, .etch])
+  func allJudged(release: RealEtcd.Release) async throws {
+    try await run("judge.py", on: release, ["--jobs", "4", "\(TestSeed.make() % 1_000_000)", "50"])
   }
 
   @Test("A sound cluster raises no alarm", .enabled(if: runsAll), arguments: [RealEtcd.Release.v34, .newest, .etch])

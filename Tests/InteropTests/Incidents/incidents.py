@@ -70,8 +70,14 @@ def is_disturbed(report, code):
 
 def follow(finding):
     assert finding["commands"], finding
+
+    def run(line):
+        status, printed = cluster.paste(line)
+        assert status == 0, printed
+        return printed
+
     # etcd refuses some changes until all members have been connected for five seconds.
-    return [until(lambda line=line: cluster.run("-c", line)) for line in finding["commands"]]
+    return [until(lambda line=line: run(line)) for line in finding["commands"]]
 
 
 def is_mended(code, command="status"):
@@ -84,28 +90,14 @@ def is_mended(code, command="status"):
     until(attempt)
 
 
-def rejoin(member, printed):
-    member.discard()
-    settings = dict(line.replace('"', "").split("=", 1) for line in printed.splitlines() if line.startswith("ETCD_"))
-    member.start("--initial-cluster", settings["ETCD_INITIAL_CLUSTER"], "--initial-cluster-state", "existing")
-    member.await_service()
+def replace(member, finding):
+    assert len(finding["commands"]) == 1, finding
+    status, printed = cluster.paste(finding["commands"][0])
+    assert status == 0 and f'ETCD_NAME="{member.name}"' in printed, printed
 
 
 def fill(key=lambda number: "/history", share=None):
-    """Writes until the alarm, or until a share of the quota is reached."""
-    member, number = cluster.members[0], 0
-    while True:
-        number += 1
-        try:
-            member.put(key(number), "x" * 20_000)
-        except AssertionError as refusal:
-            if "space exceeded" in str(refusal):
-                return
-        if share and number > 40:
-            # The size follows the writes by up to a tenth of a second.
-            time.sleep(0.12)
-            if int(member.status()["dbSize"]) > share * QUOTA[1]:
-                return
+    cluster.members[0].fill(key, share and share * QUOTA[1])
 
 
 def lower_quota():
@@ -115,19 +107,9 @@ def lower_quota():
         member.start("--quota-backend-bytes", QUOTA[1] // 2)
 
 
-def repeat(count, work, member):
-    def run():
-        connection = member.connect(60)
-        for _ in range(count // 10):
-            work(connection)
-
-    for thread in [background(run) for _ in range(10)]:
-        thread.join()
-
-
 def write_history():
     member = cluster.members[0]
-    repeat(1200, lambda connection: member.put("/app/state", "x" * 100_000, connection), member)
+    member.repeat(1200, lambda connection: member.put("/app/state", "x" * 100_000, connection))
 
 
 # MARK: Space
@@ -249,11 +231,11 @@ def churning_key():
 @incident
 def lease_leak():
     member = chance.choice(start().members)
-    repeat(10_000, lambda connection: member.ask("lease/grant", {"TTL": 3600}, connection), member)
+    member.repeat(10_000, lambda connection: member.ask("lease/grant", {"TTL": 3600}, connection))
     listed = follow(expect("health 1s", "lease-leak", text="10000 leases"))[0]
     assert len(listed.splitlines()) >= 10_000
     leases = member.ask("lease/leases")["leases"]
-    repeat(10_000, lambda connection: member.ask("lease/revoke", leases.pop(), connection), member)
+    member.repeat(10_000, lambda connection: member.ask("lease/revoke", leases.pop(), connection))
     is_mended("lease-leak", "health 1s")
 
 
@@ -290,7 +272,7 @@ def member_down_behind_a_forwarded_port():
     dead = chance.choice(start().members)
     cluster.forward(chance.choice(others(dead)))
     is_mended("member-down")
-    until(lambda: prints("not reachable from here"))
+    until(lambda: prints("1 more member may fail only if"))
     dead.kill()
     expect("status", "member-down", dead, "degraded")
 
@@ -319,7 +301,8 @@ def frozen_member():
 @incident
 def unstarted_member():
     start().add()
-    follow(expect("status", "member-unstarted", verdict="degraded", text=cluster.members[3].peer_url))
+    finding = expect("status", "member-unstarted", verdict="degraded", text=cluster.members[3].peer_url)
+    follow({"commands": re.findall("`(.*)`", finding["remedy"])})
     is_mended("member-unstarted")
 
 
@@ -379,8 +362,7 @@ def two_clusters():
     expect("status", "foreign-cluster", stranger, "unhealthy")
     cluster.endpoints = [chance.choice(others(stranger)).url]
     finding = expect("status", "foreign-cluster", stranger, "unhealthy")
-    stranger.kill()
-    rejoin(stranger, follow(finding)[1])
+    replace(stranger, finding)
     is_mended("foreign-cluster")
 
 
@@ -400,9 +382,9 @@ def restore_with(right, wrong):
 
 
 def replace_differing(odd, command):
+    cluster.endpoints = chance.choice([cluster.endpoints, [odd.url]])
     finding = expect(command, "data-differs", odd, "unhealthy")
-    odd.kill()
-    rejoin(odd, follow(finding)[1])
+    replace(odd, finding)
     is_mended("data-differs", "health 0.1s")
 
 
@@ -473,8 +455,7 @@ def slow_disk():
     start(flags=["--election-timeout", 5000])
     member = chance.choice(cluster.members)
     until(lambda: cluster.run("move-leader", member.name))
-    tracer = spawn(["strace", "-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e",
-                    "inject=fdatasync,fsync:delay_exit=600000", "-p", member.process.pid])
+    tracer = member.inject("fdatasync,fsync", "delay_exit=600ms")
     finding = expect("health", "slow-disk", member, "degraded")
     assert 550 < finding["figure"] < 900 and cluster.report("health")["findings"][0]["code"] == "slow-disk"
     follow(finding)
@@ -500,7 +481,7 @@ def flapping_leader():
             member.process.send_signal(signal.SIGCONT)
 
     flapper = background(flap)
-    expect("health 12s", "elections", member, after=["member-down", "member-stalled", "member-cut-off"])
+    expect("health 20s", "elections", member, after=["member-down", "member-stalled", "member-cut-off"])
     flapping.clear()
     flapper.join()
     assert expect("health 1s", "elections", text="since its start")["severity"] == "warning"

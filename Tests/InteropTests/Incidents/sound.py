@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Looks for false alarms: runs `status` and `health` on a sound cluster, idle and under writes and compactions, as root
-and as a restricted user, directly and through one forwarded port.
+"""Looks for false alarms: runs `status` and `health` on sound clusters, idle and under writes and compactions, as root and
+as a restricted user; directly, through one forwarded port, and 50 ms away. The lead is handed over between the runs.
 
-    sound.py --etch PATH --etcd PATH [--runs N]     N runs of both commands in each of the 8 settings
+    sound.py --etch PATH --etcd PATH [--runs N]     N runs of both commands in each of the 12 settings
 """
 
 import argparse
@@ -11,12 +11,12 @@ import itertools
 import sys
 import time
 
-from stage import Cluster, background
+from stage import Cluster, Relay, background, free_port, until
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("--etch", required=True)
 parser.add_argument("--etcd", required=True, help="the members' program: etcd, or etch under that name")
-parser.add_argument("--runs", type=int, default=9)
+parser.add_argument("--runs", type=int, default=5)
 given = parser.parse_args()
 
 
@@ -30,31 +30,50 @@ def write(member, writing):
             counts["writes"] += 1
         except (AssertionError, OSError):
             connection = member.connect(60)
-        time.sleep(0.005)
+        time.sleep(0.02)
 
 
-counts = collections.Counter()
-for is_forwarded in False, True:
-    cluster = Cluster(given.etch, [given.etcd], flags=["--bcrypt-cost", 4, "--auth-token-ttl", 3600]).start()
-    if is_forwarded:
-        cluster.forward(cluster.members[0])
-    cluster.enable_authentication()
+def look(cluster, command, setting):
+    report = cluster.report(command)
+    # That a release has known faults is true.
+    alarms = [found for found in report["findings"] if found["severity"] != "note" and found["code"] != "faulty-release"]
+    counts[command] += 1
+    counts.update(f"not checked: {check}" for check in {gap["check"] for gap in report.get("not_checked", [])})
+    counts.update(f"note: {found['code']}" for found in report["findings"] if found not in alarms)
+    if alarms or report["verdict"] != "healthy":
+        counts["false alarms"] += 1
+        print(f"{command}, {setting}: {alarms or report}", flush=True)
+
+
+def run(cluster, view):
     for is_busy in False, True:
         writing = [True] if is_busy else []
         writer = background(write, cluster.members[1], writing)
-        for user, _ in itertools.product(["root", "joe"], range(given.runs)):
+        for user, number in itertools.product(["root", "joe"], range(given.runs)):
+            heir = cluster.members[number % 3]
+            until(lambda heir=heir: cluster.leader().ask("maintenance/transfer-leadership", {"targetID": heir.id}))
             cluster.options = ["--user", f"{user}:secret"]
-            for command in "status", "health 2s":
-                report = cluster.report(command)
-                alarms = [found for found in report["findings"] if found["severity"] != "note"]
-                counts[command.split()[0]] += 1
-                counts.update(f"not checked: {check}" for check in {gap["check"] for gap in report.get("not_checked", [])})
-                counts.update(f"note: {found['code']}" for found in report["findings"] if found not in alarms)
-                if alarms or report["status"] != 0:
-                    counts["false alarms"] += 1
-                    print(f"{command} as {user}, forwarded {is_forwarded}, busy {is_busy}: {alarms or report}", flush=True)
+            for command in "status", "health":
+                look(cluster, command, f"as {user}, {view}, {'under writes' if is_busy else 'idle'}")
         writing.clear()
         writer.join()
-    cluster.end()
+    counts["clusters"] += 1
+
+
+def start(view):
+    cluster = Cluster(given.etch, [given.etcd], flags=["--bcrypt-cost", 4, "--auth-token-ttl", 3600]).start()
+    if view == "forwarded":
+        cluster.forward(cluster.members[0])
+    cluster.enable_authentication()
+    if view == "far":
+        cluster.endpoints = [
+            f"127.0.0.1:{Relay(free_port(), [member.port], fault=lambda *_: 0.025).port}" for member in cluster.members]
+    return cluster
+
+
+counts = collections.Counter()
+clusters = {view: start(view) for view in ("direct", "forwarded", "far")}
+for thread in [background(run, cluster, view) for view, cluster in clusters.items()]:
+    thread.join()
 print(dict(counts))
-sys.exit(1 if counts["false alarms"] else 0)
+sys.exit(1 if counts["false alarms"] or counts["clusters"] != len(clusters) else 0)

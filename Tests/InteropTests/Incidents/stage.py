@@ -11,6 +11,7 @@ import os
 import pathlib
 import random
 import re
+import shlex
 import shutil
 import signal
 import socket
@@ -24,20 +25,27 @@ import time
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD", "ETCH_"))}
 PATIENCE = 90
 # An overloaded machine causes these in any cluster, and they are then true.
-OF_THE_MACHINE = {"slow-disk", "slow-link", "slow-requests", "elections"}
+OF_THE_MACHINE = {"slow-disk", "slow-link", "slow-requests", "slow-answers", "member-pauses", "elections"}
+# Ports below 32768 aren't used for outgoing connections, so a server can restart on its port. Those from 12000 on belong to
+# the Swift tests, which run meanwhile.
+ports = range(3000, 12000)
 taken_ports = set()
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 
 
 def free_port():
-    """Ports below 32768 aren't used for outgoing connections, so a server can restart on its port. Those from 12000 on
-    belong to the Swift tests, which run meanwhile."""
     while True:
-        port = random.SystemRandom().randrange(3000, 12000)
+        port = random.SystemRandom().choice(ports)
         with socket.socket() as probe:
             if port not in taken_ports and probe.connect_ex(("127.0.0.1", port)) != 0:
                 taken_ports.add(port)
                 return port
+
+
+def share_ports(place, count):
+    """Keeps this process to its own part of the ports, so that no other cluster takes those of a stopped member."""
+    global ports
+    ports = ports[place::count]
 
 
 def spawn(command, **options):
@@ -72,9 +80,14 @@ def encoded(text):
     return base64.b64encode(text.encode()).decode()
 
 
+DROPPED, REFUSED = "dropped", "refused"
+
+
 class Relay:
-    """Forwards a port to others in turn. `fault(source, target)` gives the delay in seconds between two member IDs, or
-    None for loss."""
+    """Forwards a port to others in turn. `fault(source, target)` gives the delay in seconds between two member IDs, None
+    for the loss of Raft's messages, DROPPED or REFUSED. `snapshots` may be one of the last two as well."""
+
+    snapshots = None
 
     def __init__(self, port, targets, owner=lambda: None, fault=lambda source, target: 0):
         self.port, self.targets, self.owner, self.fault = port, targets, owner, fault
@@ -106,6 +119,13 @@ class Relay:
                     call["caller"] = int(caller[1], 16)
                 ends = (call["caller"], self.owner())
                 delay = self.fault(*(ends if is_request else ends[::-1]))
+                if data.startswith(b"POST /raft/snapshot") and self.snapshots:
+                    call["snapshot"] = self.snapshots
+                delay = call.get("snapshot", delay)
+                if delay == REFUSED:
+                    break
+                if delay == DROPPED:
+                    continue
                 # A member asks for a stream in order to receive. Only Raft's messages get lost.
                 is_opening = data.startswith(b"GET ") or data.startswith(b"HTTP/1.1 ")
                 if delay is None and not is_opening:
@@ -150,6 +170,7 @@ class Member:
         self.url = f"{cluster.scheme}://127.0.0.1:{self.port}"
         self.peer_url = f"{cluster.scheme}://127.0.0.1:{self.peer_port}"
         self.flags, self.process, self.id, self.relay = [], None, None, None
+        self.tracers, self.is_released = [], False
         if cluster.has_relays:
             self.relay = Relay(self.peer_port, [free_port()], lambda: self.id, lambda *ends: cluster.fault(*ends))
         if cluster.scheme == "https":
@@ -172,7 +193,9 @@ class Member:
             cwd=cluster.desk, stdout=subprocess.DEVNULL, stderr=open(cluster.desk / f"{self.name}.log", "ab"))
 
     def kill(self):
-        self.process.kill()
+        # A process that is held in a system call doesn't end before its tracer.
+        for process in self.process, *self.tracers:
+            process.kill()
         self.process.wait()
 
     def discard(self):
@@ -199,6 +222,50 @@ class Member:
     def status(self):
         return self.ask("maintenance/status")
 
+    def metric(self, name):
+        """The sum over all labels."""
+        connection = self.connect()
+        connection.request("GET", "/metrics")
+        lines = connection.getresponse().read().decode().splitlines()
+        return sum(float(line.split()[-1]) for line in lines if re.match(name + "[ {]", line))
+
+    def inject(self, calls, effect):
+        """Disturbs system calls, and returns once that is in effect."""
+        tracer = spawn(["strace", "-f", "-qq", "-o", "/dev/null", "-e", f"trace={calls}", "-e", f"inject={calls}:{effect}",
+                        "-p", self.process.pid])
+        self.tracers.append(tracer)
+
+        def check():
+            tasks = pathlib.Path(f"/proc/{self.process.pid}/task").glob("*/status")
+            assert all("TracerPid:\t0\n" not in task.read_text() for task in tasks)
+
+        until(check)
+        return tracer
+
+    def repeat(self, count, work):
+        """Calls a function with a connection, from ten threads."""
+        def run():
+            connection = self.connect(60)
+            for _ in range(count // 10):
+                work(connection)
+
+        for thread in [background(run) for _ in range(10)]:
+            thread.join()
+
+    def fill(self, key=lambda number: "/history", size=None):
+        """Writes until the alarm, or until the database has a size."""
+        for number in itertools.count(1):
+            try:
+                self.put(key(number), "x" * 20_000)
+            except AssertionError as refusal:
+                if "space exceeded" in str(refusal):
+                    return
+            if size and number > 40:
+                # The size follows the writes by up to a tenth of a second.
+                time.sleep(0.12)
+                if int(self.status()["dbSize"]) > size:
+                    return
+
     def await_service(self):
         self.id = int(until(lambda: self.ask("kv/range", {"key": "AA=="}))["header"]["member_id"])
 
@@ -213,8 +280,7 @@ class Cluster:
         self.scheme, self.headers, self.options = "https" if tls else "http", {}, []
         self.fault = lambda source, target: 0
         if tls:
-            self.openssl("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout ca.key -subj /CN=ca "
-                         "-days 365 -out ca.crt")
+            self.authority("ca")
             self.options = ["--cacert", "ca.crt"]
         self.members = [Member(self, f"m{number + 1}") for number in range(size)]
         self.endpoints = [member.url for member in self.members]
@@ -261,24 +327,46 @@ class Cluster:
     def openssl(self, line):
         subprocess.run(["openssl", *line.split()], cwd=self.desk, check=True, capture_output=True)
 
-    def certify(self, name, days):
+    def authority(self, name):
+        self.openssl(f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout {name}.key -subj /CN={name} "
+                     f"-days 365 -out {name}.crt")
+
+    def certify(self, name, days, authority="ca", age=100):
         """Makes a certificate that ends in this many days, or has ended."""
         (self.desk / "index").write_text("")
         (self.desk / "ca.cnf").write_text(
             "[ca]\ndefault_ca=c\n[c]\ndatabase=index\nnew_certs_dir=.\nserial=serial\ndefault_md=sha256\npolicy=p\n"
             "x509_extensions=e\n[p]\ncommonName=supplied\n[e]\nsubjectAltName=IP:127.0.0.1\n")
-        start, end = (time.strftime("%Y%m%d%H%M%SZ", time.gmtime(time.time() + day * 86400)) for day in (-100, days))
+        start, end = (time.strftime("%Y%m%d%H%M%SZ", time.gmtime(time.time() + day * 86400)) for day in (-age, days))
         if not (self.desk / f"{name}.key").exists():
             self.openssl(f"req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout {name}.key "
                          f"-subj /CN={name} -out {name}.csr")
-        self.openssl(f"ca -batch -notext -config ca.cnf -create_serial -cert ca.crt -keyfile ca.key -in {name}.csr "
-                     f"-startdate {start} -enddate {end} -out new.crt")
+        self.openssl(f"ca -batch -notext -config ca.cnf -create_serial -cert {authority}.crt -keyfile {authority}.key "
+                     f"-in {name}.csr -startdate {start} -enddate {end} -out new.crt")
         (self.desk / "new.crt").replace(self.desk / f"{name}.crt")
 
     def etch(self, *words):
         return subprocess.run(
             [self.etch_path, "--endpoints", ",".join(self.endpoints), *self.options, *map(str, words)], cwd=self.desk,
             env=ENVIRONMENT | {"HOME": str(self.desk)}, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+
+    def paste(self, line):
+        """Runs a line of a remedy, and starts a member anew when it prints the settings for one. Returns the status and the
+        output."""
+        endpoints = [] if "--endpoints" in line else ["--endpoints", ",".join(self.endpoints)]
+        process = spawn(["timeout", 2 * PATIENCE, self.etch_path, *endpoints, *self.options, *shlex.split(line)],
+                        cwd=self.desk, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        printed, settings = "", {}
+        for text in process.stdout:
+            printed += text
+            if text.startswith("ETCD_"):
+                settings.update([text.strip().replace('"', "").split("=", 1)])
+            if text.startswith("ETCD_INITIAL_CLUSTER_STATE"):
+                member = next(member for member in self.members if member.name == settings["ETCD_NAME"])
+                member.is_released = True
+                member.discard()
+                member.start("--initial-cluster", settings["ETCD_INITIAL_CLUSTER"], "--initial-cluster-state", "existing")
+        return process.wait(), printed
 
     def run(self, *words):
         done = self.etch(*words)
@@ -317,5 +405,9 @@ class Cluster:
         for line in ("user add root:secret", "role add root", "user grant-role root root", "user add joe:secret",
                      "role add joe", "role grant-permission joe read /joe/ --prefix", "user grant-role joe joe", "auth enable"):
             self.run("-c", line)
-        token = self.members[0].ask("auth/authenticate", {"name": "root", "password": "secret"})["token"]
+        self.log_in(self.members[0])
+
+    def log_in(self, member, over=None):
+        self.headers = {}
+        token = member.ask("auth/authenticate", {"name": "root", "password": "secret"}, over)["token"]
         self.headers = {"Authorization": token}

@@ -5,10 +5,10 @@ import TransportSecurity
 extension Examiner {
   /// The certificates of this client, of its authority, and of each port with TLS. Open connections outlive them, so only
   /// a new handshake shows their end.
-  func certificates(of seen: Observation) async -> [Certificate] {
+  func certificates(of seen: Observation, within timeout: Duration) async -> [Certificate] {
     guard let remote else { return [] }
     let ports = seen.tlsPorts(remote)
-    let shown = await askAll(ports) { await remote.certificate(at: $0.url) }
+    let shown = await askAll(ports) { await remote.certificate(at: $0.url, within: timeout) }
     var found = zip(ports, shown).compactMap { port, certificate in
       certificate.map { Certificate($0, use: port.use, member: port.member) }
     }
@@ -43,13 +43,17 @@ extension Observation {
     let peers = members.filter { member in own.contains { $0.member?.id == member.id } }.compactMap { member in
       member.peerUrls.first.map { Port(url: $0, use: .peer, member: member.title) }
     }
-    let servers = own.filter { $0.member?.name != "" }.map { Port(url: $0.endpoint, use: .server, member: $0.name) }
+    let servers = own.filter { $0.member?.name != "" && $0.wasAsked }.map {
+      Port(url: $0.endpoint, use: .server, member: $0.name)
+    }
     return (servers + peers).filter { remote.usesTLS(at: $0.url) }
   }
 }
 
 extension Certificate {
   fileprivate init(_ certificate: ParsedCertificate, use: Use, member: String? = nil) {
-    self.init(use: use, member: member, subject: certificate.subject, end: certificate.notAfter)
+    self.init(
+      use: use, member: member, subject: certificate.subject, issuer: certificate.issuer, start: certificate.notBefore,
+      end: certificate.notAfter)
   }
 }

@@ -5,9 +5,11 @@ import Keyspace
 
 /// Collects observations. It changes no key, and judges nothing.
 ///
-///     given endpoints   status, member list, a read     who is there, and who else belongs to the cluster?
-///     other members     status, a read                  at the addresses that they advertise
-///     all that answer   metrics                         the quota, and which peers are connected
+///     given endpoints   status; member list, a read, a write    who is there, and who else belongs to the cluster?
+///     other members     status; a read, a write                 at the addresses that they advertise
+///     all, meanwhile    metrics                                 the quota, and which peers are connected
+///
+/// The write is a request for the list of alarms, which goes through the log as a put does.
 package struct Examiner: Sendable {
   /// How much a look asks.
   package enum Depth: Sendable {
@@ -16,16 +18,20 @@ package struct Examiner: Sendable {
     /// Nothing that goes through the log, for a look that is repeated all day.
     case routine
     case full
+    /// As `full`, without the calls that confirm a suspicion: a later look makes those.
+    case first
   }
 
   /// An election takes a second or two.
   private static let settlingTime = Duration.milliseconds(2500)
-  private static let metricsAttemptsMax = 7
+  /// A call gets this much time even after the deadline.
+  private static let timeoutMin = Duration.milliseconds(200)
 
   let etcd: any Etcd
   private let lab: (any Lab)?
   private let logsIn: Bool
-  private let metricsURLs: [String]
+  let metricsURLs: [String]
+  private var limit: (patience: Duration, deadline: ContinuousClock.Instant)?
 
   /// - Parameters:
   ///   - logsIn: whether the client has a user and a password.
@@ -39,16 +45,29 @@ package struct Examiner: Sendable {
 
   var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
 
-  /// Looks until an election is over, and reads the certificates if they may explain a failure.
+  /// An examiner whose calls wait this long at most, and not past the deadline.
+  func limited(to patience: Duration, until deadline: ContinuousClock.Instant) -> Examiner {
+    var examiner = self
+    examiner.limit = (patience, deadline)
+    return examiner
+  }
+
+  /// Looks until an election is over, confirms slow answers, and reads the certificates.
   package func examine() async -> Observation {
     let deadline = ContinuousClock.now + Self.settlingTime
     var seen = await look()
     // A leader that hands over between two answers looks like two.
     if seen.servingLeaders.count > 1 { seen = await look() }
-    while seen.mayBeInElection, .now < deadline, (try? await Task.sleep(for: .milliseconds(300))) != nil {
+    while seen.mayBeSettling, .now < deadline, (try? await Task.sleep(for: .milliseconds(300))) != nil {
       seen = await look()
     }
-    if seen.mayHaveCertificateTrouble { seen.certificates = await certificates(of: seen) }
+    // Firewalls commonly keep clients from the peer ports, which must not hold up a look at a sound cluster.
+    let trip = seen.reached.compactMap(\.times?.lowerBound).max() ?? .zero
+    let timeout = seen.mayHaveCertificateTrouble ? .seconds(5) : .milliseconds(400) + trip * 4
+    let looked = seen
+    async let shown = certificates(of: looked, within: timeout)
+    seen.probes = await askAll(seen.probes) { await confirmingSlowness(of: $0) }
+    seen.certificates = await shown
     return seen
   }
 
@@ -58,27 +77,63 @@ package struct Examiner: Sendable {
   ///   metrics are kept while nothing else changes.
   package func look(_ depth: Depth = .full, after earlier: Observation? = nil) async -> Observation {
     // All endpoints share a login. This call finds a member that can grant it.
-    let endpoints = remote?.givenEndpoints ?? etcd.endpoints
-    if logsIn, earlier == nil, endpoints.count > 1 { _ = try? await etcd.memberList(MemberListRequest()) }
-    let given = await askAll(endpoints) { await probe($0, as: nil, depth) }
-    let remembered = remote?.roster?.cluster.flatMap { given.contains(where: $0.isListed(by:)) ? nil : $0 }
-    var seen = remembered.map { Observation(given: given, members: $0.members, of: $0.id) } ?? Observation(given: given)
-    seen.doubtsSilence = remote?.roster != nil
-    let others = seen.members.filter { member in !seen.probes.contains { $0.member?.id == member.id } }
-    let unreachable = remembered == nil ? earlier?.probes(.unreachable, .unknown) ?? [] : []
-    seen.probes += await askAll(others) { member in
-      if let known = unreachable.first(where: { $0.member == member }) { return known }
-      // With no given endpoint to compare it with, a twin of the cluster would pass for it.
-      return await probe(member, at: member.clientUrls.filter { remembered?.trusts($0) ?? true }, depth)
+    if logsIn, earlier == nil, givenEndpoints.count > 1 {
+      _ = await timed { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()) }
     }
-    await compareRevisions(in: &seen)
-    if let earlier, depth != .load, earlier.outline == seen.outline {
+    let readsMetrics = earlier == nil || depth == .load
+    let given = await askAll(givenEndpoints) { await probe($0, as: nil, depth, readsMetrics: readsMetrics) }
+    let unreachable = earlier?.probes(.unreachable, .unknown) ?? []
+    var seen = await addingOthers(to: given, depth, known: unreachable, readsMetrics: readsMetrics)
+    if let earlier, !readsMetrics, earlier.outline == seen.outline {
       for (index, probe) in earlier.probes.enumerated() { seen.probes[index].metrics = probe.metrics }
       (seen.otherMetrics, seen.hasReachedOwnAddress) = (earlier.otherMetrics, earlier.hasReachedOwnAddress)
     } else {
       await addMetrics(to: &seen)
-      await tryOwnAddress(in: &seen)
+      if depth != .first { await tryOwnAddress(in: &seen) }
     }
+    return await completed(seen, depth)
+  }
+
+  /// Asks all members of an earlier look at once.
+  ///
+  /// - Parameter answering: the endpoints that have answered since. Nobody waits again for those that never have.
+  func look(again earlier: Observation, answering: Set<String>) async -> Observation {
+    let probes = await askAll(earlier.probes) { old in
+      let isSilent = old.header == nil && old.metrics == nil && !answering.contains(old.endpoint)
+      if isSilent || !old.wasAsked { return old }
+      var probe = await probe(old.endpoint, as: old.isGiven ? nil : old.member, .full, readsMetrics: true)
+      if probe.members.isEmpty, probe.header?.clusterID == old.header?.clusterID { probe.members = old.members }
+      return probe
+    }
+    var seen = await addingOthers(to: probes.filter(\.isGiven), .full, known: probes, readsMetrics: true)
+    await addMetrics(to: &seen)
+    await tryOwnAddress(in: &seen)
+    return await completed(seen, .full)
+  }
+
+  private var givenEndpoints: [String] { remote?.givenEndpoints ?? etcd.endpoints }
+
+  /// Finds the cluster of the given endpoints, and asks its other members unless their probes are known.
+  private func addingOthers(to given: [Probe], _ depth: Depth, known: [Probe], readsMetrics: Bool) async -> Observation
+  {
+    let remembered = remote?.roster?.cluster.flatMap { given.contains(where: $0.isListed(by:)) ? nil : $0 }
+    var seen = remembered.map { Observation(given: given, members: $0.members, of: $0.id) } ?? Observation(given: given)
+    seen.doubtsSilence = remote?.roster != nil
+    let others = seen.members.filter { member in !seen.probes.contains { $0.member?.id == member.id } }
+    seen.probes += await askAll(others) { member in
+      // With no given endpoint to compare it with, a twin of the cluster would pass for it.
+      let urls = member.clientUrls.filter { remembered?.trusts($0) ?? true }
+      let old = known.first { !$0.isGiven && $0.member == member && urls.contains($0.endpoint) }
+      if let old, remembered == nil || limit != nil { return old }
+      let probes = await askAll(urls) { await probe($0, as: member, depth, readsMetrics: readsMetrics) }
+      return probes.first { $0.header?.memberID == member.id } ?? probes.first ?? Probe(unasked: member)
+    }
+    return seen
+  }
+
+  private func completed(_ seen: Observation, _ depth: Depth) async -> Observation {
+    var seen = seen
+    if depth != .first { await compareRevisions(in: &seen) }
     seen.alarms = await alarms(of: seen, depth)
     seen.labQuorum = lab?.quorum
     return seen
@@ -86,50 +141,98 @@ package struct Examiner: Sendable {
 
   // MARK: One address
 
-  private func probe(_ member: Member, at urls: [String], _ depth: Depth) async -> Probe {
-    let probes = await askAll(urls) { await probe($0, as: member, depth) }
-    let reason = member.clientUrls.isEmpty ? "it has no client URL" : "this address is not known to lead to it"
-    return probes.first { $0.header?.memberID == member.id } ?? probes.first
-      ?? Probe(
-        endpoint: (member.clientUrls + member.peerUrls).first ?? "", isGiven: false, member: member,
-        failure: EtcdError(.unavailable, reason))
+  private func probe(_ endpoint: String, as member: Member?, _ depth: Depth, readsMetrics: Bool) async -> Probe {
+    async let page = readsMetrics ? metrics(at: endpoint) : nil
+    // A member whose database is locked still names the others.
+    async let list = member == nil ? memberList(at: endpoint) : nil
+    var probe = await probe(endpoint, as: member, depth)
+    if let list = await list { probe.take(list) }
+    probe.firstPage = await page
+    return probe
   }
 
   private func probe(_ endpoint: String, as member: Member?, _ depth: Depth) async -> Probe {
     var probe = Probe(endpoint: endpoint, isGiven: member == nil, member: member)
-    do throws(EtcdError) {
-      probe.status = try await etcd.status(StatusRequest(), at: endpoint)
-      probe.header = probe.status?.header
-    } catch {
+    let began = probe.time
+    switch await timed({ () async throws(EtcdError) in try await etcd.status(StatusRequest(), at: endpoint) }) {
+    case .success(let status): (probe.status, probe.header) = (status, status.header)
+    case .failure(let error):
       probe.failure = error
       if error.code != .permissionDenied { return probe }
     }
     probe.time = .now
     // A learner answers nothing else.
     if probe.isLearner { return probe }
-    if probe.isGiven || probe.header == nil,
-      let list = try? await etcd.call(RPCs.memberList, MemberListRequest(), at: endpoint)
-    {
-      (probe.members, probe.header) = (list.members, probe.header ?? list.header)
+    let reads = depth != .load && !probe.lacksLeader
+    // Nodes in this process have no disk that could hang, and the index of their log stays as the user has left it.
+    let writes = reads && depth != .routine && (remote != nil || limit != nil)
+    let lacksHeader = probe.header == nil && !probe.isGiven
+    async let list = lacksHeader ? memberList(at: endpoint) : nil
+    async let written = writes ? write(at: endpoint) : nil
+    if reads { probe.read = await read(at: endpoint) }
+    probe.write = await written
+    if let list = await list { probe.take(list) }
+    if let read = probe.lastRead?.took, let write = try? probe.write?.get() {
+      let first = probe.time - began
+      probe.times = min(first, read, write)...max(read, write, first - min(read, write) * 5)
     }
-    if depth != .load, !probe.lacksLeader { probe.read = await read(at: endpoint) }
     return probe
+  }
+
+  private func memberList(at endpoint: String) async -> MemberListResponse? {
+    try? await timed { () async throws(EtcdError) in
+      try await etcd.call(RPCs.memberList, MemberListRequest(), at: endpoint)
+    }.get()
   }
 
   func read(at endpoint: String) async -> Result<Probe.Read, EtcdError> {
     let start = ContinuousClock.now
-    do throws(EtcdError) {
-      let response = try await etcd.range(.with { ($0.key, $0.countOnly) = (Data("health".utf8), true) }, at: endpoint)
-      return .success(Probe.Read(took: .now - start, revision: response.header.revision))
-    } catch {
+    let request = RangeRequest.with { ($0.key, $0.countOnly) = (Data("health".utf8), true) }
+    switch await timed({ () async throws(EtcdError) in try await etcd.range(request, at: endpoint) }) {
+    case .success(let response): return .success(Probe.Read(took: .now - start, revision: response.header.revision))
+    case .failure(let error):
       // etcd asks the leader before it looks at the user or at alarms.
       guard error.code == .permissionDenied || error.code == .dataLoss || error.is(.userEmpty)
       else { return .failure(error) }
       let took = ContinuousClock.now - start
+      if error.code == .dataLoss { return .success(Probe.Read(took: took, revision: nil)) }
       // Every user may send an empty transaction.
-      let header = error.code == .dataLoss ? nil : try? await etcd.call(RPCs.txn, TxnRequest(), at: endpoint).header
-      return .success(Probe.Read(took: took, revision: header?.revision))
+      let empty = await timed { () async throws(EtcdError) in try await etcd.call(RPCs.txn, TxnRequest(), at: endpoint)
+      }
+      return .success(Probe.Read(took: took, revision: try? empty.get().header.revision))
     }
+  }
+
+  func write(at endpoint: String) async -> Result<Duration, EtcdError> {
+    let start = ContinuousClock.now
+    return await alarms(at: endpoint).map { _ in .now - start }
+  }
+
+  private func alarms(at endpoint: String) async -> Result<[AlarmMember], EtcdError> {
+    await timed { () async throws(EtcdError) in
+      try await etcd.call(RPCs.alarm, .with { $0.action = .get }, at: endpoint).alarms
+    }
+  }
+
+  private func timed<Answer>(_ call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
+    guard let limit else { return await outcome(of: call) }
+    let timeout = max(Self.timeoutMin, min(limit.patience, limit.deadline - .now))
+    return await CommandTimeout.$current.withValue(timeout) { await outcome(of: call) }
+  }
+
+  /// A single slow answer means nothing: every machine stalls now and then.
+  private func confirmingSlowness(of probe: Probe) async -> Probe {
+    guard let times = probe.times,
+      times.upperBound - times.lowerBound > .seconds(Limits.wait) || times.lowerBound > .seconds(Limits.quickLookWait)
+    else { return probe }
+    // A member that runs only now and then is awake just after an answer.
+    try? await Task.sleep(for: .milliseconds(50))
+    guard case .success(let took) = await write(at: probe.endpoint) else { return probe }
+    var probe = probe
+    if took > .seconds(Limits.quickLookWait) + min(times.lowerBound, .seconds(Limits.quickLookWait)) {
+      probe.slowAnswer = took
+    }
+    return probe
   }
 
   // MARK: All members
@@ -142,7 +245,9 @@ package struct Examiner: Sendable {
     seen.probes = await askAll(seen.probes) { [seen] probe in
       guard seen.isOwnAnswer(probe), probe.lastRead != nil else { return probe }
       var probe = probe
-      (probe.read, probe.revisionSeenBefore) = (await read(at: probe.endpoint), newest)
+      let again = await read(at: probe.endpoint)
+      // The first read has shown that it serves, even if the time is over now.
+      if case .success = again { (probe.read, probe.revisionSeenBefore) = (again, newest) }
       return probe
     }
   }
@@ -154,51 +259,11 @@ package struct Examiner: Sendable {
     seen.hasReachedOwnAddress = answers.contains(where: seen.isOwnAnswer)
   }
 
-  private func addMetrics(to seen: inout Observation) async {
-    let asked = seen.probes.indices.filter {
-      let probe = seen.probes[$0]
-      return seen.isOwnAnswer(probe) || probe.header == nil && probe.failure?.mayServeMetrics == true
-    }
-    let answers =
-      metricsURLs.isEmpty
-      ? await askAll(asked.map { seen.probes[$0] }) { await metrics(at: $0.endpoint, of: $0.header?.memberID) }
-      : await askAll(metricsURLs) { await metrics(at: $0, of: nil) }
-    let pages = answers.flatMap { (try? $0.get()) ?? [] }
-    for (position, index) in asked.enumerated() {
-      let own = metricsURLs.isEmpty ? [answers[position]] : answers
-      let id = seen.probes[index].member?.id ?? seen.probes[index].header?.memberID
-      seen.probes[index].metrics =
-        id.map { id in pages.first { $0.memberID == id } }
-        ?? own.lazy.flatMap { (try? $0.get()) ?? [] }.first { $0.memberID != nil }
-      if seen.probes[index].metrics != nil { continue }
-      let failure = own.lazy.compactMap { if case .failure(let error) = $0 { error } else { nil } }.first
-      seen.probes[index].metricsFailure = failure ?? EtcdError(.notFound, "those that could be read are another's")
-    }
-    let (known, placed) = (Set(seen.members.map(\.id)), Set(seen.probes.map(\.metrics?.memberID)))
-    seen.otherMetrics = pages.filter { $0.memberID.map(known.contains) == true && !placed.contains($0.memberID) }
-  }
-
-  /// A balancer passes each connection to another member, so this asks again for the page that is wanted.
-  private func metrics(at url: String, of id: UInt64?) async -> Result<[MetricsPage], EtcdError> {
-    guard let source = etcd.unwrapped as? any MetricsSource else {
-      return .failure(EtcdError(.unimplemented, "it has none"))
-    }
-    var pages: [MetricsPage] = []
-    repeat {
-      do throws(EtcdError) {
-        pages.append(MetricsPage(try await source.metrics(at: url)))
-      } catch {
-        return pages.isEmpty ? .failure(error) : .success(pages)
-      }
-    } while id != nil && ![id, nil].contains(pages.last?.memberID) && pages.count < Self.metricsAttemptsMax
-    return .success(pages)
-  }
-
   private func alarms(of seen: Observation, _ depth: Depth) async -> [AlarmMember]? {
     let statuses = seen.reached.compactMap(\.status)
     if statuses.isEmpty {
       guard depth == .full, let endpoint = seen.serving.first?.endpoint else { return nil }
-      return try? await etcd.call(RPCs.alarm, .with { $0.action = .get }, at: endpoint).alarms
+      return try? await alarms(at: endpoint).get()
     }
     // A member that is cut off still has the alarms of the past.
     let current = seen.serving.compactMap(\.status)
@@ -235,20 +300,28 @@ extension Observation {
     }
   }
 
-  fileprivate var mayBeInElection: Bool {
-    !probes(.leaderless, .stalled).isEmpty && voters?.areTooFew != true && labQuorum?.isReached != false
+  /// True during an election, and while a member that has just started connects to its peers.
+  var mayBeSettling: Bool {
+    (!probes(.leaderless, .stalled).isEmpty || !closedLinks.isEmpty) && voters?.areTooFew != true
+      && labQuorum?.isReached != false
   }
 
   fileprivate var mayHaveCertificateTrouble: Bool {
-    !probes(.down, .leaderless, .stalled).isEmpty
+    !probes(.down, .leaderless, .stalled).isEmpty || !closedLinks.isEmpty
       || probes.contains { $0.failure?.reason.contains("certificate") == true }
   }
 }
 
-extension EtcdError {
-  /// True if a server has answered, or has at least taken the request.
-  fileprivate var mayServeMetrics: Bool {
-    isRefusedAccess || code == .deadlineExceeded || message.hasPrefix("etcdserver:")
+extension Probe {
+  fileprivate mutating func take(_ list: MemberListResponse) {
+    (members, header) = (list.members, header ?? list.header)
+  }
+
+  fileprivate init(unasked member: Member) {
+    let reason = member.clientUrls.isEmpty ? "it has no client URL" : "this address is not known to lead to it"
+    self.init(
+      endpoint: (member.clientUrls + member.peerUrls).first ?? "", isGiven: false, member: member,
+      failure: EtcdError(.unavailable, reason), wasAsked: false)
   }
 }
 

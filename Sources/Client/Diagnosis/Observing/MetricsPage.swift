@@ -1,9 +1,13 @@
+import EtcdAPI
 import Platform
 
 /// The metrics of one member that a diagnosis or `top` reads, under etcd's names.
 package enum Metric: String, CaseIterable, Sendable {
   case id = "etcd_server_id"
   case version = "etcd_server_version"
+  case goVersion = "etcd_server_go_version"
+  case openFiles = "process_open_fds"
+  case openFilesMax = "process_max_fds"
   case startTime = "process_start_time_seconds"
   case hasLeader = "etcd_server_has_leader"
   case isLeader = "etcd_server_is_leader"
@@ -18,10 +22,17 @@ package enum Metric: String, CaseIterable, Sendable {
   case compactedRevision = "etcd_debugging_mvcc_compact_revision"
   case compactionTime = "etcd_debugging_mvcc_db_compaction_last"
   case watchers = "etcd_debugging_mvcc_watcher_total"
+  case slowWatchers = "etcd_debugging_mvcc_slow_watcher_total"
+  case defragmentations = "etcd_disk_defrag_inflight"
+  case snapshotsUnderWay = "etcd_network_snapshot_send_inflights_total"
+  case snapshotFailures = "etcd_network_snapshot_send_failures"
+  case snapshotsSent = "etcd_network_snapshot_send_success"
+  case bytesToPeers = "etcd_network_peer_sent_bytes_total"
   case activePeers = "etcd_network_active_peers"
   case bytesFromPeers = "etcd_network_peer_received_bytes_total"
   case bytesToClients = "etcd_network_client_grpc_sent_bytes_total"
   case requests = "grpc_server_handled_total"
+  case messagesSent = "grpc_server_msg_sent_total"
   case fsync = "etcd_disk_wal_fsync_duration_seconds"
   case commit = "etcd_disk_backend_commit_duration_seconds"
   case roundTrip = "etcd_network_peer_round_trip_time_seconds"
@@ -51,9 +62,13 @@ package struct MetricsPage: Sendable {
   private static let wanted = Set(names.flatMap { name in suffixes.map { name + $0 } })
 
   private var series: [String: [Labels: Double]] = [:]
+  private let time: ContinuousClock.Instant
+  /// For a growth, the time between its pages.
+  var seconds = 0.0
 
   /// Reads Prometheus's text format.
-  package init(_ text: String) {
+  package init(_ text: String, time: ContinuousClock.Instant = .now) {
+    self.time = time
     var text = text
     text.withUTF8 { page in
       guard var start = page.baseAddress else { return }
@@ -92,6 +107,19 @@ package struct MetricsPage: Sendable {
 
   func sum(_ metric: Metric, where isCounted: (Labels) -> Bool) -> Double { sum(metric.rawValue, isCounted) }
 
+  /// The figure for one peer, whichever way the messages go.
+  func sum(_ metric: Metric, of peer: UInt64) -> Double {
+    let id = memberText(peer)
+    return sum(metric) { $0["To"] == id || $0["From"] == id || $0["Remote"] == id }
+  }
+
+  /// The number of calls that have ended, by their method, such as `Range`.
+  package var requests: [String: Double] {
+    series[Metric.requests.rawValue, default: [:]].reduce(into: [:]) { counts, sample in
+      if let method = sample.key["grpc_method"], sample.value > 0 { counts[method, default: 0] += sample.value }
+    }
+  }
+
   private func sum(_ name: String, _ isCounted: (Labels) -> Bool) -> Double {
     series[name, default: [:]].filter { isCounted($0.key) }.values.reduce(0, +)
   }
@@ -109,6 +137,7 @@ package struct MetricsPage: Sendable {
   /// The member whose page this is. A balancer may fetch it from any of them.
   var memberID: UInt64? { label("server_id", of: .id).flatMap { UInt64($0, radix: 16) } }
   var version: String? { label("server_version", of: .version) }
+  var isEtch: Bool { label("server_go_version", of: .goVersion)?.hasPrefix("none") ?? false }
 
   private func label(_ name: String, of metric: Metric) -> String? {
     series[metric.rawValue]?.first { $0.value == 1 }?.key[name]
@@ -120,6 +149,7 @@ package struct MetricsPage: Sendable {
       self[.ranges] ?? 0 >= earlier[.ranges] ?? 0
     else { return nil }
     var page = self
+    page.seconds = (time - earlier.time) / .seconds(1)
     for (name, samples) in earlier.series {
       for (labels, value) in samples { page.series[name]?[labels]? -= value }
     }

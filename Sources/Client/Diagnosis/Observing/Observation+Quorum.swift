@@ -14,7 +14,7 @@ package struct Voters: Sendable, Equatable {
   package var quorum: Int { count / 2 + 1 }
   /// True if too few run, whatever the unknown ones do.
   package var areTooFew: Bool { up + unknown < quorum }
-  /// How many more may fail; nil without a quorum, or if it is unknown.
+  /// How many more may fail if all links work; nil without a quorum, or if it is unknown.
   package var spare: Int? { unknown == 0 && working >= quorum ? working - quorum : nil }
   /// `1 of 3 members answers, and 2 are needed`
   package var shortage: String {
@@ -38,9 +38,45 @@ extension Observation {
   /// The reason why writes might not go on while this member is stopped or busy; nil if they are known to.
   package func objection(toStopping member: Member) -> String? {
     if member.isLearner { return nil }
-    guard let all = voters, let others = voters(without: member.id) else { return "no member has listed the others" }
-    return others.working >= all.quorum
-      ? nil : "without \(member.title), only \(others.working) of \(all.count) members are known to work"
+    guard let quorum = voters?.quorum else { return "no member has listed the others" }
+    let others = workingVoters.map(\.id).filter { $0 != member.id }
+    if others.count < quorum {
+      let count = members.count { !$0.isLearner }
+      return
+        "without \(member.title), only \(others.count) of \(count) members \(others.count == 1 ? "is" : "are") known to work"
+    }
+    if !canElect(others, quorum: quorum, broken: brokenLinks) {
+      return
+        "without \(member.title), no leader could be elected, since \(Rules.list(others.map(name(of:)))) are not all connected"
+    }
+    return expiredPeers.first.map { "the peer certificate of \($0) has expired, so a link that breaks stays broken" }
+  }
+
+  /// The number of voters that may fail, whichever they are; nil without a quorum, or if nothing is known of one.
+  ///
+  /// - Parameter trustingUnseenLinks: counts the links of which nothing is known as working.
+  func spare(trustingUnseenLinks: Bool) -> Int? {
+    guard let voters, voters.spare != nil else { return nil }
+    if !expiredPeers.isEmpty { return 0 }
+    let restarted = reached.filter { study?.hasRestarted($0) == true }.map(\.id)
+    let ids = workingVoters.map(\.id).filter { !restarted.contains($0) }
+    let broken = brokenLinks.union(trustingUnseenLinks ? [] : unseenLinks)
+    if broken.isEmpty { return max(0, ids.count - voters.quorum) }
+    return stride(from: 1, through: ids.count - voters.quorum, by: 1).prefix { lost in
+      ids.choices(of: ids.count - lost).allSatisfy { canElect($0, quorum: voters.quorum, broken: broken) }
+    }.count
+  }
+
+  /// A member that reaches a quorum may lack entries that its voters have, so only a quorum in which all reach each other is
+  /// sure to find a leader.
+  private func canElect(_ ids: [UInt64], quorum: Int, broken: Set<Link>) -> Bool {
+    ids.choices(of: quorum).contains { group in !broken.contains { $0.isSubset(of: group) } }
+  }
+
+  /// The names of the voters that would stay cut off after a restart.
+  private var expiredPeers: [String] {
+    certificates.filter { $0.use == .peer && $0.end < time }.compactMap(\.member)
+      .filter { name in members.contains { $0.title == name && !$0.isLearner } }
   }
 
   /// True if the other voters are known to be enough.
@@ -73,5 +109,15 @@ extension Observation {
     case .serving where leader?.id == member.id: "is up and healthy, and is the leader"
     case .serving: "is up and healthy"
     }
+  }
+}
+
+extension Array {
+  /// All ways to choose this many elements.
+  fileprivate func choices(of count: Int) -> [[Element]] {
+    if count <= 0 { return [[]] }
+    guard self.count >= count, let first else { return [] }
+    let rest = Array(dropFirst())
+    return rest.choices(of: count - 1).map { [first] + $0 } + rest.choices(of: count)
   }
 }

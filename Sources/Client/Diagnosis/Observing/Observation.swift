@@ -28,10 +28,10 @@ package struct Observation: Sendable {
   var time = Date()
 
   package enum Condition: String, Sendable {
-    /// It answers, and so does a read through it if one was tried.
+    /// It answers, and so do a read and a write through it, if they were tried.
     case serving
     case leaderless
-    /// It has a leader, but a read through it gets no answer.
+    /// It has a leader, but a read or a write through it gets no answer.
     case stalled
     /// It answers, but not to this user.
     case refusing
@@ -51,7 +51,7 @@ package struct Observation: Sendable {
     if isOwnAnswer(probe) {
       if probe.lacksLeader { return .leaderless }
       if case .failure(let error)? = probe.read { return error.isSilence ? .stalled : .refusing }
-      return .serving
+      return probe.isWriteUnanswered || probe.failure?.isSilence == true ? .stalled : .serving
     }
     if isForeign(probe) {
       // From here, `localhost` or a private address may lead to any other cluster.
@@ -84,6 +84,22 @@ package struct Observation: Sendable {
 
   package var leader: Probe? {
     reached.filter { $0.isLeader == true && !$0.lacksLeader }.max { $0.term ?? 0 < $1.term ?? 0 }
+  }
+
+  /// Nil if it is unknown. A leader that hangs or is cut off doesn't learn of its successor.
+  package func isLeading(_ probe: Probe) -> Bool? {
+    probe.isLeader.map { $0 && (leader.map { $0.id == probe.id } ?? true || probe.lastRead != nil) }
+  }
+
+  /// One probe for each member whose metrics were read, even if it has answered nothing else.
+  var measured: [Probe] {
+    var seen: Set<UInt64?> = []
+    return (reached + probes(.stalled, .leaderless)).filter { $0.metrics != nil && seen.insert($0.id).inserted }
+  }
+
+  /// The metrics of a member, wherever they came from.
+  func metrics(of id: UInt64) -> MetricsPage? {
+    (measured.compactMap(\.metrics) + otherMetrics).first { $0.memberID == id }
   }
 
   func probes(_ conditions: Condition...) -> [Probe] { probes.filter { conditions.contains(condition(of: $0)) } }
@@ -129,7 +145,7 @@ package struct Observation: Sendable {
     let leaders = pages.filter { $0[.isLeader] == 1 }
     return (leaders.isEmpty ? pages : leaders).contains { page in
       page.memberID == member.id && page[.hasLeader] == 1
-        || page.sum(.activePeers) { $0["Remote"] == memberText(member.id) } > 0
+        || page.sum(.activePeers, of: member.id) > 0
     }
   }
 }
@@ -142,5 +158,7 @@ struct Certificate: Sendable {
   /// Nil for this client's own files.
   var member: String?
   var subject: String
+  var issuer = ""
+  var start = Date.distantPast
   var end: Date
 }

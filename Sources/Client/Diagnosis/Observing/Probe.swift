@@ -24,8 +24,18 @@ package struct Probe: Sendable {
   var members: [Member] = []
   /// Nil if none was tried.
   var read: Result<Read, EtcdError>?
+  /// The time of a request that goes through the log; nil if none was tried.
+  var write: Result<Duration, EtcdError>?
+  /// The quickest and the slowest of the calls. The first is left out unless it took longer than connecting explains.
+  var times: ClosedRange<Duration>?
+  /// The time of a slow answer that a second one has confirmed.
+  var slowAnswer: Duration?
+  /// False if the member has no address that may be called.
+  var wasAsked = true
   /// The newest revision that any member had returned before the read began.
   var revisionSeenBefore: Int64 = 0
+  /// The answer to a request for metrics at this address, whoever has given it; nil if there was no request.
+  var firstPage: Result<MetricsPage, EtcdError>?
   package var metrics: MetricsPage?
   package var metricsFailure: EtcdError?
   package var time = ContinuousClock.now
@@ -35,6 +45,10 @@ package struct Probe: Sendable {
   var place: String { name == endpoint ? name : "\(name) at \(endpoint)" }
   var id: UInt64? { header?.memberID ?? metrics?.memberID }
   var lastRead: Read? { try? read?.get() }
+  /// True if the write was neither done nor refused.
+  var isWriteUnanswered: Bool { if case .failure(let error)? = write { error.isSilence } else { false } }
+  /// True if it has only taken too long.
+  var mayAnswerLater: Bool { failure?.isFrozenServer == true }
 
   // Recent releases show their status only to root, but their metrics to everyone.
 
@@ -58,6 +72,9 @@ package struct Probe: Sendable {
   }
 
   package func number(_ metric: Metric) -> Int64? { metrics?[metric].map(Int64.init(figure:)) }
+
+  /// True for a member that etch serves. It reports the release of etcd that it follows.
+  var isEtch: Bool { metrics?.isEtch ?? false }
 
   /// True if the member itself advertises this address.
   var isAdvertised: Bool { member?.hasAddress(endpoint) ?? false }

@@ -30,8 +30,13 @@ struct Study: Sendable {
   var seconds: Double
   /// The probes at its beginning.
   var start: [Probe] = []
-  /// The shortest time that a read has waited for other members. A busy machine only makes some reads slower.
-  var readWaits: [UInt64: Duration] = [:]
+  /// The members that were down at its beginning.
+  var refusedAtFirst: Set<UInt64> = []
+  /// By endpoint.
+  var waits: [String: Waits] = [:]
+  /// The endpoints that have answered since the last look.
+  var answering: Set<String> = []
+  var longestAnswer = Duration.zero
   /// The leaders, in order.
   var leaders: [Leadership] = []
   var hashes: Hashes?
@@ -40,6 +45,18 @@ struct Study: Sendable {
   var omissions: [Omission] = []
 
   func start(of probe: Probe) -> Probe? { start.first { $0.id == probe.id } }
+
+  /// True if the member has started since the study began.
+  func hasRestarted(_ probe: Probe) -> Bool {
+    start(of: probe).flatMap(probe.isRestarted(since:)) ?? probe.id.map(refusedAtFirst.contains) ?? false
+  }
+
+  mutating func note(_ statuses: [StatusResponse]) {
+    for status in statuses.sorted(by: { $0.raftTerm < $1.raftTerm })
+    where status.leader != 0 && status.raftTerm > leaders.last?.term ?? 0 {
+      leaders.append(Leadership(member: status.leader, term: status.raftTerm))
+    }
+  }
 
   /// The growth of a member's metrics; nil without them, or after a restart.
   func growth(of probe: Probe) -> MetricsPage? {

@@ -2,24 +2,34 @@ import Essentials
 import EtcdAPI
 import GoText
 
-// Alarms, and what takes the space.
+// Rules on the size of the databases.
 extension Rules {
-  static func alarms(_ seen: Observation) -> [Finding] {
-    var findings: [Finding] = []
-    if seen.isRaised(.corrupt) {
-      let names = list(seen.suspects.map(\.title))
-      findings.append(
-        Finding(
-          .corruptAlarm, .unhealthy, of: seen.suspects.count == 1 ? names : nil,
-          "the members' data differ (alarm CORRUPT\(names.isEmpty ? "" : " for \(names)"))",
-          remedy: Remedy.differingData(at: seen.reached.compactMap(\.revision).min())))
-    }
-    if seen.isRaised(.nospace) {
-      let text = "a database is full (alarm NOSPACE), so nothing can be written"
-      findings.append(
-        makingRoom(Finding(.noSpaceAlarm, .unhealthy, of: seen.fullest?.name, text, seen.fullest?.share), seen))
-    }
-    return findings
+  static func fullDatabase(_ seen: Observation) -> [Finding] {
+    guard seen.isRaised(.nospace) else { return [] }
+    var finding = Finding(
+      .noSpaceAlarm, .unhealthy, of: seen.fullest?.name,
+      "a database is full (alarm NOSPACE), so nothing can be written",
+      seen.fullest?.share)
+    guard SpaceRepair.needsOnlyDisarming(seen), let share = seen.fullest?.fullness else { return [makingRoom(finding, seen)] }
+    finding.text =
+      "the alarm NOSPACE is still raised, so nothing can be written, although no database takes more than "
+      + "\(count((share * 100).rounded(.up)))% of its quota"
+    (finding.remedy, finding.commands) = ("disarm it; the history stays", ["fix nospace"])
+    return [finding]
+  }
+
+  /// The member with the smallest quota stops the writes of all.
+  static func quotas(_ seen: Observation, _: Study) -> [Finding] {
+    let known = seen.reached.filter { $0.quota != nil }
+    guard let least = known.min(by: { $0.quota! < $1.quota! }), let most = known.compactMap(\.quota).max(),
+      Double(least.quota!) < Double(most) * 0.9
+    else { return [] }
+    return [
+      Finding(
+        .quotasDiffer, .warning, of: least.name,
+        "the quota of \(least.name) is \(sizeText(least.quota!)), beside \(sizeText(most)); the smallest counts for all",
+        remedy: "give all members the same --quota-backend-bytes")
+    ]
   }
 
   static func quota(_ seen: Observation) -> [Finding] {
@@ -46,13 +56,19 @@ extension Rules {
 
   private static func makingRoom(_ finding: Finding, _ seen: Observation) -> Finding {
     var finding = finding
-    if seen.isFilledByKeys {
+    let keysShare = Double(seen.contents?.bytes ?? 0) / Double(seen.fullest?.quota ?? .max)
+    if keysShare >= Limits.quotaWarning {
       finding.remedy = SpaceRepair.keysRemedy(seen.contents)
       finding.commands = ["du"]
     } else if let learner = SpaceRepair.fullLearners(seen).first {
       finding.remedy = SpaceRepair.learnerRemedy(learner, seen)
       finding.commands = ["member remove \(seen.word(for: learner))", "fix nospace"]
+    } else if case let hidden = seen.probes(.unreachable, .unknown).map(\.name), !hidden.isEmpty {
+      finding.remedy =
+        "`fix nospace` makes room, but has to reach \(list(hidden)) too: give an endpoint for each member"
     } else {
+      let keys = keysShare >= 0.5 ? seen.contents?.largest.map { ". Much is taken by keys, which stay: \($0)" } : nil
+      finding.remedy = "drop the history, and give its space back" + (keys ?? "")
       finding.commands = ["fix nospace"]
     }
     return finding
@@ -72,8 +88,10 @@ extension Rules {
         "\(sizeText(worst.size! - worst.sizeInUse!)) of the \(sizeText(worst.size!)) in the database of \(worst.name) are free"
           + (others.isEmpty ? "" : "; so is most of it at \(list(others))"),
         .init(100 - Double(worst.sizeInUse!) / Double(worst.size!) * 100, limit: 50, "percent"),
-        remedy: "give them back to the disk; each member in turn serves no clients meanwhile",
-        run: [seen.defragmentation])
+        remedy: seen.defragmentation.isEmpty
+          ? "once all members work and can be reached, `defrag --rolling` gives them back to the disk"
+          : "give them back to the disk. Each member in turn pauses, and needs \(sizeText(worst.sizeInUse!)) of free disk",
+        run: seen.defragmentation)
     ]
   }
 
@@ -91,49 +109,8 @@ extension Rules {
         .init(Double(revisions) / Double(max(1, keys)), limit: Double(Limits.revisionsPerKey), "revisions per key"),
         remedy:
           "start the members with --auto-compaction-retention. For now, delete all but the last \(kept) revisions",
-        run: ["compaction \(revision - kept) --physical \(SpaceRepair.timeoutFlag)", seen.defragmentation])
+        run: ["compaction \(revision - kept) --physical \(SpaceRepair.timeoutFlag)"] + seen.defragmentation)
     ]
-  }
-
-  static func hotKey(_ seen: Observation, _ study: Study) -> [Finding] {
-    guard let churn = study.churn, churn.allChanges >= 20, churn.changes * 2 > churn.allChanges else { return [] }
-    return [
-      Finding(
-        .hotKey, .note, "\(churn.changes) of the last \(churn.allChanges) changes were to \(text(ofKey: churn.key))",
-        .init(Double(churn.changes) / Double(churn.allChanges) * 100, limit: 50, "percent"),
-        remedy: "see whether its writer needs to write so often: each value is kept until a compaction",
-        run: ["hotkeys"])
-    ]
-  }
-
-  static func leases(_ seen: Observation, _ study: Study) -> [Finding] {
-    guard let leases = study.leases, leases.count > Limits.leases, leases.withoutKeys * 4 > leases.sampled * 3
-    else { return [] }
-    return [
-      Finding(
-        .leaseLeak, .warning,
-        "there are \(leases.count) leases, and \(leases.withoutKeys) of \(leases.sampled) in a sample have no keys",
-        .init(Double(leases.count), limit: Double(Limits.leases), "leases"),
-        remedy: "a client grants leases and doesn't revoke them; their time to live may tell which. They end by "
-          + "themselves once it stops",
-        run: ["lease list -l"])
-    ]
-  }
-
-  static func watchers(_ seen: Observation, _ study: Study) -> [Finding] {
-    seen.reached.compactMap { probe in
-      guard let count = probe.metrics?[.watchers], count > Limits.watchers else { return nil }
-      let most = seen.reached.filter { $0.id != probe.id }.compactMap { $0.metrics?[.watchers] }.max()
-      let added = study.growth(of: probe)?[.watchers] ?? 0
-      let isGrowing = added > 10 * study.seconds
-      return Finding(
-        .watcherLeak, isGrowing || most.map { count > 4 * $0 } == true ? .warning : .note, of: probe.name,
-        "\(probe.name) has \(Int64(figure: count)) watchers"
-          + (most.map { ", and the others at most \(Int64(figure: $0))" } ?? "")
-          + (isGrowing ? "; \(Int64(figure: added)) came in \(span(study.seconds))" : ""),
-        .init(count, limit: Limits.watchers, "watchers"),
-        remedy: "look among its clients for one that doesn't cancel its watches; they end with its connection")
-    }
   }
 }
 
@@ -141,14 +118,6 @@ extension Observation {
   package var fullest: Probe? { reached.filter { $0.fullness != nil }.max { $0.fullness! < $1.fullness! } }
 
   package var isShortOfSpace: Bool { isRaised(.nospace) || fullest?.fullness ?? 0 >= Limits.quotaWarning }
-
-  /// True if the current keys alone take so much that no compaction makes lasting room.
-  fileprivate var isFilledByKeys: Bool {
-    guard let probe = fullest, let quota = probe.quota else { return false }
-    let hasNoHistory = probe.number(.compactedRevision).map { $0 == probe.revision } ?? false
-    return contents?.bytes ?? 0 > quota / 2
-      || hasNoHistory && Double(probe.sizeInUse ?? 0) >= Double(quota) * Limits.quotaWarning
-  }
 
   /// The revisions that a member keeps, if they are many and nothing compacts them.
   var uncompactedRevisions: (probe: Probe, count: Int64)? {
@@ -168,9 +137,12 @@ extension Observation {
     return Double(quota - size) / Double(size - before) * study.seconds
   }
 
-  fileprivate var defragmentation: String {
-    let reachesAll = members.allSatisfy { member in !member.isLearner && reached.contains { $0.id == member.id } }
-    return "defrag \(reachesAll && reached.contains { !$0.isGiven } ? "--cluster " : "")\(SpaceRepair.timeoutFlag)"
+  /// The line that defragments one member after another; none unless that is safe and reaches all of them.
+  fileprivate var defragmentation: [String] {
+    let works = members.allSatisfy {
+      condition(of: $0) == .serving && (hasNoSpare || objection(toStopping: $0) == nil)
+    }
+    return works ? ["defrag --rolling"] : []
   }
 }
 

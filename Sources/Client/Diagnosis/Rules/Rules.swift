@@ -9,15 +9,17 @@ enum Rules {
       Omission(.member, of: $0.name, "not reachable from here, but connected to the cluster")
     }
     for probe in seen.reached {
-      if let failure = probe.failure { omissions.append(Omission(.status, of: probe.name, failure.shortReason)) }
+      if let failure = probe.failure, !failure.isSilence {
+        omissions.append(Omission(.status, of: probe.name, failure.shortReason))
+      }
       if let failure = probe.metricsFailure {
         let reason =
           "no metrics (\(failure.reason.replacing(probe.endpoint, with: "it"))); "
           + "if they have another port, give --metrics-urls"
         if probe.quota == nil { omissions.append(Omission(.quota, of: probe.name, reason)) }
         if seen.study != nil { omissions.append(Omission(.metrics, of: probe.name, reason)) }
-      } else if let study = seen.study, study.growth(of: probe) == nil {
-        omissions.append(Omission(.metrics, of: probe.name, "it has started meanwhile, or sent its metrics only once"))
+      } else if let study = seen.study, study.growth(of: probe) == nil, !study.hasRestarted(probe) {
+        omissions.append(Omission(.metrics, of: probe.name, "it has sent its metrics only once"))
       }
     }
     if seen.alarms == nil, !seen.reached.isEmpty { omissions.append(Omission(.alarms, "no member has listed them")) }
@@ -34,29 +36,12 @@ enum Rules {
     return "\(max(2, Int64(figure: (seconds / unit.seconds).rounded()))) \(unit.name)"
   }
 
+  static func count(_ figure: Double) -> Int64 { Int64(figure: figure) }
+
   static func list(_ names: [String]) -> String { names.joined(separator: ", ") }
 
   static func text(ofKey key: Data) -> String {
     let text = String(decoding: key, as: UTF8.self)
     return text.isPlainWord ? text : GoValue.quoted(text)
   }
-}
-
-extension String {
-  /// True if any shell reads this as it stands.
-  var isPlainWord: Bool {
-    !isEmpty && first != "-" && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.,:/".contains($0)) }
-  }
-}
-
-extension Observation {
-  var isLab: Bool { labQuorum != nil }
-
-  /// A member as a word in a command.
-  package func word(for member: Member) -> String {
-    member.name.isPlainWord && members.count { $0.name == member.name } == 1 ? member.name : memberText(member.id)
-  }
-
-  /// The line that repairs the fault lab; none for a real cluster.
-  var healing: [String] { isLab ? ["lab heal"] : [] }
 }

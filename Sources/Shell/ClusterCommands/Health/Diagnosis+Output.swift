@@ -25,11 +25,20 @@ extension Diagnosis {
     let (members, console) = (members(isForProgram: false), invocation.console)
     try invocation.show(invocation.audience == .person ? members.forPerson : members.forPipe)
     console.writeLine("")
-    if let spare = spareMembers, observation.members.count > 1 {
-      console.writeLine(
-        spare == 1 ? "1 more member may fail" : "\(spare == 0 ? "no" : "\(spare)") more members may fail")
+    if invocation.audience == .person, let waits = waitsText { console.writeLine(waits) }
+    if let spare = spareText, observation.members.count > 1 { console.writeLine(console.fitted(spare)) }
+    console.writeLine(console.fitted(text(withEndpoints: invocation.audience != .person)))
+  }
+
+  /// `a read takes 1 to 2 ms, and a write 4 ms`; nil if they weren't timed.
+  private var waitsText: String? {
+    func text(_ times: KeyPath<Waits, Waits.Times>) -> String? {
+      let all = observation.serving.compactMap { observation.waits(at: $0)?[keyPath: times].typical }
+      guard let least = all.min(), let most = all.max() else { return nil }
+      let (from, to) = (Int((least * 1000).rounded(.up)), Int((most * 1000).rounded(.up)))
+      return from == to ? "\(to) ms" : "\(from) to \(to) ms"
     }
-    console.writeLine(console.fitted(text))
+    return text(\.read).map { "a read takes \($0)" + (text(\.write).map { ", and a write \($0)" } ?? "") }
   }
 
   /// One row for each endpoint, and for each member that none names.
@@ -43,11 +52,15 @@ extension Diagnosis {
       var row = row(of: probe)
       guard isForProgram else { return row }
       if case .text = row[1] { row[1] = observation.condition(of: probe) == .serving ? .flag(false) : .nothing }
+      let waits = observation.waits(at: probe)
+      let times = [waits?.read.typical, waits?.write.typical].map {
+        $0.map { Records.Field.decimal($0 * 1000) } ?? .nothing
+      }
       return row + [
         .text(observation.condition(of: probe).rawValue), probe.member == nil ? .nothing : .flag(probe.isLearner),
-      ]
+      ] + times
     }
-    return Records(names + (isForProgram ? ["state", "learner"] : []), rows: rows)
+    return Records(names + (isForProgram ? ["state", "learner", "read ms", "write ms"] : []), rows: rows)
   }
 
   private func row(of probe: Probe) -> [Records.Field] {
@@ -63,7 +76,7 @@ extension Diagnosis {
       (seen.isRaised(.nospace) ? ["NOSPACE"] : []) + (seen.isRaised(.corrupt) && isSuspect ? ["CORRUPT"] : [])
     func size(_ bytes: Int64?) -> Records.Field { bytes.map { .size($0) } ?? .nothing }
     return [
-      .text(probe.endpoint), probe.isLearner ? .text("learner") : probe.isLeader.map { .flag($0) } ?? .nothing,
+      .text(probe.endpoint), probe.isLearner ? .text("learner") : seen.isLeading(probe).map { .flag($0) } ?? .nothing,
       .number(probe.term), .number(probe.status?.raftIndex), .number(seen.lag(of: probe)), size(probe.size),
       size(probe.quota), alarms.isEmpty ? .nothing : .text(alarms.joined(separator: " ")),
       probe.version.map { .text($0) } ?? .nothing, name, probe.revision.map { .count($0) } ?? .nothing,

@@ -9,20 +9,32 @@ extension Command {
     "health", group: .health, summary: "Looks for the cause of trouble, for a few seconds",
     parameters: [Parameter("duration", .duration, optional: true)], flags: [MetricsURLs.flag],
     details: """
-      Checks what `status` does, and over five seconds or the duration given: disks, links, elections, failing and slow
-      requests, growth, history, leases, watchers, hashes, certificates, learners and versions. Causes come first, each
+      Checks what `status` does, and for five seconds or the duration given, times reads and writes through each member.
+      Then looks for causes in disks, processes, links, clients, data, certificates and settings. Causes come first, each
       with its remedy; then what could not be checked. `help incidents` lists the findings and their limits.
 
-      Changes no key. The exit status is that of a monitoring plugin: 0 healthy, 1 warnings or degraded, 2 unhealthy,
-      3 unknown. -w json prints one object with the verdict, the findings and the members.
+      Changes no key, and ends within twice its duration, or five seconds after a shorter one. The exit status is that
+      of a monitoring plugin: 0 healthy, 1 warnings or degraded, 2 unhealthy, 3 unknown. -w json prints one object with
+      the verdict, the findings and the members.
       """,
     examples: ["health 0.1s"], effects: .judgesHealth, output: .records
   ) { invocation in
     let duration = invocation.words.isEmpty ? .seconds(5) : invocation.duration(at: 0)
-    if invocation.audience == .person, duration > .seconds(1) {
-      invocation.console.writeErrorLine("watching for \(GoValue.text(duration))")
+    let console = invocation.console
+    let showsProgress = invocation.audience == .person && duration > .seconds(1)
+    if showsProgress { console.writeErrorLine("watching for \(GoValue.text(duration))") }
+    var shown: [Finding] = []
+    let seen = try await invocation.examiner.study(for: duration) { seen in
+      guard showsProgress else { return }
+      for finding in Diagnosis(seen).findings
+      where finding.severity > .warning
+        && !shown.contains(where: { ($0.code, $0.member) == (finding.code, finding.member) })
+      {
+        console.writeErrorLine("so far: \(finding.text)")
+        shown.append(finding)
+      }
     }
-    let diagnosis = Diagnosis(try await invocation.examiner.study(for: duration))
+    let diagnosis = Diagnosis(seen)
     try invocation.show(diagnosis.record, asTable: Records(diagnosis.findings)) { try diagnosis.show(for: invocation) }
     if diagnosis.monitorStatus != 0 { throw ExitAfterReport(status: diagnosis.monitorStatus) }
   }

@@ -86,7 +86,9 @@ struct LoadView: ScreenView {
   // MARK: - The screen
 
   var lines: [ScreenLine] {
-    var lines = [header, ""] + table + remarks.map { ScreenLine($0, TerminalStyle.bad) } + [""] + curves
+    var lines = [header, ""] + table + remarks.map { ScreenLine($0, TerminalStyle.bad) } + [""]
+    let requests = activities.compactMap(\.requestsText).map { ScreenLine($0) }
+    lines += requests + (requests.isEmpty ? [] : [""]) + curves
     lines = Array(lines.prefix(size.rows - 1))
     while lines.count < size.rows - 1 { lines.append("") }
     lines.append(problem.map { ScreenLine($0, TerminalStyle.bad) } ?? "q quits")
@@ -101,12 +103,13 @@ struct LoadView: ScreenView {
 
   private var table: [ScreenLine] {
     if activities.isEmpty { return ["reading"] }
-    let headings = ["MEMBER", "LEADER", "WRITES/S", "READS/S", "WATCHES", "FSYNC MS", "LAG", "SIZE"]
+    let headings = ["MEMBER", "LEADER", "WRITES/S", "READS/S", "SENT/S", "WATCHES", "FSYNC MS", "LAG", "SIZE"]
     let rows = activities.map { activity in
       let probe = activity.probe
-      if let absence = activity.condition.absence { return [probe.name, absence] + Array(repeating: "", count: 6) }
+      if let absence = activity.condition.absence { return [probe.name, absence] + Array(repeating: "", count: 7) }
       return [
-        probe.name, probe.isLeader == true ? "yes" : "", Self.text(activity.writes), Self.text(activity.reads),
+        probe.name, activity.isLeader == true ? "yes" : "", Self.text(activity.writes), Self.text(activity.reads),
+        activity.sent.map { sizeText(Int64(figure: $0)) } ?? "",
         activity.watches.map(String.init) ?? "", Self.text(activity.syncTime), activity.lag.map(String.init) ?? "",
         probe.size.map(sizeText) ?? "",
       ]

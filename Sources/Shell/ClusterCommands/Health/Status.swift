@@ -12,9 +12,9 @@ extension Command {
       its database, its alarms and its version. A verdict follows, with the reasons and remedies if it is not good.
       Exit status 5 when the cluster is not healthy, or its health is unknown.
 
-      Finds all members from one endpoint, reads through each, and compares their cluster IDs, leaders and revisions.
-      `health` also checks what takes time. With -w json, each row has the verdict, and the findings about its member
-      and about the whole cluster.
+      Finds all members from one endpoint, tries a read and a trip through the log at each, and compares their cluster
+      IDs, leaders, revisions and links. Changes no key. `health` also checks what takes time. With -w json, each row has
+      the verdict, and the findings about its member and about the whole cluster.
       """,
     examples: ["status"], effects: .judgesHealth, output: .records
   ) { invocation in

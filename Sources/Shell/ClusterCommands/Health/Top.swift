@@ -15,10 +15,10 @@ extension Command {
     parameters: [Parameter("interval", .duration, optional: true)],
     flags: [tableCount, MetricsURLs.flag],
     details: """
-      Shows for each member: writes (revisions) and reads a second, open watches, the average time of an fsync in
-      milliseconds, and the size of the database. Each number covers the time since the last one: two seconds, or the
-      interval given. A terminal is filled with them, and with curves of the last minutes; q ends it. With --count, and
-      in a pipe, prints one table after the other, which also has the bytes a second sent to clients.
+      Shows for each member: writes (revisions), reads and bytes sent to clients a second, open watches, the average
+      time of an fsync in milliseconds, the size of the database, and its requests by kind. Each number covers the time
+      since the last one: two seconds, or the interval given. A terminal is filled with them, and with curves of the last
+      minutes; q ends it. With --count, and in a pipe, prints one table after the other; -w json has the requests there.
 
       All but the writes, the lag and the size come from the member's metrics. The worst finding stands below.
       """,
@@ -47,6 +47,9 @@ private func showTables(every interval: Duration, times count: Int64, _ invocati
     let next = try await invocation.examiner.load(after: last)
     let activities = MemberActivity.all(from: last, to: next)
     try invocation.show(MemberActivity.records(activities, isForProgram: [.json, .ndjson].contains(invocation.format)))
+    if invocation.audience == .person, invocation.format == .simple {
+      for line in activities.compactMap(\.requestsText) { invocation.console.writeLine(line) }
+    }
     let current = Diagnosis(next).remarks
     for remark in current where !remarks.contains(remark) { invocation.console.writeErrorLine(remark) }
     invocation.console.flush()

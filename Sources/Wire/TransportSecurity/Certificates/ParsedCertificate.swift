@@ -17,7 +17,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   let serial: ArraySlice<UInt8>
   let issuerName: CertificateName
   let subjectName: CertificateName
-  let notBefore: Date
+  public let notBefore: Date
   public let notAfter: Date
   let key: CertificateKey
   let signature: CertificateSignature

@@ -1,0 +1,72 @@
+import EtcdAPI
+import Foundation
+import Testing
+
+@testable import Diagnosis
+
+@Suite("How many members may fail")
+struct SpareTests {
+  /// Members a, b, …, of which these pairs have lost each other.
+  private func scene(of count: Int, cut: [Set<String>] = []) -> Scene {
+    let names = ["a", "b", "c", "d", "e"].prefix(count)
+    var scene = Scene(probes: names.map(Scene.probe), members: names.map(Scene.member))
+    for name in names {
+      scene[name].metrics = Scene.page(name, Scene.connections(to: names.filter { !cut.contains([name, $0]) }))
+    }
+    return scene
+  }
+
+  @Test("Followers that have lost each other leave no spare, and keep the leader from being stopped")
+  func closedLink() {
+    let scene = scene(of: 3, cut: [["b", "c"]])
+    #expect(scene.findings == ["link-down b"] && scene.diagnosis.spareText == "no more members may fail")
+    #expect(scene.members.map { scene.observation.objection(toStopping: $0) != nil } == [true, false, false])
+  }
+
+  @Test("Of five, the number holds whichever members fail")
+  func five() {
+    let cuts: [[Set<String>]] = [[], [["b", "c"]], [["b", "c"], ["b", "d"]], [["b", "c"], ["d", "e"]]]
+    #expect(cuts.map { scene(of: 5, cut: $0).diagnosis.spareMembers } == [2, 1, 1, 0])
+  }
+
+  @Test("A link that drops packets shows in the heartbeats that are missing, and a late one doesn't count")
+  func droppingLink() {
+    func scene(heard: Int) -> Scene {
+      self.scene(of: 3).with { scene in
+        for (name, other) in [("b", "c"), ("c", "b")] {
+          let traffic =
+            bytes(from: "a", 5000, sent: 5000) + bytes(from: other, 0, sent: 180)
+            + bytes(from: "0", heard * 30, sent: 0)
+          scene.grow(name, Scene.connections(to: ["a", other]) + traffic)
+        }
+      }
+    }
+    #expect(scene(heard: 6).findings == ["link-down"] && scene(heard: 6).diagnosis.spareMembers == 0)
+    #expect(scene(heard: 10).findings == [] && scene(heard: 10).diagnosis.spareMembers == 1)
+  }
+
+  @Test("Links that can't be seen are not promised")
+  func unseen() {
+    var scene = scene(of: 3)
+    for name in ["b", "c"] { scene.silence(name, isGiven: false) }
+    #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.spareMembers == nil)
+    #expect(
+      scene.diagnosis.spareText == "1 more member may fail only if b, c reach each other, which can't be seen from here"
+    )
+  }
+
+  @Test("With an expired peer certificate, no member could come back")
+  func certificate() {
+    var scene = scene(of: 3)
+    #expect(scene.diagnosis.spareText == "1 more member may fail")
+    scene.certificates = [Certificate(use: .peer, member: "c", subject: "c", end: .now - 60)]
+    #expect(scene.diagnosis.spareMembers == 0 && scene.observation.objection(toStopping: scene.members[0]) != nil)
+  }
+
+  @Test("A member that has just restarted is not counted on")
+  func restart() {
+    var scene = scene(of: 3).with { $0.grow("a", Scene.connections(to: ["b", "c"])) }
+    scene.study?.refusedAtFirst = [0xc]
+    #expect(scene.findings == ["member-restarted c"] && scene.diagnosis.spareMembers == 0)
+  }
+}
