@@ -187,16 +187,18 @@ struct MemberRuleTests {
     "Releases with known data faults are named",
     arguments: [("3.4.21", true), ("3.4.22", false), ("3.5.5", true), ("3.5.10", false), ("3.6.0", false)])
   func releases(version: String, isFaulty: Bool) {
-    var scene = Scene().with { $0.grow() }
+    var scene = Scene()
     scene["b"].status?.version = version
+    scene.grow()
     #expect(scene.diagnosis.findings.contains { $0.code == .faultyRelease && $0.severity == .warning } == isFaulty)
     #expect(scene.diagnosis.findings.contains { $0.code == .mixedVersions })
   }
 
   @Test("etch beside etcd is no unfinished upgrade, and neither is a downgrade")
   func programs() {
-    var scene = Scene().with { $0.grow("c", "etcd_server_go_version{server_go_version=\"none (Swift)\"} 1") }
+    var scene = Scene()
     for name in ["a", "b"] { scene[name].status?.version = "3.7.1" }
+    scene.grow("c", "etcd_server_go_version{server_go_version=\"none (Swift)\"} 1")
     #expect(scene.diagnosis.text == "cluster is healthy\n  note: c runs etch, beside etcd 3.7.1")
     scene["a"].status?.downgradeInfo = .with { ($0.enabled, $0.targetVersion) = (true, "3.5.0") }
     #expect(scene.diagnosis.text.contains("c runs etch, which takes no part in one"))

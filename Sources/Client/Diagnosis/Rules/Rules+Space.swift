@@ -10,7 +10,9 @@ extension Rules {
       .noSpaceAlarm, .unhealthy, of: seen.fullest?.name,
       "a database is full (alarm NOSPACE), so nothing can be written",
       seen.fullest?.share)
-    guard SpaceRepair.needsOnlyDisarming(seen), let share = seen.fullest?.fullness else { return [makingRoom(finding, seen)] }
+    guard SpaceRepair.needsOnlyDisarming(seen), let share = seen.fullest?.fullness else {
+      return [makingRoom(finding, seen)]
+    }
     finding.text =
       "the alarm NOSPACE is still raised, so nothing can be written, although no database takes more than "
       + "\(count((share * 100).rounded(.up)))% of its quota"

@@ -16,7 +16,8 @@ struct MemberActivity: Sendable {
     later.probes.map { probe in
       let before = earlier.probes.first { $0.endpoint == probe.endpoint }
       return MemberActivity(
-        probe: probe, condition: later.condition(of: probe), lag: later.lag(of: probe), isLeader: later.isLeading(probe),
+        probe: probe, condition: later.condition(of: probe), lag: later.lag(of: probe),
+        isLeader: later.isLeading(probe),
         earlier: before,
         growth: before?.metrics.flatMap { probe.metrics?.growth(since: $0) })
     }
