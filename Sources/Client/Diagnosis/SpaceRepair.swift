@@ -37,7 +37,7 @@ package struct SpaceRepair: Sendable {
       throw Self.refusal("no member tells its revision", "see `status`")
     }
     self.revision = revision
-    defragmentation = DefragmentationPlan(seen, isAfterCompaction: true)
+    defragmentation = DefragmentationPlan(seen)
     let isAnyDown = defragmentation.leftOut.contains { !$0.isLearner }
     warnings =
       defragmentation.warnings

@@ -94,8 +94,8 @@ struct WalkPlanTests {
     var scene = Scene()
     for name in ["a", "b", "c"] { scene[name].status?.dbSizeInUse = 100 }
     #expect(DefragmentationPlan(scene.observation).members == [b, c, a])
-    scene["a"].status?.dbSize = 700
-    scene["c"].status?.dbSize = 700
+    scene["a"].status?.dbSize = 7_000_000
+    scene["c"].status?.dbSize = 7_000_000
     scene["c"].status?.version = "3.5.22"
     let plan = DefragmentationPlan(scene.observation)
     #expect(plan.members == [c, a] && plan.seemDone == [b])

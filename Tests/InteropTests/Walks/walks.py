@@ -351,7 +351,7 @@ def replace_interrupted() -> None:
     leader = start().leader()
     line = ["member", "replace", leader.name]
     Run(*line).until("handed the lead").interrupt()
-    run = Run(*line).until("removed|is taken for").interrupt()
+    Run(*line).until("removed|is taken for").interrupt()
     run = Run(*line, joining=leader).until("CLUSTER_STATE").interrupt()
     run.settings["--initial-cluster-state"] = "existing"
     run.start_joining()

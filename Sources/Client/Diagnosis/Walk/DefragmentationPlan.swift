@@ -2,9 +2,6 @@ import EtcdAPI
 
 /// The members to defragment, and what the operator should know beforehand.
 package struct DefragmentationPlan: Sendable {
-  /// Files that differ by less than this share count as equally large.
-  private static let tolerance = 0.1
-
   /// The leader is last.
   package let members: [Member]
   /// Members with a small file and no free pages, as after an interrupted run. etcd's figure for the free pages can be out of
@@ -13,11 +10,10 @@ package struct DefragmentationPlan: Sendable {
   package let leftOut: [Member]
   package let warnings: [String]
 
-  /// - Parameter isAfterCompaction: true if a compaction comes first, which leaves free pages in every member's file.
-  package init(_ seen: Observation, isAfterCompaction: Bool = false) {
+  package init(_ seen: Observation) {
     let largest = seen.serving.compactMap(\.size).max() ?? 0
     let done = seen.serving.filter { probe in
-      guard !isAfterCompaction, let size = probe.size, let used = probe.sizeInUse else { return false }
+      guard let size = probe.size, let used = probe.sizeInUse else { return false }
       return Self.isAsSmall(size, as: used) && !Self.isAsSmall(largest, as: size)
     }.compactMap(\.member)
     let working = seen.serving.compactMap(\.member)
@@ -36,9 +32,8 @@ package struct DefragmentationPlan: Sendable {
       } + Self.faultWarnings(seen.serving)
   }
 
-  package static func isAsSmall(_ size: Int64, as other: Int64) -> Bool {
-    Double(size) <= Double(other) * (1 + tolerance)
-  }
+  /// True unless a defragmentation could gain more than a tenth, and more than a few writes add.
+  package static func isAsSmall(_ size: Int64, as other: Int64) -> Bool { size - other <= max(other / 10, 1 << 20) }
 
   private static func faultWarnings(_ probes: [Probe]) -> [String] {
     Dictionary(grouping: probes) { $0.version ?? "" }.sorted { $0.key < $1.key }.compactMap { version, probes in

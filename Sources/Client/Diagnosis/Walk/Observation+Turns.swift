@@ -12,6 +12,11 @@ extension Observation {
   /// True if the member serves, or is at least connected to its peers where it can't be asked from here.
   package func works(_ member: Member) -> Bool { [.serving, .unreachable].contains(condition(of: member)) }
 
+  /// A member connects to its peers before it has caught up. So that counts only where its clients' address is of no use.
+  package func isBack(_ member: Member) -> Bool {
+    condition(of: member) == .serving || works(member) && !areAddressesUsable
+  }
+
   package func leads(_ member: Member) -> Bool { leader?.member?.id == member.id }
 
   /// True if the cluster has too few voters to do without one, even when all work.

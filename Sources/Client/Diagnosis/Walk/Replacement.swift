@@ -52,6 +52,10 @@ package struct Replacement: Sendable {
         warnings = [
           "there is no member \(word), so the learner at \(Self.text(learner.peerUrls)) is taken for its replacement"
         ]
+        if word.count > 12, UInt64(word, radix: 16) != nil {
+          warnings.append(
+            "the old member's name is not known any more; give it in place of the ID to have it in the settings")
+        }
       }
       return
     }

@@ -24,7 +24,7 @@ extension Command {
       has handed over the lead. The first failure ends it. The same line then goes on, and leaves out the members that
       are done. At the prompt, this is what `defrag` does if there are several members.
 
-      Otherwise it defragments the endpoints as etcdctl does, without these checks.
+      Otherwise, or with --rolling=false, it defragments the endpoints as etcdctl does, without these checks.
       """,
     examples: ["defrag", "defrag --rolling"], effects: .administers, output: .list, place: .nodeOrFile,
     checkForm: checkDefragmentationFlags

@@ -12,7 +12,8 @@ struct EverySpellingTests {
       && (command.effects.contains(.readsKeys) || command.flags.contains { $0.name == "rev" })
   }
 
-  private static let timed: [String] = Command.names { !durationLines(of: $0).isEmpty }
+  /// The commands about members need a cluster.
+  private static let timed: [String] = Command.names { $0.group != .members && !durationLines(of: $0).isEmpty }
 
   /// Expects each script to succeed, and its last line to have the same requests and result as that of the first.
   ///

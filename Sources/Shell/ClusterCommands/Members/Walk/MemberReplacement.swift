@@ -80,13 +80,14 @@ struct MemberReplacement {
     let plan = Walk.Plan(steps: steps(seen), warnings: replacement.warnings)
     try await Walk.run(plan, for: invocation, after: seen) { walk in
       var new = try await makePlace(on: walk)
+      try Task.checkCancellation()
       try await start(new, on: walk)
       new = try await promote(new, on: walk)
       if let old = replacement.old, !replacement.removesFirst {
         walk.standing = Walk.Standing(
           done: "the new \(name) has its vote, and the old one is still a member", line: line)
         try await relieve(old, on: walk)
-        try await withoutInterruption { try await remove(old, on: walk) }
+        try await withoutInterruption { try await remove(old, on: walk, unless: $0) }
       }
       walk.standing = nil
       try await walk.checkAllWork()
@@ -131,13 +132,14 @@ struct MemberReplacement {
       try await relieve(old, on: walk)
     }
     // Between these two changes, the cluster shows neither the name nor the URL.
-    return try await withoutInterruption {
+    return try await withoutInterruption { interruption in
       if let old = replacement.old, replacement.removesFirst {
-        try await remove(old, on: walk)
+        try await remove(old, on: walk, unless: interruption)
         walk.standing = Walk.Standing(
           done: "\(old.title) is removed", line: Self.addition(of: name, at: replacement.urls))
       }
-      let new = if let new = replacement.new { new } else { try await add(on: walk) }
+      let stop = replacement.removesFirst ? nil : interruption
+      let new = if let new = replacement.new { new } else { try await add(on: walk, unless: stop) }
       let removal = replacement.old.map { replacement.removesFirst ? "the old \($0.title) is removed, and " : "" } ?? ""
       walk.standing = Walk.Standing(
         done: removal + "the new \(name) is \(new.isLearner ? "a learner" : "added")", line: line)
@@ -155,8 +157,8 @@ struct MemberReplacement {
     }
   }
 
-  private func remove(_ old: Member, on walk: Walk) async throws {
-    try await change(on: walk, avoiding: old.id) {
+  private func remove(_ old: Member, on walk: Walk, unless interruption: Latch) async throws {
+    try await change(on: walk, avoiding: old.id, unless: interruption) {
       !$0.members.contains { $0.id == old.id }
     } by: { endpoint in
       _ = try await walk.etcd.call(RPCs.memberRemove, .with { $0.id = old.id }, at: endpoint)
@@ -171,8 +173,8 @@ struct MemberReplacement {
     }
   }
 
-  private func add(on walk: Walk) async throws -> Member {
-    let seen = try await change(on: walk) {
+  private func add(on walk: Walk, unless interruption: Latch?) async throws -> Member {
+    let seen = try await change(on: walk, unless: interruption) {
       $0.member(at: replacement.urls) != nil
     } by: { endpoint in
       let request = MemberAddRequest.with { ($0.peerUrls, $0.isLearner) = (replacement.urls, true) }
@@ -186,7 +188,7 @@ struct MemberReplacement {
   /// Repeats a change of the members until the list shows it, because an error doesn't tell whether it was made.
   @discardableResult
   private func change(
-    on walk: Walk, avoiding member: UInt64? = nil, until isMade: (Observation) -> Bool,
+    on walk: Walk, avoiding member: UInt64? = nil, unless interruption: Latch?, until isMade: (Observation) -> Bool,
     by call: (String) async throws -> Void
   ) async throws -> Observation {
     var isAccepted = false
@@ -195,6 +197,7 @@ struct MemberReplacement {
         return seen.absences() ?? "no member answers"
       }
       if isMade(seen) { return nil }
+      if !isAccepted, interruption?.isSet == true { throw CancellationError() }
       do {
         if !isAccepted { try await call(endpoint) }
         isAccepted = true
@@ -276,11 +279,16 @@ struct MemberReplacement {
     return member
   }
 
-  private func withoutInterruption<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws
-    -> Value
-  {
-    try Task.checkCancellation()
-    return try await Task { try await body() }.value
+  /// Keeps Ctrl-C from cancelling a change that is under way. `body` is told of it, and decides where to stop.
+  private func withoutInterruption<Value: Sendable>(
+    _ body: @escaping @Sendable (_ interruption: Latch) async throws -> Value
+  ) async throws -> Value {
+    let interruption = Latch(false)
+    return try await withTaskCancellationHandler {
+      try await Task { try await body(interruption) }.value
+    } onCancel: {
+      interruption.set()
+    }
   }
 }
 

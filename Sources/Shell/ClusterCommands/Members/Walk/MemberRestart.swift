@@ -5,7 +5,6 @@ import ShellCore
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
-import Synchronization
 
 extension Command {
   package static let memberRestart = Command(
@@ -120,7 +119,7 @@ private struct MemberRestart {
 
   private func restart(_ member: Member, after seen: Observation, isLast: Bool, on walk: Walk) async throws {
     let before = seen.probe(of: member)
-    let wasDown = Flagged(before == nil)
+    let wasDown = Latch(before == nil)
     // Without the start time from the metrics, only a moment of silence shows a restart.
     let listener = Task {
       guard let before, before.startTime == nil, walk.lab == nil else { return }
@@ -143,7 +142,7 @@ private struct MemberRestart {
       return walk.report("\(member.title) can't be checked until there is a quorum", ["name": .text(member.title)])
     }
     let back = try await walk.wait(for: member) { now in
-      guard now.works(member) else { return "\(member.title) \(now.state(of: member))" }
+      guard now.isBack(member) else { return "\(member.title) \(now.state(of: member))" }
       let isNew = before.flatMap { now.probe(of: member)?.isRestarted(since: $0) }
       if isNew ?? wasDown.isSet { return nil }
       return "\(member.title) has not restarted" + (isNew == nil ? ", as far as can be seen without its metrics" : "")
@@ -189,17 +188,6 @@ private struct MemberRestart {
     }
     if status != 0 { throw ShellError("the program for \(member.title) has failed with status \(status)") }
   }
-}
-
-/// A fact that one task finds, and another reads.
-private final class Flagged: Sendable {
-  private let value: Atomic<Bool>
-
-  init(_ isSet: Bool) { value = Atomic(isSet) }
-
-  var isSet: Bool { value.load(ordering: .relaxed) }
-
-  func set() { value.store(true, ordering: .relaxed) }
 }
 
 extension Member {

@@ -69,7 +69,9 @@ struct RollingDefragmentation {
       }
       done.append(member)
       walk.standing = standing()
-      let back = try await walk.wait(for: member) { $0.works(member) ? nil : "\(member.title) \($0.state(of: member))" }
+      let back = try await walk.wait(for: member) {
+        $0.isBack(member) ? nil : "\(member.title) \($0.state(of: member))"
+      }
       walk.rely(on: member)
       size = back.probe(of: member)?.size ?? 0
       let sizes = before.size.map { ": \(sizeText($0)) became \(sizeText(size))" } ?? ""
