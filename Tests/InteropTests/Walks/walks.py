@@ -326,6 +326,17 @@ def renew_certificates() -> None:
     Run("member", "restart", *PROGRAM).ends()
 
 
+@walk
+def restart_with_a_broken_link() -> None:
+    """Without the leader, the two followers couldn't elect another."""
+    leader = start(relays=True).leader()
+    ends = {member.id for member in followers()}
+    cluster.break_links(lambda source, target: None if {source, target} == ends else 0)
+    until(lambda: expect(cluster.etch("status").returncode != 0, "the broken link is not seen"))
+    for line in ["member", "restart", *PROGRAM], ["member", "replace", leader.name], ["defrag", "--rolling"]:
+        Run(*line).ends(1, "no leader could be elected")
+
+
 # MARK: Replacing
 
 @walk

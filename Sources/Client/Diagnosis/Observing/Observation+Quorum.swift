@@ -49,7 +49,11 @@ extension Observation {
       return
         "without \(member.title), no leader could be elected, since \(Rules.list(others.map(name(of:)))) are not all connected"
     }
-    return expiredPeers.first.map { "the peer certificate of \($0) has expired, so a link that breaks stays broken" }
+    return objectionToBreakingLinks
+  }
+
+  package var objectionToBreakingLinks: String? {
+    expiredPeers.first.map { "the peer certificate of \($0) has expired, so a link that breaks stays broken" }
   }
 
   /// The number of voters that may fail, whichever they are; nil without a quorum, or if nothing is known of one.

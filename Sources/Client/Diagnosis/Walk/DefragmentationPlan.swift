@@ -37,7 +37,7 @@ package struct DefragmentationPlan: Sendable {
 
   private static func faultWarnings(_ probes: [Probe]) -> [String] {
     Dictionary(grouping: probes) { $0.version ?? "" }.sorted { $0.key < $1.key }.compactMap { version, probes in
-      guard let mended = mendedRelease(of: version, patches: [4: 38, 5: 23, 6: 5]) else { return nil }
+      guard let mended = mendedRelease(of: version, among: ["3.4.38", "3.5.23", "3.6.5"]) else { return nil }
       return
         "etcd \(version) (\(Rules.list(probes.map(\.name)))) can corrupt its data if it receives a snapshot while it "
         + "defragments; \(mended) has mended that. Snapshots go to members that fall far behind, so choose a time with few writes"
@@ -46,14 +46,13 @@ package struct DefragmentationPlan: Sendable {
 
   /// True for releases that panic at the next write after a defragmentation has failed.
   package static func panicsAfterFailure(_ version: String) -> Bool {
-    mendedRelease(of: version, patches: [4: 35, 5: 17]) != nil
+    mendedRelease(of: version, among: ["3.4.35", "3.5.17"]) != nil
   }
 
-  /// - Parameter patches: the first patch without a fault, for each minor release.
+  /// - Parameter mended: the first releases without a fault.
   /// - Returns: nil if this version doesn't have the fault.
-  private static func mendedRelease(of version: String, patches: [Int: Int]) -> String? {
-    let numbers = version.split { !$0.isNumber }.compactMap { Int($0) }
-    guard numbers.count >= 3, numbers[0] == 3, let patch = patches[numbers[1]], numbers[2] < patch else { return nil }
-    return "3.\(numbers[1]).\(patch)"
+  private static func mendedRelease(of version: String, among mended: [String]) -> Release? {
+    let release = Release(version)
+    return mended.map(Release.init).first { $0.minor == release.minor && release < $0 }
   }
 }

@@ -45,7 +45,7 @@ private struct SpaceFix {
     seen.contents = try? await Contents(of: etcd)
     let repair = try SpaceRepair(Diagnosis(seen))
     // Writes fail already, or soon will, so a pause is the lesser harm.
-    let pauses = seen.voters?.spare == 0
+    let pauses = repair.defragmentation.members.contains { seen.objection(toStopping: $0) != nil }
     let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: pauses)
     var plan = Walk.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
     plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(seen)

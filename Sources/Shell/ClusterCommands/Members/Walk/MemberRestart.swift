@@ -107,6 +107,10 @@ private struct MemberRestart {
         cause: "\(hidden.titles) can't be reached from here, so no restart could be checked",
         remedy: "give an address for each member with --endpoints, or run this where their client URLs work")
     }
+    // The pause of a small cluster would not end.
+    if seen.hasNoSpare, seen.members.count > 1, let obstacle = seen.objectionToBreakingLinks {
+      throw Walk.refusal(to: "restart members", because: obstacle, seen)
+    }
     // The members that are down come first, and may make the others' turns possible.
     let sure = members.allSatisfy(seen.works) ? members[...] : members.prefix(1)
     for member in sure {
