@@ -22,7 +22,7 @@ import traceback
 from collections.abc import Callable, Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "Incidents"))
-from stage import Cluster, Member, Relay, background, encoded, free_port, spawn, until  # noqa: E402
+from stage import REFUSED, Cluster, Member, Relay, background, encoded, free_port, spawn, until  # noqa: E402
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("--etch", required=True)
@@ -331,8 +331,8 @@ def restart_with_a_broken_link() -> None:
     """Without the leader, the two followers couldn't elect another."""
     leader = start(relays=True).leader()
     ends = {member.id for member in followers()}
-    cluster.break_links(lambda source, target: None if {source, target} == ends else 0)
-    until(lambda: expect(cluster.etch("status").returncode != 0, "the broken link is not seen"))
+    cluster.break_links(lambda source, target: REFUSED if {source, target} == ends else 0)
+    until(lambda: expect(cluster.etch("member", "restart", "--dry-run").returncode == 1, "the broken link is not seen"))
     for line in ["member", "restart", *PROGRAM], ["member", "replace", leader.name], ["defrag", "--rolling"]:
         Run(*line).ends(1, "no leader could be elected")
 
