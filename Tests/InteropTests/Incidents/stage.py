@@ -210,7 +210,8 @@ class Member:
 
     def ask(self, path, body=None, over=None):
         connection = over or self.connect()
-        connection.request("POST", f"/v3/{path}", json.dumps(body or {}), self.cluster.headers)
+        headers = {} if path == "auth/authenticate" else self.cluster.headers
+        connection.request("POST", f"/v3/{path}", json.dumps(body or {}), headers)
         response = connection.getresponse()
         text = response.read()
         assert response.status == 200, text
@@ -237,7 +238,7 @@ class Member:
 
         def check():
             tasks = pathlib.Path(f"/proc/{self.process.pid}/task").glob("*/status")
-            assert all("TracerPid:\t0\n" not in task.read_text() for task in tasks)
+            assert self.process.poll() is not None or all("TracerPid:\t0\n" not in task.read_text() for task in tasks)
 
         until(check)
         return tracer
@@ -267,6 +268,9 @@ class Member:
                     return
 
     def await_service(self):
+        # A member forgets its tokens at a restart.
+        if self.cluster.headers:
+            until(lambda: self.cluster.log_in(self))
         self.id = int(until(lambda: self.ask("kv/range", {"key": "AA=="}))["header"]["member_id"])
 
 
@@ -408,6 +412,5 @@ class Cluster:
         self.log_in(self.members[0])
 
     def log_in(self, member, over=None):
-        self.headers = {}
         token = member.ask("auth/authenticate", {"name": "root", "password": "secret"}, over)["token"]
         self.headers = {"Authorization": token}

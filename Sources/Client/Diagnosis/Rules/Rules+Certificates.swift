@@ -6,7 +6,9 @@ extension Rules {
       let seconds = certificate.end.timeIntervalSince(seen.time)
       let days = seconds / 86400
       let lifetime = certificate.end.timeIntervalSince(certificate.start) / 86400
-      let limit = min(Limits.certificateDays, lifetime * Limits.certificateShare)
+      // No tool renews an authority in passing.
+      let limit = min(
+        Limits.certificateDays, certificate.use == .authority ? .infinity : lifetime * Limits.certificateShare)
       guard days < limit else { return nil }
       let (owner, effect, remedy) =
         switch certificate.use {
