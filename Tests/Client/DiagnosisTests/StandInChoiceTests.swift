@@ -43,7 +43,7 @@ struct StandInChoiceTests {
       (scene.probes[0].endpoint, scene.probes[0].metrics) = ("localhost:1", nil)
     }.observation
     #expect(Diagnosis(seen).verdict == .unhealthy)
-    seen.doubtsSilence = true
+    seen.isAtPrompt = true
     #expect(Diagnosis(seen).verdict == .unknown)
     var notices = Notices()
     _ = notices.sentences(after: Diagnosis(seen))

@@ -118,7 +118,7 @@ package struct Examiner: Sendable {
   {
     let remembered = remote?.roster?.cluster.flatMap { given.contains(where: $0.isListed(by:)) ? nil : $0 }
     var seen = remembered.map { Observation(given: given, members: $0.members, of: $0.id) } ?? Observation(given: given)
-    seen.doubtsSilence = remote?.roster != nil
+    seen.isAtPrompt = remote?.roster != nil
     let others = seen.members.filter { member in !seen.probes.contains { $0.member?.id == member.id } }
     seen.probes += await askAll(others) { member in
       // With no given endpoint to compare it with, a twin of the cluster would pass for it.

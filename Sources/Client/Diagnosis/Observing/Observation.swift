@@ -18,8 +18,8 @@ package struct Observation: Sendable {
   var otherMetrics: [MetricsPage] = []
   /// True if a member that was given by another address also answers at its own.
   var hasReachedOwnAddress = false
-  /// True at a prompt, where silence may be the end of a port forward. Scripts and monitors take it for a fault.
-  var doubtsSilence = false
+  /// At a prompt, silence may be the end of a port forward. Scripts and monitors take it for a fault.
+  var isAtPrompt = false
   var certificates: [Certificate] = []
   /// Only after a look that took time.
   var study: Study?

@@ -28,9 +28,9 @@ extension Observation {
     return best?.member.map { ["move-leader \(word(for: $0))"] } ?? []
   }
 
-  /// Adds working endpoints to the lines of a finding, unless the given ones will do.
+  /// Adds working endpoints to the lines of a finding, unless the given ones will do. A prompt finds a member by itself.
   func addressing(_ finding: Finding, among findings: [Finding]) -> Finding {
-    guard !isLab, !finding.commands.isEmpty, finding.commands != ["health"] else { return finding }
+    guard !isLab, !isAtPrompt, !finding.commands.isEmpty, finding.commands != ["health"] else { return finding }
     let wrong = findings.filter { [.dataDiffers, .foreignCluster].contains($0.code) }.map(\.member)
     let sound = probes.filter {
       isOwnAnswer($0) && !$0.isLearner && condition(of: $0) == .serving && !wrong.contains($0.name)

@@ -34,7 +34,7 @@ extension Rules {
       switch seen.condition(of: probe) {
       case .down where isSilent:
         let text = "\(probe.place) does not answer: \(reason)"
-        let severity: Finding.Severity = seen.doubtsSilence ? .unknown : .unhealthy
+        let severity: Finding.Severity = seen.isAtPrompt ? .unknown : .unhealthy
         return [Finding(.noAnswer, severity, of: probe.name, text, remedy: probe.failure?.remedy)]
       case .down: return [down(probe, because: reason, seen)]
       case .unknown:

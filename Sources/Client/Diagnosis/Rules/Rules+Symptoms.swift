@@ -15,7 +15,7 @@ extension Rules {
     guard let voters = seen.voters, voters.areTooFew else {
       let isOnlyView = seen.voters.map { $0.count > waiting.count } ?? true
       let isExplained = waiting.contains { causes.explainWaiting(at: $0) }
-      let mayOthersWork = seen.doubtsSilence && seen.voters.map { $0.unknown >= $0.quorum } ?? true
+      let mayOthersWork = seen.isAtPrompt && seen.voters.map { $0.unknown >= $0.quorum } ?? true
       return [
         Finding(
           .noLeader, mayOthersWork ? .unknown : .unhealthy,
