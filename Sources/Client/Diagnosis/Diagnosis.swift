@@ -14,7 +14,7 @@ package struct Diagnosis: Sendable {
   private static let rules: [@Sendable (Observation) -> [Finding]] = [
     Rules.access, Rules.identity, Rules.members, Rules.defragmentations, Rules.snapshots, Rules.brokenLinks, Rules.lag,
     Rules.corruption, Rules.differingData, Rules.fullDatabase, Rules.quota, Rules.fragmentation, Rules.descriptors,
-    Rules.certificates, Rules.authorities,
+    Rules.certificates, Rules.unfitCertificates, Rules.authorities, Rules.peerPorts,
   ]
   private static let rulesOverTime: [@Sendable (Observation, Study) -> [Finding]] = [
     Rules.hungDisks, Rules.slowDisks, Rules.pauses, Rules.restarts, Rules.oneWayLinks, Rules.elections, Rules.requests,
@@ -32,7 +32,8 @@ package struct Diagnosis: Sendable {
       .failingRequests,
     ]
     return [
-      .certificateExpired: [.noAnswer], .otherAuthority: absence.union([.memberCutOff, .linkDown]),
+      .certificateExpired: [.noAnswer], .certificateUnfit: [.noAnswer, .memberDown, .memberCutOff, .linkDown],
+      .peerPortClosed: [.linkDown], .otherAuthority: absence.union([.memberCutOff, .linkDown]),
       .hungDisk: absence.union([.noAnswer]), .defragmenting: absence.union([.noAnswer, .hungDisk]),
       .receivingSnapshot: absence.union([.memberUnstarted, .memberCutOff, .hungDisk]),
       .snapshotsFail: absence.union([.memberUnstarted, .memberCutOff]), .slowDisk: absence,
@@ -89,6 +90,12 @@ package struct Diagnosis: Sendable {
     if spareMembers != nil { return "\(count) may fail" }
     let ends = Set(observation.unseenLinks.joined()).map(observation.name(of:)).sorted()
     return "\(count) may fail only if \(Rules.list(ends)) reach each other, which can't be seen from here"
+  }
+
+  /// The texts of the findings that a restart would bring out.
+  package var restartWarnings: [String] {
+    let codes: Set<Finding.Code> = [.certificateExpired, .certificateUnfit, .otherAuthority, .peerPortClosed]
+    return findings.filter { codes.contains($0.code) }.map(\.text)
   }
 
   package var text: String { text(withEndpoints: false) }

@@ -3,6 +3,7 @@ package struct Finding: Sendable, Equatable {
   /// Programs depend on these names. The order is that of a report: causes before their effects.
   package enum Code: String, Sendable, CaseIterable {
     case certificateExpired = "certificate-expired"
+    case certificateUnfit = "certificate-unfit"
     case otherAuthority = "other-authority"
     case noAnswer = "no-answer"
     case notPermitted = "not-permitted"
@@ -20,6 +21,7 @@ package struct Finding: Sendable, Equatable {
     case descriptors
     case snapshotsFail = "snapshots-fail"
     case receivingSnapshot = "receiving-snapshot"
+    case peerPortClosed = "peer-port-closed"
     case linkDown = "link-down"
     case oneWayLink = "one-way-link"
     case slowLink = "slow-link"

@@ -1,5 +1,7 @@
 import EtcdAPI
 import GRPCWire
+import NIOCore
+import Platform
 import TransportSecurity
 
 /// Why an endpoint can't be used, and how to resolve it.
@@ -44,6 +46,11 @@ extension EtcdError {
   package var isFrozenServer: Bool { code == .deadlineExceeded || cause == ConnectionFailure.muteServer }
 }
 
+extension IOError {
+  /// `connection reset by peer`, without the name of the system call.
+  var plainReason: String { String(cString: strerror(errnoCode)).lowercased() }
+}
+
 private enum Remedy {
   static let start = "start etcd there, or give the endpoints of a running one with --endpoints"
   static let reach = "check that the host is up and no firewall blocks it, or use another endpoint"
@@ -73,6 +80,10 @@ extension ConnectionFailure {
       self.init(cause: refusal.cause, remedy: refusal.remedy)
     case .tlsFailed(let error, peerCertificate: .some) where "\(error)".contains("ALERT"):
       self.init(refusedWith: tls)
+    case .tlsFailed(let error as IOError, _):
+      self.init(
+        cause: "the connection broke during the TLS handshake: \(error.plainReason)",
+        remedy: "it may be starting or stopping: check its log")
     case .tlsFailed(let error, _):
       self.init(tlsError: "\(error)")
     case .closedDuringHandshake where tls.isUsed(for: endpoint):
@@ -101,6 +112,10 @@ extension ConnectionFailure {
       self.init(
         cause: "the server and this client have no cipher suite in common",
         remedy: "enable more of them on the server (etcd's --cipher-suites)")
+    } else if text.contains("ALERT_INTERNAL_ERROR") {
+      self.init(
+        cause: "the server can't load its certificate for the TLS handshake",
+        remedy: "check on the server that the files of its certificate and key can be read, and belong together")
     } else {
       self.init(cause: "the TLS handshake failed: \(TLSFailure.reason(in: text))", remedy: Remedy.clientURL)
     }

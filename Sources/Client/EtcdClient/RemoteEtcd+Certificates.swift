@@ -9,14 +9,30 @@ extension RemoteEtcd {
 
   package func usesTLS(at url: String) -> Bool { (try? Endpoint(url)).map(dialer.tls.isUsed(for:)) ?? false }
 
-  /// The certificate that a client or peer port shows, valid or not; nil if there is no handshake. Sends no request.
-  package func certificate(at url: String, within limit: Duration) async -> ParsedCertificate? {
-    guard let target = try? dialer.tls.probe(of: Endpoint(url), usingTLS: true) else { return nil }
+  package enum PortState: Sendable {
+    /// With the certificate that it shows, valid or not; nil without TLS.
+    case open(ParsedCertificate?)
+    case refused
+    /// The server has ended the handshake before it showed a certificate.
+    case failsHandshake
+    case silent
+  }
+
+  /// Connects to a client or peer port, and sends no request.
+  package func state(ofPort url: String, within limit: Duration) async -> PortState {
+    let (usesTLS, timeout) = (usesTLS(at: url), min(limit, dialer.timeout))
+    guard let target = try? dialer.tls.probe(of: Endpoint(url), usingTLS: usesTLS) else { return .silent }
     do throws(GRPCConnectionError) {
-      try await GRPCConnection.connect(to: target, on: dialer.loop, timeout: min(limit, dialer.timeout)).close(graceful: false)
+      try await GRPCConnection.connect(to: target, on: dialer.loop, timeout: timeout).close(graceful: false)
+      return .open(nil)
     } catch {
-      if case .tlsFailed(_, let certificate?) = error { return ParsedCertificate(certificate) }
+      switch error {
+      case .refused: return .refused
+      case .notHTTP2: return .open(nil)
+      case .tlsFailed(_, let certificate?): return .open(ParsedCertificate(certificate))
+      case .tlsFailed(let cause, nil) where "\(cause)".contains("ALERT"): return .failsHandshake
+      default: return .silent
+      }
     }
-    return nil
   }
 }

@@ -1,7 +1,6 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
-import Platform
 
 extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
@@ -14,7 +13,7 @@ extension RemoteEtcd: MetricsSource {
     } catch GRPCConnectionError.proxy(let proxy, let failure) {
       throw ConnectionFailure.combined([(endpoint, ConnectionFailure(failure, of: proxy))])
     } catch {
-      let cause = (error as? IOError).map { String(cString: strerror($0.errnoCode)).lowercased() } ?? "\(error)"
+      let cause = (error as? IOError)?.plainReason ?? "\(error)"
       throw EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: cause)
     }
   }

@@ -7,6 +7,7 @@ import Foundation
 struct Scene {
   var probes = ["a", "b", "c"].map(Scene.probe)
   var alarms: [AlarmMember] = []
+  var ports: [MemberPort] = []
   var certificates: [Certificate] = []
   var study: Study?
   var members = ["a", "b", "c"].map(Scene.member)
@@ -90,7 +91,8 @@ struct Scene {
 
   var observation: Observation {
     Observation(
-      probes: probes, members: members, clusterID: 1, alarms: alarms, certificates: certificates, study: study)
+      probes: probes, members: members, clusterID: 1, alarms: alarms, ports: ports, certificates: certificates,
+      study: study)
   }
 
   var diagnosis: Diagnosis { Diagnosis(observation) }

@@ -55,12 +55,33 @@ struct SpareTests {
     )
   }
 
-  @Test("With an expired peer certificate, no member could come back")
-  func certificate() {
-    var scene = scene(of: 3)
-    #expect(scene.diagnosis.spareText == "1 more member may fail")
-    scene.certificates = [Certificate(use: .peer, member: "c", subject: "c", end: .now - 60)]
-    #expect(scene.diagnosis.spareMembers == 0 && scene.observation.objection(toStopping: scene.members[0]) != nil)
+  @Test("Links that would not come back leave no spare, and only the member at fault may be stopped")
+  func reconnection() {
+    let sound = scene(of: 3).with { scene in
+      scene.ports = ["a", "b", "c"].map {
+        MemberPort(url: "http://\($0):2380", use: .peer, member: $0, state: .open(nil))
+      }
+      scene.certificates = ["a", "b", "c"].map { Certificate(use: .peer, member: $0, subject: $0, end: .distantFuture) }
+    }
+    #expect(sound.diagnosis.spareText == "1 more member may fail")
+    let faults: [(code: String, spoil: (inout Scene) -> Void)] = [
+      ("certificate-expired", { $0.certificates[2].end = .now - 60 }),
+      ("certificate-unfit", { $0.certificates[2].missingHost = "c" }),
+      ("certificate-unfit", { $0.certificates[2].missingUsage = .serverAuth }),
+      ("certificate-unfit", { $0.ports[2].state = .failsHandshake }),
+      ("peer-port-closed", { $0.ports[2].state = .refused }),
+    ]
+    for (code, spoil) in faults {
+      let scene = sound.with(spoil)
+      #expect(
+        scene.findings == ["\(code) c"] && scene.diagnosis.spareMembers == 0
+          && scene.diagnosis.restartWarnings.count == 1)
+      #expect(scene.members.map { scene.observation.objection(toStopping: $0) != nil } == [true, true, false])
+    }
+    let firewalled = sound.with { scene in for index in 1...2 { scene.ports[index].state = .refused } }
+    #expect(firewalled.findings == [])
+    let doubtful = sound.with { $0.certificates[2].isFromOwnAuthority = true }
+    #expect(doubtful.findings == ["other-authority c"] && doubtful.diagnosis.severity == .note)
   }
 
   @Test("A member that has just restarted is not counted on")

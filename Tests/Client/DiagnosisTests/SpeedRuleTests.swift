@@ -68,6 +68,15 @@ struct SpeedRuleTests {
     #expect(scene.findings == [])
   }
 
+  @Test("A client that is itself kept waiting doesn't blame the cluster for that")
+  func busyClient() {
+    var scene = waits(1, 400, 2)
+    scene.study?.lateness.add([.milliseconds(100)])
+    #expect(scene.findings == [])
+    scene.time("b", read: 300...900, write: 500...1100)
+    #expect(scene.findings == ["slow-answers b"] && scene.advice.contains("This machine is overloaded"))
+  }
+
   @Test("A quick look mentions a slow answer, and leaves the verdict to health")
   func slowAnswer() {
     let scene = Scene().with { $0["b"].slowAnswer = .milliseconds(600) }

@@ -238,11 +238,12 @@ def alarm_left_over(member, chance):
     return member.cluster.members
 
 
-@trouble("link-down", needs="peers", effects="member-cut-off one-way-link", turn=1, settles=7)
+@trouble("peer-port-closed", needs="peers", effects="link-down member-cut-off one-way-link", turn=1, settles=7)
 def wrong_peer_url(member, chance):
     url = f"{member.cluster.scheme}://127.0.0.1:{free_port()}"
     until(lambda: member.ask("cluster/member/update", {"ID": member.id, "peerURLs": [url]}))
-    restart(member)
+    if chance.random() < 0.5:
+        restart(member)
 
 
 @trouble("data-differs", needs="peers etcd", effects="corrupt-alarm", turn=0)
@@ -274,6 +275,20 @@ def peer_certificate_expired(member, chance):
 @trouble("certificate-ending", needs="tls")
 def certificate_ends_soon(member, chance):
     member.cluster.certify(f"{member.name}-{chance.choice(['server', 'peer'])}", chance.randrange(1, 15))
+
+
+# etch goes on with the files that it has read before.
+@trouble("certificate-unfit", needs="etcd peers tls")
+def certificate_without_its_key(member, chance):
+    cluster = member.cluster
+    cluster.certify("stranger", 90)
+    (cluster.desk / "stranger.crt").replace(cluster.desk / f"{member.name}-{chance.choice(['server', 'peer'])}.crt")
+
+
+@trouble("certificate-unfit", needs="peers tls")
+def unfit_peer_certificate(member, chance):
+    extensions = chance.choice(["subjectAltName=DNS:elsewhere", "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=clientAuth"])
+    member.cluster.certify(f"{member.name}-peer", 90, extensions=extensions)
 
 
 @trouble("other-authority", needs="peers tls", effects="link-down member-cut-off", settles=3)

@@ -5,7 +5,7 @@ import Keyspace
 //
 //     0                                  duration                          twice that
 //     | first look | timing of calls     | last look | checks of the data  |
-//                  | certificates |
+//                  | ports |
 extension Examiner {
   /// Just over the usual dial timeout, whose error tells a frozen member from one that can't be reached.
   private static let patience = Duration.milliseconds(2100)
@@ -26,14 +26,14 @@ extension Examiner {
     let deadline = start + duration + max(duration, .seconds(5), (chosenPatience ?? .zero) * 3) - Self.reserve
     var seen = await limited(to: patience, until: deadline).look(.first)
     if seen.reached.isEmpty, seen.measured.isEmpty, !seen.probes.contains(where: \.mayAnswerLater) {
-      seen.certificates = await certificates(of: seen, within: patience)
+      add(await ports(of: seen, within: patience), to: &seen)
       return seen
     }
     var study = Study(seconds: 0, start: seen.probes.filter { seen.isOwnAnswer($0) || $0.metrics != nil })
     study.refusedAtFirst = Set(seen.probes(.down).filter { !$0.mayAnswerLater }.compactMap(\.member?.id))
     study.note(seen.reached.compactMap(\.status))
     let first = seen
-    async let shown = certificates(of: first, within: patience)
+    async let shown = ports(of: first, within: patience)
     // A little more than five seconds hold three heartbeats of each link for certain.
     let end = max(start + duration * 1.05, .now + min(duration / 2, Self.interval))
     let tick = min(max(duration / 20, .milliseconds(20)), .seconds(1))
@@ -56,7 +56,7 @@ extension Examiner {
       seen = await limited(to: patience, until: deadline).look(again: seen, answering: study.answering)
       study.note(seen.reached.compactMap(\.status))
     }
-    (seen.study, seen.certificates) = (study, await shown)
+    add(await shown, to: &seen)
     study.omissions = uncheckedPorts(of: seen)
     seen = await cancelling(at: deadline + Self.reserve * 0.6) { [seen, study] in await withCostlyChecks(seen, study) }
     if Task.isCancelled { throw CancellationError() }

@@ -26,6 +26,7 @@ extension Examiner {
     var call: Call
     var number: Int
     var times: [Duration] = []
+    var lateness: [Duration] = []
     var statuses: [StatusResponse] = []
     var longestAnswer: Duration?
   }
@@ -46,6 +47,7 @@ extension Examiner {
       await pause
       return results
     }
+    study.lateness.add(results.flatMap(\.lateness))
     for lane in results {
       if let took = lane.longestAnswer {
         study.answering.insert(lane.endpoint)
@@ -81,8 +83,10 @@ extension Examiner {
       let due = start + tick * (Double(number) + offset)
       if due >= end { break }
       if number >= Self.lanes, due < .now - tick { continue }
+      let sleeps = due > .now
       guard (try? await Task.sleep(until: due)) != nil else { break }
       let began = ContinuousClock.now
+      if sleeps { lane.lateness.append(began - due) }
       let result = await make(lane.call, at: lane.endpoint, statuses: &lane.statuses)
       switch result {
       case .success(let took):

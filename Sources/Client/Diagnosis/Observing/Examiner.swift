@@ -52,7 +52,7 @@ package struct Examiner: Sendable {
     return examiner
   }
 
-  /// Looks until an election is over, confirms slow answers, and reads the certificates.
+  /// Looks until an election is over, confirms slow answers, and tries new connections.
   package func examine() async -> Observation {
     let deadline = ContinuousClock.now + Self.settlingTime
     var seen = await look()
@@ -65,9 +65,9 @@ package struct Examiner: Sendable {
     let trip = seen.reached.compactMap(\.times?.lowerBound).max() ?? .zero
     let timeout = seen.mayHaveCertificateTrouble ? .seconds(5) : .milliseconds(400) + trip * 4
     let looked = seen
-    async let shown = certificates(of: looked, within: timeout)
+    async let shown = ports(of: looked, within: timeout)
     seen.probes = await askAll(seen.probes) { await confirmingSlowness(of: $0) }
-    seen.certificates = await shown
+    add(await shown, to: &seen)
     return seen
   }
 

@@ -49,19 +49,18 @@ extension Observation {
       return
         "without \(member.title), no leader could be elected, since \(Rules.list(others.map(name(of:)))) are not all connected"
     }
-    return objectionToBreakingLinks
+    return lastingFaults.first { $0.member != member.title }?.text
   }
 
-  package var objectionToBreakingLinks: String? {
-    expiredPeers.first.map { "the peer certificate of \($0) has expired, so a link that breaks stays broken" }
-  }
+  /// The reason why a link might not come back after a restart; nil if none is known.
+  package var objectionToBreakingLinks: String? { lastingFaults.first?.text }
 
   /// The number of voters that may fail, whichever they are; nil without a quorum, or if nothing is known of one.
   ///
   /// - Parameter trustingUnseenLinks: counts the links of which nothing is known as working.
   func spare(trustingUnseenLinks: Bool) -> Int? {
     guard let voters, voters.spare != nil else { return nil }
-    if !expiredPeers.isEmpty { return 0 }
+    if !lastingFaults.isEmpty { return 0 }
     let restarted = reached.filter { study?.hasRestarted($0) == true }.map(\.id)
     let ids = workingVoters.map(\.id).filter { !restarted.contains($0) }
     let broken = brokenLinks.union(trustingUnseenLinks ? [] : unseenLinks)
@@ -77,10 +76,14 @@ extension Observation {
     ids.choices(of: quorum).contains { group in !broken.contains { $0.isSubset(of: group) } }
   }
 
-  /// The names of the voters that would stay cut off after a restart.
-  private var expiredPeers: [String] {
-    certificates.filter { $0.use == .peer && $0.end < time }.compactMap(\.member)
-      .filter { name in members.contains { $0.title == name && !$0.isLearner } }
+  /// The findings about voters whose links work only as long as they stay open.
+  private var lastingFaults: [Finding] {
+    var peers = self
+    peers.ports.removeAll { $0.use != .peer }
+    peers.certificates.removeAll { $0.use != .peer }
+    return [Rules.certificates, Rules.unfitCertificates, Rules.peerPorts].flatMap { $0(peers) }.filter { finding in
+      finding.severity >= .degraded && workingVoters.contains { $0.title == finding.member }
+    }
   }
 
   /// True if the other voters are known to be enough.

@@ -20,6 +20,7 @@ package struct Observation: Sendable {
   var hasReachedOwnAddress = false
   /// At a prompt, silence may be the end of a port forward. Scripts and monitors take it for a fault.
   var isAtPrompt = false
+  var ports: [MemberPort] = []
   var certificates: [Certificate] = []
   /// Only after a look that took time.
   var study: Study?
@@ -148,17 +149,4 @@ package struct Observation: Sendable {
         || page.sum(.activePeers, of: member.id) > 0
     }
   }
-}
-
-/// A certificate that the cluster or this client depends on.
-struct Certificate: Sendable {
-  enum Use: String { case server, peer, client, authority }
-
-  var use: Use
-  /// Nil for this client's own files.
-  var member: String?
-  var subject: String
-  var issuer = ""
-  var start = Date.distantPast
-  var end: Date
 }

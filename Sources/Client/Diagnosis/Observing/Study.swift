@@ -34,6 +34,8 @@ struct Study: Sendable {
   var refusedAtFirst: Set<UInt64> = []
   /// By endpoint.
   var waits: [String: Waits] = [:]
+  /// How late the calls began. This client's own machine delays their answers as much.
+  var lateness = Waits.Times()
   /// The endpoints that have answered since the last look.
   var answering: Set<String> = []
   var longestAnswer = Duration.zero
@@ -43,6 +45,9 @@ struct Study: Sendable {
   var leases: Leases?
   var churn: Churn?
   var omissions: [Omission] = []
+
+  /// True if the times of calls tell nothing about single members or links.
+  var isClientBusy: Bool { lateness.typical ?? 0 > Limits.wait / 4 }
 
   func start(of probe: Probe) -> Probe? { start.first { $0.id == probe.id } }
 

@@ -38,6 +38,21 @@ extension Rules {
     return findings
   }
 
+  /// A firewall may keep this client from all peer ports, but hardly from one.
+  static func peerPorts(_ seen: Observation) -> [Finding] {
+    let ports = seen.ports.filter { $0.use == .peer }
+    guard ports.count(where: \.isOpen) * 2 > ports.count else { return [] }
+    return ports.compactMap { port in
+      guard case .refused = port.state, let probe = seen.reached.first(where: { $0.name == port.member }),
+        seen.study?.hasRestarted(probe) != true
+      else { return nil }
+      return Finding(
+        .peerPortClosed, .degraded, of: port.member,
+        "\(port.member) runs, but nothing listens at its peer URL \(port.url), so its peers can't connect to it anew",
+        remedy: "correct the URL with `member update`, or start it with --listen-peer-urls for this one")
+    }
+  }
+
   /// The member sends, and the leader receives nothing of it.
   static func oneWayLinks(_ seen: Observation, _ study: Study) -> [Finding] {
     guard let leader = seen.leader, let leaderID = leader.id else { return [] }
@@ -58,7 +73,9 @@ extension Rules {
   /// A read waits for a round trip from the leader to a quorum, and at a follower also for one to the leader. A busy member
   /// on the way makes it wait too, but unevenly.
   static func slowLinks(_ seen: Observation, _ causes: [Finding]) -> [Finding] {
-    guard let study = seen.study, study.leaders.count <= 1, seen.leader.map(causes.explainWaiting) != true else {
+    guard let study = seen.study, !study.isClientBusy, study.leaders.count <= 1,
+      seen.leader.map(causes.explainWaiting) != true
+    else {
       return []
     }
     func distance(_ probe: Probe) -> Double? { seen.waits(at: probe)?.distance }
@@ -94,7 +111,7 @@ extension Rules {
     let reported = seen.probes(.unreachable).compactMap { probe -> Finding? in
       guard let member = probe.member, let witness = seen.leader ?? seen.serving.first,
         let times = witness.metrics?.times(.roundTrip, where: { $0["To"] == memberText(member.id) }),
-        times.areMostly(above: Limits.roundTrip)
+        times.count >= 6, times.areMostly(above: Limits.roundTrip)
       else { return nil }
       return finding(probe.name, witness.name, times.mean)
     }

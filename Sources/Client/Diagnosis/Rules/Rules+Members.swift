@@ -49,7 +49,9 @@ extension Rules {
         return [
           Finding(
             .memberUnstarted, .degraded, of: probe.name, "\(probe.name) was added for \(peerURLs), but has not started",
-            remedy: "start it; the cluster already counts it as a member"
+            remedy: (probe.isLearner
+              ? "start it; if an addition or a replacement was interrupted, the same line prints its settings"
+              : "start it; it already counts for the quorum")
               + (hasQuorum ? ". If it was added by mistake: `member remove \(probe.name)`" : ""))
         ]
       case .leaderless where hasQuorum:

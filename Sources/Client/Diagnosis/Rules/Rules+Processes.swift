@@ -47,7 +47,9 @@ extension Rules {
     }
     let steady = seen.serving.filter { spread($0) ?? .infinity < Limits.wait / 4 }
     // If most pause, they share a machine with this client, or the way from here.
-    guard steady.count >= max(1, seen.reached.count { spread($0) ?? 0 > Limits.wait }) else { return [] }
+    guard !study.isClientBusy, steady.count >= max(1, seen.reached.count { spread($0) ?? 0 > Limits.wait }) else {
+      return []
+    }
     return seen.reached.compactMap { probe in
       guard let seconds = spread(probe), seconds > Limits.wait else { return nil }
       let handover = probe.id == seen.leader?.id ? seen.handover(to: steady) : []

@@ -110,7 +110,10 @@ extension Rules {
       (unseen.map(\.title), "No metrics came from ", ""),
     ]
     let sentences = facts.filter { !$0.0.isEmpty }.map { $0.1 + list($0.0) + $0.2 }
-    return (["the cause is unknown"] + sentences + ["The members' logs may tell"]).joined(separator: ". ")
+    return
+      (["the cause is unknown"] + sentences + (study.isClientBusy ? ["This machine is overloaded, too"] : []) + [
+        "The members' logs may tell"
+      ]).joined(separator: ". ")
   }
 }
 
@@ -138,6 +141,7 @@ extension Observation {
     let way = (waits.way.quickest ?? 0) + (spreads.count > 1 ? spreads.min() ?? 0 : 0)
     // Only the leader's own times show whether a long wait is distance.
     let distance = min(waits.distance ?? 0, leader == nil ? Limits.wait : 2 * Limits.roundTrip)
-    return typical - way - distance
+    // This client wakes up to send, to receive, and to read the clock.
+    return typical - way - distance - 3 * (study?.lateness.typical ?? 0)
   }
 }

@@ -6,7 +6,8 @@ import GoText
 enum Rules {
   static func omissions(_ seen: Observation) -> [Omission] {
     var omissions = seen.probes(.unreachable).map {
-      Omission(.member, of: $0.name, "not reachable from here, but connected to the cluster")
+      let refusal = $0.failure.flatMap { $0.reason.contains("certificate") ? " (\($0.reason))" : nil }
+      return Omission(.member, of: $0.name, "not reachable from here\(refusal ?? ""), but connected to the cluster")
     }
     for probe in seen.reached {
       if let failure = probe.failure, !failure.isSilence {

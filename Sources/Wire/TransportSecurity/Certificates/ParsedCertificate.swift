@@ -27,7 +27,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   /// The common name, or the whole distinguished name if it has none.
   public var subject: String { subjectName.text }
   public var issuer: String { issuerName.text }
-  var isSelfIssued: Bool { issuerName.encoded == subjectName.encoded }
+  public var isSelfIssued: Bool { issuerName.encoded == subjectName.encoded }
 
   /// - Returns: nil if the bytes aren't a certificate in DER.
   init?(_ der: [UInt8]) {
@@ -89,5 +89,16 @@ public struct ParsedCertificate: Sendable, Equatable {
     (parts.tm_year, parts.tm_mon, parts.tm_mday) = (Int32(numbers[0] - 1900), Int32(numbers[1] - 1), Int32(numbers[2]))
     (parts.tm_hour, parts.tm_min, parts.tm_sec) = (Int32(numbers[3]), Int32(numbers[4]), Int32(numbers[5]))
     return Date(timeIntervalSince1970: Double(timegm(&parts)))
+  }
+}
+
+// Single questions, for a diagnosis. Only ``CertificateVerifier`` decides whether a certificate is accepted.
+extension ParsedCertificate {
+  public func names(_ host: String) -> Bool { AllowedName(host).isIn(self) }
+
+  public func allows(_ usage: CertificateUsage) -> Bool { extensions.allow(usage) }
+
+  public func isSigned(by authority: ParsedCertificate) -> Bool {
+    signature.isValid(for: signedBytes, by: authority.key)
   }
 }

@@ -56,6 +56,7 @@ private struct MemberRestart {
     if nameCount == 0 {
       plan.warnings = seen.members.filter(\.name.isEmpty).map { "\($0.title) is left out: it has not been started" }
     }
+    plan.warnings += Diagnosis(seen).restartWarnings
     if seen.hasNoSpare, members.contains(where: { !$0.isLearner && seen.works($0) }) {
       plan.warnings.append("no member can be spared, so the cluster pauses during each restart")
     }
