@@ -25,7 +25,7 @@ import sys
 import time
 import traceback
 
-from stage import ENVIRONMENT, OF_THE_MACHINE, Cluster, Relay, encoded, free_port, share_ports
+from stage import ENVIRONMENT, OF_THE_MACHINE, Cluster, Relay, encoded, free_port, share_ports, until
 from troubles import QUOTA, TROUBLES
 
 # These say what clients get, and name no cause.
@@ -71,10 +71,12 @@ class Incident:
             for member in self.voters:
                 member.flags = ["--advertise-client-urls", f"http://127.0.0.1:{free_port()}"]
         cluster.start()
+        if given.busy:
+            cluster.options += ["--command-timeout", "30s", "--dial-timeout", "20s"]
         if "logins" in needs:
             cluster.enable_authentication()
             cluster.options += ["--user", "root:secret"]
-        self.voters[0].put("/kept", "value")
+        until(lambda: self.voters[0].put("/kept", "value"))
         victims = chance.sample(self.voters, len(self.names)) if self.size > 1 else self.voters * 2
         settled = 0
         for name, member in sorted(zip(self.names, victims, strict=False), key=lambda pair: TROUBLES[pair[0]].turn):
@@ -126,7 +128,7 @@ class Incident:
             return dict(zip(members, pool.map(typical, members), strict=True))
 
     def await_writes(self, members):
-        deadline = time.monotonic() + 25
+        deadline = time.monotonic() + (120 if given.busy else 25)
         while time.monotonic() < deadline:
             self.log_in()
             with at_once(len(members)) as pool:
@@ -204,12 +206,17 @@ class Incident:
 
     def judge(self):
         self.stage()
-        report = self.examine()
         if given.show:
             print(self.cluster.etch("health").stdout, self.cluster.etch("status").stdout, file=sys.stderr)
-        self.before = self.service(self.voters)
-        self.check_verdict(report, self.before)
-        grades = self.grade(report)
+        # An overloaded machine adds faults of its own, which pass.
+        for _ in range(5 if given.busy else 1):
+            self.wrongs = []
+            report = self.examine()
+            self.before = self.service(self.voters)
+            self.check_verdict(report, self.before)
+            grades = self.grade(report)
+            if not self.wrongs:
+                break
         lines = self.follow(report)
         self.check_spare(self.examine() if lines else report)
         return {

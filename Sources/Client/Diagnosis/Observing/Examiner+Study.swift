@@ -29,7 +29,9 @@ extension Examiner {
       add(await ports(of: seen, within: patience), to: &seen)
       return seen
     }
-    var study = Study(seconds: 0, start: seen.probes.filter { seen.isOwnAnswer($0) || $0.metrics != nil })
+    var study = Study(
+      seconds: 0, isBrief: duration < .seconds(1),
+      start: seen.probes.filter { seen.isOwnAnswer($0) || $0.metrics != nil })
     study.refusedAtFirst = Set(seen.probes(.down).filter { !$0.mayAnswerLater }.compactMap(\.member?.id))
     study.note(seen.reached.compactMap(\.status))
     let first = seen
@@ -46,6 +48,7 @@ extension Examiner {
       seen = await limited(to: max(patience, study.longestAnswer * 2), until: deadline)
         .look(again: seen, answering: study.answering)
       study.note(seen.reached.compactMap(\.status))
+      study.noteTimes(of: seen.probes)
       study.seconds = (.now - start) / .seconds(1)
       seen.study = study
       if Task.isCancelled { throw CancellationError() }
@@ -65,6 +68,8 @@ extension Examiner {
 
   /// The time for a call, if the user has asked for longer timeouts than the usual ones.
   private var chosenPatience: Duration? {
+    // A single node in this process always answers in the end.
+    if remote == nil, lab == nil { return .seconds(3600) }
     let (command, dial) = (CommandTimeout.current ?? remote?.commandTimeout ?? .zero, remote?.dialTimeout ?? .zero)
     let longer = [command > .seconds(5) ? command : nil, dial > .seconds(2) ? dial + .milliseconds(100) : nil]
     return longer.compactMap(\.self).max().map { min($0, .seconds(3600)) }

@@ -28,7 +28,7 @@ package struct Examiner: Sendable {
   private static let timeoutMin = Duration.milliseconds(200)
 
   let etcd: any Etcd
-  private let lab: (any Lab)?
+  let lab: (any Lab)?
   private let logsIn: Bool
   let metricsURLs: [String]
   private var limit: (patience: Duration, deadline: ContinuousClock.Instant)?

@@ -28,6 +28,8 @@ struct Study: Sendable {
   }
 
   var seconds: Double
+  /// True if it was asked to end before the typical time of a call can be known.
+  var isBrief = false
   /// The probes at its beginning.
   var start: [Probe] = []
   /// The members that were down at its beginning.
@@ -54,6 +56,15 @@ struct Study: Sendable {
   /// True if the member has started since the study began.
   func hasRestarted(_ probe: Probe) -> Bool {
     start(of: probe).flatMap(probe.isRestarted(since:)) ?? probe.id.map(refusedAtFirst.contains) ?? false
+  }
+
+  /// Even the briefest study has the times of its last look.
+  mutating func noteTimes(of probes: [Probe]) {
+    for probe in probes {
+      guard let read = probe.lastRead?.took, let write = try? probe.write?.get() else { continue }
+      waits[probe.endpoint, default: Waits()].read.add([read])
+      waits[probe.endpoint, default: Waits()].write.add([write])
+    }
   }
 
   mutating func note(_ statuses: [StatusResponse]) {

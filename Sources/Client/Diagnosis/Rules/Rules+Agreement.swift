@@ -41,10 +41,9 @@ extension Rules {
     let names = list(seen.suspects.map(\.title))
     let text = "the members' data have differed (alarm CORRUPT\(names.isEmpty ? "" : " for \(names)"))"
     var finding = Finding(.corruptAlarm, .unhealthy, of: seen.suspects.count == 1 ? names : nil, text)
-    if seen.study == nil {
-      (finding.remedy, finding.commands) = ("compare their hashes", ["health"])
-    } else if differingData(seen).isEmpty {
+    if differingData(seen).isEmpty {
       finding.remedy = Remedy.differingData(at: seen.reached.compactMap(\.revision).min())
+      finding.commands = seen.furtherLook
     }
     return [finding]
   }

@@ -63,6 +63,7 @@ extension Rules {
       let text = "a write through \(list(slow.map(\.name))) has taken \(milliseconds(longest / .seconds(1)))"
       return [slowness(.warning, at: slow, text, longest / .seconds(1), Limits.quickLookWait, seen)]
     }
+    if study.isBrief { return [] }
     // Calls wait during an election.
     if study.leaders.count > 1, causes.contains(where: { $0.code == .elections && $0.severity >= .degraded }) {
       return []
@@ -129,7 +130,7 @@ extension [Finding] {
 
 extension Observation {
   /// The line that looks closer; none if this was the closer look.
-  fileprivate var furtherLook: [String] { study == nil ? ["health"] : [] }
+  var furtherLook: [String] { study == nil ? ["health"] : [] }
 
   /// The seconds that the typical call waits, beyond the way from here and the distance between the members.
   fileprivate func excessWait(at probe: Probe) -> Double {
