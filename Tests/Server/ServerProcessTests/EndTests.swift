@@ -20,7 +20,7 @@ import Testing
 
   private static let script = """
     unshare --pid --fork --kill-child "$@" 2>"$LOG" & parent=$!
-    until grep -q "ready to serve client requests" "$LOG"; do kill -0 $parent || exit 99; sleep 0.02; done
+    until grep -q "$READY" "$LOG"; do kill -0 $parent || exit 99; sleep 0.02; done
     read -r child </proc/$parent/task/$parent/children
     kill -s "$SIGNAL" "$child"
     wait $parent
@@ -36,12 +36,15 @@ import Testing
     for release in [RealEtcd.Release.v35, .etch] {
       let folder = TemporaryFolder("etch-serve")
       let urls = (0..<2).map { _ in "http://127.0.0.1:\(FreePort.pick())" }
+      // etcd serves clients before it handles signals, and until then ignores the SIGINT of a job in the background.
+      let ready = release == .etch ? "ready to serve client requests" : "notifying init daemon"
+      let variables = ["LOG": folder.file("log"), "SIGNAL": signal, "READY": ready]
       let output = try await Program.run(
         "sh",
         [
           "-c", Self.script, "sh", RealEtcd.program("etcd", release)!, "--data-dir", folder.file("d"),
           "--listen-client-urls", urls[0], "--advertise-client-urls", urls[0], "--listen-peer-urls", urls[1],
-        ], environment: RealEtcd.environment.merging(["LOG": folder.file("log"), "SIGNAL": signal]) { $1 })
+        ], environment: RealEtcd.environment.merging(variables) { $1 })
       #expect(output.status == 0, "\(release): \(output)")
     }
   }
