@@ -7,7 +7,7 @@ extension RemoteEtcd: MetricsSource {
   public func metrics(at text: String) async throws(EtcdError) -> String {
     let endpoint = try Endpoint(text)
     do {
-      return try await MetricsRequest(dialer: dialer, endpoint: endpoint).answer()
+      return try await MetricsRequest(dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout).answer()
     } catch let error as EtcdError {
       throw error
     } catch GRPCConnectionError.proxy(let proxy, let failure) {
@@ -23,10 +23,14 @@ extension RemoteEtcd: MetricsSource {
 private struct MetricsRequest {
   let dialer: Dialer
   let endpoint: Endpoint
+  let deadline: ContinuousClock.Instant
+
+  /// For the connection, and again for the response.
+  private var timeout: Duration { max(.milliseconds(1), min(dialer.timeout, deadline - .now)) }
 
   func answer() async throws -> String {
     let target = try dialer.tls.target(for: endpoint, over: .one)
-    let connected = target.dial(on: dialer.loop, timeout: dialer.timeout)
+    let connected = target.dial(on: dialer.loop, timeout: timeout)
     let request = "GET /metrics HTTP/1.0\r\nHost: \(endpoint.authority)\r\nAccept: text/plain\r\n\r\n"
     let response = try await connected.flatMap { channel in
       let body = channel.eventLoop.makePromise(of: ByteBuffer.self)
@@ -36,7 +40,7 @@ private struct MetricsRequest {
       }.flatMap {
         channel.writeAndFlush(ByteBuffer(string: request), promise: nil)
         // If the server doesn't respond, the result is empty.
-        let timer = channel.eventLoop.scheduleTask(in: TimeAmount(dialer.timeout)) {
+        let timer = channel.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
           channel.close(promise: nil)
         }
         body.futureResult.whenComplete { _ in timer.cancel() }

@@ -19,6 +19,7 @@ import contextlib
 import json
 import queue
 import random
+import re
 import statistics
 import subprocess
 import sys
@@ -83,9 +84,12 @@ class Incident:
             self.log_in()
             self.staged.append((name, TROUBLES[name].stage(member, chance) or [member]))
             settled = max(settled, time.monotonic() + TROUBLES[name].settles)
+        # A member that was started empty is a sound cluster of its own, and nothing in it tells of the other.
+        strangers = [members[0] for name, members in self.staged if name == "started-empty"]
         if self.view == "one":
-            cluster.endpoints = [chance.choice(self.voters).url]
+            cluster.endpoints = [chance.choice([member for member in self.voters if member not in strangers]).url]
         elif self.view == "forwarded":
+            self.seen = [next(member for member in self.seen + self.voters if member not in strangers)]
             cluster.endpoints = [f"127.0.0.1:{Relay(free_port(), [self.seen[0].port]).port}"]
         time.sleep(max(0, settled - time.monotonic()))
 
@@ -151,7 +155,7 @@ class Incident:
                 if service[member] is None or service[member] > USUAL_SECONDS:
                     self.wrongs.append(f"healthy, but calls through {member.name} take {service[member]}")
         for finding in report["findings"]:
-            is_outage = finding["code"] in ("no-quorum", "no-leader") and " through " not in finding["text"]
+            is_outage = finding["code"] != "nospace-alarm" and re.search("nothing can be written(?! through)", finding["text"])
             if is_outage and any(service.values()) and "crashing" not in self.names and not given.busy:
                 self.wrongs.append(f"writes work, but: {finding['text']}")
 

@@ -45,7 +45,7 @@ extension Examiner {
     guard let source = etcd.unwrapped as? any MetricsSource else {
       return .failure(EtcdError(.unimplemented, "it has none"))
     }
-    return await outcome { () async throws(EtcdError) in MetricsPage(try await source.metrics(at: url)) }
+    return await timed { () async throws(EtcdError) in MetricsPage(try await source.metrics(at: url)) }
   }
 }
 

@@ -133,7 +133,7 @@ package struct Examiner: Sendable {
 
   private func completed(_ seen: Observation, _ depth: Depth) async -> Observation {
     var seen = seen
-    if depth != .first { await compareRevisions(in: &seen) }
+    if depth != .first, limit.map({ $0.deadline > .now }) ?? true { await compareRevisions(in: &seen) }
     seen.alarms = await alarms(of: seen, depth)
     seen.labQuorum = lab?.quorum
     return seen
@@ -214,7 +214,7 @@ package struct Examiner: Sendable {
     }
   }
 
-  private func timed<Answer>(_ call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
+  func timed<Answer>(_ call: () async throws(EtcdError) -> Answer) async -> Result<Answer, EtcdError> {
     guard let limit else { return await outcome(of: call) }
     let timeout = max(Self.timeoutMin, min(limit.patience, limit.deadline - .now))
     return await CommandTimeout.$current.withValue(timeout) { await outcome(of: call) }

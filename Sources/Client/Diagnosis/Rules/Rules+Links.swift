@@ -43,8 +43,9 @@ extension Rules {
     let ports = seen.ports.filter { $0.use == .peer }
     guard ports.count(where: \.isOpen) * 2 > ports.count else { return [] }
     return ports.compactMap { port in
-      guard case .refused = port.state, let probe = seen.reached.first(where: { $0.name == port.member }),
-        seen.study?.hasRestarted(probe) != true
+      guard case .refused = port.state, let member = seen.members.first(where: { $0.title == port.member }),
+        seen.condition(of: member).isAnswering || seen.works(member),
+        seen.probe(of: member).flatMap({ seen.study?.hasRestarted($0) }) != true
       else { return nil }
       return Finding(
         .peerPortClosed, .degraded, of: port.member,

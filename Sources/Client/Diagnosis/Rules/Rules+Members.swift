@@ -50,7 +50,7 @@ extension Rules {
           Finding(
             .memberUnstarted, .degraded, of: probe.name, "\(probe.name) was added for \(peerURLs), but has not started",
             remedy: (probe.isLearner
-              ? "start it; if an addition or a replacement was interrupted, the same line prints its settings"
+              ? "start it; `member add NAME \(probe.member?.peerUrls.joined(separator: ",") ?? "URL") --wait` prints its settings, and promotes it"
               : "start it; it already counts for the quorum")
               + (hasQuorum ? ". If it was added by mistake: `member remove \(probe.name)`" : ""))
         ]
@@ -58,7 +58,7 @@ extension Rules {
         return [
           Finding(
             .memberCutOff, .degraded, of: probe.name,
-            "\(probe.name) is cut off from its peers: it has no leader, while \(list(seen.serving.map(\.name))) have one",
+            "\(probe.name) is cut off from its peers, or at least from the leader: it has none, while \(list(seen.serving.map(\.name))) have one",
             remedy: "check the network and the peer certificates between \(peerURLs) and the others", run: seen.healing)
         ]
       case .foreign, .unreachable, .refusing: return []

@@ -11,7 +11,7 @@ extension Rules {
     guard seen.serving.isEmpty, !waiting.isEmpty else { return [] }
     let text =
       waiting.contains(where: \.lacksLeader)
-      ? "there is no leader, so nothing can be written" : "no member completes a request, so nothing can be written"
+      ? "there is no leader, so nothing can be written" : "no request is completed in time"
     guard let voters = seen.voters, voters.areTooFew else {
       let isOnlyView = seen.voters.map { $0.count > waiting.count } ?? true
       let isExplained = waiting.contains { causes.explainWaiting(at: $0) }
@@ -97,7 +97,7 @@ extension Rules {
 
   /// Says what the study has ruled out, and what it could not see.
   private static func unknownCause(at probes: [Probe], _ seen: Observation) -> String {
-    guard let study = seen.study else { return "look for the cause" }
+    guard let study = seen.study else { return "`health` looks for the cause" }
     let quickDisks = seen.measured.filter { study.growth(of: $0)?.times(.fsync)?.mean ?? .infinity < Limits.fsync / 2 }
     let near = probes.filter { seen.waits(at: $0)?.distance ?? .infinity < Limits.roundTrip / 2 }
     let uneven = probes.filter { seen.waits(at: $0)?.way.spread ?? 0 > Limits.wait }
@@ -140,8 +140,9 @@ extension Observation {
     // If the way to every member is uneven, the trouble is here.
     let spreads = serving.compactMap { self.waits(at: $0)?.way.spread }
     let way = (waits.way.quickest ?? 0) + (spreads.count > 1 ? spreads.min() ?? 0 : 0)
-    // Only the leader's own times show whether a long wait is distance.
-    let distance = min(waits.distance ?? 0, leader == nil ? Limits.wait : 2 * Limits.roundTrip)
+    // A read at a follower crosses two links. Only the leader's own times show how long the second takes.
+    let second = leader.flatMap { $0.id == probe.id ? 0 : self.waits(at: $0)?.distance }
+    let distance = min(waits.distance ?? 0, second.map { Limits.roundTrip + min($0, Limits.roundTrip) } ?? Limits.wait)
     // This client wakes up to send, to receive, and to read the clock.
     return typical - way - distance - 3 * (study?.lateness.typical ?? 0)
   }
