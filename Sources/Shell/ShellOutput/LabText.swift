@@ -36,7 +36,7 @@ extension LabEvent.Kind {
         ? "entry \(entries.lowerBound) is committed"
         : "entries \(entries.lowerBound) to \(entries.upperBound) are committed"
     case .quorumLost(let quorum): "no quorum: \(quorum)"
-    case .removed(let node): "\(node) was removed from the cluster, and has ended"
+    case .removed(let node): "the removed \(node) has ended"
     case .failed(let node, let reason): "\(node) has ended: \(reason)"
     }
   }

@@ -79,12 +79,15 @@ struct WalkPlanTests {
     #expect(moved.old == c && moved.new?.id == 0xd && !moved.removesFirst)
     #expect(refusal("c", at: c.peerUrls, in: without).contains("member add c http://c:2380 --wait"))
     #expect(refusal("c", at: c.peerUrls, in: Scene()).contains("already"))
+    // Beside three voters, a learner is a standby, and no replacement for a mistyped name.
+    #expect(refusal("typo", in: adding(at: elsewhere, to: Scene())).contains("there is no member typo"))
+    #expect(try !Replacement(of: "d", at: nil, in: adding(at: elsewhere, to: Scene()).observation).promotes)
   }
 
   @Test("No member is removed if etcd would then refuse the new one")
   func refusals() {
     #expect(refusal("b", in: Scene().with { $0.silence("c") }).contains("c does not answer"))
-    #expect(refusal("b", in: adding(at: elsewhere, to: Scene())).contains("member promote d"))
+    #expect(refusal("b", in: adding(at: elsewhere, to: Scene())).contains("member remove d"))
     #expect(refusal("b", at: c.peerUrls, in: Scene()).contains("belongs to c"))
     #expect(refusal("a", in: Scene().with { ($0.members, $0.probes) = ([a], [$0["a"]]) }).contains("give a new URL"))
   }

@@ -580,6 +580,20 @@ def fix_nospace_interrupted() -> None:
 
 
 @walk
+def fix_nospace_with_a_member_cut_off() -> None:
+    start(flags=["--quota-backend-bytes", 4_000_000], has_writer=False, relays=True)
+    fill()
+    lone = followers()[0]
+    cluster.break_links(lambda *ends: REFUSED if lone.id in ends else 0)
+    cluster.endpoints = [lone.url] + [member.url for member in cluster.members if member is not lone]
+    until(lambda: expect(not lone.status().get("leader"), "it has a leader"))
+    Run("fix", "nospace").ends(0, f"{lone.name} is left out")
+    cluster.members.remove(lone)
+    lone.kill()
+    start_writer()
+
+
+@walk
 def fix_nospace_with_room() -> None:
     start(flags=["--quota-backend-bytes", 4_000_000], has_writer=False)
     fill()

@@ -138,7 +138,7 @@ import Testing
   @Test("Events are printed as they happen, without the trivial ones")
   func events() {
     let quorum = LabQuorum(voterCount: 5, reachableCount: 2)
-    let removal = "node-3 was removed from the cluster, and has ended"
+    let removal = "the removed node-3 has ended"
     let kinds: [(LabEvent.Kind, String, notice: String?)] = [
       (.campaigns("node-3", term: 5), "node-3 campaigns for term 5", nil),
       (.leads("node-3", term: 5), "node-3 leads term 5", "node-3 leads term 5"),

@@ -47,9 +47,10 @@ extension Observation {
   ///
   /// - Parameter preferred: those that have had their turn.
   package func heir(of member: Member, preferring preferred: Set<UInt64>) -> Member? {
-    func rank(_ other: Member) -> (Int, Int, UInt64) {
+    func rank(_ other: Member) -> (Int, Int, Int, UInt64) {
       let applied = probe(of: other)?.status?.raftAppliedIndex ?? 0
-      return (suspects.contains(other) ? 0 : 1, preferred.contains(other.id) ? 1 : 0, applied)
+      let missed = brokenLinks.count { $0.contains(other.id) && !$0.contains(member.id) }
+      return (suspects.contains(other) ? 0 : 1, -missed, preferred.contains(other.id) ? 1 : 0, applied)
     }
     return members.filter { $0.id != member.id && !$0.isLearner && works($0) }.max { rank($0) < rank($1) }
   }

@@ -13,11 +13,13 @@ package struct Replacement: Sendable {
   /// The new member, if it has been added already.
   package private(set) var new: Member?
   package private(set) var removesFirst = false
+  package private(set) var promotes = true
   package private(set) var warnings: [String] = []
 
   /// An addition without a removal.
-  package init(adding name: String, at urls: [String], in seen: Observation) throws(EtcdError) {
-    (self.name, self.urls) = (name, urls)
+  package init(adding name: String, at urls: [String], promoting promotes: Bool, in seen: Observation) throws(EtcdError)
+  {
+    (self.name, self.urls, self.promotes) = (name, urls, promotes)
     new = seen.member(at: urls)
     if let new, !new.name.isEmpty, new.name != name { throw Self.taken(by: new) }
     if let namesake = seen.members.first(where: { $0.name == name }), new == nil {
@@ -26,6 +28,7 @@ package struct Replacement: Sendable {
         remedy: "choose another name, or move it with `member replace \(seen.word(for: namesake)) \(Self.text(urls))`")
     }
     try Self.checkQuorum(seen)
+    if new == nil, let absences = seen.absences() { warnings = ["\(absences), so etcd may refuse the addition"] }
   }
 
   /// - Parameters:
@@ -60,6 +63,7 @@ package struct Replacement: Sendable {
       return
     }
     (name, self.urls) = (newName ?? member.title, urls ?? member.peerUrls)
+    promotes = !member.isLearner || seen.lacksVoter
     if urls == nil || occupant == member {
       try planInPlace(of: member, isURLGiven: urls != nil, seen)
     } else {
@@ -75,7 +79,7 @@ package struct Replacement: Sendable {
     let isSound = !seen.suspects.contains(member) && seen.condition(of: member) != .foreign
     // A learner that receives its snapshot answers only its peers.
     let runs = seen.condition(of: member).isAnswering || seen.isConnected(member) == true
-    if member.isLearner, isSound, runs || member.name.isEmpty {
+    if member.isLearner, promotes, isSound, runs || member.name.isEmpty {
       new = member
       warnings = ["\(member.title) is a learner, as after an interrupted replacement, so it is only promoted"]
       return
@@ -106,9 +110,10 @@ package struct Replacement: Sendable {
     }
     if new == nil, let learner = others.first(where: \.isLearner) {
       let word = seen.word(for: learner)
+      let promotion = seen.works(learner) ? "`member promote \(word)`" : "start and promote it,"
       throw Self.refusal(
         refused, cause: "\(learner.title) is a learner, and etcd usually takes only one",
-        remedy: "first `member promote \(word)` or `member remove \(word)`")
+        remedy: "first \(promotion) or `member remove \(word)`")
     }
     if removesFirst, let obstacle = seen.obstacle(toRemoving: old) { throw Self.refusal(refused, cause: obstacle) }
     if !seen.suspects.isEmpty, !seen.suspects.contains(old) {
@@ -126,15 +131,16 @@ package struct Replacement: Sendable {
     let waiting = seen.members.filter { $0.isLearner && $0.name.isEmpty }
     if let urls {
       if let learner = seen.member(at: urls), learner.isLearner { return learner }
-    } else if waiting.count == 1 {
+    } else if waiting.count == 1, seen.lacksVoter {
       return waiting[0]
     }
-    let learner = seen.members.first { $0.isLearner && !$0.name.isEmpty }
-    let line =
-      learner.map { "member replace \(seen.word(for: $0))" } ?? "member add \(word) \(urls.map(text) ?? "URL") --wait"
+    let learner = urls == nil ? seen.members.first(where: \.isLearner) : nil
+    let name = learner.flatMap { $0.name.isPlainWord ? $0.name : nil } ?? word
+    let place = (learner?.peerUrls ?? urls).map(text) ?? "URL"
+    let condition = learner == nil ? "it has been removed already" : "the learner at \(place) is to take its place"
     throw refusal(
       "there is no member \(word)", cause: "the members are \(Rules.list(seen.members.map(\.title)))",
-      remedy: "if it has been removed already, go on with `\(line)`")
+      remedy: "if \(condition), go on with `member add \(name) \(place) --wait`")
   }
 
   private static func checkQuorum(_ seen: Observation) throws(EtcdError) {
@@ -154,6 +160,12 @@ package struct Replacement: Sendable {
 }
 
 extension Observation {
+  /// True if the cluster looks as after the removal of a voter. Beside three or five voters, a learner is a standby.
+  fileprivate var lacksVoter: Bool {
+    let count = members.count { !$0.isLearner }
+    return count.isMultiple(of: 2) || count == 1
+  }
+
   package func member(at peerURLs: [String]) -> Member? {
     members.first { $0.peerUrls.contains(where: peerURLs.contains) }
   }

@@ -40,7 +40,7 @@ private struct SpaceFix {
     try Task.checkCancellation()
     guard seen.isShortOfSpace else { return try showNothingToFix(Diagnosis(seen)) }
     try SpaceRepair.checkSafety(Diagnosis(seen))
-    try await Walk.checkIsRoot(invocation, to: "defragment")
+    try await Walk.checkIsRoot(invocation, to: "defragment", at: seen.serving.first?.endpoint)
     if SpaceRepair.needsOnlyDisarming(seen) { return try await onlyDisarm(seen) }
     seen.contents = try? await Contents(of: etcd)
     let repair = try SpaceRepair(Diagnosis(seen))
@@ -59,28 +59,30 @@ private struct SpaceFix {
     try await Walk.run(plan, for: invocation, after: seen) { [seen] walk in
       try await makeRoom(repair, defragmentation, on: walk)
       walk.standing = nil
-      try await finish(after: seen)
+      try await finish(after: seen, on: walk)
     }
   }
 
   private func onlyDisarm(_ seen: Observation) async throws {
     console.writeErrorLine("every database has room, so the history can stay")
     let plan = Walk.Plan(steps: [Self.disarming], fields: ["needed": .flag(true)])
-    try await Walk.run(plan, for: invocation, after: seen) { _ in try await finish(after: seen) }
+    try await Walk.run(plan, for: invocation, after: seen) { try await finish(after: seen, on: $0) }
   }
 
-  private func finish(after before: Observation) async throws {
+  private func finish(after before: Observation, on walk: Walk) async throws {
     var after = await examiner.look()
     after.contents = before.contents
     let (old, new) = (sizeText(before.largestDatabase), sizeText(after.largestDatabase))
-    if let fullest = after.fullest, let fullness = fullest.fullness, fullness >= Limits.quotaFault {
+    if let fullest = after.working.max(by: { $0.fullness ?? 0 < $1.fullness ?? 0 }), let fullness = fullest.fullness,
+      fullness >= Limits.quotaFault
+    {
       throw ShellError(
         "the database of \(fullest.name) still takes \(Int64(figure: fullness * 100))% of its quota",
         cause: "it had \(old) and has \(new) now"
           + (after.isRaised(.nospace) ? "; the alarm stays, as it would return" : ""),
         remedy: SpaceRepair.remedyAfterwards(after))
     }
-    try await allowWrites(after)
+    try await allowWrites(after, through: walk.etcd)
     invocation.announce("the database had \(old) and has \(new) now")
     var last = try await lookOnceDisarmed()
     last.contents = before.contents
@@ -105,8 +107,9 @@ private struct SpaceFix {
 
   private func makeRoom(_ repair: SpaceRepair, _ defragmentation: RollingDefragmentation, on walk: Walk) async throws {
     // The question may have been open for long.
-    try SpaceRepair.checkSafety(Diagnosis(await walk.look()))
-    try await compact(to: repair.revision, at: nil, on: walk)
+    let seen = await walk.look()
+    try SpaceRepair.checkSafety(Diagnosis(seen))
+    try await compact(to: repair.revision, at: seen.serving.first?.endpoint, on: walk)
     invocation.reportRow("compacted revision \(repair.revision)", ["compacted": .count(repair.revision)])
     try await defragmentation.run(on: walk, resumedBy: "fix nospace", after: "the history is compacted") {
       endpoint, seen in
@@ -127,10 +130,17 @@ private struct SpaceFix {
     }
   }
 
-  private func allowWrites(_ seen: Observation) async throws {
+  private func allowWrites(_ seen: Observation, through etcd: any Etcd) async throws {
     // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
     let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms.filter { $0.alarm == .nospace }
-    if !alarms.isEmpty { try await invocation.show(.alarm(try await etcd.disarm(alarms))) }
+    if !alarms.isEmpty {
+      let disarmed = try await etcd.disarm(alarms)
+      if invocation.audience == .person, invocation.format == .simple {
+        invocation.announce("the alarm NOSPACE is disarmed")
+      } else {
+        try await invocation.show(.alarm(disarmed))
+      }
+    }
     // This put never happens, but the members check their quota for it all the same.
     let key = Data("health".utf8)
     let trial = TxnRequest.with {
@@ -158,5 +168,7 @@ private struct SpaceFix {
 }
 
 extension Observation {
-  fileprivate var largestDatabase: Int64 { reached.compactMap(\.size).max() ?? 0 }
+  /// A member that is cut off or stalled was left out.
+  fileprivate var working: [Probe] { reached.filter { condition(of: $0) == .serving } }
+  fileprivate var largestDatabase: Int64 { working.compactMap(\.size).max() ?? 0 }
 }

@@ -42,9 +42,10 @@ extension Command {
       endpoints = [await invocation.etcd.mostRecentEndpoint() ?? endpoints[0]]
     }
     guard endpoints.count == 1 else {
+      let best = invocation.session.conventions.helpsWithMembers ? await invocation.etcd.mostRecentEndpoint() : nil
       throw ShellError(
         "snapshot must be requested to one selected node, not multiple [\(endpoints.joined(separator: " "))]",
-        remedy: "name one: --endpoints \(endpoints[0])", status: ExitStatus.interrupted)
+        remedy: "name one: --endpoints \(best ?? endpoints[0])", status: ExitStatus.interrupted)
     }
     let version: String
     var saved: SnapshotFile?

@@ -30,7 +30,6 @@ struct MemberReplacement {
 
   private let invocation: Invocation
   private let replacement: Replacement
-  private let promotes: Bool
   /// The command that was given, without its flags.
   private let line: String
 
@@ -54,7 +53,7 @@ struct MemberReplacement {
     let word = replacement.old.map(seen.word(for:)) ?? words[0].text
     let line = (["member", "replace", word] + words.dropFirst().map(\.text)).map { Quoting.quoted($0.utf8) }
     try await MemberReplacement(
-      invocation: invocation, replacement: replacement, promotes: true, line: line.joined(separator: " ")
+      invocation: invocation, replacement: replacement, line: line.joined(separator: " ")
     )
     .run(after: seen)
   }
@@ -63,21 +62,15 @@ struct MemberReplacement {
     let (name, urls) = (invocation.words[0].text, try normalized(invocation.peerURLs()))
     let seen = try await Walk.survey(for: invocation, to: "add a member")
     try invocation.checkHasMemberProcesses()
-    let promotes = !invocation[Command.isLearner]
-    try await MemberReplacement(
-      invocation: invocation, replacement: try Replacement(adding: name, at: urls, in: seen), promotes: promotes,
-      line: addition(of: name, at: urls) + (promotes ? "" : " --learner")
-    ).run(after: seen)
+    let replacement = try Replacement(adding: name, at: urls, promoting: !invocation[Command.isLearner], in: seen)
+    try await MemberReplacement(invocation: invocation, replacement: replacement, line: replacement.addition).run(
+      after: seen)
   }
 
   private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
 
-  private static func addition(of name: String, at urls: [String]) -> String {
-    "member add \(Quoting.quoted(name.utf8)) \(Quoting.quoted(urls.joined(separator: ",").utf8)) --wait"
-  }
-
   private func run(after seen: Observation) async throws {
-    let plan = Walk.Plan(steps: steps(seen), warnings: replacement.warnings)
+    let plan = Walk.Plan(steps: steps(seen), warnings: replacement.warnings + Diagnosis(seen).restartWarnings)
     try await Walk.run(plan, for: invocation, after: seen) { walk in
       var new = try await makePlace(on: walk)
       try Task.checkCancellation()
@@ -116,7 +109,7 @@ struct MemberReplacement {
       replacement.removesFirst ? removal : nil,
       new == nil ? "add \(name) at \(urls) as a learner" : nil,
       new?.name.isEmpty != false ? "\(starter) with an empty data folder" : nil,
-      promotes && new?.isLearner != false
+      replacement.promotes && new?.isLearner != false
         ? "promote \(name) when it has caught up" : "wait until \(name) has caught up",
       replacement.removesFirst ? nil : removal,
     ].compactMap(\.self)
@@ -136,13 +129,15 @@ struct MemberReplacement {
       if let old = replacement.old, replacement.removesFirst {
         try await remove(old, on: walk, unless: interruption)
         walk.standing = Walk.Standing(
-          done: "\(old.title) is removed", line: Self.addition(of: name, at: replacement.urls))
+          done: "\(old.title) is removed", line: replacement.addition)
       }
       let stop = replacement.removesFirst ? nil : interruption
       let new = if let new = replacement.new { new } else { try await add(on: walk, unless: stop) }
+      // After the promotion, `member replace` would begin again, and `member add` wouldn't.
       let removal = replacement.old.map { replacement.removesFirst ? "the old \($0.title) is removed, and " : "" } ?? ""
       walk.standing = Walk.Standing(
-        done: removal + "the new \(name) is \(new.isLearner ? "a learner" : "added")", line: line)
+        done: removal + "the new \(name) is \(new.isLearner ? "a learner" : "added")",
+        line: replacement.old != nil && !replacement.removesFirst ? line : replacement.addition)
       return new
     }
   }
@@ -260,11 +255,7 @@ struct MemberReplacement {
       member = listed
       defer { index = seen.newestIndex }
       if let obstacle = seen.obstacle(toPromoting: member, reaching: index ?? seen.newestIndex) { return obstacle }
-      guard promotes, member.isLearner else { return nil }
-      // Once the member has its vote, `member replace` would begin again.
-      if replacement.old == nil || replacement.removesFirst {
-        walk.standing?.line = Self.addition(of: member.title, at: member.peerUrls)
-      }
+      guard replacement.promotes, member.isLearner else { return nil }
       do throws(EtcdError) {
         _ = try await walk.etcd.call(RPCs.memberPromote, .with { $0.id = new.id }, at: endpoint)
         return "the members have not learnt of the promotion"
@@ -289,6 +280,14 @@ struct MemberReplacement {
     } onCancel: {
       interruption.set()
     }
+  }
+}
+
+extension Replacement {
+  /// The line that adds the new member, or goes on with it.
+  fileprivate var addition: String {
+    let words = [name, urls.joined(separator: ",")].map { Quoting.quoted($0.utf8) }
+    return "member add \(words.joined(separator: " ")) --wait" + (promotes ? "" : " --learner")
   }
 }
 

@@ -41,6 +41,9 @@ private struct MemberRestart {
     nameCount = invocation.wordsBeforeDashes ?? invocation.words.count
     program = invocation.words[nameCount...].map(\.text)
     if invocation.wordsBeforeDashes != nil, program.isEmpty { throw .badArguments("no program follows --") }
+    if let word = invocation.words[nameCount...].first(where: { $0.text == "--dry-run" }) {
+      throw .badArguments("--dry-run after -- would go to the program", remedy: "put it before --", at: word)
+    }
   }
 
   func run() async throws {
