@@ -65,7 +65,9 @@ package struct SpaceRepair: Sendable {
     let obstacle = diagnosis.findings.first {
       $0.severity == .unhealthy && $0.code != .noSpaceAlarm || [.notPermitted, .onlyLearner].contains($0.code)
     }
-    if let obstacle { throw refusal(obstacle.text, obstacle.remedy ?? "see `status`") }
+    if let obstacle {
+      throw refusal(obstacle.text, (obstacle.commands.isEmpty ? obstacle.remedy : nil) ?? "see `status`")
+    }
   }
 
   private static func refusal(_ cause: String, _ remedy: String) -> EtcdError {

@@ -20,6 +20,7 @@ package struct Replacement: Sendable {
   package init(adding name: String, at urls: [String], promoting promotes: Bool, in seen: Observation) throws(EtcdError)
   {
     (self.name, self.urls, self.promotes) = (name, urls, promotes)
+    try Self.checkArePeerURLs(urls, seen)
     new = seen.member(at: urls)
     if let new, !new.name.isEmpty, new.name != name { throw Self.taken(by: new) }
     if let namesake = seen.members.first(where: { $0.name == name }), new == nil {
@@ -39,6 +40,7 @@ package struct Replacement: Sendable {
     throws(EtcdError)
   {
     try Self.checkQuorum(seen)
+    try Self.checkArePeerURLs(urls ?? [], seen)
     var named = seen.members.filter { $0.id == UInt64(word, radix: 16) }
     if named.isEmpty { named = seen.members.filter { $0.name == word && !word.isEmpty } }
     let occupant = urls.flatMap(seen.member(at:))
@@ -141,6 +143,14 @@ package struct Replacement: Sendable {
     throw refusal(
       "there is no member \(word)", cause: "the members are \(Rules.list(seen.members.map(\.title)))",
       remedy: "if \(condition), go on with `member add \(name) \(place) --wait`")
+  }
+
+  private static func checkArePeerURLs(_ urls: [String], _ seen: Observation) throws(EtcdError) {
+    for member in seen.members {
+      guard let url = urls.first(where: member.clientUrls.contains) else { continue }
+      throw refusal(
+        "\(url) is the client URL of \(member.title)", remedy: "give a peer URL; its own is \(text(member.peerUrls))")
+    }
   }
 
   private static func checkQuorum(_ seen: Observation) throws(EtcdError) {

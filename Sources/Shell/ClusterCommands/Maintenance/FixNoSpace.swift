@@ -44,8 +44,12 @@ private struct SpaceFix {
     if SpaceRepair.needsOnlyDisarming(seen) { return try await onlyDisarm(seen) }
     seen.contents = try? await Contents(of: etcd)
     let repair = try SpaceRepair(Diagnosis(seen))
-    // Writes fail already, or soon will, so a pause is the lesser harm.
-    let pauses = repair.defragmentation.members.contains { seen.objection(toStopping: $0) != nil }
+    let objection = repair.defragmentation.members.compactMap(seen.objection(toStopping:)).first
+    // During the alarm, writes fail already, so a pause is the lesser harm.
+    if let objection, !seen.isRaised(.nospace), !seen.hasNoSpare {
+      throw Walk.refusal(to: "make room", because: objection, seen)
+    }
+    let pauses = objection != nil
     let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: pauses)
     var plan = Walk.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
     plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(seen)

@@ -111,6 +111,7 @@ private struct MemberRestart {
         cause: "\(hidden.titles) can't be reached from here, so no restart could be checked",
         remedy: "give an address for each member with --endpoints, or run this where their client URLs work")
     }
+    if members.contains(where: seen.works) { try Walk.checkNoAdditionIsOpen(to: "restart members", seen) }
     // The pause of a small cluster would not end.
     if seen.hasNoSpare, seen.members.count > 1, let obstacle = seen.objectionToBreakingLinks {
       throw Walk.refusal(to: "restart members", because: obstacle, seen)

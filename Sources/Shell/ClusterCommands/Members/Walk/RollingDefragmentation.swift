@@ -17,6 +17,7 @@ struct RollingDefragmentation {
 
   static func run(for invocation: Invocation) async throws {
     let seen = try await Walk.survey(for: invocation, to: "defragment")
+    try Walk.checkNoAdditionIsOpen(to: "defragment", seen)
     let plan = DefragmentationPlan(seen)
     let obstacle =
       plan.members.isEmpty

@@ -72,7 +72,8 @@ final class Walk: Sendable {
     }
     if seen.members.isEmpty || obstacle != nil {
       throw ShellError(
-        "cannot \(act)", cause: obstacle?.text ?? "no member has listed the others", remedy: obstacle?.remedy)
+        "cannot \(act)", cause: obstacle?.text ?? "no member has listed the others",
+        remedy: obstacle?.commands.isEmpty == true ? obstacle?.remedy : "see `status`")
     }
     if seen.members.contains(where: { $0.id == 0 }) {
       throw ShellError("cannot \(act)", cause: "a proxy hides the members", remedy: "give a member with --endpoints")
@@ -275,6 +276,17 @@ extension Walk {
   /// The beginning of the leader's step; empty for other members.
   static func handover(from member: Member, _ seen: Observation) -> String {
     seen.leads(member) && seen.heir(of: member, preferring: []) != nil ? "hand over the lead, and " : ""
+  }
+
+  /// Two voters beside a learner that hasn't started are a cluster of three in mid-replacement, which should not pause.
+  static func checkNoAdditionIsOpen(to act: String, _ seen: Observation) throws(ShellError) {
+    guard seen.members.count(where: { !$0.isLearner }) == 2,
+      let learner = seen.members.first(where: { $0.isLearner && $0.name.isEmpty })
+    else { return }
+    let urls = Quoting.quoted(learner.peerUrls.joined(separator: ",").utf8)
+    throw ShellError(
+      "cannot \(act) now", cause: "a new member has not started, and the other two can't spare one",
+      remedy: "finish that first, with the new member's name: member add NAME \(urls) --wait")
   }
 
   static func refusal(to act: String, because obstacle: String, _ seen: Observation) -> ShellError {
