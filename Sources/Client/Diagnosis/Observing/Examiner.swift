@@ -146,7 +146,8 @@ package struct Examiner: Sendable {
     // A member whose database is locked still names the others.
     async let list = member == nil ? memberList(at: endpoint) : nil
     var probe = await probe(endpoint, as: member, depth)
-    if let list = await list { probe.take(list) }
+    // A learner refuses the list with a code that makes the client try again and again.
+    if !probe.isLearner, let list = await list { probe.take(list) }
     probe.firstPage = await page
     return probe
   }
