@@ -29,14 +29,16 @@ struct SpareTests {
     #expect(cuts.map { scene(of: 5, cut: $0).diagnosis.spareMembers } == [2, 1, 1, 0])
   }
 
-  @Test("A link that drops packets shows in the heartbeats that are missing, and a late one doesn't count")
-  func droppingLink() {
+  @Test(
+    "A link that drops packets shows in the heartbeats that are missing, and a late one doesn't count",
+    arguments: [2, 30])
+  func droppingLink(size: Int) {
     func scene(heard: Int) -> Scene {
       self.scene(of: 3).with { scene in
         for (name, other) in [("b", "c"), ("c", "b")] {
           let traffic =
-            bytes(from: "a", 5000, sent: 5000) + bytes(from: other, 0, sent: 180)
-            + bytes(from: "0", heard * 30, sent: 0)
+            bytes(from: "a", 5000, sent: 5000) + bytes(from: other, 0, sent: 6 * size)
+            + bytes(from: "0", heard * size, sent: 0)
           scene.grow(name, Scene.connections(to: ["a", other]) + traffic)
         }
       }
@@ -66,6 +68,7 @@ struct SpareTests {
     #expect(sound.diagnosis.spareText == "1 more member may fail")
     let faults: [(code: String, spoil: (inout Scene) -> Void)] = [
       ("certificate-expired", { $0.certificates[2].end = .now - 60 }),
+      ("certificate-unfit", { $0.certificates[2].start = .now + 3600 }),
       ("certificate-unfit", { $0.certificates[2].missingHost = "c" }),
       ("certificate-unfit", { $0.certificates[2].missingUsage = .serverAuth }),
       ("certificate-unfit", { $0.ports[2].state = .failsHandshake }),

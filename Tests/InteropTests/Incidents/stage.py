@@ -335,13 +335,13 @@ class Cluster:
         self.openssl(f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout {name}.key "
                      f"-subj /CN={name} -days 365 -out {name}.crt")
 
-    def certify(self, name, days, authority="ca", extensions="subjectAltName=IP:127.0.0.1"):
+    def certify(self, name, days, authority="ca", age=100, extensions="subjectAltName=IP:127.0.0.1"):
         """Makes a certificate that ends in this many days, or has ended."""
         (self.desk / "index").write_text("")
         (self.desk / "ca.cnf").write_text(
             "[ca]\ndefault_ca=c\n[c]\ndatabase=index\nnew_certs_dir=.\nserial=serial\ndefault_md=sha256\npolicy=p\n"
             f"x509_extensions=e\n[p]\ncommonName=supplied\n[e]\n{extensions}\n")
-        start, end = (time.strftime("%Y%m%d%H%M%SZ", time.gmtime(time.time() + day * 86400)) for day in (-100, days))
+        start, end = (time.strftime("%Y%m%d%H%M%SZ", time.gmtime(time.time() + day * 86400)) for day in (-age, days))
         if not (self.desk / f"{name}.key").exists():
             self.openssl(f"req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout {name}.key "
                          f"-subj /CN={name} -out {name}.csr")

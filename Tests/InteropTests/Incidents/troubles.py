@@ -178,6 +178,14 @@ def one_link_cut(member, chance):
     return [member, other]
 
 
+@trouble("link-down", needs="peers relays", effects="member-cut-off", turn=0, settles=7)
+def followers_drop_packets(member, chance):
+    leader = member.cluster.leader()
+    pair = chance.sample([one for one in [member, *others(member)] if one is not leader and one.id], 2)
+    spoil_links(member.cluster, lambda *ends: DROPPED if set(ends) == {one.id for one in pair} else 0)
+    return pair
+
+
 @trouble("one-way-link", needs="peers relays", effects="link-down member-cut-off", settles=3)
 def unheard(member, chance):
     spoil_links(member.cluster, lambda source, target: None if source == member.id else 0)
@@ -270,6 +278,11 @@ def server_certificate_expired(member, chance):
 @trouble("certificate-expired", needs="peers tls", effects="link-down member-cut-off")
 def peer_certificate_expired(member, chance):
     member.cluster.certify(f"{member.name}-peer", -1)
+
+
+@trouble("certificate-unfit", needs="peers tls", effects="link-down member-cut-off")
+def certificate_from_tomorrow(member, chance):
+    member.cluster.certify(f"{member.name}-{chance.choice(['server', 'peer'])}", 90, age=-1)
 
 
 @trouble("certificate-ending", needs="tls")

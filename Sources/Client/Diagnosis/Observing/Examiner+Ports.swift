@@ -56,7 +56,8 @@ extension Examiner {
 
   /// Adds the ports, their certificates, and those of this client and its authority.
   func add(_ ports: [MemberPort], to seen: inout Observation) {
-    seen.ports = ports
+    // The time comes after the handshakes, or a certificate that was renewed meanwhile would seem not valid yet.
+    (seen.ports, seen.time) = (ports, .now)
     guard let remote, ports.contains(where: { remote.usesTLS(at: $0.url) }) else { return }
     let shown = ports.compactMap { port in port.certificate.map { Certificate($0, at: port, remote.authorities) } }
     // A bundle may keep authorities that are no longer in use.

@@ -46,29 +46,23 @@ extension Observation {
     return serving.filter { probe in
       guard probe.isLeader == false, !probe.isEtch, let growth = study.growth(of: probe) else { return false }
       let peers = senders.filter { $0 != probe.id && probe.metrics?.sum(.activePeers, of: $0) ?? 0 > 0 }
-      return LinkHeartbeats(of: probe, in: growth)?.missesOne(of: peers) ?? false
+      return growth.missesHeartbeats(ofOneOf: peers)
     }
   }
 }
 
-/// etcd keeps two streams to each peer alive with heartbeats. It counts their bytes, but not by sender.
-private struct LinkHeartbeats {
-  private static let period = 5.0 / 3
-  private let growth: MetricsPage
-  /// In bytes.
-  private let size: Double
+extension MetricsPage {
+  private static let heartbeatPeriod = 5.0 / 3
 
-  init?(of probe: Probe, in growth: MetricsPage) {
-    guard let version = probe.version else { return nil }
-    (self.growth, size) = (growth, Release(version) >= Release("3.7.0") ? 4 : 30)
-  }
-
-  func missesOne(of peers: [UInt64]) -> Bool {
-    let each = 2 * ((growth.seconds - 0.15) / Self.period).rounded(.down)
-    let heard = growth.sum(.bytesFromPeers, of: 0) / size
-    // Its own heartbeats show that the period is the usual one.
-    guard each >= 4, heard == heard.rounded(), peers.allSatisfy({ growth.sum(.bytesToPeers, of: $0) >= each * size })
+  /// etcd keeps two streams to each peer alive with heartbeats. It counts their bytes, but not by sender.
+  fileprivate func missesHeartbeats(ofOneOf peers: [UInt64]) -> Bool {
+    let each = 2 * ((seconds - 0.15) / Self.heartbeatPeriod).rounded(.down)
+    // A follower sends another one nothing else. That shows the size of a heartbeat, which differs between releases, and
+    // that the period is the usual one. Each stream may have had one more.
+    guard each >= 4, peers.count > 1, let sent = peers.map({ sum(.bytesToPeers, of: $0) }).min(),
+      let size = [each + 2, each + 1, each].map({ sent / $0 }).first(where: { $0 >= 1 && $0 == $0.rounded() })
     else { return false }
+    let heard = sum(.bytesFromPeers, of: 0) / size
     // A peer that is late by one heartbeat on both streams is not missed.
     return heard < each * Double(peers.count) - 2
   }

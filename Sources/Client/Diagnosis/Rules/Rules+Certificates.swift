@@ -10,7 +10,8 @@ extension Rules {
       // No tool renews an authority in passing.
       let limit = min(
         Limits.certificateDays, certificate.use == .authority ? .infinity : lifetime * Limits.certificateShare)
-      guard days < limit else { return nil }
+      let isEarly = certificate.start > seen.time && certificate.member != nil
+      guard days < limit || isEarly else { return nil }
       let (owner, effect, remedy) =
         switch certificate.use {
         case .server: ("", "clients can't connect", "replace the files of --cert-file and --key-file")
@@ -29,6 +30,12 @@ extension Rules {
       let subject =
         certificate.member.map { "the \(certificate.use) certificate '\(certificate.subject)' of \($0)" }
         ?? "\(owner) '\(certificate.subject)'"
+      if isEarly {
+        return Finding(
+          .certificateUnfit, seen.reached.isEmpty ? .unhealthy : .degraded, of: certificate.member,
+          "\(subject) is valid only from \(certificate.start.formatted(.iso8601)); until then, \(effect)",
+          remedy: "compare the clocks of this machine and of the one that has issued it; then wait, or \(remedy)")
+      }
       let day = certificate.end.formatted(.iso8601.year().month().day())
       let advice = remedy + (certificate.member == nil ? "" : "; no restart is needed")
       let hasEnded = seconds < 0

@@ -136,7 +136,7 @@ extension Rules {
   }
 
   static func membership(_ seen: Observation, _: Study) -> [Finding] {
-    guard let voters = seen.voters else { return [] }
+    guard let voters = seen.voters, !seen.serving.isEmpty else { return [] }
     let isEven = voters.count.isMultiple(of: 2)
     let learners = seen.members.filter { $0.isLearner && [.serving, .unreachable].contains(seen.condition(of: $0)) }
     let ready = learners.filter { learner in
