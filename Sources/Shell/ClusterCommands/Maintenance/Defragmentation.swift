@@ -51,10 +51,7 @@ extension Command {
       }
     }
     if try await isRolling(invocation) { return try await RollingDefragmentation.run(for: invocation) }
-    if invocation[Walk.dryRun] {
-      throw ShellError.badArguments(
-        "--dry-run needs --rolling", remedy: "defrag --rolling --dry-run", at: invocation.word(of: Walk.dryRun))
-    }
+    if invocation[Walk.dryRun] { throw dryRunRefusal(invocation) }
     let endpoints = try await invocation.endpoints()
     var failures = 0
     for endpoint in endpoints {
@@ -72,15 +69,25 @@ extension Command {
   }
 
   private static func checkDefragmentationFlags(_ invocation: Invocation) throws {
-    guard invocation.isGiven(defragmentedFolder), let flag = [rolling, Walk.dryRun].first(where: { invocation[$0] })
-    else { return }
-    throw ShellError.badArguments(
-      "--\(flag.flag.name) and --data-dir cannot be combined", at: invocation.word(of: flag))
+    if invocation.isGiven(defragmentedFolder), let flag = [rolling, Walk.dryRun].first(where: { invocation[$0] }) {
+      throw ShellError.badArguments(
+        "--\(flag.flag.name) and --data-dir cannot be combined", at: invocation.word(of: flag))
+    }
+    if invocation[Walk.dryRun], !mayRoll(invocation) { throw dryRunRefusal(invocation) }
+  }
+
+  private static func dryRunRefusal(_ invocation: Invocation) -> ShellError {
+    .badArguments(
+      "--dry-run needs --rolling", remedy: "defrag --rolling --dry-run", at: invocation.word(of: Walk.dryRun))
+  }
+
+  private static func mayRoll(_ invocation: Invocation) -> Bool {
+    invocation.given(rolling) ?? (invocation.session.isAttended && invocation.session.conventions.helpsWithMembers)
   }
 
   private static func isRolling(_ invocation: Invocation) async throws -> Bool {
-    if let isRolling = invocation.given(rolling) { return isRolling }
-    guard invocation.session.isAttended, invocation.session.conventions.helpsWithMembers else { return false }
+    guard mayRoll(invocation) else { return false }
+    if invocation.isGiven(rolling) { return true }
     return try await invocation.etcd.memberList(MemberListRequest()).members.count > 1
   }
 }
