@@ -63,7 +63,7 @@ extension Rules {
         remedy:
           "see its log, and that the files of \(flags)cert-file and \(flags)key-file can be read and belong together")
     }
-    // Without peers, nobody looks at a peer certificate.
+    // A cluster of one member never uses its peer certificate.
     return unloadable
       + seen.certificates.filter { _ in seen.members.count > 1 }.compactMap { certificate in
         let subject = "the peer certificate '\(certificate.subject)' of \(certificate.member ?? "")"
