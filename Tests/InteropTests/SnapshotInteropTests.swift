@@ -41,7 +41,9 @@ import Testing
     #expect(session.status == 0, "\(session)")
     #expect(try await etch("--from-snapshot", folder.file("one"), "-c", "get a").text == "a\n1\n")
     let oneShot = try await etch(nodes + ["snapshot", "save", folder.file("two")])
-    #expect(oneShot.errorText.contains("remedy: name one: --endpoints \(members[0].clientURL)"), "\(oneShot)")
+    // The remedy names the member that is furthest ahead, which can be any of them.
+    let remedies = members.map { "remedy: name one: --endpoints \($0.clientURL)\n" }
+    #expect(remedies.contains(where: oneShot.errorText.hasSuffix), "\(oneShot)")
   }
 
   @Test("A changed or truncated snapshot is refused", .needsEtcd35)
