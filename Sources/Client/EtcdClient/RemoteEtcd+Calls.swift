@@ -10,9 +10,11 @@ extension RemoteEtcd {
   ) async throws(EtcdError) -> Response {
     let single = try endpoint.map(connector(at:))
     let message = request.encoded()
+    let isRange = (request as? RangeRequest)?.rangeEnd.isEmpty == false
     let answer = try await attempt(rpc.method, at: single, needsLeader: !request.isAnsweredAlone) {
       (live, metadata, left) async throws(GRPCStatus) -> ByteBuffer in
-      try await live.connection.unary(path: rpc.path, metadata: metadata, message: message, timeout: left)
+      try await live.connection.unary(
+        path: rpc.path, metadata: metadata, message: message, timeout: left, expectsMuch: isRange)
     }
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
     if single == nil { connector.standIns?.learn(from: response, at: answer.live.endpoint) }

@@ -57,11 +57,18 @@ extension RemoteEtcd {
     return last
   }
 
+  /// Opens etcd's `RangeStream`. Each part must come within the time limit of a call.
+  public func parts(of request: RangeRequest) async throws(EtcdError) -> ResponseStream<RangeStreamResponse> {
+    try await responses(to: request, of: RPCs.rangeStream, at: nil, eachWithin: commandTimeout)
+  }
+
   /// Opens a stream of responses to a single request.
   ///
-  /// - Parameter endpoint: the one to call; nil for any that can answer.
+  /// - Parameters:
+  ///   - endpoint: the one to call; nil for any that can answer.
+  ///   - timeout: for each response after the first; nil for none.
   private func responses<Request: Message, Response: Message>(
-    to request: Request, of rpc: RPC<Request, Response>, at endpoint: String?
+    to request: Request, of rpc: RPC<Request, Response>, at endpoint: String?, eachWithin timeout: Duration? = nil
   ) async throws(EtcdError) -> ResponseStream<Response> {
     let message = request.encoded()
     let method = rpc.method
@@ -69,7 +76,8 @@ extension RemoteEtcd {
     // The first part is received in the attempt, so the call can be repeated until it has arrived.
     let opened = try await attempt(method, at: endpoint.map(connector(at:))) {
       (live, metadata, timeLeft) async throws(GRPCStatus) -> (stream: GRPCStream, first: ByteBuffer?) in
-      let stream = try await live.connection.open(path: method.path, metadata: metadata)
+      let stream = try await live.connection.open(
+        path: method.path, metadata: metadata, expectsMuch: request is RangeRequest)
       let timer = StreamTimer(stream, timeLeft, on: loop)
       defer { timer.stop() }
       do throws(GRPCStatus) {
@@ -87,12 +95,14 @@ extension RemoteEtcd {
       () async throws(EtcdError) -> Response? in
       var chunk = reading.takeFirst()
       if chunk == nil {
+        let timer = timeout.map { StreamTimer(stream, $0, on: loop) }
+        defer { timer?.stop() }
         do throws(GRPCStatus) {
           chunk = try await stream.next()
         } catch {
           if reading.isCancelled { return nil }
           throw EtcdError(
-            error,
+            timer?.hasFired == true ? .deadlineExceeded : error,
             CallFacts(
               method: method, endpoint: live.endpoint.text, user: self.authenticator.user?.name,
               commandTimeout: self.commandTimeout))

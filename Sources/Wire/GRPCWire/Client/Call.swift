@@ -12,6 +12,7 @@ class Call: @unchecked Sendable {
 
   let head: RequestHead
   let deadline: NIODeadline?
+  var expectsMuch = false
   var state = State.new
 
   init(path: String, metadata: [(String, String)], timeout: Duration?) {

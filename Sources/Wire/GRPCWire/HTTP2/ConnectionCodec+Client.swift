@@ -13,14 +13,16 @@ extension ConnectionCodec {
   }
 
   /// Opens a stream and sends the request's headers. Requires `canOpen`.
-  mutating func openCall(_ head: RequestHead) -> UInt32 {
+  mutating func openCall(_ head: RequestHead, expectsMuch: Bool = false) -> UInt32 {
     precondition(role == .client && canOpen)
     let id = nextStream
     nextStream += 2
+    let window = expectsMuch ? limits.wideStreamWindow : limits.streamWindow
     streams[id] = Stream(
       id: id, receiving: .awaitingHeaders, sendWindow: peerSettings.initialWindowSize,
-      receiveWindow: ReceiveWindow(capacity: limits.streamWindow))
+      receiveWindow: ReceiveWindow(capacity: window))
     sendHeaders(requestHeaders(head), on: id, endStream: false)
+    if window > limits.streamWindow { output.writeWindowUpdate(id, increment: window - limits.streamWindow) }
     return id
   }
 

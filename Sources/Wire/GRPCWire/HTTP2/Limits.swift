@@ -14,6 +14,9 @@ struct Limits {
   /// Receive windows in bytes. They limit the data in flight, and a stream's also limits what a slow consumer can
   /// accumulate.
   var streamWindow = 1 << 20
+  /// A stream's window for a response that is expected to be large (client role). No more than a window can come in a round
+  /// trip. It isn't the default, since other calls on a slow link wait behind all that is in flight.
+  var wideStreamWindow = 1 << 23
   var connectionWindow = 1 << 23
   /// The maximum size of incomplete or unconsumed messages on all streams. A call that exceeds this is ended (server role).
   var maxHeld = 128 << 20
