@@ -209,8 +209,8 @@ let package = Package(
       .testTarget(
         name: "InteropTests",
         dependencies: [
-          "etch", "EtcdShell", "ShellCore", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity", "TestSupport",
-          nioCore, nioPosix, nioSSL, x509, protobuf,
+          "etch", "EtcdShell", "ShellCore", "Keyspace", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity",
+          "TestSupport", nioCore, nioPosix, nioSSL, x509, protobuf,
         ],
         exclude: [
           "Kubernetes/objects.yaml",

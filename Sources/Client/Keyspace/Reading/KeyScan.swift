@@ -4,15 +4,42 @@ import EtcdAPI
 /// Reads every key of a range in order, one page at a time, all at the same revision. It returns all of them, or throws.
 ///
 /// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends.
+///
+/// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest, or else
+/// several pages are requested at once. If either fails, the scan goes on after its last key with one page at a time. So
+/// only that way has to deal with errors.
 package struct KeyScan {
-  private static let limitMax = 10_000
+  struct Limits {
+    var keysInPage = 12_500
+    var pagesAtOnce = 4
+    var bytesAtOnce = 8 << 20
+    /// A link is fast if it has carried `trialBytes` at this rate. On a slower one, other calls would time out behind
+    /// `bytesAtOnce`.
+    var bytesPerSecond = 4 << 20
+    var trialBytes = 1 << 20
 
+    /// Fewer than fit into a page, since a guess is rarely exact.
+    var keysInRange: Int { keysInPage * 4 / 5 }
+  }
+
+  private enum Mode {
+    /// One page at a time, while the link is measured.
+    case trial(bytes: Int, time: Duration)
+    case stream(PageStream)
+    case severalPages([EarlyPage])
+    case singlePages
+  }
+
+  var limits = Limits()
   private let etcd: any Etcd
+  private var mode = Mode.trial(bytes: 0, time: .zero)
   private var ranges: PageRanges
+  private var isStreamComplete = false
   private var request = RangeRequest()
   private var pace = Pace()
-  /// The number of keys in the range of a page, once pages have their full size.
-  private var reach = Self.limitMax
+  /// The average in the last page, with its value.
+  private var bytesPerKey = 1
+  private var returnedCount = 0
   private let afterCompaction: (@Sendable () -> Void)?
   /// The number of keys in the range, and the header of its response; known after the first page.
   package private(set) var count = 0
@@ -39,26 +66,46 @@ package struct KeyScan {
 
   /// Returns the next keys; nil after the last.
   package mutating func next() async throws(EtcdError) -> [KeyValue]? {
-    while !ranges.isAtEnd {
-      request.range = ranges.next
-      let response = try await read()
-      if header == nil { (count, header) = (Int(response.count), response.header) }
-      if request.revision == 0 { request.revision = response.header.revision }
-      ranges.move(past: response, reach: reach)
-      if !response.kvs.isEmpty { return response.kvs }
+    while !ranges.isAtEnd, !isStreamComplete {
+      // A node in this process answers without waiting, as a page does that has come early. Neither would notice.
+      if Task.isCancelled { throw .cancelled }
+      await endTrialIfFast()
+      let keys = if case .stream(let stream) = mode { await nextPart(of: stream) } else { try await nextPage() }
+      returnedCount += keys.count
+      if !keys.isEmpty { return keys }
     }
     return nil
   }
 
-  private mutating func read() async throws(EtcdError) -> RangeResponse {
+  // MARK: One page
+
+  private mutating func nextPage() async throws(EtcdError) -> [KeyValue] {
+    let (response, time) = if let early = await takeEarlyPage() { early } else { try await read() }
+    let size = response.kvs.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }
+    if header == nil {
+      (count, header) = (Int(response.count), response.header)
+    } else if case .trial(let bytes, let earlier) = mode {
+      // Without the first page, which waits for the connection and for the count of all keys.
+      mode = .trial(bytes: bytes + size, time: earlier + time)
+    }
+    if request.revision == 0 { request.revision = response.header.revision }
+    if !response.kvs.isEmpty { bytesPerKey = size / response.kvs.count }
+    if response.more || size > pace.bytes {
+      pace.learn(that: size, took: time)
+      request.limit = Int64(max(1, min(pace.bytes / bytesPerKey, response.kvs.count * 8, limits.keysInPage)))
+    }
+    ranges.move(past: response, reach: min(max(1024, Pace.bounds.upperBound / bytesPerKey), limits.keysInRange))
+    requestEarlyPages()
+    return response.kvs
+  }
+
+  private mutating func read() async throws(EtcdError) -> (response: RangeResponse, time: Duration) {
+    request.range = ranges.next
     while true {
-      // A node in this process answers without waiting, and so wouldn't notice.
       if Task.isCancelled { throw .cancelled }
       let start = ContinuousClock.now
       do throws(EtcdError) {
-        let response = try await etcd.range(request)
-        if response.more { fitLimit(to: response.kvs, took: .now - start) }
-        return response
+        return (try await etcd.range(request), .now - start)
       } catch {
         if error.is(.compacted), request.revision != 0, let afterCompaction {
           request.revision = 0
@@ -72,10 +119,48 @@ package struct KeyScan {
     }
   }
 
-  private mutating func fitLimit(to page: [KeyValue], took time: Duration) {
-    let size = page.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }
-    pace.learn(that: size, took: time)
-    request.limit = Int64(max(1, min(page.count * pace.bytes / size, page.count * 8, Self.limitMax)))
-    reach = max(1024, min(page.count * Pace.bounds.upperBound / size, Self.limitMax))
+  // MARK: On a fast link
+
+  private mutating func endTrialIfFast() async {
+    guard case .trial(let bytes, let time) = mode, bytes >= limits.trialBytes,
+      Double(bytes) >= Double(limits.bytesPerSecond) * (time / .seconds(1)), count - returnedCount > request.limit
+    else { return }
+    guard let reader = etcd.remoteReader else { return mode = .singlePages }
+    let rest = RangeRequest(ranges.rest, at: revision) { $0.keysOnly = request.keysOnly }
+    mode = await PageStream(rest, from: reader).map(Mode.stream) ?? .severalPages([])
+  }
+
+  private mutating func nextPart(of stream: PageStream) async -> [KeyValue] {
+    guard let part = await stream.next() else {
+      fallBackToSinglePages()
+      return []
+    }
+    isStreamComplete = part.isLast
+    if let last = part.keys.last { ranges = PageRanges(KeyRange(key: last.key + [0], end: ranges.rest.end)) }
+    return part.keys
+  }
+
+  private mutating func requestEarlyPages() {
+    guard case .severalPages(let pages) = mode else { return }
+    let fitting = limits.bytesAtOnce / max(1, Int(request.limit) * bytesPerKey)
+    mode = .severalPages(
+      ranges.upcoming(min(fitting, limits.pagesAtOnce)).map { [request, etcd] range in
+        var request = request
+        request.range = range
+        return pages.first { $0.range == range } ?? EarlyPage(request, on: etcd)
+      })
+  }
+
+  private mutating func takeEarlyPage() async -> (response: RangeResponse, time: Duration)? {
+    guard case .severalPages(let pages) = mode, let page = pages.first, page.range == ranges.next else { return nil }
+    mode = .severalPages(Array(pages.dropFirst()))
+    if let answer = await page.answer() { return answer }
+    fallBackToSinglePages()
+    return nil
+  }
+
+  /// The link may have become slow, or the values large, so the pages begin small again.
+  private mutating func fallBackToSinglePages() {
+    (mode, pace, request.limit) = (.singlePages, Pace(), min(request.limit, 32))
   }
 }

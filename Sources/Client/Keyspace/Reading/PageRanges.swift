@@ -11,12 +11,15 @@ import EtcdAPI
 ///     none               /a/2       the guess was empty, so take the rest of /a/1
 ///     none               /a/3       earlier keys differed after /a/, so step that byte
 ///
+/// A step counts in the bytes that keys have at its position, and carries like a number: /a/29 is followed by /a/30. So while
+/// guesses find keys, the ranges of later pages can be named before the earlier ones have been read.
+///
 /// A wrong guess only costs a call. Together, the ranges always cover the whole one.
 struct PageRanges {
   /// An end before that of the whole range.
   private struct Guess {
     var end: Data
-    /// The position of the byte that is stepped. The keys before `end` share all bytes before it.
+    /// The position of the byte that is stepped.
     var position: Int
     /// The amount by which that byte is increased.
     var step = 1
@@ -27,9 +30,14 @@ struct PageRanges {
   private let whole: KeyRange
   private var start: Data
   private var guess: Guess?
+  /// The ranges that ``upcoming(_:)`` has named after the next one, in order. A gap may open before the first.
+  private var later: [(start: Data, guess: Guess)] = []
+  /// The newest guess, if the one before it has found keys.
+  private var trend: Guess?
   private var lastKey: [UInt8] = []
   /// The positions at which keys were seen to differ.
   private var forks: Set<Int> = []
+  private var alphabets = Alphabets()
   /// How many bytes to drop from the prefix if no fork is known. It doubles while no keys are found.
   private var climb = 1
   private(set) var isAtEnd = false
@@ -37,6 +45,19 @@ struct PageRanges {
   init(_ whole: KeyRange) { (self.whole, start) = (whole, whole.key) }
 
   var next: KeyRange { KeyRange(key: start, end: guess?.end ?? whole.end) }
+  /// All that has not been read.
+  var rest: KeyRange { KeyRange(key: start, end: whole.end) }
+
+  /// The next range, and later ones up to this number in all. Each of them will be ``next`` in its turn.
+  mutating func upcoming(_ count: Int) -> [KeyRange] {
+    while later.count < count - 1, let trend, let from = later.last?.guess.end ?? guess?.end,
+      from.count == trend.position + 1, let following = makeGuess(from: from, step: trend.step),
+      from.lexicographicallyPrecedes(following.end)
+    {
+      later.append((from, following))
+    }
+    return isAtEnd ? [] : [next] + later.map { KeyRange(key: $0.start, end: $0.guess.end) }
+  }
 
   /// - Parameter reach: the number of keys that a range should have. Counting them must cost more than a call.
   mutating func move(past response: RangeResponse, reach: Int) {
@@ -45,41 +66,106 @@ struct PageRanges {
     let fork = Self.sharedLength(first, last)
     if !lastKey.isEmpty { forks.insert(Self.sharedLength(lastKey, first)) }
     if first != last { forks.insert(fork) }
+    alphabets.learn(from: response.kvs, near: fork)
     (lastKey, climb) = (last, 1)
     guess?.keyCount += response.kvs.count
     guard response.more else { return passEnd(reach: reach) }
     start = Data(last + [0])
     guard first.lexicographicallyPrecedes(last), Int(response.count) - response.kvs.count > 2 * reach else { return }
-    let span = Int(last[fork]) - (fork < first.count ? Int(first[fork]) : 0)
-    let closer = makeGuess(at: fork, from: Int(last[fork]) + 1, step: span * reach / response.kvs.count)
+    trend = nil
+    let span = alphabets[fork].count { $0 <= last[fork] && (fork == first.count || $0 > first[fork]) }
+    let closer = makeGuess(afterLastKeyAt: fork, step: span * reach / response.kvs.count)
     if let closer, next.contains(closer.end) { guess = closer }
   }
 
   private mutating func passEnd(reach: Int) {
     guard let passed = guess else { return isAtEnd = true }
-    start = passed.end
-    if start.count == passed.position + 1, let byte = start.last {
-      let step = passed.keyCount == 0 ? 256 : passed.step * reach / passed.keyCount
-      guess = makeGuess(at: passed.position, from: Int(byte), step: step)
+    (start, trend) = (passed.end, nil)
+    if start.count == passed.position + 1 {
+      if passed.keyCount == 0 {
+        guess = makeGuess(toEndOf: start.dropLast())
+      } else {
+        guess = makeGuess(from: start, step: passed.step * reach / passed.keyCount)
+        trend = guess
+      }
     }
     while let present = guess, !start.lexicographicallyPrecedes(present.end) {
       if let fork = forks.filter({ $0 < min(present.position, lastKey.count) }).max() {
-        guess = makeGuess(at: fork, from: Int(lastKey[fork]) + 1, step: 1)
+        guess = makeGuess(afterLastKeyAt: fork, step: 1)
       } else {
-        guess = makeGuess(at: max(0, present.position - climb), from: 0, step: 256)
+        guess = makeGuess(toEndOf: Data(lastKey.prefix(max(0, present.position - climb))))
         climb *= 2
       }
     }
+    guard let named = later.first else { return }
+    if named.start == start {
+      guess = later.removeFirst().guess
+    } else if next.contains(named.start) {
+      guess = Guess(end: named.start, position: guess?.position ?? 0, step: guess?.step ?? 1)
+    }
   }
 
-  /// Nil if that is no closer than the end of the whole range.
-  private func makeGuess(at position: Int, from byte: Int, step: Int) -> Guess? {
-    let (prefix, step) = (Data(lastKey.prefix(position)), max(1, step))
-    let end = UInt8(exactly: byte + step).map { prefix + [$0] } ?? KeyRange.end(ofPrefix: prefix)
-    return end != KeyRange.all.end && whole.contains(end) ? Guess(end: end, position: position, step: step) : nil
+  // Each of these is nil if its end is no closer than that of the whole range.
+
+  private func makeGuess(from key: Data, step: Int) -> Guess? { makeGuess(from: key.map(Int.init), step: step) }
+
+  private func makeGuess(afterLastKeyAt position: Int, step: Int) -> Guess? {
+    makeGuess(from: lastKey[..<position].map(Int.init) + [Int(lastKey[position]) + 1], step: step)
+  }
+
+  private func makeGuess(toEndOf prefix: Data) -> Guess? {
+    checked(Guess(end: KeyRange.end(ofPrefix: Data(prefix)), position: prefix.count))
+  }
+
+  /// Steps the last byte. At the first fork any byte may come next, so a carry ends there.
+  private func makeGuess(from bytes: [Int], step: Int) -> Guess? {
+    let (step, top) = (min(max(1, step), 1 << 16), forks.min() ?? .max)
+    var (bytes, position, carry) = (bytes, bytes.count - 1, step)
+    while carry > 0, position > top {
+      let alphabet = alphabets[position]
+      let rank = alphabet.count { Int($0) < bytes[position] } + carry
+      (bytes[position], carry) = (Int(alphabet[rank % alphabet.count]), rank / alphabet.count)
+      if carry > 0 { position -= 1 }
+    }
+    bytes[position] += carry
+    let end =
+      bytes[position] > 0xff
+      ? KeyRange.end(ofPrefix: Data(bytes[..<position].map(UInt8.init))) : Data(bytes.map(UInt8.init))
+    return checked(Guess(end: end, position: bytes.count - 1, step: step))
+  }
+
+  private func checked(_ guess: Guess) -> Guess? {
+    guess.end != KeyRange.all.end && whole.contains(guess.end) ? guess : nil
   }
 
   private static func sharedLength(_ one: [UInt8], _ other: [UInt8]) -> Int {
     zip(one, other).prefix { $0 == $1 }.count
+  }
+}
+
+/// The bytes to expect at each position of a key.
+private struct Alphabets {
+  private var seen: [Set<UInt8>] = []
+
+  /// In order. All bytes, where none has been seen.
+  subscript(position: Int) -> [UInt8] { position < seen.count ? seen[position].sorted() : Array(0...0xff) }
+
+  /// Looks at a sample of the keys, up to a little after the position at which they differ.
+  mutating func learn(from page: [KeyValue], near fork: Int) {
+    for index in Array(stride(from: 0, to: page.count, by: 1 + page.count / 32)) + [page.count - 1] {
+      for (position, byte) in page[index].key.prefix(min(fork + 4, 256)).enumerated() {
+        if position == seen.count { seen.append([]) }
+        if !seen[position].contains(byte) { seen[position].formUnion(Self.kind(of: byte)) }
+      }
+    }
+  }
+
+  /// A digit stands for all digits. A letter stands for all letters, unless it may be a hexadecimal digit.
+  private static func kind(of byte: UInt8) -> ClosedRange<UInt8> {
+    switch byte {
+    case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt8(ascii: "0")...UInt8(ascii: "9")
+    case UInt8(ascii: "g")...UInt8(ascii: "z"): UInt8(ascii: "a")...UInt8(ascii: "z")
+    default: byte...byte
+    }
   }
 }

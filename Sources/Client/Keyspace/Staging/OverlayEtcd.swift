@@ -14,6 +14,7 @@ package final class OverlayEtcd: EtcdWrapper {
   package var base: any Etcd { ReadOnlyEtcd(writable) }
   /// The node that takes the transaction in the end.
   package let writable: any Etcd
+  package let changesReads = true
   private let user: String?
   private let takesLeases: Bool
   private let state = Turnstile(State())

@@ -3,9 +3,13 @@ import EtcdAPI
 /// An ``Etcd`` that passes everything on to another one, except for the calls that it implements.
 package protocol EtcdWrapper: Etcd {
   var base: any Etcd { get }
+  /// True if a read that succeeds at `base` may have another result here.
+  var changesReads: Bool { get }
 }
 
 extension EtcdWrapper {
+  package var changesReads: Bool { false }
+
   package var endpoints: [String] { base.endpoints }
 
   package func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {

@@ -1,9 +1,12 @@
 import Essentials
 import EtcdAPI
 import EtcdClient
+import Keyspace
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
+
+extension RemoteEtcd: RemoteReader {}
 
 extension Connection {
   /// Returns the same connection with its user's password, which is read if it wasn't given, as etcdctl does.

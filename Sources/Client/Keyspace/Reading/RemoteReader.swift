@@ -1,0 +1,16 @@
+import EtcdAPI
+
+/// A client whose calls cross a network, so that round trips are worth saving.
+package protocol RemoteReader: AnyObject, Sendable {
+  /// Opens etcd's `RangeStream`. Only the last part has a header. Each part must come within the time limit of a call.
+  func parts(of request: RangeRequest) async throws(EtcdError) -> ResponseStream<RangeStreamResponse>
+}
+
+extension Etcd {
+  /// The remote client whose reads these are. Nil for a node in this process, and while writes are held back.
+  package var remoteReader: (any RemoteReader)? {
+    if let reader = self as? any RemoteReader { return reader }
+    guard let wrapper = self as? any EtcdWrapper, !wrapper.changesReads else { return nil }
+    return wrapper.base.remoteReader
+  }
+}

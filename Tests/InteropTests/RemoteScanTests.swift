@@ -1,0 +1,42 @@
+import EtcdAPI
+import EtcdClient
+import Foundation
+import ShellCore
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Keyspace
+
+@Suite("A scan of a real server", .needsEtcd35, .timeLimit(.minutes(3)))
+struct RemoteScanTests {
+  @Test("streams where the server can, and outlives its member", arguments: [RealEtcd.Release.etch, .v35])
+  func failover(release: RealEtcd.Release) async throws {
+    let members = try await RealEtcd.startCluster(of: 3, release)
+    let calls = Mutex<[RemoteEtcd.CallReport]>([])
+    var configuration = RemoteEtcd.Configuration(endpoints: members.map(\.clientAddress))
+    configuration.commandTimeout = .seconds(60)
+    configuration.observer = { report in calls.withLock { $0.append(report) } }
+    let etcd = try RemoteEtcd(configuration)
+    let keys = (0..<1000).map { "/a/\(1000 + $0)" }
+    for some in keys.chunks(of: 100) {
+      try await eventually { (try? await etcd.txn(TxnRequest(some.map { .put($0, "v") }))) != nil }
+    }
+    for kills in [false, true] {
+      calls.withLock { $0 = [] }
+      var scan = KeyScan(.all, on: etcd)
+      scan.limits = KeyScan.Limits(keysInPage: 25, bytesPerSecond: 0, trialBytes: 1)
+      var (found, pages) = ([Data](), 0)
+      while let page = try await scan.next() {
+        (found, pages) = (found + page.map(\.key), pages + 1)
+        guard kills, pages == 3 else { continue }
+        let endpoint = calls.withLock { $0.last!.endpoint }
+        try #require(members.first { $0.clientAddress == endpoint }).kill()
+      }
+      #expect(found == keys.map(\.data))
+      let hasStreamed = calls.withLock { $0.contains { $0.method == RPCs.rangeStream.path && $0.failure == nil } }
+      #expect(hasStreamed == (release == .etch))
+    }
+    await etcd.close()
+  }
+}
