@@ -17,8 +17,8 @@ package struct ChangeWriter: Sendable {
 
   /// The default of etcd's `--max-txn-ops`.
   package static let defaultOperationsMax = 128
-  /// etcd syncs its log once for all transactions that are waiting.
-  private static let transactionsMax = 8
+  /// These share a round trip, and etcd syncs its log once for all that are waiting.
+  private static let transactionsMax = 16
   private static let pendingBytesMax = 4 << 20
 
   /// The steps that were written, and those that were sent without an answer.
@@ -31,7 +31,7 @@ package struct ChangeWriter: Sendable {
   private var limits: TransactionLimits
   private var pace = Pace()
   private var pending = Batch()
-  private var pendingKeys = KeySet()
+  private var pendingKeys: Set<Data> = []
 
   private struct Batch {
     var steps: [ChangeSet.Step] = []
@@ -73,7 +73,8 @@ package struct ChangeWriter: Sendable {
     if step.changes.isEmpty { return }
     // Batches may overtake each other, and none may name a key twice.
     let isRepeated = step.changes.contains { pendingKeys.contains($0.key) }
-    let operations = limits.operations * Self.transactionsMax
+    // The first keys of a pipe shouldn't wait long.
+    let operations = limits.operations * (writtenCount == 0 ? Self.transactionsMax / 2 : Self.transactionsMax)
     if isRepeated || !pending.hasRoom(for: step, bytes: Self.pendingBytesMax, operations: operations) {
       try await flush()
     }
@@ -84,7 +85,7 @@ package struct ChangeWriter: Sendable {
   /// Writes all steps that were added.
   package mutating func flush() async throws {
     let whole = pending
-    (pending, pendingKeys) = (Batch(), KeySet())
+    (pending, pendingKeys) = (Batch(), [])
     var rest = whole.steps[...]
     if !rest.isEmpty, whole.size <= limits.bytes, whole.operationCount <= limits.operations {
       rest = try await send([whole])[...]
@@ -146,24 +147,5 @@ package struct ChangeWriter: Sendable {
     writtenCount += batch.steps.count
     revisions = min(revisions?.lowerBound ?? revision, revision)...max(revisions?.upperBound ?? revision, revision)
     didWrite(batch.steps, revision)
-  }
-}
-
-/// A set that hashes nothing while its keys arrive in ascending order, as those of a store or an export do.
-private struct KeySet {
-  private var hashed: Set<Data> = []
-  private var unhashed: [Data] = []
-  private var greatest = Data()
-
-  mutating func insert(_ key: Data) {
-    unhashed.append(key)
-    if greatest.lexicographicallyPrecedes(key) { greatest = key }
-  }
-
-  mutating func contains(_ key: Data) -> Bool {
-    if greatest.lexicographicallyPrecedes(key) { return false }
-    hashed.formUnion(unhashed)
-    unhashed.removeAll(keepingCapacity: true)
-    return hashed.contains(key)
   }
 }

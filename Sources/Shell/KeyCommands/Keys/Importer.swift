@@ -97,9 +97,17 @@ struct Importer {
           return try await prune(targets, to: &keys, take)
         }
         var puts = Puts(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
-        while let page = try await keys.next() {
-          let (stored, lives) = (try await invocation.etcd.pairs(of: page.map(\.key), at: revision), keys.lives)
-          for kv in page { try await take(try await puts.step(to: kv, replacing: stored[kv.key], lives: lives)) }
+        // A pipe may deliver a key long after the start, when the store has another value.
+        var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
+        while true {
+          let group = await PageGroup(from: &keys, isPipe: isPipe)
+          try await lookup.expect(group.pages.flatMap { $0.keys.map(\.key) })
+          for (page, lives) in group.pages {
+            let stored = try await lookup.pairs(of: page.map(\.key))
+            for kv in page { try await take(try await puts.step(to: kv, replacing: stored[kv.key], lives: lives)) }
+          }
+          if let failure = group.failure { throw failure }
+          if group.isLast { break }
         }
         try checkComplete(keys)
         if puts.released.count > 0 { invocation.warn("these keys lose their leases: \(puts.released.listed)") }
@@ -252,6 +260,37 @@ struct Importer {
     throw ShellError(
       message, cause: prunes ? "--prune would delete every key of the target" : nil,
       remedy: "if that is meant, add \(allowance)", status: ExitStatus.invalidInput)
+  }
+}
+
+/// The next pages of a source, whose keys are looked up together.
+private struct PageGroup {
+  private static let countMax = 32 << 10
+  private static let bytesMax = 8 << 20
+
+  private(set) var pages: [(keys: [KeyValue], lives: [Int64: Int64])] = []
+  private(set) var isLast = false
+  /// The error of the source after these pages.
+  private(set) var failure: (any Error)?
+
+  /// - Parameter isPipe: a pipe may pause, and its records should be written as they come. So a group has no more keys
+  ///   than all before it, and ends with the first page after a second.
+  init(from source: inout ImportScope.ImportedKeys, isPipe: Bool) async {
+    let (limit, deadline) = (min(isPipe ? source.count : .max, Self.countMax), ContinuousClock.now + .seconds(1))
+    var (count, bytes) = (0, 0)
+    do {
+      repeat {
+        guard let page = try await source.next() else {
+          isLast = true
+          return
+        }
+        pages.append((page, source.lives))
+        count += page.count
+        bytes = page.reduce(bytes) { $0 + $1.key.count + $1.value.count }
+      } while count < limit && bytes < Self.bytesMax && (!isPipe || .now < deadline)
+    } catch {
+      failure = error
+    }
   }
 }
 

@@ -1,0 +1,69 @@
+import Essentials
+import EtcdAPI
+
+/// Finds the stored pairs of very many keys, in any order, with few round trips.
+///
+/// The caller announces a group of keys, and then asks for them a page at a time. One scan from the group's lowest key to
+/// its highest answers for all of them. If that span holds too much else, the scan stops, and the keys after it are read by
+/// their names.
+package struct KeyLookup {
+  /// Fewer keys take two round trips by their names.
+  private static let groupMin = 256
+  /// The scan may read this much for each key of the group. A request for one key costs about as much.
+  private static let bytesPerKey = 1024
+
+  private let etcd: any Etcd
+  private let revision: Int64
+  private let keepsRevision: Bool
+  private var scannedRevision: Int64
+  private var found: [Data: KeyValue] = [:]
+  /// The keys of the group up to this one are in `found`, or don't exist.
+  private var lastKnown = Data()
+
+  /// - Parameters:
+  ///   - revision: 0 for the newest.
+  ///   - keepsRevision: scans for all groups at the revision of the first, and so not through what the caller writes.
+  package init(on etcd: any Etcd, at revision: Int64, keepsRevision: Bool) {
+    (self.etcd, self.revision, self.keepsRevision, scannedRevision) = (etcd, revision, keepsRevision, revision)
+  }
+
+  /// Replaces the group.
+  package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
+    (found, lastKnown) = ([:], Data())
+    guard keys.count > Self.groupMin, etcd.remoteReader != nil else { return }
+    do throws(EtcdError) {
+      try await scan(for: keys)
+    } catch {
+      // A user may be allowed to read these keys, but not those between them.
+      guard error.code == .permissionDenied || error.is(.compacted) else { throw error }
+      scannedRevision = revision
+    }
+  }
+
+  /// Returns the pairs that exist among some keys of the group.
+  package func pairs(of keys: [Data]) async throws(EtcdError) -> [Data: KeyValue] {
+    var pairs = try await etcd.pairs(of: keys.filter { lastKnown.lexicographicallyPrecedes($0) }, at: revision)
+    if found.isEmpty { return pairs }
+    for key in keys { if let kv = found[key] { pairs[key] = kv } }
+    return pairs
+  }
+
+  private mutating func scan(for keys: [Data]) async throws(EtcdError) {
+    guard let lowest = keys.min(by: { $0.lexicographicallyPrecedes($1) }), !lowest.isEmpty,
+      let highest = keys.max(by: { $0.lexicographicallyPrecedes($1) })
+    else { return }
+    var scan = KeyScan(KeyRange(key: lowest, end: highest + [0]), on: etcd, at: scannedRevision)
+    defer { if keepsRevision { scannedRevision = scan.revision } }
+    var (wanted, count, bytes) = (Set<Data>(), 0, 0)
+    while let page = try await scan.next() {
+      if wanted.isEmpty { wanted = Set(keys) }
+      for kv in page {
+        if wanted.contains(kv.key) { found[kv.key] = kv }
+        bytes += kv.key.count + kv.value.count + 64
+      }
+      (lastKnown, count) = (page[page.count - 1].key, count + page.count)
+      if count < scan.count, bytes / count * scan.count > keys.count * Self.bytesPerKey { return }
+    }
+    lastKnown = highest
+  }
+}
