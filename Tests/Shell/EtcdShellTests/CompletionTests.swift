@@ -203,7 +203,7 @@ struct CompletionTests {
     var entries: [String] = []
     let isCut = try await KeyLister.list(Array(prefix.utf8), on: etcd, limit: limit) {
       entries.append(String(decoding: $0, as: UTF8.self))
-    }
+    }.hasMore
     return (entries, isCut)
   }
 

@@ -18,6 +18,9 @@ package final class PermittedEtcd: EtcdWrapper {
     self.didNarrow = didNarrow
   }
 
+  /// True once a read has shown only a part of what was asked for.
+  package var hasNarrowed: Bool { readable.withLock { $0 != nil } }
+
   package func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
   ) async throws(EtcdError) -> Response {

@@ -10,13 +10,15 @@ import Synchronization
 /// Finds completions for the word at the cursor: commands, flags, their values, keys, members, leases, watches, files,
 /// variables.
 ///
-/// Waits only briefly for an answer from etcd, and remembers it, so that a second Tab is free.
+/// Waits only briefly for an answer from etcd, and remembers it, so that a second Tab is free. Lists of keys are remembered
+/// for as long as the store doesn't change.
 package final class Completer: Sendable {
   typealias Candidate = Completion.Candidate
 
   let session: Session
   private let timeout: Duration
   private let query = Mutex<CompletionQuery?>(nil)
+  private let listings = KnownListings()
 
   /// Possible words, before quoting.
   struct Matches: Sendable {
@@ -234,14 +236,18 @@ package final class Completer: Sendable {
     // Only `.` and `..` don't end like the key they stand for: its slash is still missing.
     let typed = typed.isEmpty || typed.last == prefix.last ? typed : typed + [DirectoryPath.separator]
     let hasQuorum = session.node.lab?.quorum.isReached ?? (session.outage == nil)
-    let etcd = session.permittedEtcd
-    let hasMore = try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum) { entry in
+    func show(_ entry: [UInt8]) {
       // Continues what was typed, relative to the session's directory.
       let word = Matches.Word(
         typed + entry.dropFirst(prefix.count),
         isWhole: entry.last != DirectoryPath.separator || entry.count == prefix.count)
       query.learn { $0.words.append(word) }
     }
+    let etcd = session.permittedEtcd
+    let hasMore =
+      hasQuorum && viewpoint.revision == 0
+      ? try await listings.list(prefix, on: etcd, show)
+      : try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum, show).hasMore
     query.learn { $0.hasMore = hasMore }
   }
 
