@@ -563,16 +563,6 @@ public struct Tokenizer {
   /// The first byte at or after `position` that ends a plain run of a bare word.
   private static func endOfRun(_ input: UnsafeBufferPointer<UInt8>, _ position: Int) -> Int {
     var end = position
-    // Eight at a time, while none is a backslash or below `(`, as all the other signs are.
-    let ones: UInt64 = 0x0101_0101_0101_0101
-    func hasByte(below limit: UInt64, in bytes: UInt64) -> Bool {
-      (bytes &- ones * limit) & ~bytes & (ones * 0x80) != 0
-    }
-    while input.count - end >= 8 {
-      let bytes = UnsafeRawBufferPointer(input).loadUnaligned(fromByteOffset: end, as: UInt64.self)
-      if hasByte(below: 0x28, in: bytes) || hasByte(below: 1, in: bytes ^ (ones * 0x5c)) { break }
-      end += 8
-    }
     while end < input.count {
       switch input[end] {
       case 0, 0x09, 0x0A, 0x0D, 0x20, UInt8(ascii: "\""), UInt8(ascii: "'"), UInt8(ascii: "\\"), UInt8(ascii: "$"):
