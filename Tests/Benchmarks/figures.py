@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Measures etch beside etcd, and writes the benchmarks page of the manual. Takes about 20 minutes on 2 cores.
+"""Measures etch beside etcd, and writes the manual's benchmarks page and the README's figures. Takes about 20 minutes on 2 cores.
 
     for product in etch LoadBench; do .ci/build-release --product $product; done
     Tests/Benchmarks/figures.py --etcd "$(.ci/newest-etcd)"
 
-With PATTERN, a regular expression, it only prints the rows that match: `^watches:`, `export`, `'put, 1 x 1$'`. The page is
-written by a run of all rows at full scale. A row that fails says so, on the page too, and the status is then 1.
+With PATTERN, a regular expression, it only prints the rows that match: `^watches:`, `export`, `'put, 1 x 1$'`. The page and
+the README are written by a run of all rows at full scale. A row that fails says so, there too, and the status is then 1.
 
 The results are saved after each row. --resume goes on with them, and measures only the rows that failed or are missing.
 
@@ -26,9 +26,10 @@ import time
 from collections.abc import Iterator
 
 import page
+import readme
 from processes import run
 from programs import ROOT, Programs, parser, work_folder
-from rows import Aim, Result, Row, Section, measure
+from rows import Result, Row, Section, measure
 from sections import SECTIONS
 
 PAGE = ROOT / "Sources/etch/etch.docc/benchmarks.md"
@@ -53,12 +54,12 @@ def save(file: pathlib.Path, conditions: page.Conditions, results: list[Result])
 
 def restore(file: pathlib.Path) -> tuple[page.Conditions, list[Result]]:
     saved = json.loads(file.read_text())
-    results = [Result(**{**row, "aims": {column: Aim(**aim) for column, aim in row["aims"].items()}}) for row in saved["results"]]
+    results = [Result(**row) for row in saved["results"]]
     return page.Conditions(**{**saved["conditions"], "is_resumed": True}), results
 
 
 def show(result: Result) -> None:
-    figures = " | ".join(f"{column}: {page.cell(result, column)} {page.verdict(result, column)}" for column in result.columns)
+    figures = " | ".join(f"{column}: {page.cell(result, column)}" for column in result.columns)
     print(f"  {result.name}\n     ", f"FAILED: {result.failure}" if result.failure else figures.replace("**", ""), flush=True)
 
 
@@ -117,6 +118,8 @@ def main() -> None:
         sys.exit("no row has such a name; --list prints them")
     target = PAGE if is_whole else SAVED / "trial.md"
     target.write_text(page.markdown(conditions, results))
+    if is_whole:
+        readme.write(conditions, results)
     print(f"{conditions.minutes:.1f} minutes; wrote {target}, and every round to {file}")
     if failed := [result.name for result in results if result.failure]:
         sys.exit("failed: " + "; ".join(failed))

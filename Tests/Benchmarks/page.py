@@ -9,12 +9,12 @@ from rows import Figures, Result
 # The tables.
 ONE_NODE, WATCHES, THREE_MEMBERS, RECOVERY, MEMORY = "One node", "Watches", "Three members", "Restart and failover", "Memory"
 LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large jobs of the server", "The shell", "The shell with many keys", "Health checks"
-INSTRUCTIONS, DISK = "Instructions", "The limits of the machine"
+FAR, INSTRUCTIONS, DISK = "The shell at a distance", "Instructions", "The limits of the machine"
 
 # The columns that several sections have.
 RATE, CPU, P99 = "Requests a second", "µs of the servers' CPU for one", "p99, ms"
 SECONDS, MILLISECONDS, MEGABYTES, SYNCS = "Time, s", "Time, ms", "MB", "Syncs a second"
-ETCD_CPU, SHELL_CPU = "etcd's CPU, s", "The shell's CPU, s"
+ETCD_CPU, SHELL_CPU, PEAK = "etcd's CPU, s", "The shell's CPU, s", "Peak of memory, MB"
 # In no table: the share of the time in which the load generator worked.
 GENERATOR = "LoadBench's share of a core"
 
@@ -43,6 +43,8 @@ TABLES = {
     MANY_KEYS: "The server is etcd. `Tests/Benchmarks/scaling.py` checks for every command that reads or writes many keys "
                "whether ten times the keys cost at most twelve times the CPU. Not all pass. etcd's cost often grows a "
                "little faster, with etcdctl too, and [far faster for history](time-travel.md#limits).",
+    FAR: "The server is etcd, behind a relay that adds 50 ms to each round trip and doesn't limit the rate. The unsorted records "
+         "have only a key and a value. `--batch` gets the same keys as lines of `put`.",
     HEALTH: "The cluster is three members of etcd, and its CPU includes what it needs when idle. Five of the seconds of "
             "`health` are its time of watching.",
     INSTRUCTIONS: "valgrind counts them once, without those of the kernel. `Tests/Benchmarks/instructions.py` fails if a count "
@@ -79,31 +81,18 @@ def cell(result: Result, column: str) -> str:
     return f"{number(ours)} / {number(theirs)}: **{ours / theirs:.2f}**"
 
 
-def verdict(result: Result, column: str) -> str:
-    """The aim, and by how much it is missed."""
-    aim = result.aims.get(column)
-    if not aim or result.failure:
-        return ""
-    figure = median(result.ours, column) / (median(result.theirs, column) if aim.is_ratio else 1)
-    is_met = figure >= aim.limit if aim.is_least else figure <= aim.limit
-    outcome = "met" if is_met else f"missed by {abs(figure / aim.limit - 1):.0%}"
-    return f"{'ratio ' if aim.is_ratio else ''}{'≥' if aim.is_least else '≤'} {number(aim.limit)}: {outcome}"
-
-
 def grid(titles: list[str], rows: list[list[str]]) -> str:
     lines = ["|" + "".join(f" {text} |" if text else " |" for text in row) for row in [titles, *rows]]
     return "\n".join([lines[0], "|---" * len(titles) + "|", *lines[1:]])
 
 
 def table(results: list[Result]) -> str:
-    """A line for each row if all have the same columns and no aims, and otherwise for each figure."""
+    """A line for each row if all have the same columns, and otherwise for each figure."""
     columns = results[0].columns
-    if all(result.columns == columns and not result.aims for result in results):
+    if all(result.columns == columns for result in results):
         return grid(["", *columns], [[result.name, *(cell(result, column) for column in columns)] for result in results])
-    width = 4 if any(result.aims for result in results) else 3
-    return grid(["", "", "Figure", "Aim"][:width],
-                [["" if place else result.name, column, cell(result, column), verdict(result, column)][:width]
-                 for result in results for place, column in enumerate(result.columns)])
+    return grid(["", "", "Figure"], [["" if place else result.name, column, cell(result, column)]
+                                     for result in results for place, column in enumerate(result.columns)])
 
 
 def generator_limit(results: list[Result]) -> str:

@@ -2,7 +2,7 @@
 
 import contextlib
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import TypeVar
 
 from cluster import Cluster
@@ -16,22 +16,12 @@ Thing = TypeVar("Thing")
 
 
 @dataclass
-class Aim:
-    """For etch's figure divided by its peer's, or for the figure itself."""
-
-    limit: float
-    is_least: bool = False
-    is_ratio: bool = True
-
-
-@dataclass
 class Row:
     table: str
     name: str
     columns: list[str]
     ours: Trial
     theirs: Trial | None = None
-    aims: dict[str, Aim] = field(default_factory=dict)
     # Unless it is the number that the user chose.
     rounds: int | None = None
 
@@ -41,7 +31,6 @@ class Result:
     table: str
     name: str
     columns: list[str]
-    aims: dict[str, Aim]
     # The figures of each round.
     ours: list[Figures]
     theirs: list[Figures]
@@ -59,7 +48,7 @@ def measure(rows: list[Row], rounds: int) -> list[Result]:
                     seen[trial].append(trial())
             except Exception as error:
                 failures[trial] = str(error) if isinstance(error, Failure) else repr(error)
-    return [Result(row.table, row.name, row.columns, row.aims, seen[row.ours], seen[row.theirs] if row.theirs else [],
+    return [Result(row.table, row.name, row.columns, seen[row.ours], seen[row.theirs] if row.theirs else [],
                    failures.get(row.ours) or failures.get(row.theirs)) for row in rows]
 
 

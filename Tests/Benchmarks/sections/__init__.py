@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import keys, machine, members, node, shell
+from . import far, keys, machine, members, node, shell
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -17,6 +17,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "catch-up": members.catch_up,
     "keys": keys.many,
     "files": keys.files,
+    "far": far.rows,
     "health": shell.health,
     "shell": shell.scripts,
     "instructions": shell.instruction_counts,

@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterator
 
 from cluster import Cluster, encoded
 from key_files import write_keys
-from page import ETCD_CPU, MANY_KEYS, MEGABYTES, MEMORY, ONE_NODE, RECOVERY, SECONDS, SHELL_CPU
+from page import ETCD_CPU, MANY_KEYS, MEGABYTES, MEMORY, ONE_NODE, PEAK, RECOVERY, SECONDS, SHELL_CPU
 from processes import resident_megabytes, run_with_peak
 from programs import PREFIX, VALUE, Programs, key
-from rows import Aim, Figures, Row, Section, Trial, once
+from rows import Figures, Row, Section, Trial, once
 
 from .node import call_row
 
-PEAK, FIRST_LINE = "Peak of memory, MB", "First line after, s"
+FIRST_LINE = "First line after, s"
 
 
 def client(programs: Programs, etcd: Callable[[], Cluster], command: str, shows: str | bytes, times: int = 1) -> Trial:
@@ -42,10 +42,9 @@ def many(section: Section) -> Iterator[list[Row]]:
     }
     yield [
         Row(MANY_KEYS, f"`get --prefix` of {keys:,} keys, beside etcdctl's", [SECONDS, PEAK, FIRST_LINE],
-            client(programs, pair.etcd, f"etch get --prefix {PREFIX}", VALUE, keys), get,
-            aims={PEAK: Aim(64, is_ratio=False), FIRST_LINE: Aim(1, is_ratio=False)}),
-        *(Row(MANY_KEYS, f"`{name}` of {keys:,} keys, beside etcdctl's `get --prefix`", [ETCD_CPU], trial, get,
-              aims={ETCD_CPU: Aim(1.3)}) for name, trial in ours.items())]
+            client(programs, pair.etcd, f"etch get --prefix {PREFIX}", VALUE, keys), get),
+        *(Row(MANY_KEYS, f"`{name}` of {keys:,} keys, beside etcdctl's `get --prefix`", [ETCD_CPU], trial, get)
+          for name, trial in ours.items())]
     directories = -(-keys // 10_000)
     yield [Row(MANY_KEYS, f"`ls` of {directories} directories that hold {keys:,} keys", [SECONDS],
                client(programs, pair.etcd, f"etch ls {PREFIX}", PREFIX, directories))]
@@ -77,7 +76,7 @@ def files(section: Section) -> Iterator[list[Row]]:
 
     as_json = client(programs, small, f"etcdctl get --prefix {PREFIX} -w json", base64.b64encode(VALUE.encode()), few)
     yield [Row(MANY_KEYS, f"`{command}` of {few:,} keys, beside `etcdctl get -w json`", [SECONDS],
-               client(programs, small, f"etch {command} {PREFIX}", VALUE, few), as_json, aims={SECONDS: Aim(0.7)})
+               client(programs, small, f"etch {command} {PREFIX}", VALUE, few), as_json)
            for command in ("get --prefix -w ndjson", "export")]
 
     file = programs.work / "keys.ndjson"
@@ -95,5 +94,5 @@ def files(section: Section) -> Iterator[list[Row]]:
         return figures
 
     get = client(programs, large, f"etch get --prefix {PREFIX}", VALUE, keys)
-    yield [Row(MANY_KEYS, f"`{name}` of an export of {keys:,} keys, beside etch's own `get --prefix`", [SHELL_CPU], trial, get,
-               aims={SHELL_CPU: Aim(2)}) for name, trial in (("import", import_keys), ("diff --with", diff))]
+    yield [Row(MANY_KEYS, f"`{name}` of an export of {keys:,} keys, beside etch's own `get --prefix`", [SHELL_CPU], trial, get)
+           for name, trial in (("import", import_keys), ("diff --with", diff))]

@@ -11,7 +11,7 @@ from cluster import Cluster, Member, encoded, free_port
 from page import LARGE_JOBS, MILLISECONDS, RECOVERY, SECONDS, THREE_MEMBERS
 from processes import require
 from programs import key
-from rows import Aim, Figures, Row, Section, Trial, once
+from rows import Figures, Row, Section, Trial, once
 from writers import Writers
 
 from .node import call_row
@@ -101,4 +101,4 @@ def catch_up(section: Section) -> Iterator[list[Row]]:
         return come_back
 
     yield [Row(LARGE_JOBS, f"One of three members starts and catches up {revisions:,} revisions", [SECONDS, ANSWERS],
-               trial("etch"), trial("etcd"), aims={SECONDS: Aim(0.8)})]
+               trial("etch"), trial("etcd"))]

@@ -8,7 +8,7 @@ from cluster import LOOPBACK, Cluster, Member
 from page import CPU, GENERATOR, LARGE_JOBS, MEGABYTES, MEMORY, ONE_NODE, P99, RATE, SECONDS, WATCHES
 from processes import require, resident_megabytes, run
 from programs import Load
-from rows import Aim, Figures, Pair, Row, Section, once
+from rows import Figures, Pair, Row, Section, once
 
 EVENTS, DELAY = "Events a second", "Delay p99, ms"
 
@@ -90,8 +90,7 @@ def watches(section: Section) -> Iterator[list[Row]]:
                 require(watching.stdout and watching.stdout.readline() == b"ready\n", "the watches were not opened")
                 return {MEGABYTES: resident_megabytes(member.process.pid)}
 
-    yield [Row(WATCHES, "1,000 watchers of a key", [EVENTS, CPU, DELAY], *pair.trials(events(1_000, 1, 600, 1, 20)),
-               aims={EVENTS: Aim(2, is_least=True), DELAY: Aim(0.6)})]
+    yield [Row(WATCHES, "1,000 watchers of a key", [EVENTS, CPU, DELAY], *pair.trials(events(1_000, 1, 600, 1, 20)))]
     yield [Row(WATCHES, "10,000 watchers of 10,000 keys", [EVENTS, CPU, DELAY],
                *pair.trials(events(10_000, 10_000, 20_000, 100, 1_000)))]
     yield [Row(MEMORY, "Memory with 10,000 idle watchers", [MEGABYTES], lambda: idle("etch"), lambda: idle("etcd"))]
@@ -116,9 +115,8 @@ def large_values(section: Section) -> Iterator[list[Row]]:
         require(seen.count > stored * 1024 and seen.count % 512 == 32, f"the snapshot has {seen.count:,} bytes")
         return {SECONDS: seen.seconds, size: seen.count / 1e6, GENERATOR: seen.cpu / seen.seconds}
 
-    yield [Row(LARGE_JOBS, f"{puts:,} puts of 4 KiB from 50 clients", [slowest], lambda: put("etch"), lambda: put("etcd"),
-               aims={slowest: Aim(1)})]
+    yield [Row(LARGE_JOBS, f"{puts:,} puts of 4 KiB from 50 clients", [slowest], lambda: put("etch"), lambda: put("etcd"))]
     yield [Row(LARGE_JOBS, "Large reads: 5,000 keys of 1 KiB, 1 x 10", [reads, delay],
-               *section.pair(keys=5_000, value_size=1024).trials(scan), aims={reads: Aim(1.5, is_least=True), delay: Aim(0.7)})]
+               *section.pair(keys=5_000, value_size=1024).trials(scan))]
     yield [Row(LARGE_JOBS, f"Serving a snapshot of {stored:,} keys of 1 KiB", [SECONDS, size],
-               *section.pair(keys=stored, value_size=1024).trials(snapshot), aims={SECONDS: Aim(0.8)})]
+               *section.pair(keys=stored, value_size=1024).trials(snapshot))]

@@ -7,13 +7,13 @@ from functools import partial
 import instructions
 from cluster import prefix_range
 from key_files import write_keys
-from page import ETCD_CPU, HEALTH, INSTRUCTIONS, MILLISECONDS, SECONDS, SHELL
+from page import ETCD_CPU, HEALTH, INSTRUCTIONS, MILLISECONDS, PEAK, SECONDS, SHELL
 from processes import Command, run, run_with_peak
 from programs import PREFIX, VALUE, key
 from relay import start_relay
-from rows import Aim, Figures, Row, Section, Trial, once
+from rows import Figures, Row, Section, Trial, once
 
-from .keys import PEAK, client
+from .keys import client
 
 PUTS = "Puts a second"
 
@@ -91,5 +91,4 @@ def instruction_counts(section: Section) -> Iterator[list[Row]]:
         return {column: count.measure(section.programs.etch, section.programs.folder())}
 
     for count in instructions.COUNTS:
-        aims = {column: Aim(15_000, is_ratio=False)} if count.measure is instructions.piped_put else {}
-        yield [Row(INSTRUCTIONS, count.name, [column], partial(trial, count), aims=aims, rounds=1)]
+        yield [Row(INSTRUCTIONS, count.name, [column], partial(trial, count), rounds=1)]

@@ -1,0 +1,47 @@
+"""The shell behind a slow link, as a VPN or a port forward is."""
+
+from collections.abc import Iterator
+from functools import partial
+
+from key_files import write_keys
+from page import ETCD_CPU, FAR, MANY_KEYS, PEAK, SECONDS
+from processes import run, run_with_peak
+from programs import PREFIX, VALUE
+from relay import start_relay
+from rows import Figures, Row, Section, once
+
+ROUND_TRIP = 0.05
+
+
+def rows(section: Section) -> Iterator[list[Row]]:
+    programs, keys, records = section.programs, section.scaled(1_000_000), section.scaled(100_000)
+    etcd = section.shared("etcd", keys=keys)
+    link = once(lambda: start_relay(etcd().leader(), ROUND_TRIP))
+
+    def read(name: str, *words: str) -> Figures:
+        etcd().settle()
+        command, before = [*programs.client(name, link()), *words, PREFIX], etcd().cpu_seconds()
+        done, peak = run_with_peak(command)
+        spent = etcd().cpu_seconds() - before
+        done.require_count(VALUE.encode(), keys)
+        return {SECONDS: done.seconds, ETCD_CPU: spent, PEAK: peak}
+
+    stream = ["--stream"] if b"--stream" in run([programs.etcdctl, "get", "--help"]).output else []
+    get = partial(read, "etcdctl", "get", *stream, "--prefix")
+    peer = " ".join(["etcdctl get", *stream, "--prefix"])
+    yield [Row(FAR, f"`get --prefix` of {keys:,} keys, beside `{peer}`", [SECONDS, ETCD_CPU, PEAK],
+               partial(read, "etch", "get", "--prefix"), get),
+           Row(FAR, f"`export` of {keys:,} keys, beside `{peer}`", [SECONDS], partial(read, "etch", "export"), get)]
+
+    def write(extension: str, is_sorted: bool, is_far: bool) -> Figures:
+        file = write_keys(programs.folder() / f"keys.{extension}", records, is_sorted)
+        with programs.cluster("etcd") as empty:
+            etch = programs.client("etch", start_relay(empty.leader(), ROUND_TRIP) if is_far else empty.leader().endpoint)
+            done = run([*etch, "--batch"], stdin=file) if extension == "etch" else run([*etch, "import", file])
+            empty.leader().require_keys(PREFIX, records)
+        return {SECONDS: done.seconds}
+
+    for table, is_far in ((FAR, True), (MANY_KEYS, False)):
+        yield [Row(table, f"`import` of {records:,} {kind}, beside `--batch`", [SECONDS],
+                   partial(write, extension, is_sorted, is_far), partial(write, "etch", is_sorted, is_far))
+               for kind, extension, is_sorted in (("exported keys", "ndjson", True), ("unsorted records", "jsonl", False))]
