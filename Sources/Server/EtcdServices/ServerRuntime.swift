@@ -39,6 +39,12 @@ public final class ServerRuntime: NodeRuntime {
 
   public func after(_ delay: Duration, _ work: @escaping @Sendable () -> Void) { threads.after(delay, work) }
 
+  public func runOnCallersLoop(_ work: @escaping @Sendable () -> Void) -> Bool {
+    guard let loop = MultiThreadedEventLoopGroup.currentEventLoop else { return false }
+    loop.execute(work)
+    return true
+  }
+
   public var commitMustYield: Bool { isCommittingOnLoop.load(ordering: .relaxed) }
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {

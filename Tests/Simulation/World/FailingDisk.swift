@@ -33,6 +33,7 @@ final class FailingDisk: Disk, @unchecked Sendable {
   func call<Result>(
     _ operation: DiskError.Operation, _ path: String, _ body: () throws(DiskError) -> Result
   ) throws(DiskError) -> Result {
+    precondition(!runtime.isOnEventLoop, "an event loop waits for the disk: \(operation) of \(path)")
     if !runtime.isEnded {
       if operation == .sync { runtime.hold(for: world.duration(in: syncTime)) }
       guard callsToPowerFailure == 0 else {

@@ -7,6 +7,8 @@ import EtcdServer
 ///     ended      waiting work is dropped, and the current call's output is discarded
 final class SimulatedRuntime: NodeRuntime, @unchecked Sendable {
   private(set) var isEnded = false
+  /// True during work that must not wait for the disk.
+  private(set) var isOnEventLoop = false
   private var heldUntil = Duration.zero
 
   private let world: World
@@ -37,6 +39,17 @@ final class SimulatedRuntime: NodeRuntime, @unchecked Sendable {
       let next = lane == .reads ? world.number(in: 0..<lanes[lane.rawValue].count) : 0
       lanes[lane.rawValue].remove(at: next)()
     }
+  }
+
+  /// A server has callers of both kinds.
+  func runOnCallersLoop(_ work: @escaping @Sendable () -> Void) -> Bool {
+    guard world.number(in: 0..<2) == 0 else { return false }
+    perform(after: world.duration(in: .microseconds(1) ... .microseconds(50))) { [self] in
+      isOnEventLoop = true
+      defer { isOnEventLoop = false }
+      work()
+    }
+    return true
   }
 
   // MARK: Used by the simulation

@@ -11,11 +11,16 @@ public protocol NodeRuntime: AnyObject, Sendable {
   /// Runs work on a lane without waiting for it. Work on a lane runs in order, except on `reads` and `passwords`.
   func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void)
 
+  /// Runs work that waits for nothing on the event loop that calls, once that has read all that has arrived.
+  /// - Returns: false if the caller is no event loop. The work is not run then.
+  func runOnCallersLoop(_ work: @escaping @Sendable () -> Void) -> Bool
+
   /// True while work on the `commit` lane holds up a thread that has other work. It must return after one batch.
   var commitMustYield: Bool { get }
 }
 
 extension NodeRuntime {
+  public func runOnCallersLoop(_ work: @escaping @Sendable () -> Void) -> Bool { false }
   public var commitMustYield: Bool { false }
 }
 

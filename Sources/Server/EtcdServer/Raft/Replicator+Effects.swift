@@ -9,8 +9,10 @@ extension Replicator.Deciding {
   private var metrics: NodeMetrics { stateMachine.metrics }
   private var logger: Logger { stateMachine.logger }
 
-  mutating func perform() {
-    while failure == nil, let effect = replica.next() {
+  /// - Parameter mayWait: false to postpone the first effect that may wait for the disk, with all after it.
+  mutating func perform(mayWait: Bool) {
+    while failure == nil, let effect = postponed.take() ?? replica.next() {
+      if !mayWait, effect.mayNeedDisk { return postponed = effect }
       do throws(EtcdError) {
         switch effect {
         case .install(let snapshot): try install(snapshot)
@@ -50,7 +52,7 @@ extension Replicator.Deciding {
   /// - Returns: whether the log could be written until now.
   mutating func end() -> Bool {
     if failure != nil { return false }
-    failure = .stopped
+    (failure, postponed) = (.stopped, nil)
     if let unwritten { try? storage.append([], hardState: unwritten) }
     let (proposals, readers) = replica.abandon()
     for proposal in proposals { proposal.completion(.failure(.stopped)) }
@@ -220,6 +222,17 @@ extension Replicator.Deciding {
       logger.info(
         "applied a configuration change through raft", metadata: ["raft-conf-change-node-id": "\(key)"])
       if change.type == .confChangeRemoveNode && change.nodeID == stateMachine.memberID { notify(.removed) }
+    }
+  }
+}
+
+extension Replica.Effect {
+  fileprivate var mayNeedDisk: Bool {
+    switch self {
+    case .write(_, _, let needsSync): needsSync
+    // Applying also records checkpoints and changes of the members.
+    case .install, .apply: true
+    case .send, .answer, .refuse, .refuseReads: false
     }
   }
 }

@@ -10,6 +10,9 @@ import Synchronization
 ///
 ///     callers, peers, clock  ->  inbox  ->  [ a b c ]  Replica: write, send, apply  ->  answers
 ///                                           [ d e ]    waits meanwhile, and is the next batch
+///
+/// A batch of reads and messages often needs no disk, and waking the thread would cost more than the work. So while the
+/// thread is idle, the event loop that has brought such a batch takes its place, up to the first write or apply.
 final class Replicator: Sendable {
   /// Waits until the state is recent enough to be read, or receives the error that prevents it.
   typealias Reader = @Sendable (EtcdError?) -> Void
@@ -52,6 +55,20 @@ final class Replicator: Sendable {
 
     var isEmpty: Bool { proposals.isEmpty && readers.isEmpty && events.isEmpty && !isTick }
 
+    /// Proposals are sure to need the disk, and a tick may.
+    var mayNeedNoDisk: Bool { proposals.isEmpty && !isTick }
+
+    mutating func takeBatch() -> Inbox {
+      defer { self = Inbox(isDraining: true, isClosed: isClosed) }
+      return self
+    }
+
+    /// Ends the draining if nothing waits.
+    mutating func rests() -> Bool {
+      if isEmpty { isDraining = false }
+      return isEmpty
+    }
+
     /// Refuses the proposals for terms in which this member no longer leads.
     mutating func refuseProposals(outside raft: Raft) {
       // During a leadership transfer, they would be held and forwarded to the next leader.
@@ -76,6 +93,8 @@ final class Replicator: Sendable {
     var notify: @Sendable (Notice) -> Void = { _ in }
     /// Received snapshots, until one of them is installed.
     var received: [SnapshotMessage] = []
+    /// The effect at which an event loop has stopped, for the deciding thread to go on with.
+    var postponed: Replica<Proposal, Reader>.Effect?
     /// A commit index that can wait for the next write.
     var unwritten: RaftHardState?
     /// True if nothing was written since the last tick.
@@ -184,27 +203,30 @@ final class Replicator: Sendable {
   /// Changes the inbox, and has the deciding thread handle it.
   @discardableResult
   private func put<Result: Sendable>(_ body: (inout Inbox) -> Result) -> Result {
-    let (result, mustDrain) = inbox.withLock { inbox -> (Result, Bool) in
+    let (result, mustDrain, mayNeedNoDisk) = inbox.withLock { inbox in
       let result = body(&inbox)
-      if inbox.isDraining || inbox.isEmpty { return (result, false) }
-      inbox.isDraining = true
-      return (result, true)
+      let mustDrain = !inbox.isDraining && !inbox.isEmpty
+      if mustDrain { inbox.isDraining = true }
+      return (result, mustDrain, inbox.mayNeedNoDisk)
     }
-    if mustDrain { runtime.run(on: .commit) { self.drain() } }
+    if !mustDrain || mayNeedNoDisk && runtime.runOnCallersLoop({ self.beginWithoutDisk() }) { return result }
+    runtime.run(on: .commit) { self.drain() }
     return result
   }
 
+  /// Handles one batch as far as it needs no disk, and leaves the rest to the deciding thread.
+  private func beginWithoutDisk() {
+    let batch = inbox.withLock { $0.mayNeedNoDisk ? $0.takeBatch() : nil }
+    let isDone = batch.map { batch in work(mayWait: false) { take(batch, &$0) } } ?? true
+    if isDone, inbox.withLock({ $0.rests() }) { return }
+    runtime.run(on: .commit) { [self] in
+      if !isDone { work { _ in } }
+      drain()
+    }
+  }
+
   private func drain() {
-    while true {
-      let batch = inbox.withLock { inbox -> Inbox? in
-        guard !inbox.isEmpty else {
-          inbox.isDraining = false
-          return nil
-        }
-        defer { inbox = Inbox(isDraining: true, isClosed: inbox.isClosed) }
-        return inbox
-      }
-      guard let batch else { return }
+    while let batch = inbox.withLock({ $0.rests() ? nil : $0.takeBatch() }) {
       work { deciding in take(batch, &deciding) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
       // Under load there is always another batch. `isDraining` stays set, so that no other thread begins one.
@@ -256,11 +278,17 @@ final class Replicator: Sendable {
     return admitted
   }
 
-  /// Changes the replica, then carries out all effects. Called on the deciding thread, or before there is one.
-  private func work(_ body: (inout Deciding) -> Void) {
-    let (before, now, notify) = deciding.withLock { deciding in
+  /// Changes the replica, then carries out all effects. Called on the deciding thread, or in its place.
+  ///
+  /// - Parameter mayWait: false to stop at an effect that may wait for the disk.
+  /// - Returns: false if it has stopped there.
+  @discardableResult
+  private func work(mayWait: Bool = true, _ body: (inout Deciding) -> Void) -> Bool {
+    let change = deciding.withLock { deciding -> (Notice, @Sendable (Notice) -> Void)? in
       body(&deciding)
-      deciding.perform()
+      deciding.perform(mayWait: mayWait)
+      // The status must not show a term or an entry that isn't durable yet.
+      if deciding.postponed != nil { return nil }
       var now = RaftStatus(deciding.replica.raft)
       // Raft gets no more messages, and would consider itself the leader forever.
       if deciding.failure != nil { (now.role, now.leader, now.progress) = (.follower, 0, []) }
@@ -268,9 +296,11 @@ final class Replicator: Sendable {
         defer { published = (now, runtime.now) }
         return published.raftStatus
       }
-      return (before, now, deciding.notify)
+      return (.status(before: before, now: now), deciding.notify)
     }
-    notify(.status(before: before, now: now))
+    guard let (status, notify) = change else { return false }
+    notify(status)
+    return true
   }
 
   // MARK: Closing
@@ -282,7 +312,7 @@ final class Replicator: Sendable {
       return inbox
     }
     let pending = deciding.withLock { deciding in
-      deciding.links = nil
+      (deciding.links, deciding.postponed) = (nil, nil)
       return deciding.replica.abandon()
     }
     // Freed here, outside the locks.
