@@ -168,6 +168,19 @@ struct SpeedRuleTests {
     }
   }
 
+  @Test("Earlier changes of the lead are no warning if a member whose metrics can't be read may have handed it over")
+  func unseenHandovers() {
+    var scene = Scene()
+    let lines =
+      "etcd_server_leader_changes_seen_total 7\nprocess_start_time_seconds \(Date().timeIntervalSince1970 - 300)"
+    scene["a"].metrics = Scene.page("a", lines)
+    scene.grow("a", lines)
+    func severity() -> Finding.Severity? { scene.diagnosis.findings.first { $0.code == .elections }?.severity }
+    #expect(severity() == .warning)
+    scene["b"].metrics = nil
+    #expect(severity() == .note)
+  }
+
   @Test("Failing and slow requests count by their share; streams and refusals don't fail")
   func requests() {
     func findings(_ lines: (type: String, code: String, count: Int)..., slow: Int = 0) -> [String] {

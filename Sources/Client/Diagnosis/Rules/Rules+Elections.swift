@@ -21,14 +21,19 @@ extension Rules {
       guard let all = probe.metrics?[.leaderChanges], let start = probe.metrics?[.startTime] else { continue }
       // A leader that is stopped hands over, and forgets the handovers that it has made.
       let restarts = seen.reached.count { $0.metrics?[.startTime] ?? 0 > start + 1.5 }
-      let changes = all - 1 - Double(restarts) - seen.reached.compactMap(\.metrics?.handovers).reduce(0, +)
+      let handovers = seen.members.compactMap { seen.metrics(of: $0.id)?.handovers }.reduce(0, +)
+      let changes = all - 1 - Double(restarts) - handovers
       let age = seen.time.timeIntervalSince1970 - start
       let limit = Limits.elections * max(1, age / 900)
       guard changes >= limit else { continue }
       let text = "\(probe.name) has seen \(count(changes)) elections since its start \(span(age)) ago\(losers)"
-      return [
-        Finding(.elections, .warning, of: member, text, .init(changes, limit: limit, "elections"), remedy: remedy)
-      ]
+      let figure = Finding.Measure(changes, limit: limit, "elections")
+      // Only the member that has handed over the lead counts that.
+      guard seen.members.allSatisfy({ $0.isLearner || seen.metrics(of: $0.id) != nil }) else {
+        let doubt = "; some may be handovers by members whose metrics can't be read"
+        return [Finding(.elections, .note, of: member, text + doubt, figure)]
+      }
+      return [Finding(.elections, .warning, of: member, text, figure, remedy: remedy)]
     }
     return recent > 0 ? [Finding(.elections, .note, of: member, "there was an election just now\(losers)")] : []
   }
