@@ -1,6 +1,5 @@
 import Diagnosis
 import EtcdAPI
-import GoText
 import ShellCore
 import ShellOutput
 import ShellTerminal
@@ -26,21 +25,15 @@ struct MemberAddition {
   }
 
   private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {
-    func showVariable(_ name: String, _ value: String) { console.writeLine("\(name)=\(GoValue.quoted(value))") }
     let isV2Style = !invocation.isGiven(Command.peerURLs)
     if isV2Style {
       console.writeLine("Added member named \(name) with ID \(memberText(response.member.id)) to cluster")
     } else {
       try await invocation.show(.memberAdd(response))
     }
-    let cluster = response.members.flatMap { member in
-      member.peerUrls.map { "\(member.id == response.member.id ? name : member.name)=\($0)" }
-    }
+    let cluster = response.members.map { ($0.id == response.member.id ? name : $0.name, $0.peerUrls) }
     console.writeLine("")
-    showVariable("ETCD_NAME", name)
-    showVariable("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ","))
-    if !isV2Style { showVariable("ETCD_INITIAL_ADVERTISE_PEER_URLS", urls.joined(separator: ",")) }
-    showVariable("ETCD_INITIAL_CLUSTER_STATE", "existing")
+    StartSettings(name: name, peerURLs: isV2Style ? nil : urls, cluster: cluster).lines.forEach(console.writeLine)
     warnOfQuorum(response, added: name)
     if session.node.lab != nil { console.writeErrorLine("lab start \(name) starts it in this process") }
   }

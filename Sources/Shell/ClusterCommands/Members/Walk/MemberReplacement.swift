@@ -1,6 +1,5 @@
 import Diagnosis
 import EtcdAPI
-import GoText
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -223,23 +222,18 @@ struct MemberReplacement {
       seen.members.contains { $0.id == new.id } ? nil : "no member lists the new one"
     }
     // etcd tells the members of this list apart by their names, and matches them with the cluster's by their URLs.
-    let cluster = seen.members.flatMap { member in
+    let cluster = seen.members.map { member in
       let label = member.id == new.id ? name : member.name == name ? memberText(member.id) : seen.word(for: member)
-      return member.peerUrls.map { "\(label)=\($0)" }
+      return (label, member.peerUrls)
     }
-    let settings = [
-      ("ETCD_NAME", name), ("ETCD_INITIAL_CLUSTER", cluster.joined(separator: ",")),
-      ("ETCD_INITIAL_ADVERTISE_PEER_URLS", new.peerUrls.joined(separator: ",")),
-      ("ETCD_INITIAL_CLUSTER_STATE", "existing"),
-    ]
+    let settings = StartSettings(name: name, peerURLs: new.peerUrls, cluster: cluster)
     let isInPlace = replacement.old?.peerUrls == new.peerUrls
     console.writeErrorLine(
       (isInPlace ? "stop the old \(name) if it runs, and move its data folder away. Then start" : "start")
         + " \(name) on \(new.host) with an empty data folder and these settings:")
-    let text = settings.map { "\($0)=\(GoValue.quoted($1))" }
-    invocation.reportRow(["settings": .texts(settings.map { "\($0)=\($1)" })]) { text.forEach(console.writeLine) }
+    invocation.reportRow(["settings": .texts(settings.assignments)]) { settings.lines.forEach(console.writeLine) }
     // With -w json, the document ends only after the member has started.
-    if invocation.format == .json { text.forEach(console.writeErrorLine) }
+    if invocation.format == .json { settings.lines.forEach(console.writeErrorLine) }
     console.flush()
   }
 
