@@ -45,6 +45,7 @@ import Testing
     let output = try await lab(
       "lab kill node-2", "put a 1", "member restart node-3 node-2 -- sh -c 'test $ETCH_MEMBER_NAME = node-2'")
     #expect(output.status == 1 && output.errorText.contains("restarted: node-2"), "\(output)")
+    #expect(output.errorText.contains("the turn of node-3 has begun, so it may be down"))
     #expect(output.errorText.contains("go on with: member restart node-3 -- sh -c 'test $ETCH_MEMBER_NAME = node-2'"))
   }
 

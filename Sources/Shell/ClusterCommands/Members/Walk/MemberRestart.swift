@@ -71,6 +71,8 @@ private struct MemberRestart {
           line: "member restart " + waiting.map(seen.word(for:)).joined(separator: " "), program: program)
       } step: { member, now in
         let isLast = done.count == members.count - 1
+        let before = done.isEmpty ? "" : "restarted: \(done.titles); "
+        walk.standing?.done = before + "the turn of \(member.title) has begun, so it may be down"
         try await restart(member, after: now, isLast: isLast, on: walk)
         done.append(member)
       }
@@ -105,6 +107,11 @@ private struct MemberRestart {
 
   private func check(_ members: [Member], _ seen: Observation) throws {
     let hidden = members.filter { [.unreachable, .unknown].contains(seen.condition(of: $0)) }
+    if !hidden.isEmpty, let warning = Diagnosis(seen).restartWarnings.first {
+      throw ShellError(
+        "cannot restart members now", cause: "\(hidden.titles) can't be reached from here, and \(warning)",
+        remedy: "mend that first: see `status`")
+    }
     guard hidden.isEmpty else {
       throw ShellError(
         "cannot restart members now",
