@@ -34,6 +34,8 @@ enum ScriptSource: Sendable, Equatable {
       let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
       return ScriptReader(name: "stdin", size: ScriptReader.size(of: STDIN_FILENO)) { _ in
         try await file.next { console.flush() }
+      } hasArrived: {
+        file.hasPiece
       }
     }
   }

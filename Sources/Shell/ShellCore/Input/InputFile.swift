@@ -68,6 +68,9 @@ package final class InputFile: Sendable {
     }
   }
 
+  /// True if the next bytes have been read ahead.
+  package var hasPiece: Bool { state.withLock { !$0.pieces.isEmpty } }
+
   /// Drops all that was typed at this terminal so far.
   package func dropTypedAhead() {
     tcflush(descriptor, TCIFLUSH)

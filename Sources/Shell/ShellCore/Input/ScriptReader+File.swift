@@ -6,7 +6,11 @@ extension ScriptReader {
   package static func file(_ path: String) throws(ShellError) -> ScriptReader {
     let descriptor = try openForReading(path)
     let file = InputFile(descriptor: descriptor, name: path, isOwned: true)
-    return ScriptReader(name: path, size: size(of: descriptor)) { _ in try await file.next {} }
+    return ScriptReader(name: path, size: size(of: descriptor)) { _ in
+      try await file.next {}
+    } hasArrived: {
+      file.hasPiece
+    }
   }
 
   package static func file(_ file: PeekedFile) -> ScriptReader {

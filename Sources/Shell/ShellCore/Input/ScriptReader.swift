@@ -23,16 +23,19 @@ package final class ScriptReader: LineInput {
   private let state: Mutex<State>
   private let more: @Sendable (_ prompt: String?) async throws -> [UInt8]?
   private let dropTypedAhead: @Sendable () -> Void
+  private let hasArrived: @Sendable () -> Bool
 
   /// - Parameters:
   ///   - isTyped: true if a person types the script at a prompt.
   ///   - more: returns the next bytes; nil at the end. The prompt is that of a command that reads its own lines.
+  ///   - hasArrived: true if `more` would not have to wait for the writer of a pipe.
   package init(
     name: String, isTyped: Bool = false, size: Int? = nil,
     more: @escaping @Sendable (_ prompt: String?) async throws -> [UInt8]?,
-    dropTypedAhead: @escaping @Sendable () -> Void = {}
+    dropTypedAhead: @escaping @Sendable () -> Void = {}, hasArrived: @escaping @Sendable () -> Bool = { false }
   ) {
     self.dropTypedAhead = dropTypedAhead
+    self.hasArrived = hasArrived
     self.name = name
     self.isTyped = isTyped
     self.size = size
@@ -61,6 +64,15 @@ package final class ScriptReader: LineInput {
   /// Returns the next statement if it needs no more input.
   func statementAtHand() throws(ShellError) -> Statement? {
     try state.withLock { state throws(ShellError) in try Self.step(&state).0 }
+  }
+
+  /// Goes on where no statement is at hand, but only with input that has already been written.
+  func statementFromArrivedInput() async throws -> Statement? {
+    while !state.withLock({ $0.isAtEnd || $0.tokenizer.isLost }), size != nil || hasArrived() {
+      try await fill()
+      if let statement = try statementAtHand() { return statement }
+    }
+    return nil
   }
 
   private static func step(_ state: inout State) throws(ShellError) -> (Statement?, isDone: Bool) {

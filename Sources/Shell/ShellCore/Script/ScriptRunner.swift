@@ -74,6 +74,7 @@ package struct ScriptRunner {
   private func nextStatement(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async -> Statement? {
     do {
       if let statement = try reader.statementAtHand() { return statement }
+      if !batch.isEmpty, let statement = try await reader.statementFromArrivedInput() { return statement }
       await send(&batch, &outcome)
       if !outcome.isOver, let statement = try await reader.nextStatement() { return statement }
       outcome.isOver = true

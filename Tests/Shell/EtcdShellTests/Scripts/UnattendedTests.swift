@@ -3,6 +3,7 @@ import EtcdServer
 import Foundation
 import Keyspace
 import SwiftProtobuf
+import Synchronization
 import TestSupport
 import Testing
 
@@ -34,6 +35,25 @@ struct UnattendedTests {
     }
 
     func close() async {}
+  }
+
+  @Test(
+    "A batch goes on with input that has been written, and is sent before any wait for more",
+    arguments: [(size: 100, hasArrived: false, batches: 1), (nil, true, 1), (nil, false, 3)] as [(Int?, Bool, Int64)])
+  func piecesOfInput(size: Int?, hasArrived: Bool, batches: Int64) async throws {
+    let node = try EtcdNode.boot()
+    let captured = CapturedSession(node)
+    captured.session.change { $0.writes = .batched }
+    let pieces = Mutex(["put /a 1\nput /b", " 2\n", "put /c 3"][...])
+    let reader = ScriptReader(name: "script", size: size) { _ in
+      pieces.withLock { $0.popFirst() }.map { Array($0.utf8) }
+    } hasArrived: {
+      hasArrived
+    }
+    #expect(await captured.run(reader) == 0)
+    let stored = try await node.range(RangeRequest("\0", "\0"))
+    #expect(stored.values == ["1", "2", "3"] && stored.header.revision == 1 + batches)
+    await node.close()
   }
 
   @Test(
