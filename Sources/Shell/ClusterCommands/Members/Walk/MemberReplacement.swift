@@ -98,15 +98,18 @@ struct MemberReplacement {
   }
 
   private func steps(_ seen: Observation) -> [String] {
+    let new = replacement.new
+    let handover = replacement.old.map { Walk.handover(from: $0, seen) } ?? ""
+    // As in `makePlace`.
+    let isHandoverFirst = !replacement.removesFirst && new == nil
     let removal = replacement.old.map { old in
       let state = seen.works(old) ? "" : ", which \(seen.state(of: old))"
-      return Walk.handover(from: old, seen) + "remove \(old.title) at \(old.peerUrls.joined(separator: ","))\(state)"
+      return (isHandoverFirst ? "" : handover) + "remove \(old.title) at \(old.peerUrls.joined(separator: ","))\(state)"
     }
-    let new = replacement.new
     let starter = invocation.session.node.lab == nil ? "wait until you have started it" : "start it"
     return [
       replacement.removesFirst ? removal : nil,
-      new == nil ? "add \(name) at \(urls) as a learner" : nil,
+      new == nil ? (isHandoverFirst ? handover : "") + "add \(name) at \(urls) as a learner" : nil,
       new?.name.isEmpty != false ? "\(starter) with an empty data folder" : nil,
       replacement.promotes && new?.isLearner != false
         ? "promote \(name) when it has caught up" : "wait until \(name) has caught up",
