@@ -35,7 +35,7 @@ TABLES = {
     ONE_NODE: "The ranges are linearizable reads of one key.",
     WATCHES: "The rate and the CPU are those of full load. The delay, from the sending of a put to the arrival of its event, is "
              "that at 20 puts a second to the one key, and at 1,000 to the many.",
-    THREE_MEMBERS: "The load goes to the leader, and the CPU is that of all members.",
+    THREE_MEMBERS: "The load goes to the leader, and the CPU is that of all members. The ranges are linearizable.",
     RECOVERY: "During a failover, 8 clients write to the other members, and try again after an error or 200 ms.",
     MEMORY: "",
     LARGE_JOBS: "",

@@ -5,12 +5,25 @@ from functools import partial
 
 from key_files import write_keys
 from page import ETCD_CPU, FAR, MANY_KEYS, PEAK, SECONDS
-from processes import run, run_with_peak
+from processes import Command, run, run_with_peak
 from programs import PREFIX, VALUE
+from prompt import Prompt
 from relay import start_relay
 from rows import Figures, Row, Section, once
 
 ROUND_TRIP = 0.05
+TAB = ["Round trips until the first candidate", "Until the whole list", "Again, with nothing changed"]
+
+
+def tab(command: Command, directory: str, first: str, last: str) -> Figures:
+    """The times from Tab until two entries of a directory are shown, divided by the round trip."""
+    with Prompt(command) as prompt:
+        def press() -> list[float]:
+            # The shell is connected once it has run a line, and no longer has the candidates of the line before.
+            prompt.type("\x15get /none --count-only -w fields\r", '"Count"')
+            prompt.type(f"get {directory}", directory)
+            return [seconds / ROUND_TRIP for seconds in prompt.type("\t", first, last)]
+        return dict(zip(TAB, press() + press()[1:], strict=True))
 
 
 def rows(section: Section) -> Iterator[list[Row]]:
@@ -32,6 +45,9 @@ def rows(section: Section) -> Iterator[list[Row]]:
     yield [Row(FAR, f"`get --prefix` of {keys:,} keys, beside `{peer}`", [SECONDS, ETCD_CPU, PEAK],
                partial(read, "etch", "get", "--prefix"), get),
            Row(FAR, f"`export` of {keys:,} keys, beside `{peer}`", [SECONDS], partial(read, "etch", "export"), get)]
+    directories = -(-keys // 10_000)
+    yield [Row(FAR, f"Tab on {directories} directories that hold {keys:,} keys", TAB,
+               lambda: tab(programs.client("etch", link()), PREFIX, "000/", f"{directories - 1:03}/"))]
 
     def write(extension: str, is_sorted: bool, is_far: bool) -> Figures:
         file = write_keys(programs.folder() / f"keys.{extension}", records, is_sorted)

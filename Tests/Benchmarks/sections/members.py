@@ -20,9 +20,11 @@ ANSWERS = "Until it answers a read, s"
 
 
 def three(section: Section) -> Iterator[list[Row]]:
-    pair = section.pair(size=3)
+    pair = section.pair(size=3, keys=1_000)
     for count, clients, streams in ((1_200, 1, 1), (10_000, 100, 1), (15_000, 1, 100)):
         yield [call_row(section, THREE_MEMBERS, "put", pair, "put", 1_000, count, clients, streams)]
+    for count, clients in ((3_000, 1), (20_000, 100)):
+        yield [call_row(section, THREE_MEMBERS, "range", pair, "range", 1_000, count, clients)]
 
 
 def failover(section: Section) -> Iterator[list[Row]]:
