@@ -209,6 +209,8 @@ def newcomer(member, manner):
     learner.relay.snapshots = manner
     learner.id = next(int(one["ID"]) for one in member.ask("cluster/member/list")["members"] if one.get("isLearner"))
     learner.start()
+    # It ends at once if another member is added before it has read the list.
+    until((learner.folder / "member/wal").exists)
     return [learner]
 
 

@@ -54,6 +54,19 @@ extension Examiner {
     }
   }
 
+  /// A member that runs now may have been down when its port was tried.
+  func retryingRefused(_ ports: [MemberPort], within timeout: Duration) async -> [MemberPort] {
+    guard let remote else { return ports }
+    return await askAll(ports) { port in
+      guard case .refused = port.state else { return port }
+      var again = port
+      again.state = await remote.state(ofPort: port.url, within: timeout)
+      // A distant port may need longer to refuse.
+      if case .silent = again.state { return port }
+      return again
+    }
+  }
+
   /// Adds the ports, their certificates, and those of this client and its authority.
   func add(_ ports: [MemberPort], to seen: inout Observation) {
     // The time comes after the handshakes, or a certificate that was renewed meanwhile would seem not valid yet.

@@ -59,7 +59,7 @@ extension Examiner {
       seen = await limited(to: patience, until: deadline).look(again: seen, answering: study.answering)
       study.note(seen.reached.compactMap(\.status))
     }
-    add(await shown, to: &seen)
+    add(await retryingRefused(await shown, within: Self.reserve / 5), to: &seen)
     study.omissions = uncheckedPorts(of: seen)
     seen = await cancelling(at: deadline + Self.reserve * 0.6) { [seen, study] in await withCostlyChecks(seen, study) }
     if Task.isCancelled { throw CancellationError() }
