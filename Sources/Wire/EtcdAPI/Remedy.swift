@@ -2,7 +2,7 @@
 /// it is safe, and none deletes data.
 public enum Remedy {
   public static let replaceMember =
-    "if the other members have a quorum, replace this one: `member remove`, `member add`, and start it with a new "
+    "if the other members have a quorum, replace this one with etch's `member replace`, and start it with a new "
     + "folder; keep the old one"
 
   /// A member that is restored alone returns with other data under the same ID.
