@@ -39,4 +39,28 @@ struct RemoteScanTests {
     }
     await etcd.close()
   }
+
+  @Test("takes no large page, wherever large values begin", arguments: [RealEtcd.Release.etch, .v35], [0, 40, 700])
+  func largeValues(release: RealEtcd.Release, smallCount: Int) async throws {
+    let member = try await RealEtcd.startCluster(of: 1, release)[0]
+    var configuration = RemoteEtcd.Configuration(endpoints: [member.clientAddress])
+    configuration.commandTimeout = .seconds(60)
+    let etcd = try RemoteEtcd(configuration)
+    let keys = (0..<smallCount + 100).map { "/a/\(1000 + $0)" }
+    let large = String(repeating: "v", count: 10_000)
+    for some in Array(keys.enumerated()).chunks(of: 100) {
+      _ = try await etcd.txn(TxnRequest(some.map { .put($1, $0 < smallCount ? "v" : large) }))
+    }
+    var scan = KeyScan(.all, on: etcd, firstLimit: 500)
+    scan.limits.bytesInAnyPage = 100_000
+    var found: [Data] = []
+    while let page = try await scan.next() {
+      // Pages grow with the link's speed once their values are known.
+      if found.count <= smallCount { #expect(page.reduce(0) { $0 + $1.value.count } <= 100_000) }
+      found += page.map(\.key)
+    }
+    #expect(found == keys.map(\.data))
+    await etcd.close()
+    withExtendedLifetime(member) {}
+  }
 }

@@ -10,11 +10,11 @@ extension RemoteEtcd {
   ) async throws(EtcdError) -> Response {
     let single = try endpoint.map(connector(at:))
     let message = request.encoded()
-    let isRange = (request as? RangeRequest)?.rangeEnd.isEmpty == false
+    let size = request.responseSize
     let answer = try await attempt(rpc.method, at: single, needsLeader: !request.isAnsweredAlone) {
       (live, metadata, left) async throws(GRPCStatus) -> ByteBuffer in
       try await live.connection.unary(
-        path: rpc.path, metadata: metadata, message: message, timeout: left, expectsMuch: isRange)
+        path: rpc.path, metadata: metadata, message: message, timeout: left, expecting: size)
     }
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
     if single == nil { connector.standIns?.learn(from: response, at: answer.live.endpoint) }
@@ -189,6 +189,11 @@ extension RemoteEtcd {
 }
 
 extension Message {
+  var responseSize: ResponseSize {
+    guard let read = self as? RangeRequest, !read.rangeEnd.isEmpty else { return .usual }
+    return ResponseLimit.bytes.map(ResponseSize.atMost) ?? .large
+  }
+
   /// True if a member answers this request from its own data, which needs no leader.
   fileprivate var isAnsweredAlone: Bool {
     switch self {

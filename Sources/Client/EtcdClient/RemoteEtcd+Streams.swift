@@ -77,7 +77,7 @@ extension RemoteEtcd {
     let opened = try await attempt(method, at: endpoint.map(connector(at:))) {
       (live, metadata, timeLeft) async throws(GRPCStatus) -> (stream: GRPCStream, first: ByteBuffer?) in
       let stream = try await live.connection.open(
-        path: method.path, metadata: metadata, expectsMuch: request is RangeRequest)
+        path: method.path, metadata: metadata, expecting: request.responseSize)
       let timer = StreamTimer(stream, timeLeft, on: loop)
       defer { timer.stop() }
       do throws(GRPCStatus) {

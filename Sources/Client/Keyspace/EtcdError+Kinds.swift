@@ -13,7 +13,7 @@ extension EtcdError {
     }
   }
 
-  /// True if etcd, its gRPC layer or a proxy has refused a request for its size.
+  /// True if etcd, its gRPC layer or a proxy has refused a request for its size, or this client a response.
   package var isTooLarge: Bool {
     message.contains("request is too large") || message.contains("message larger than max")
   }

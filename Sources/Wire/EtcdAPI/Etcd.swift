@@ -46,6 +46,12 @@ public enum CommandTimeout {
   public static let unlimited = Duration.seconds(Int64(Int32.max))
 }
 
+/// A limit on the size of each response to the range reads of the current task; nil: none. etcd can limit only the number
+/// of keys. A remote client refuses a larger response as soon as its length has arrived, and expects about half as much.
+public enum ResponseLimit {
+  @TaskLocal public static var bytes: Int?
+}
+
 extension Etcd {
   public func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request

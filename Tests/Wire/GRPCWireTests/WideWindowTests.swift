@@ -4,13 +4,15 @@ import Testing
 @testable import GRPCWire
 
 struct WideWindowTests {
-  @Test("Only a call that expects much lets the server send 8 MiB at once", arguments: [false, true])
-  func window(expectsMuch: Bool) {
+  @Test(
+    "The server may send as much at once as a call expects, from 1 to 8 MiB",
+    arguments: [(ResponseSize.usual, 1), (.large, 8), (.atMost(100), 1), (.atMost(6 << 20), 3), (.atMost(1 << 30), 8)])
+  func window(size: ResponseSize, mebibytes: Int) {
     var pair = CodecPair(seed: 1)
     while pair.step() {}
-    let id = pair.client.openCall(RequestHead(path: "/a/b"), expectsMuch: expectsMuch)
+    let id = pair.client.openCall(RequestHead(path: "/a/b"), expecting: size)
     while pair.step() {}
-    #expect(pair.server.streams[id]?.sendWindow == (expectsMuch ? 8 << 20 : 1 << 20))
+    #expect(pair.server.streams[id]?.sendWindow == mebibytes << 20)
     #expect(pair.client.streams[id]?.receiveWindow.available == pair.server.streams[id]?.sendWindow)
   }
 }

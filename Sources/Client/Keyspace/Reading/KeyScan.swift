@@ -3,7 +3,8 @@ import EtcdAPI
 
 /// Reads every key of a range in order, one page at a time, all at the same revision. It returns all of them, or throws.
 ///
-/// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends.
+/// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends. A page with far larger
+/// values than expected is refused by its length, and read in smaller ones.
 ///
 /// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest, or else
 /// several pages are requested at once. If either fails, the scan goes on after its last key with one page at a time. So
@@ -17,6 +18,8 @@ package struct KeyScan {
     /// `bytesAtOnce`.
     var bytesPerSecond = 4 << 20
     var trialBytes = 1 << 20
+    /// A page of this size is accepted, whatever was expected.
+    var bytesInAnyPage = 2 << 20
 
     /// Fewer than fit into a page, since a guess is rarely exact.
     var keysInRange: Int { keysInPage * 4 / 5 }
@@ -40,6 +43,8 @@ package struct KeyScan {
   /// The average in the last page, with its value.
   private var bytesPerKey = 1
   private var returnedCount = 0
+  /// Pages don't grow until this many keys have been returned, since a page that reached so far was too large.
+  private var carefulCount = 0
   private let afterCompaction: (@Sendable () -> Void)?
   /// The number of keys in the range, and the header of its response; known after the first page.
   package private(set) var count = 0
@@ -92,11 +97,17 @@ package struct KeyScan {
     if !response.kvs.isEmpty { bytesPerKey = size / response.kvs.count }
     if response.more || size > pace.bytes {
       pace.learn(that: size, took: time)
-      request.limit = Int64(max(1, min(pace.bytes / bytesPerKey, response.kvs.count * 8, limits.keysInPage)))
+      let grown = returnedCount + response.kvs.count < carefulCount ? Int(request.limit) : response.kvs.count * 8
+      request.limit = Int64(max(1, min(pace.bytes / bytesPerKey, grown, limits.keysInPage)))
     }
     ranges.move(past: response, reach: min(max(1024, Pace.bounds.upperBound / bytesPerKey), limits.keysInRange))
     requestEarlyPages()
     return response.kvs
+  }
+
+  /// Nil for a single key, which has to be accepted.
+  private var pageBytesMax: Int? {
+    request.limit > 1 ? max(limits.bytesInAnyPage, 2 * Int(request.limit) * bytesPerKey) : nil
   }
 
   private mutating func read() async throws(EtcdError) -> (response: RangeResponse, time: Duration) {
@@ -105,11 +116,14 @@ package struct KeyScan {
       if Task.isCancelled { throw .cancelled }
       let start = ContinuousClock.now
       do throws(EtcdError) {
-        return (try await etcd.range(request), .now - start)
+        return (try await etcd.range(request, atMost: pageBytesMax), .now - start)
       } catch {
         if error.is(.compacted), request.revision != 0, let afterCompaction {
           request.revision = 0
           afterCompaction()
+        } else if request.limit > 1, error.isTooLarge {
+          carefulCount = returnedCount + Int(request.limit)
+          request.limit = max(1, request.limit / 16)
         } else if request.limit > 1, await etcd.suggestsSmallerRead(after: error) {
           request.limit = max(1, request.limit / 16)
         } else {
@@ -127,7 +141,8 @@ package struct KeyScan {
     else { return }
     guard let reader = etcd.remoteReader else { return mode = .singlePages }
     let rest = RangeRequest(ranges.rest, at: revision) { $0.keysOnly = request.keysOnly }
-    mode = await PageStream(rest, from: reader).map(Mode.stream) ?? .severalPages([])
+    let stream = await PageStream(rest, atMost: 2 * limits.bytesAtOnce, from: reader)
+    mode = stream.map(Mode.stream) ?? .severalPages([])
   }
 
   private mutating func nextPart(of stream: PageStream) async -> [KeyValue] {
@@ -144,10 +159,10 @@ package struct KeyScan {
     guard case .severalPages(let pages) = mode else { return }
     let fitting = limits.bytesAtOnce / max(1, Int(request.limit) * bytesPerKey)
     mode = .severalPages(
-      ranges.upcoming(min(fitting, limits.pagesAtOnce)).map { [request, etcd] range in
+      ranges.upcoming(min(fitting, limits.pagesAtOnce)).map { [request, etcd, pageBytesMax] range in
         var request = request
         request.range = range
-        return pages.first { $0.range == range } ?? EarlyPage(request, on: etcd)
+        return pages.first { $0.range == range } ?? EarlyPage(request, atMost: pageBytesMax, on: etcd)
       })
   }
 

@@ -5,11 +5,11 @@ final class EarlyPage: Sendable {
   let range: KeyRange
   private let task: Task<(response: RangeResponse, time: Duration)?, Never>
 
-  init(_ request: RangeRequest, on etcd: any Etcd) {
+  init(_ request: RangeRequest, atMost bytes: Int?, on etcd: any Etcd) {
     range = request.range
     task = Task {
       let start = ContinuousClock.now
-      return (try? await etcd.range(request)).map { ($0, .now - start) }
+      return (try? await etcd.range(request, atMost: bytes)).map { ($0, .now - start) }
     }
   }
 
@@ -30,8 +30,10 @@ final class PageStream: Sendable {
   private let parts: ResponseStream<RangeStreamResponse>
 
   /// Nil if the server refuses, as etcd before 3.7 does.
-  init?(_ request: RangeRequest, from reader: any RemoteReader) async {
-    guard let parts = try? await reader.parts(of: request) else { return nil }
+  /// - Parameter bytes: the size of the largest part that is accepted.
+  init?(_ request: RangeRequest, atMost bytes: Int, from reader: any RemoteReader) async {
+    let parts = await ResponseLimit.$bytes.withValue(bytes) { try? await reader.parts(of: request) }
+    guard let parts else { return nil }
     self.parts = parts
   }
 

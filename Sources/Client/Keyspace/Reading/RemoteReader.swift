@@ -7,6 +7,13 @@ package protocol RemoteReader: AnyObject, Sendable {
 }
 
 extension Etcd {
+  /// A read under a ``ResponseLimit``.
+  func range(_ request: RangeRequest, atMost bytes: Int?) async throws(EtcdError) -> RangeResponse {
+    try await ResponseLimit.$bytes.withValue(bytes) {
+      await outcome { () async throws(EtcdError) in try await range(request) }
+    }.get()
+  }
+
   /// The remote client whose reads these are. Nil for a node in this process, and while writes are held back.
   package var remoteReader: (any RemoteReader)? {
     if let reader = self as? any RemoteReader { return reader }

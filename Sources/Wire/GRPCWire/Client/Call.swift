@@ -12,7 +12,7 @@ class Call: @unchecked Sendable {
 
   let head: RequestHead
   let deadline: NIODeadline?
-  var expectsMuch = false
+  var responseSize = ResponseSize.usual
   var state = State.new
 
   init(path: String, metadata: [(String, String)], timeout: Duration?) {

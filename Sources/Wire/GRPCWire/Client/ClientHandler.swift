@@ -73,7 +73,7 @@ final class ClientHandler: CodecHandler {
   }
 
   private func open(_ call: Call) {
-    let stream = codec.openCall(call.head, expectsMuch: call.expectsMuch)
+    let stream = codec.openCall(call.head, expecting: call.responseSize)
     calls[stream] = call
     call.state = .open(stream)
     call.opened(stream, by: self)

@@ -43,14 +43,13 @@ public final class GRPCConnection: Sendable {
   ///   - path: `/package.Service/Method`.
   ///   - metadata: header fields with lowercase names.
   ///   - timeout: sent to the server, and also enforced here.
-  ///   - expectsMuch: lets the server send several megabytes in a round trip.
   /// - Throws: the call's status unless it is `ok`. Cancelling the task cancels the call.
   public nonisolated(nonsending) func unary(
     path: String, metadata: [(String, String)] = [], message: ByteBuffer, timeout: Duration? = nil,
-    expectsMuch: Bool = false
+    expecting size: ResponseSize = .usual
   ) async throws(GRPCStatus) -> ByteBuffer {
     let call = UnaryCall(path: path, metadata: metadata, message: message, timeout: timeout)
-    call.expectsMuch = expectsMuch
+    call.responseSize = size
     let outcome = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         handler.run {
@@ -67,10 +66,10 @@ public final class GRPCConnection: Sendable {
   /// Opens a call with any number of messages in both directions. Waits while the server has reached its limit of
   /// streams.
   public nonisolated(nonsending) func open(
-    path: String, metadata: [(String, String)] = [], expectsMuch: Bool = false
+    path: String, metadata: [(String, String)] = [], expecting size: ResponseSize = .usual
   ) async throws(GRPCStatus) -> GRPCStream {
     let call = StreamedCall(path: path, metadata: metadata)
-    call.expectsMuch = expectsMuch
+    call.responseSize = size
     let opened = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         handler.run {

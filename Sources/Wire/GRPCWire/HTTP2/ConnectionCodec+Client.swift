@@ -13,14 +13,21 @@ extension ConnectionCodec {
   }
 
   /// Opens a stream and sends the request's headers. Requires `canOpen`.
-  mutating func openCall(_ head: RequestHead, expectsMuch: Bool = false) -> UInt32 {
+  mutating func openCall(_ head: RequestHead, expecting size: ResponseSize = .usual) -> UInt32 {
     precondition(role == .client && canOpen)
     let id = nextStream
     nextStream += 2
-    let window = expectsMuch ? limits.wideStreamWindow : limits.streamWindow
-    streams[id] = Stream(
+    let window =
+      switch size {
+      case .usual: limits.streamWindow
+      case .large: limits.wideStreamWindow
+      case .atMost(let bytes): min(max(bytes / 2, limits.streamWindow), limits.wideStreamWindow)
+      }
+    let stream = Stream(
       id: id, receiving: .awaitingHeaders, sendWindow: peerSettings.initialWindowSize,
       receiveWindow: ReceiveWindow(capacity: window))
+    if case .atMost(let bytes) = size { stream.maxMessageSize = bytes }
+    streams[id] = stream
     sendHeaders(requestHeaders(head), on: id, endStream: false)
     if window > limits.streamWindow { output.writeWindowUpdate(id, increment: window - limits.streamWindow) }
     return id

@@ -253,9 +253,10 @@ extension ConnectionCodec {
   private mutating func receiveMessages(_ stream: Stream, _ content: ByteBuffer) -> Bool {
     let (id, before) = (stream.id, stream.held)
     stream.deframer.append(content)
+    let maxSize = min(limits.maxMessageSize, stream.maxMessageSize)
     var failure: MessageDeframer.Failure?
     do throws(MessageDeframer.Failure) {
-      while let message = try stream.deframer.next(maxSize: limits.maxMessageSize) {
+      while let message = try stream.deframer.next(maxSize: maxSize) {
         stream.receiveWindow.hold(MessageDeframer.prefixSize + message.readableBytes)
         events.append(.message(id, message))
       }
@@ -265,7 +266,7 @@ extension ConnectionCodec {
     stream.deframer.copyRemainder()
     heldBytes += stream.held - before
     if let failure {
-      refuseMessage(id, failure)
+      refuseMessage(id, failure, maxSize: maxSize)
     } else if role == .server, heldBytes > limits.maxHeld {
       reject(id, .local(.resourceExhausted, "too many large messages on one connection", .messageRefused))
     } else {
@@ -274,12 +275,12 @@ extension ConnectionCodec {
     return false
   }
 
-  private mutating func refuseMessage(_ id: UInt32, _ failure: MessageDeframer.Failure) {
+  private mutating func refuseMessage(_ id: UInt32, _ failure: MessageDeframer.Failure, maxSize: Int) {
     let status: GRPCStatus =
       switch failure {
       case .tooLarge(let length):
         .local(
-          .resourceExhausted, "grpc: received message larger than max (\(length) vs. \(limits.maxMessageSize))",
+          .resourceExhausted, "grpc: received message larger than max (\(length) vs. \(maxSize))",
           .messageRefused)
       case .compressed:
         .local(.internal, "grpc: compressed flag set with identity or empty encoding", .messageRefused)

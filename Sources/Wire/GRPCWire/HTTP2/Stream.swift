@@ -25,6 +25,8 @@ final class Stream {
   /// The bytes that are missing from a request's `content-length`; nil if it has none.
   var missingContent: Int?
   var deframer = MessageDeframer()
+  /// A limit for its received messages, beside that of the connection.
+  var maxMessageSize = Int.max
   /// Framed messages that wait for a send window.
   var backlog = Backlog()
   /// Whether the stream is in the connection's queue.

@@ -1,0 +1,7 @@
+/// A caller's knowledge of a response. It decides how much the server may send in a round trip.
+public enum ResponseSize: Sendable {
+  case usual
+  case large
+  /// About half of this is expected. A message of more bytes ends the call before it is received.
+  case atMost(Int)
+}
