@@ -41,6 +41,11 @@ extension Command {
     except: { .writesFiles.when($0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text)) },
     checkForm: { _ = try form(of: $0) }
   ) { invocation in
+    // A signal must not leave a part that passes for the whole.
+    try await invocation.accountingForSignals { try await runExport(invocation) }
+  }
+
+  private static func runExport(_ invocation: Invocation) async throws {
     let form = try form(of: invocation)
     var pages = ExportedPages(
       of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,

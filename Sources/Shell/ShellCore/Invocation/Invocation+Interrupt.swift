@@ -1,7 +1,6 @@
 import LineEditing
 import Platform
 import ShellLanguage
-import Synchronization
 
 extension Invocation {
   /// The error, extended by what the command has left behind, if anything.
@@ -21,33 +20,18 @@ extension Invocation {
     // The prompt and a script cancel it themselves.
     guard session.mode == .oneShot else { return try await body() }
     let canceller = TaskCanceller<Value, any Error>()
-    let received = Mutex<Int32?>(nil)
-    let stop: @Sendable (Int32) -> Void = { number in
-      // A second signal doesn't wait.
-      if received.withLock({ exchange(&$0, with: number) }) != nil { SignalWatch.endProcess(by: number) }
+    return try await session.endingAfter {
+      try await run(body, by: canceller)
+    } onSignal: { _ in
       canceller.cancel()
     }
-    defer {
-      if let number = received.withLock({ $0 }) {
-        session.console.flush()
-        SignalWatch.endProcess(by: number)
-      }
-    }
-    return try await run(body, by: canceller, onSignal: stop)
   }
 
   private func run<Value: Sendable>(
-    _ body: @escaping @Sendable () async throws -> Value, by canceller: TaskCanceller<Value, any Error>,
-    onSignal: @escaping @Sendable (Int32) -> Void
+    _ body: @escaping @Sendable () async throws -> Value, by canceller: TaskCanceller<Value, any Error>
   ) async throws -> Value {
-    let interrupt: @Sendable () -> Void = { onSignal(SIGINT) }
-    let terminate: @Sendable () -> Void = { onSignal(SIGTERM) }
-    return try await withTaskCancellationHandler {
-      try await Termination.interrupt.handling(interrupt) {
-        try await Termination.request.handling(terminate) {
-          try await canceller.start { Task(executorPreference: session.node.executor) { try await body() } }.value
-        }
-      }
+    try await withTaskCancellationHandler {
+      try await canceller.start { Task(executorPreference: session.node.executor) { try await body() } }.value
     } onCancel: {
       canceller.cancel()
     }
@@ -62,10 +46,13 @@ extension Invocation {
     console.flush()
     if session.conventions.survivesInterrupts { return try await body() }
     let canceller = TaskCanceller<Void, any Error>()
+    let stop: @Sendable (Int32) -> Void = { [session] number in
+      if session.mode == .script { session.script.halt(because: .interrupted(by: number)) }
+      canceller.cancel()
+    }
     do {
-      try await run(body, by: canceller) { [session] number in
-        if session.mode == .script { session.script.halt(because: .interrupted(by: number)) }
-        canceller.cancel()
+      try await Termination.interrupt.handling({ stop(SIGINT) }) {
+        try await Termination.request.handling({ stop(SIGTERM) }) { try await run(body, by: canceller) }
       }
     } catch  where canceller.isCancelled && session.mode == .oneShot && !(error is ShellError) {}
   }

@@ -35,22 +35,33 @@ extension Session {
 
   /// Runs a script so that a signal halts it, and ends the process only after `body` has cleaned up.
   package func haltingAtSignals(_ body: () async -> Int32) async -> Int32 {
+    await endingAfter(body) { [self] number in script.halt(because: .interrupted(by: number)) }
+  }
+
+  /// Runs `body`. A signal calls `stop`, and ends the process when `body` has returned or taken too long.
+  func endingAfter<Value, Failure: Error>(
+    _ body: () async throws(Failure) -> Value, onSignal stop: @escaping @Sendable (Int32) -> Void
+  ) async throws(Failure) -> Value {
     let received = Mutex<Int32?>(nil)
     let halt: @Sendable (Int32) -> Void = { [self] number in
       // A second signal doesn't wait.
       if received.withLock({ exchange(&$0, with: number) }) != nil { SignalWatch.endProcess(by: number) }
-      script.halt(because: .interrupted(by: number))
+      stop(number)
       giveUpLater(by: number)
     }
-    func run(handling numbers: ArraySlice<Int32>) async -> Int32 {
-      guard let number = numbers.first else { return await body() }
-      return await Termination.source(of: number).handling({ halt(number) }) {
-        await run(handling: numbers.dropFirst())
+    func run(handling numbers: ArraySlice<Int32>) async throws(Failure) -> Value {
+      guard let number = numbers.first else { return try await body() }
+      return try await Termination.source(of: number).handling({ halt(number) }) { () async throws(Failure) in
+        try await run(handling: numbers.dropFirst())
       }
     }
-    let status = await run(handling: [SIGINT, SIGTERM, SIGHUP].filter { !Termination.isIgnored($0) }[...])
-    if let number = received.withLock({ $0 }) { SignalWatch.endProcess(by: number) }
-    return status
+    defer {
+      if let number = received.withLock({ $0 }) {
+        console.flush()
+        SignalWatch.endProcess(by: number)
+      }
+    }
+    return try await run(handling: [SIGINT, SIGTERM, SIGHUP].filter { !Termination.isIgnored($0) }[...])
   }
 
   /// A program may ignore its signal, and the output may be a full pipe.

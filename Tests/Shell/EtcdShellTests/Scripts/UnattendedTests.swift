@@ -50,10 +50,10 @@ struct UnattendedTests {
     } hasArrived: {
       hasArrived
     }
-    #expect(await captured.run(reader) == 0)
+    #expect(await Script(in: captured.session).run([reader], showing: captured.session.show) == 0)
     let stored = try await node.range(RangeRequest("\0", "\0"))
     #expect(stored.values == ["1", "2", "3"] && stored.header.revision == 1 + batches)
-    await node.close()
+    await captured.session.end()
   }
 
   @Test(
@@ -107,6 +107,30 @@ struct UnattendedTests {
     #expect(output.status == 128 + number && output.text.hasSuffix("OK\n"), "\(output)")
     #expect(output.errorText.contains("stdin:3:1: interrupted by SIG"), "\(output)")
     #expect(try await Program.run(Program.etch, ["--data-dir", folder.file("d"), "ls", "-r"]).text == "/a\n")
+  }
+
+  @Test("An export that a signal ends can't pass for the whole", .needsEtcd, arguments: ["TERM", "HUP"])
+  func interruptedExport(signal: String) async throws {
+    let etcd = try await RealEtcd.start()
+    defer { etcd.kill() }
+    let start = "export ETCDCTL_ENDPOINTS=\(etcd.clientAddress) ETCDCTL_COMMAND_TIMEOUT=120s"
+    // The pipe is full long before the last page, so the signal comes in the middle.
+    let piped = try await runInShell(
+      """
+      \(start)
+      seq 1000 1600 | sed 's|.*|put /a/& \(String(repeating: "v", count: 10_000))|' | etch --batch >/dev/null
+      mkfifo pipe; etch export /a/ >pipe & exec 3<pipe
+      read -r <&3; kill -\(signal) $!; tail -n 1 <&3
+      """)
+    #expect(piped.text.contains("the export was cut short"), "\(piped.text.prefix(100))")
+    etcd.freeze()
+    let filed = try await runInShell(
+      """
+      \(start)
+      etch export /a/ keys & until [ -e keys.part ] || ! kill -0 $!; do sleep 0.01; done
+      kill -\(signal) $!; wait $! 2>/dev/null; echo $(kill -l $?) keys*
+      """)
+    #expect(filed.text.hasSuffix("\(signal) keys*\n"), "\(filed)")
   }
 
   @Test("A script ends only when its watch has printed a long history", .needsEtcd, arguments: RealEtcd.installed)
