@@ -44,10 +44,13 @@ extension Session {
   ) async throws(Failure) -> Value {
     let received = Mutex<Int32?>(nil)
     let halt: @Sendable (Int32) -> Void = { [self] number in
-      // A second signal doesn't wait.
-      if received.withLock({ exchange(&$0, with: number) }) != nil { SignalWatch.endProcess(by: number) }
-      stop(number)
-      giveUpLater(by: number)
+      if received.withLock({ exchange(&$0, with: number) }) == nil {
+        stop(number)
+        giveUpLater(by: number)
+      } else if number == SIGINT {
+        // A second Ctrl-C doesn't wait. The other signals may come twice by themselves, as from `timeout`.
+        SignalWatch.endProcess(by: number)
+      }
     }
     func run(handling numbers: ArraySlice<Int32>) async throws(Failure) -> Value {
       guard let number = numbers.first else { return try await body() }

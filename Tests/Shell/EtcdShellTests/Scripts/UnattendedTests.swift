@@ -114,13 +114,13 @@ struct UnattendedTests {
     let etcd = try await RealEtcd.start()
     defer { etcd.kill() }
     let start = "export ETCDCTL_ENDPOINTS=\(etcd.clientAddress) ETCDCTL_COMMAND_TIMEOUT=120s"
-    // The pipe is full long before the last page, so the signal comes in the middle.
+    // The pipe is full long before the last page, so the signal comes in the middle. `timeout` sends it twice, too.
     let piped = try await runInShell(
       """
       \(start)
       seq 1000 1600 | sed 's|.*|put /a/& \(String(repeating: "v", count: 10_000))|' | etch --batch >/dev/null
       mkfifo pipe; etch export /a/ >pipe & exec 3<pipe
-      read -r <&3; kill -\(signal) $!; tail -n 1 <&3
+      read -r <&3; kill -\(signal) $!; read -r <&3; kill -\(signal) $!; tail -n 1 <&3
       """)
     #expect(piped.text.contains("the export was cut short"), "\(piped.text.prefix(100))")
     etcd.freeze()
