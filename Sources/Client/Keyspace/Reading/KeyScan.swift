@@ -141,7 +141,7 @@ package struct KeyScan {
     else { return }
     guard let reader = etcd.remoteReader else { return mode = .singlePages }
     let rest = RangeRequest(ranges.rest, at: revision) { $0.keysOnly = request.keysOnly }
-    let stream = await PageStream(rest, atMost: 2 * limits.bytesAtOnce, from: reader)
+    let stream = await PageStream(rest, atMost: limits.bytesAtOnce * 3 / 2, from: reader)
     mode = stream.map(Mode.stream) ?? .severalPages([])
   }
 
