@@ -1,5 +1,6 @@
 """The shell behind a slow link, as a VPN or a port forward is."""
 
+import os
 from collections.abc import Iterator
 from functools import partial
 
@@ -46,8 +47,11 @@ def rows(section: Section) -> Iterator[list[Row]]:
                partial(read, "etch", "get", "--prefix"), get),
            Row(FAR, f"`export` of {keys:,} keys, beside `{peer}`", [SECONDS], partial(read, "etch", "export"), get)]
     directories = -(-keys // 10_000)
+    first, last = "000/", f"{directories - 1:03}/"
+    # Tab would insert the start that all names share, instead of listing them.
+    shared = len(os.path.commonprefix([first[:2], last]))
     yield [Row(FAR, f"Tab on {directories} directories that hold {keys:,} keys", TAB,
-               lambda: tab(programs.client("etch", link()), PREFIX, "000/", f"{directories - 1:03}/"))]
+               lambda: tab(programs.client("etch", link()), PREFIX + first[:shared], first[shared:], last[shared:]))]
 
     def write(extension: str, is_sorted: bool, is_far: bool) -> Figures:
         file = write_keys(programs.folder() / f"keys.{extension}", records, is_sorted)
