@@ -229,7 +229,9 @@ def failing_snapshots(member, chance):
 @trouble("member-unstarted", needs="peers", turn=0)
 def never_started(member, chance):
     added = member.cluster.add()
-    added.id = next(int(one["ID"]) for one in member.ask("cluster/member/list")["members"] if not one.get("name"))
+    # A learner has no name either, while it waits for its snapshot.
+    members = member.ask("cluster/member/list")["members"]
+    added.id = next(int(one["ID"]) for one in members if not one.get("name") and not one.get("isLearner"))
     return [added]
 
 
