@@ -16,7 +16,7 @@ struct MessageDeframer {
   /// Whether compressed messages are allowed.
   var acceptsGzip = false
   private var bytes = ByteBuffer()
-  /// Whether `bytes` is a slice of a read buffer.
+  /// True if `bytes` shares its storage with a read buffer, or with a message that was returned.
   private var isBorrowed = false
 
   /// Bytes of the incomplete message.
@@ -42,6 +42,7 @@ struct MessageDeframer {
     guard bytes.readableBytes >= Self.prefixSize + Int(length) else { return nil }
     bytes.moveReaderIndex(forwardBy: Self.prefixSize)
     let message = bytes.readSlice(length: Int(length))!
+    isBorrowed = true
     if flag == 1 { return try Self.decompress(message, maxSize: maxSize) }
     return Int(length) <= Self.copiedSize ? ByteBuffer(buffer: message) : message
   }
@@ -57,7 +58,7 @@ struct MessageDeframer {
     }
   }
 
-  /// Copies the beginning of an incomplete message, so that it doesn't keep the read buffer alive.
+  /// Copies the beginning of an incomplete message, so that it doesn't keep the read buffer or earlier messages alive.
   mutating func copyRemainder() {
     guard isBorrowed else { return }
     bytes = bytes.readableBytes == 0 ? ByteBuffer() : ByteBuffer(buffer: bytes)
