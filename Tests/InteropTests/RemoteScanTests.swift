@@ -55,8 +55,8 @@ struct RemoteScanTests {
     scan.limits.bytesInAnyPage = 100_000
     var found: [Data] = []
     while let page = try await scan.next() {
-      // Pages grow with the link's speed once their values are known.
-      if found.count <= smallCount { #expect(page.reduce(0) { $0 + $1.value.count } <= 100_000) }
+      // A fragment has 128 KiB. Pages grow with the link's speed once their values are known.
+      if found.count <= smallCount { #expect(page.reduce(0) { $0 + $1.value.count } <= 128 << 10) }
       found += page.map(\.key)
     }
     #expect(found == keys.map(\.data))

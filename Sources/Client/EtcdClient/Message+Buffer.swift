@@ -1,7 +1,6 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
-import ProtobufWire
 import SwiftProtobuf
 
 extension SwiftProtobuf.Message {
@@ -12,10 +11,16 @@ extension SwiftProtobuf.Message {
       if Self.self == TxnResponse.self { return try TxnResponse(buffer) as! Self }
       return try Self(serializedBytes: BufferBytes(buffer))
     } catch {
-      throw EtcdError(
-        .internal, "the response of \(endpoint.text) can't be decoded", cause: "\(error)",
-        remedy: "is it etcd, 3.4 or later?")
+      throw .undecodable(error, from: endpoint)
     }
+  }
+}
+
+extension EtcdError {
+  static func undecodable(_ error: any Error, from endpoint: Endpoint) -> EtcdError {
+    EtcdError(
+      .internal, "the response of \(endpoint.text) can't be decoded", cause: "\(error)",
+      remedy: "is it etcd, 3.4 or later?")
   }
 }
 
@@ -28,22 +33,18 @@ extension TxnResponse {
     self.init()
     var (rest, previous) = (buffer, ByteBuffer())
     while rest.readableBytes > 0 {
-      let (tag, size) = rest.withUnsafeReadableBytes(Self.firstField)
-      let field = rest.readSlice(length: size)!
-      if tag == Self.responsesTag, field == previous, let last = responses.last {
+      guard let head = rest.withUnsafeReadableBytes(FieldHead.init), let field = rest.readSlice(length: head.size)
+      else {
+        // SwiftProtobuf names the fault.
+        try merge(serializedBytes: BufferBytes(rest))
+        return
+      }
+      if head.tag == Self.responsesTag, field == previous, let last = responses.last {
         responses.append(last)
       } else {
         try merge(serializedBytes: BufferBytes(field))
       }
       previous = field
     }
-  }
-
-  /// For a malformed or fixed-width field, returns the size of the whole message, so that SwiftProtobuf decodes the rest.
-  private static func firstField(of message: UnsafeRawBufferPointer) -> (tag: UInt64?, size: Int) {
-    var rest = message[...]
-    guard let tag = rest.popVarint(), let number = rest.popVarint() else { return (nil, message.count) }
-    if tag & 7 == 0 { return (tag, rest.startIndex) }
-    return tag & 7 == 2 && number <= rest.count ? (tag, rest.startIndex + Int(number)) : (nil, message.count)
   }
 }

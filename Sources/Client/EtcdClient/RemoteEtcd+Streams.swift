@@ -57,9 +57,48 @@ extension RemoteEtcd {
     return last
   }
 
-  /// Opens etcd's `RangeStream`. Each part must come within the time limit of a call.
-  public func parts(of request: RangeRequest) async throws(EtcdError) -> ResponseStream<RangeStreamResponse> {
-    try await responses(to: request, of: RPCs.rangeStream, at: nil, eachWithin: commandTimeout)
+  /// Returns the keys of a read as they arrive, and then a part without keys that has the header, `more` and the count.
+  /// Each fragment of the answer must come within the time limit of a call.
+  ///
+  /// - Parameters:
+  ///   - isStreamed: calls etcd's `RangeStream` instead of `Range`.
+  ///   - window: the bytes that the server may send ahead.
+  public func parts(
+    of request: RangeRequest, isStreamed: Bool, window: Int
+  ) async throws(EtcdError) -> ResponseStream<RangeResponse> {
+    let (fragments, endpoint) = try await open(
+      isStreamed ? RPCs.rangeStream.method : RPCs.range.method, with: request.encoded(), at: nil,
+      expecting: .unbounded(window: window), eachWithin: commandTimeout)
+    let decoder = Mutex<RangeDecoder?>(RangeDecoder(isNested: isStreamed))
+    return ResponseStream { () async throws(EtcdError) -> RangeResponse? in
+      while true {
+        let fragment = try await fragments.next()
+        do {
+          guard let fragment else { return try decoder.withLock { try $0.take()?.finish() } }
+          guard let keys = try decoder.withLock({ try $0?.decode(fragment) }) else { return nil }
+          if !keys.isEmpty { return .with { ($0.kvs, $0.more) = (keys, true) } }
+        } catch {
+          throw .undecodable(error, from: endpoint)
+        }
+      }
+    } cancel: {
+      // Without a decoder, this end can't pass for that of the answer.
+      decoder.withLock { $0 = nil }
+      fragments.cancel()
+    }
+  }
+
+  private func responses<Request: Message, Response: Message>(
+    to request: Request, of rpc: RPC<Request, Response>, at endpoint: String?
+  ) async throws(EtcdError) -> ResponseStream<Response> {
+    let (messages, source) = try await open(
+      rpc.method, with: request.encoded(), at: endpoint, expecting: request.responseSize)
+    return ResponseStream { () async throws(EtcdError) -> Response? in
+      guard let message = try await messages.next() else { return nil }
+      return try Response.decoded(from: message, of: source)
+    } cancel: {
+      messages.cancel()
+    }
   }
 
   /// Opens a stream of responses to a single request.
@@ -67,17 +106,15 @@ extension RemoteEtcd {
   /// - Parameters:
   ///   - endpoint: the one to call; nil for any that can answer.
   ///   - timeout: for each response after the first; nil for none.
-  private func responses<Request: Message, Response: Message>(
-    to request: Request, of rpc: RPC<Request, Response>, at endpoint: String?, eachWithin timeout: Duration? = nil
-  ) async throws(EtcdError) -> ResponseStream<Response> {
-    let message = request.encoded()
-    let method = rpc.method
+  private func open(
+    _ method: EtcdMethod, with message: ByteBuffer, at endpoint: String?, expecting size: ResponseSize,
+    eachWithin timeout: Duration? = nil
+  ) async throws(EtcdError) -> (responses: ResponseStream<ByteBuffer>, source: Endpoint) {
     let loop = dialer.loop
     // The first part is received in the attempt, so the call can be repeated until it has arrived.
     let opened = try await attempt(method, at: endpoint.map(connector(at:))) {
       (live, metadata, timeLeft) async throws(GRPCStatus) -> (stream: GRPCStream, first: ByteBuffer?) in
-      let stream = try await live.connection.open(
-        path: method.path, metadata: metadata, expecting: request.responseSize)
+      let stream = try await live.connection.open(path: method.path, metadata: metadata, expecting: size)
       let timer = StreamTimer(stream, timeLeft, on: loop)
       defer { timer.stop() }
       do throws(GRPCStatus) {
@@ -91,29 +128,25 @@ extension RemoteEtcd {
     let live = opened.live
     let (stream, first) = opened.result
     let reading = Reading(first)
-    return ResponseStream {
-      () async throws(EtcdError) -> Response? in
-      var chunk = reading.takeFirst()
-      if chunk == nil {
-        let timer = timeout.map { StreamTimer(stream, $0, on: loop) }
-        defer { timer?.stop() }
-        do throws(GRPCStatus) {
-          chunk = try await stream.next()
-        } catch {
-          if reading.isCancelled { return nil }
-          throw EtcdError(
-            timer?.hasFired == true ? .deadlineExceeded : error,
-            CallFacts(
-              method: method, endpoint: live.endpoint.text, user: self.authenticator.user?.name,
-              commandTimeout: self.commandTimeout))
-        }
+    let responses = ResponseStream { () async throws(EtcdError) -> ByteBuffer? in
+      if let first = reading.takeFirst() { return first }
+      let timer = timeout.map { StreamTimer(stream, $0, on: loop) }
+      defer { timer?.stop() }
+      do throws(GRPCStatus) {
+        return try await stream.next()
+      } catch {
+        if reading.isCancelled { return nil }
+        throw EtcdError(
+          timer?.hasFired == true ? .deadlineExceeded : error,
+          CallFacts(
+            method: method, endpoint: live.endpoint.text, user: self.authenticator.user?.name,
+            commandTimeout: self.commandTimeout))
       }
-      guard let chunk else { return nil }
-      return try Response.decoded(from: chunk, of: live.endpoint)
     } cancel: {
       reading.cancel()
       stream.cancel()
     }
+    return (responses, live.endpoint)
   }
 }
 

@@ -4,12 +4,17 @@ import EtcdAPI
 /// Reads every key of a range in order, one page at a time, all at the same revision. It returns all of them, or throws.
 ///
 /// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends. A page with far larger
-/// values than expected is refused by its length, and read in smaller ones.
+/// values than expected is refused by its length, and asked for again, to be taken in parts as it arrives.
 ///
 /// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest, or else
-/// several pages are requested at once. If either fails, the scan goes on after its last key with one page at a time. So
-/// only that way has to deal with errors.
+/// several pages are requested at once. If any of this fails, the scan goes on after its last key with one small page at a
+/// time. So only that way has to deal with errors.
 package struct KeyScan {
+  /// The bytes of values to print at a time. Their text can be several times as large, and is copied on its way out.
+  package static let printedBytes = 1 << 20
+
+  private typealias Page = (response: RangeResponse, time: Duration)
+
   struct Limits {
     var keysInPage = 12_500
     var pagesAtOnce = 4
@@ -38,6 +43,10 @@ package struct KeyScan {
   private var mode = Mode.trial(bytes: 0, time: .zero)
   private var ranges: PageRanges
   private var isStreamComplete = false
+  /// A page that was too large to be taken whole, and how much of it has come.
+  private var largePage: (stream: PageStream, keyCount: Int, size: Int)?
+  /// The rest of the last page, if the caller takes less at a time.
+  private var pending: ArraySlice<KeyValue> = []
   private var request = RangeRequest()
   private var pace = Pace()
   /// The average in the last page, with its value.
@@ -70,12 +79,37 @@ package struct KeyScan {
   package var revision: Int64 { request.revision }
 
   /// Returns the next keys; nil after the last.
-  package mutating func next() async throws(EtcdError) -> [KeyValue]? {
+  ///
+  /// - Parameter valueBytes: a limit on the size of their values, which only a single key exceeds.
+  package mutating func next(valueBytes: Int = .max) async throws(EtcdError) -> [KeyValue]? {
+    if pending.isEmpty {
+      guard let page = try await receive() else { return nil }
+      pending = page[...]
+    }
+    var room = valueBytes
+    let fitting = pending.prefix { kv in
+      room -= kv.value.count
+      return room >= 0
+    }
+    let keys = Array(pending.prefix(max(1, fitting.count)))
+    // An empty slice would keep its page alive.
+    pending = keys.count == pending.count ? [] : pending.dropFirst(keys.count)
+    return keys
+  }
+
+  private mutating func receive() async throws(EtcdError) -> [KeyValue]? {
     while !ranges.isAtEnd, !isStreamComplete {
       // A node in this process answers without waiting, as a page does that has come early. Neither would notice.
       if Task.isCancelled { throw .cancelled }
       await endTrialIfFast()
-      let keys = if case .stream(let stream) = mode { await nextPart(of: stream) } else { try await nextPage() }
+      let keys =
+        if case .stream(let stream) = mode {
+          await nextPart(of: stream)
+        } else if largePage != nil {
+          await nextPartOfLargePage()
+        } else {
+          try await nextPage()
+        }
       returnedCount += keys.count
       if !keys.isEmpty { return keys }
     }
@@ -85,8 +119,10 @@ package struct KeyScan {
   // MARK: One page
 
   private mutating func nextPage() async throws(EtcdError) -> [KeyValue] {
-    let (response, time) = if let early = await takeEarlyPage() { early } else { try await read() }
-    let size = response.kvs.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }
+    request.range = ranges.next
+    let page = if let early = takeEarlyPage() { await answer(of: early) } else { try await read() }
+    guard let (response, time) = page else { return [] }
+    let size = Self.size(of: response)
     if header == nil {
       (count, header) = (Int(response.count), response.header)
     } else if case .trial(let bytes, let earlier) = mode {
@@ -100,9 +136,16 @@ package struct KeyScan {
       let grown = returnedCount + response.kvs.count < carefulCount ? Int(request.limit) : response.kvs.count * 8
       request.limit = Int64(max(1, min(pace.bytes / bytesPerKey, grown, limits.keysInPage)))
     }
-    ranges.move(past: response, reach: min(max(1024, Pace.bounds.upperBound / bytesPerKey), limits.keysInRange))
+    ranges.move(past: response, reach: reach)
     requestEarlyPages()
     return response.kvs
+  }
+
+  /// The number of keys that the range of a page should have.
+  private var reach: Int { min(max(1024, Pace.bounds.upperBound / bytesPerKey), limits.keysInRange) }
+
+  private static func size(of response: RangeResponse) -> Int {
+    response.kvs.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }
   }
 
   /// Nil for a single key, which has to be accepted.
@@ -110,8 +153,8 @@ package struct KeyScan {
     request.limit > 1 ? max(limits.bytesInAnyPage, 2 * Int(request.limit) * bytesPerKey) : nil
   }
 
-  private mutating func read() async throws(EtcdError) -> (response: RangeResponse, time: Duration) {
-    request.range = ranges.next
+  /// Nil if the page comes in parts.
+  private mutating func read() async throws(EtcdError) -> Page? {
     while true {
       if Task.isCancelled { throw .cancelled }
       let start = ContinuousClock.now
@@ -122,6 +165,7 @@ package struct KeyScan {
           request.revision = 0
           afterCompaction()
         } else if request.limit > 1, error.isTooLarge {
+          if await openLargePage() { return nil }
           carefulCount = returnedCount + Int(request.limit)
           request.limit = max(1, request.limit / 16)
         } else if request.limit > 1, await etcd.suggestsSmallerRead(after: error) {
@@ -133,15 +177,44 @@ package struct KeyScan {
     }
   }
 
+  // MARK: A large page
+
+  /// Returns false if smaller pages have to do.
+  private mutating func openLargePage() async -> Bool {
+    if case .singlePages = mode { return false }
+    // The count and the revision must be known with the first keys, but come with the last part.
+    guard header != nil, revision != 0, let reader = etcd.remoteReader else { return false }
+    largePage = await PageStream(request, window: 2 * pace.bytes, from: reader).map { ($0, 0, 0) }
+    if largePage == nil { fallBackToSinglePages() }
+    return largePage != nil
+  }
+
+  private mutating func nextPartOfLargePage() async -> [KeyValue] {
+    guard var page = largePage.take(), let part = await page.stream.next() else {
+      fallBackToSinglePages()
+      return []
+    }
+    page.keyCount += part.kvs.count
+    page.size += Self.size(of: part)
+    if !part.kvs.isEmpty || !part.more { ranges.move(past: part, reach: reach) }
+    if part.hasHeader {
+      bytesPerKey = page.size / max(1, page.keyCount)
+      request.limit = min(request.limit, Int64(max(1, pace.bytes / bytesPerKey)))
+    } else {
+      largePage = page
+    }
+    return part.kvs
+  }
+
   // MARK: On a fast link
 
   private mutating func endTrialIfFast() async {
-    guard case .trial(let bytes, let time) = mode, bytes >= limits.trialBytes,
+    guard case .trial(let bytes, let time) = mode, largePage == nil, bytes >= limits.trialBytes,
       Double(bytes) >= Double(limits.bytesPerSecond) * (time / .seconds(1)), count - returnedCount > request.limit
     else { return }
     guard let reader = etcd.remoteReader else { return mode = .singlePages }
     let rest = RangeRequest(ranges.rest, at: revision) { $0.keysOnly = request.keysOnly }
-    let stream = await PageStream(rest, atMost: limits.bytesAtOnce * 3 / 2, from: reader)
+    let stream = await PageStream(rest, window: limits.bytesAtOnce, from: reader)
     mode = stream.map(Mode.stream) ?? .severalPages([])
   }
 
@@ -150,9 +223,9 @@ package struct KeyScan {
       fallBackToSinglePages()
       return []
     }
-    isStreamComplete = part.isLast
-    if let last = part.keys.last { ranges = PageRanges(KeyRange(key: last.key + [0], end: ranges.rest.end)) }
-    return part.keys
+    isStreamComplete = part.hasHeader && !part.more
+    if let last = part.kvs.last { ranges = PageRanges(KeyRange(key: last.key + [0], end: ranges.rest.end)) }
+    return part.kvs
   }
 
   private mutating func requestEarlyPages() {
@@ -166,12 +239,21 @@ package struct KeyScan {
       })
   }
 
-  private mutating func takeEarlyPage() async -> (response: RangeResponse, time: Duration)? {
+  private mutating func takeEarlyPage() -> EarlyPage? {
     guard case .severalPages(let pages) = mode, let page = pages.first, page.range == ranges.next else { return nil }
     mode = .severalPages(Array(pages.dropFirst()))
-    if let answer = await page.answer() { return answer }
-    fallBackToSinglePages()
-    return nil
+    return page
+  }
+
+  /// Nil if the page comes in parts, or has to be read again.
+  private mutating func answer(of page: EarlyPage) async -> Page? {
+    do {
+      return try await page.answer()
+    } catch {
+      if error.isTooLarge, await openLargePage() { return nil }
+      fallBackToSinglePages()
+      return nil
+    }
   }
 
   /// The link may have become slow, or the values large, so the pages begin small again.

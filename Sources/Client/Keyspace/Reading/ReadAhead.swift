@@ -3,45 +3,42 @@ import EtcdAPI
 /// A page that is requested before a scan needs it. The request is cancelled when the scan drops it.
 final class EarlyPage: Sendable {
   let range: KeyRange
-  private let task: Task<(response: RangeResponse, time: Duration)?, Never>
+  private let task: Task<Result<(response: RangeResponse, time: Duration), EtcdError>, Never>
 
   init(_ request: RangeRequest, atMost bytes: Int?, on etcd: any Etcd) {
     range = request.range
     task = Task {
       let start = ContinuousClock.now
-      return (try? await etcd.range(request, atMost: bytes)).map { ($0, .now - start) }
+      return await outcome { () async throws(EtcdError) in (try await etcd.range(request, atMost: bytes), .now - start)
+      }
     }
   }
 
   deinit { task.cancel() }
 
-  /// Nil after any failure.
-  func answer() async -> (response: RangeResponse, time: Duration)? {
-    await withTaskCancellationHandler {
+  func answer() async throws(EtcdError) -> (response: RangeResponse, time: Duration) {
+    try await withTaskCancellationHandler {
       await task.value
     } onCancel: {
       task.cancel()
-    }
+    }.get()
   }
 }
 
-/// The rest of a scan, which the server sends without being asked for each page. It is cancelled when the scan drops it.
+/// A read of any size, whose keys are taken as they arrive. It is cancelled when the scan drops it.
 final class PageStream: Sendable {
-  private let parts: ResponseStream<RangeStreamResponse>
+  private let parts: ResponseStream<RangeResponse>
 
-  /// Nil if the server refuses, as etcd before 3.7 does.
-  /// - Parameter bytes: the size of the largest part that is accepted.
-  init?(_ request: RangeRequest, atMost bytes: Int, from reader: any RemoteReader) async {
-    let parts = await ResponseLimit.$bytes.withValue(bytes) { try? await reader.parts(of: request) }
-    guard let parts else { return nil }
+  /// Nil if the server refuses. A request without a limit is streamed by the server, which needs etcd 3.7.
+  init?(_ request: RangeRequest, window: Int, from reader: any RemoteReader) async {
+    guard let parts = try? await reader.parts(of: request, isStreamed: request.limit == 0, window: window) else {
+      return nil
+    }
     self.parts = parts
   }
 
   deinit { parts.cancel() }
 
-  /// Nil after any failure, and if the stream ends before its last part.
-  func next() async -> (keys: [KeyValue], isLast: Bool)? {
-    guard let part = (try? await parts.next())?.rangeResponse else { return nil }
-    return (part.kvs, part.hasHeader && !part.more)
-  }
+  /// The last part has a header. Nil after any failure, and if the stream ends before that part.
+  func next() async -> RangeResponse? { try? await parts.next() }
 }

@@ -2,8 +2,14 @@ import EtcdAPI
 
 /// A client whose calls cross a network, so that round trips are worth saving.
 package protocol RemoteReader: AnyObject, Sendable {
-  /// Opens etcd's `RangeStream`. Only the last part has a header. Each part must come within the time limit of a call.
-  func parts(of request: RangeRequest) async throws(EtcdError) -> ResponseStream<RangeStreamResponse>
+  /// Returns the keys of a read as they arrive. Only the last part has a header, and all others have `more`.
+  ///
+  /// - Parameters:
+  ///   - isStreamed: calls etcd's `RangeStream` instead of `Range`.
+  ///   - window: the bytes that the server may send ahead.
+  func parts(
+    of request: RangeRequest, isStreamed: Bool, window: Int
+  ) async throws(EtcdError) -> ResponseStream<RangeResponse>
 }
 
 extension Etcd {

@@ -60,7 +60,7 @@ struct ExportedPages {
 
   /// The next keys under their names in the export. After the last, gives the warnings about all of them.
   private mutating func nextKeys() async throws -> [KeyValue]? {
-    guard let page = try await pages.next() else {
+    guard let page = try await pages.next(valueBytes: KeyScan.printedBytes) else {
       isAtEnd = true
       if total == 0, let emptiness { warn(emptiness) }
       if leasedCount > 0 {

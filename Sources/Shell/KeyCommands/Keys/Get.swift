@@ -171,7 +171,7 @@ private struct RangeReader {
     let range = request.range
     var scan = KeyScan(range, on: invocation.etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
     var (response, isFirst) = (RangeResponse(), true)
-    while let page = try await scan.next() {
+    while let page = try await scan.next(valueBytes: KeyScan.printedBytes) {
       response.header = scan.header ?? ResponseHeader()
       response.kvs += page
       guard printsPages else { continue }

@@ -4,4 +4,7 @@ public enum ResponseSize: Sendable {
   case large
   /// About half of this is expected. A message of more bytes ends the call before it is received.
   case atMost(Int)
+  /// For a stream: messages come in fragments, with no mark between one message and the next. However large they are,
+  /// little more than the window is in memory.
+  case unbounded(window: Int)
 }

@@ -17,16 +17,19 @@ extension ConnectionCodec {
     precondition(role == .client && canOpen)
     let id = nextStream
     nextStream += 2
-    let window =
+    let wanted =
       switch size {
       case .usual: limits.streamWindow
       case .large: limits.wideStreamWindow
-      case .atMost(let bytes): min(max(bytes / 2, limits.streamWindow), limits.wideStreamWindow)
+      case .atMost(let bytes): bytes / 2
+      case .unbounded(let window): window
       }
+    let window = max(min(wanted, limits.wideStreamWindow), limits.streamWindow)
     let stream = Stream(
       id: id, receiving: .awaitingHeaders, sendWindow: peerSettings.initialWindowSize,
       receiveWindow: ReceiveWindow(capacity: window))
     if case .atMost(let bytes) = size { stream.maxMessageSize = bytes }
+    if case .unbounded = size { stream.deframer.fragmentSize = window / 8 }
     streams[id] = stream
     sendHeaders(requestHeaders(head), on: id, endStream: false)
     if window > limits.streamWindow { output.writeWindowUpdate(id, increment: window - limits.streamWindow) }
@@ -72,9 +75,9 @@ extension ConnectionCodec {
 
   /// Handles the call's status, in trailers or in a response without messages.
   mutating func receiveStatus(_ id: UInt32, _ section: FieldSection) {
-    if let code = section["grpc-status"], streams[id]!.deframer.held == 0 {
+    if let code = section["grpc-status"], !streams[id]!.deframer.isInsideMessage {
       finishResponse(id, GRPCStatus(statusField: code, messageField: section["grpc-message"]))
-    } else if streams[id]!.deframer.held > 0 {
+    } else if streams[id]!.deframer.isInsideMessage {
       finishResponse(id, .local(.internal, "the stream ended inside a message", .notGRPC))
     } else {
       finishResponse(id, .local(.internal, "the server ended the call without a status", .notGRPC))

@@ -243,7 +243,7 @@ extension ConnectionCodec {
       return
     }
     if endStream {
-      receiveDataEnd(id, isInsideMessage: stream.deframer.held > 0)
+      receiveDataEnd(id, isInsideMessage: stream.deframer.isInsideMessage)
     } else if let increment = stream.receiveWindow.grant() {
       output.writeWindowUpdate(id, increment: increment)
     }

@@ -15,12 +15,17 @@ struct MessageDeframer {
 
   /// Whether compressed messages are allowed.
   var acceptsGzip = false
+  /// A longer message is returned in fragments of this size. Not for compressed messages.
+  var fragmentSize = Int.max
+  /// The bytes that are left of a message whose first fragments have been returned.
+  private var remaining = 0
   private var bytes = ByteBuffer()
   /// True if `bytes` shares its storage with a read buffer, or with a message that was returned.
   private var isBorrowed = false
 
   /// Bytes of the incomplete message.
   var held: Int { bytes.readableBytes }
+  var isInsideMessage: Bool { held > 0 || remaining > 0 }
 
   mutating func append(_ payload: ByteBuffer) {
     if bytes.readableBytes == 0 {
@@ -34,17 +39,25 @@ struct MessageDeframer {
   /// The next complete message; nil if more bytes are needed. Throws as soon as the prefix shows that the message is
   /// too large.
   mutating func next(maxSize: Int) throws(Failure) -> ByteBuffer? {
+    if remaining > 0 { return nextFragment() }
     guard let length = bytes.getInteger(at: bytes.readerIndex + 1, as: UInt32.self) else { return nil }
     let flag = bytes.getInteger(at: bytes.readerIndex, as: UInt8.self)!
     guard flag < 2 else { throw .invalidFlag(flag) }
     guard flag == 0 || acceptsGzip else { throw .compressed }
     guard Int(length) <= maxSize else { throw .tooLarge(length: Int(length)) }
-    guard bytes.readableBytes >= Self.prefixSize + Int(length) else { return nil }
+    guard bytes.readableBytes >= Self.prefixSize + min(Int(length), fragmentSize) else { return nil }
     bytes.moveReaderIndex(forwardBy: Self.prefixSize)
-    let message = bytes.readSlice(length: Int(length))!
-    isBorrowed = true
+    remaining = Int(length)
+    let message = nextFragment()!
     if flag == 1 { return try Self.decompress(message, maxSize: maxSize) }
     return Int(length) <= Self.copiedSize ? ByteBuffer(buffer: message) : message
+  }
+
+  private mutating func nextFragment() -> ByteBuffer? {
+    guard let fragment = bytes.readSlice(length: min(remaining, fragmentSize)) else { return nil }
+    remaining -= fragment.readableBytes
+    isBorrowed = true
+    return fragment
   }
 
   private static func decompress(_ message: ByteBuffer, maxSize: Int) throws(Failure) -> ByteBuffer {

@@ -12,6 +12,7 @@ final class FarEtcd: EtcdWrapper, RemoteReader {
   struct Counts {
     var ranges = 0
     var parts = 0
+    var refusals = 0
     var underWay = 0
     var mostUnderWay = 0
   }
@@ -39,32 +40,38 @@ final class FarEtcd: EtcdWrapper, RemoteReader {
     }
     defer { state.withLock { $0.underWay -= 1 } }
     try await prepare(request)
-    return try await base.call(rpc, request, at: endpoint)
+    let response = try await base.call(rpc, request, at: endpoint)
+    if let limit = ResponseLimit.bytes, try! response.serializedData().count > limit {
+      state.withLock { $0.refusals += 1 }
+      throw EtcdError(.resourceExhausted, "grpc: received message larger than max")
+    }
+    return response
   }
 
   private func prepare(_ request: any Message) async throws(EtcdError) {
     do { try await beforeCall(request, self) } catch { throw error as? EtcdError ?? .cancelled }
   }
 
-  func parts(of request: RangeRequest) async throws(EtcdError) -> ResponseStream<RangeStreamResponse> {
-    if stream == .unknown { throw EtcdError(.unimplemented, "unknown method RangeStream") }
-    let rest = Mutex<RangeRequest?>(request)
-    return ResponseStream { [self] () async throws(EtcdError) -> RangeStreamResponse? in
-      guard var request = rest.withLock({ $0.take() }) else { return nil }
-      if stream != .whole, counts.parts == 3 {
+  func parts(
+    of request: RangeRequest, isStreamed: Bool, window: Int
+  ) async throws(EtcdError) -> ResponseStream<RangeResponse> {
+    if isStreamed, stream == .unknown { throw EtcdError(.unimplemented, "unknown method RangeStream") }
+    let rest = Mutex<RangeResponse?>(try await base.range(request))
+    return ResponseStream { [self] () async throws(EtcdError) -> RangeResponse? in
+      guard var answer = rest.withLock({ $0.take() }) else { return nil }
+      if [.failing, .endingEarly].contains(stream), counts.parts == 3 {
         if stream == .failing { throw .timeoutDueToConnectionLost }
         return nil
       }
       state.withLock { $0.parts += 1 }
-      request.limit = 30
       try await prepare(request)
-      var part = try await base.range(request)
-      if part.more {
-        request.key = part.kvs.last!.key + [0]
-        rest.withLock { [request] in $0 = request }
-        part = .with { $0.kvs = part.kvs }
-      }
-      return .with { $0.rangeResponse = part }
+      // The server reads each part of a stream anew, and so notices a compaction.
+      if isStreamed { _ = try await base.range(RangeRequest(KeyRange(key: request.key), at: request.revision)) }
+      if answer.kvs.isEmpty { return answer }
+      let keys = Array(answer.kvs.prefix(isStreamed ? 30 : 10))
+      answer.kvs.removeFirst(keys.count)
+      rest.withLock { [answer] in $0 = answer }
+      return .with { ($0.kvs, $0.more) = (keys, true) }
     } cancel: {
     }
   }

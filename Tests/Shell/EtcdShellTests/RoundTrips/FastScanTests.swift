@@ -17,7 +17,7 @@ struct FastScanTests {
     afterCompaction: (@Sendable () -> Void)? = nil
   ) -> KeyScan {
     var scan = KeyScan(range, on: etcd, keysOnly: keysOnly, firstLimit: keysInPage, afterCompaction: afterCompaction)
-    scan.limits = KeyScan.Limits(keysInPage: keysInPage, bytesPerSecond: 0, trialBytes: 1)
+    scan.limits = KeyScan.Limits(keysInPage: keysInPage, bytesPerSecond: 0, trialBytes: 1, bytesInAnyPage: 10_000)
     return scan
   }
 
@@ -53,11 +53,12 @@ struct FastScanTests {
         round]
       let (keysOnly, failing) = (Bool.random(using: &random), Int.random(in: 3..<60, using: &random))
       let hasFailed = Atomic(false)
-      let etcd = FarEtcd(node, stream: stream) { _, etcd in
+      let etcd = FarEtcd(node, stream: stream) { request, etcd in
         let calls = etcd.counts.ranges + etcd.counts.parts
         _ = try await node.deleteRange(.with { $0.key = pairs[calls * 31 % pairs.count].key })
         _ = try await node.put(.with { $0.key = pairs[calls * 17 % pairs.count].key + [1] })
-        if calls == failing, !hasFailed.exchange(true, ordering: .relaxed) {
+        // A page of one key can't be made smaller, so its timeout rightly ends the scan.
+        if calls >= failing, (request as! RangeRequest).limit != 1, !hasFailed.exchange(true, ordering: .relaxed) {
           throw EtcdError(.deadlineExceeded, "late")
         }
       }
@@ -75,6 +76,27 @@ struct FastScanTests {
     var scan = Self.scan(on: ReadOnlyEtcd(etcd))
     #expect(try await Self.rest(of: &scan).count == 1000)
     #expect(etcd.counts.ranges == 2)
+  }
+
+  @Test("asks only once more for a page of large values, and keeps its pace", arguments: [false, true])
+  func largePages(isFast: Bool) async throws {
+    var pairs = Self.numbered
+    for index in [30, 500, 999] { pairs[index].value = Data(count: 20_000) }
+    let etcd = FarEtcd(try await EtcdNode.boot(with: pairs))
+    var scan = Self.scan(on: etcd)
+    if !isFast { scan.limits.bytesPerSecond = .max }
+    #expect(try await Self.rest(of: &scan).map(\.key) == pairs.map(\.key))
+    #expect(etcd.counts.refusals == 3)
+    #expect(etcd.counts.ranges < 70, "for 40 pages")
+  }
+
+  @Test("returns no more bytes at a time than its caller takes, but at least a key")
+  func portions() async throws {
+    let pairs = [4, 6, 1, 30, 0, 10].enumerated().map { KeyValue("/\($0)".data, Data(count: $1)) }
+    var scan = Self.scan(on: try await EtcdNode.boot(with: pairs))
+    var sizes: [[Int]] = []
+    while let keys = try await scan.next(valueBytes: 10) { sizes.append(keys.map(\.value.count)) }
+    #expect(sizes == [[4, 6], [1], [30], [0, 10]])
   }
 
   @Test("sees writes that are held back")

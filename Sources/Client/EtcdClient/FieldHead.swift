@@ -1,0 +1,26 @@
+import ProtobufWire
+
+/// The start of a protobuf field, which tells where the next one begins.
+struct FieldHead {
+  let tag: UInt64
+  /// The bytes before the content of a string or a message.
+  let contentOffset: Int
+  /// The bytes of the whole field, which need not all be there.
+  let size: Int
+
+  /// Nil if the head is incomplete or malformed.
+  init?(_ wire: UnsafeRawBufferPointer) {
+    var rest = wire[...]
+    guard let tag = rest.popVarint() else { return nil }
+    let length: UInt64? =
+      switch tag & 7 {
+      case 0: rest.popVarint().map { _ in 0 }
+      case 1: 8
+      case 2: rest.popVarint()
+      case 5: 4
+      default: nil
+      }
+    guard let length, length <= Int32.max else { return nil }
+    (self.tag, contentOffset, size) = (tag, rest.startIndex, rest.startIndex + Int(length))
+  }
+}

@@ -1,0 +1,60 @@
+import EtcdAPI
+import GRPCWire
+import NIOCore
+import SwiftProtobuf
+
+/// Decodes the answer to a read from fragments that may end anywhere, so that a large one is never in memory as a whole.
+///
+/// Any run of a protobuf message's fields is a message itself, and messages in a row are one message.
+struct RangeDecoder {
+  private static let rangeResponseTag: UInt64 = 1 << 3 | 2
+
+  /// True for `RangeStream`, each of whose messages has a `RangeResponse` in a field.
+  private let isNested: Bool
+  private var bytes = ByteBuffer()
+  /// The bytes that are left of the present `RangeResponse`.
+  private var remaining: Int
+  private var response = RangeResponse()
+
+  init(isNested: Bool) { (self.isNested, remaining) = (isNested, isNested ? 0 : .max) }
+
+  /// Returns the keys that this fragment completes.
+  mutating func decode(_ fragment: ByteBuffer) throws -> [KeyValue] {
+    bytes.discardReadBytes()
+    bytes.writeImmutableBuffer(fragment)
+    while remaining > 0 ? try mergeWholeFields() : passOuterField() {}
+    return exchange(&response.kvs, with: [])
+  }
+
+  /// Returns the response without its keys. Throws if it was cut short.
+  func finish() throws -> RangeResponse {
+    guard bytes.readableBytes == 0, !isNested || remaining == 0, response.hasHeader else {
+      throw BinaryDecodingError.truncated
+    }
+    return response
+  }
+
+  // Each of these returns false if it needs more bytes.
+
+  private mutating func mergeWholeFields() throws -> Bool {
+    let size = bytes.withUnsafeReadableBytes { wire in
+      var rest = wire.prefix(remaining)
+      while let field = FieldHead(UnsafeRawBufferPointer(rebasing: rest)), field.size <= rest.count {
+        rest = rest.dropFirst(field.size)
+      }
+      return rest.startIndex
+    }
+    try response.merge(serializedBytes: BufferBytes(bytes.readSlice(length: size)!))
+    remaining -= size
+    return size > 0
+  }
+
+  /// Enters the next `RangeResponse`, or skips a field that a later release has added beside it.
+  private mutating func passOuterField() -> Bool {
+    guard let field = bytes.withUnsafeReadableBytes(FieldHead.init) else { return false }
+    guard field.tag == Self.rangeResponseTag else { return bytes.readSlice(length: field.size) != nil }
+    bytes.moveReaderIndex(forwardBy: field.contentOffset)
+    remaining = field.size - field.contentOffset
+    return true
+  }
+}
