@@ -59,9 +59,9 @@ extension Invocation {
   func checkedKeyFile(_ file: PeekedFile) async throws -> KeyFile {
     var first = try keyFile(ScriptReader.file(file), named: file.path)
     guard file.size != nil else { return first }
-    let isAscending = try await first.check()
+    if try await first.check() { return first }
     var second = try keyFile(try ScriptReader.file(file.path), named: file.path, isSilent: true)
-    second.isAscending = isAscending
+    second.isAscending = first.isAscending
     return second
   }
 }

@@ -55,22 +55,28 @@ struct KeyFile: KeyPages {
     return page.isEmpty ? nil : page
   }
 
-  /// Reads to the end, to find mistakes.
+  /// Reads to the end, to find mistakes and to set ``isAscending``.
   ///
-  /// - Returns: true if the keys ascend.
+  /// - Returns: true if the keys came all at once, and are kept for ``next()``. Otherwise the file has to be read again.
   mutating func check() async throws -> Bool {
-    var (last, isAscending) = ([UInt8](), true)
+    var (last, ascends) = ([UInt8](), true)
     func note(_ key: UnsafeRawBufferPointer) {
-      guard isAscending else { return }
-      isAscending = last.lexicographicallyPrecedes(key)
+      guard ascends else { return }
+      ascends = last.lexicographicallyPrecedes(key)
       last.replaceSubrange(last.indices, with: key)
     }
+    var whole = try await read()
+    for kv in whole ?? [] { kv.key.withUnsafeBytes(note) }
     while true {
       try Task.checkCancellation()
-      if takeExportedLines({ $0.key.withBytes(note) }) { continue }
-      guard let keys = try await read() else { return isAscending }
-      for kv in keys { kv.key.withUnsafeBytes(note) }
+      if !takeExportedLines({ $0.key.withBytes(note) }) {
+        guard let keys = try await read() else { break }
+        for kv in keys { kv.key.withUnsafeBytes(note) }
+      }
+      whole = nil
     }
+    (pending, isAscending) = (whole?[...] ?? [], ascends)
+    return whole != nil
   }
 
   private func takeExportedLines(_ take: (ExportedLine) -> Void) -> Bool {
