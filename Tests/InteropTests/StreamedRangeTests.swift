@@ -13,7 +13,10 @@ struct StreamedRangeTests {
       let streamed = try await etch.etch(["get", "--stream"] + words)
       #expect(streamed.text == whole.text && !whole.text.isEmpty, "\(words)")
     }
-    let refused = try await RealEtcd.start(.v35).etch("get", "--stream", "a")
+    let old = try await RealEtcd.start(.v35)
+    _ = try await old.etch("put", "a", "1")
+    #expect(try await old.etch("get", "--stream", "--prefix", "a").text == "a\n1\n", "a plain range is scanned")
+    let refused = try await old.etch("get", "--stream", "a")
     #expect(
       refused.status == 1 && refused.errorText.contains("does not know /etcdserverpb.KV/RangeStream"), "\(refused)")
   }

@@ -44,9 +44,8 @@ extension Command {
     // A table has sizes and leases. With `keysOnly`, no release sends the former, and etcd 3.7 not the latter.
     if isTable { request.keysOnly = false }
 
-    let (etcd, reader) = (invocation.etcd, RangeReader(invocation: invocation))
-    let (response, part) =
-      invocation[isStreamed] ? (try await etcd.rangeInParts(request), .whole) : try await reader.read(request)
+    let reader = RangeReader(invocation: invocation)
+    let (response, part) = try await reader.read(request, isStreamed: invocation[isStreamed])
     if showsCount {
       return invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }
     }
@@ -161,11 +160,12 @@ private struct RangeReader {
   /// Reads a plain range in pages, so that no size meets the time limit. They are printed on the way, unless a table or
   /// a variable needs them all.
   ///
+  /// - Parameter isStreamed: for any other read. A scan chooses a stream by itself.
   /// - Returns: the part of the response that is left to print.
-  func read(_ request: RangeRequest) async throws -> (RangeResponse, RangePart) {
+  func read(_ request: RangeRequest, isStreamed: Bool) async throws -> (RangeResponse, RangePart) {
     let plain = RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
     guard !request.rangeEnd.isEmpty, request == plain, invocation.session.conventions.readsInPages else {
-      return (try await invocation.etcd.range(request), .whole)
+      return (try await isStreamed ? invocation.etcd.rangeInParts(request) : invocation.etcd.range(request), .whole)
     }
     let printsPages = invocation.format != .table && invocation.console.result == nil
     let range = request.range
