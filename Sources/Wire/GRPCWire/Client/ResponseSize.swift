@@ -5,6 +5,6 @@ public enum ResponseSize: Sendable {
   /// About half of this is expected. A message of more bytes ends the call before it is received.
   case atMost(Int)
   /// For a stream: messages come in fragments, with no mark between one message and the next. However large they are,
-  /// little more than the window is in memory.
+  /// little more than the window is in memory. On a fast link, it grows to that of `large`.
   case unbounded(window: Int)
 }

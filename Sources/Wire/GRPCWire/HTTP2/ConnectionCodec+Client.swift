@@ -29,7 +29,10 @@ extension ConnectionCodec {
       id: id, receiving: .awaitingHeaders, sendWindow: peerSettings.initialWindowSize,
       receiveWindow: ReceiveWindow(capacity: window))
     if case .atMost(let bytes) = size { stream.maxMessageSize = bytes }
-    if case .unbounded = size { stream.deframer.fragmentSize = window / 8 }
+    if case .unbounded = size {
+      stream.deframer.fragmentSize = window / 8
+      stream.receiveWindow = ReceiveWindow(capacity: window, growingTo: limits.wideStreamWindow)
+    }
     streams[id] = stream
     sendHeaders(requestHeaders(head), on: id, endStream: false)
     if window > limits.streamWindow { output.writeWindowUpdate(id, increment: window - limits.streamWindow) }

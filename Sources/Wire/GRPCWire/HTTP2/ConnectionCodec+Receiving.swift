@@ -237,6 +237,7 @@ extension ConnectionCodec {
     } catch {
       return try failStream(id, error, now: now)
     }
+    stream.receiveWindow.grow(afterReceiving: header.length, at: now)
     if !stream.isGRPC {
       if content.readableBytes > 0 { events.append(.body(id, content)) }
     } else if !receiveMessages(stream, content) {

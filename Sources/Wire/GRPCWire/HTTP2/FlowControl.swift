@@ -17,13 +17,29 @@ enum FlowControl {
 /// An incomplete message doesn't count as unconsumed, since a message larger than the window must be able to arrive. So
 /// a stream holds at most `capacity` and one message of the maximum size.
 struct ReceiveWindow: Equatable {
-  let capacity: Int
+  private(set) var capacity: Int
   private(set) var available: Int
   private(set) var unconsumed = 0
+  private let maxCapacity: Int
+  /// The bytes that have come since `roundStart`.
+  private var roundBytes = 0
+  private var roundStart: UInt64 = 0
 
-  init(capacity: Int) {
-    self.capacity = capacity
-    self.available = capacity
+  /// In nanoseconds. After the window has doubled, other calls wait at most twice as long behind it.
+  private static let fastRound: UInt64 = 500_000_000
+
+  init(capacity: Int, growingTo maxCapacity: Int = 0) {
+    (self.capacity, available, self.maxCapacity) = (capacity, capacity, maxCapacity)
+  }
+
+  /// Doubles the capacity whenever the link has quickly carried that much.
+  mutating func grow(afterReceiving count: Int, at now: UInt64) {
+    guard capacity < maxCapacity else { return }
+    if roundBytes == 0 { roundStart = now }
+    roundBytes += count
+    guard roundBytes >= capacity else { return }
+    if now <= roundStart + Self.fastRound { capacity = min(2 * capacity, maxCapacity) }
+    roundBytes = 0
   }
 
   /// Returns false if the peer exceeds the window.
