@@ -166,8 +166,9 @@ extension RemoteEtcd {
 
   /// Finds out why a connected member didn't respond in time, from its status.
   ///
-  /// - Returns: the cause, and whether the connection carries nothing any more.
+  /// - Returns: the cause, and whether the connection is of no use to the next call.
   private func timeoutCause(over live: Connector.Live) async -> (cause: String, isDead: Bool) {
+    let before = await live.connection.receivedBytes
     do throws(GRPCStatus) {
       let answer = try await live.connection.unary(
         path: RPCs.status.path, metadata: authenticator.metadata?.fields ?? [], message: ByteBuffer(),
@@ -179,11 +180,13 @@ extension RemoteEtcd {
         ? ("the member is up, but its cluster has no leader: too few members are up and connected", false)
         : ("the member is up and has a leader, but didn't complete the request in time", false)
     } catch {
-      return error.origin == .peer
-        ? ("the member is up, but didn't complete the request in time", false)
-        : (
-          "the server is connected but doesn't respond: it may be frozen, overloaded or disconnected", !Task.isCancelled
-        )
+      if error.origin == .peer { return ("the member is up, but didn't complete the request in time", false) }
+      // A few bytes may be a ping, or a proxy's acknowledgement.
+      let cause =
+        await live.connection.receivedBytes - before > 1024
+        ? "data is still arriving: the link may be too slow for this much"
+        : "the server is connected but doesn't respond: it may be frozen, overloaded or disconnected"
+      return (cause, !Task.isCancelled)
     }
   }
 }

@@ -20,7 +20,7 @@ final class ClientHandler: CodecHandler {
   private var end: GRPCConnectionEnd?
 
   var deadlineTimer: DeadlineTimer?
-  private var hasReadSinceKeepAlive = false
+  private(set) var receivedBytes = 0
 
   init(
     target: GRPCTarget, limits: Limits, loop: any EventLoop, keepAlive: GRPCKeepAlive?,
@@ -193,7 +193,7 @@ final class ClientHandler: CodecHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    hasReadSinceKeepAlive = true
+    receivedBytes += unwrapInboundIn(data).readableBytes
     receive(data, at: .now())
   }
 
@@ -229,18 +229,18 @@ extension ClientHandler {
   private func startKeepAliveTimer() {
     let keepAlive = self.keepAlive!
     let bound = NIOLoopBound(self, eventLoop: loop)
-    hasReadSinceKeepAlive = false
+    let before = receivedBytes
     loop.scheduleTask(in: TimeAmount(keepAlive.interval)) {
       let handler = bound.value
       guard handler.end == nil else { return }
-      if handler.hasReadSinceKeepAlive || handler.calls.isEmpty {
+      if handler.receivedBytes > before || handler.calls.isEmpty {
         handler.startKeepAliveTimer()
       } else {
         handler.codec.ping(0)
         handler.flush()
         handler.handleEvents()
         handler.loop.scheduleTask(in: TimeAmount(keepAlive.timeout)) {
-          if bound.value.hasReadSinceKeepAlive {
+          if bound.value.receivedBytes > before {
             bound.value.startKeepAliveTimer()
           } else {
             bound.value.close(.keepAliveTimedOut)

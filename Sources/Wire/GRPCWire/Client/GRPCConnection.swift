@@ -26,6 +26,11 @@ public final class GRPCConnection: Sendable {
     usable.load(ordering: .relaxed)
   }
 
+  /// All that has arrived so far, of whichever call.
+  public var receivedBytes: Int {
+    get async { await withCheckedContinuation { done in handler.run { done.resume(returning: $0.receivedBytes) } } }
+  }
+
   /// Waits until the connection has ended.
   public func closed() async -> GRPCConnectionEnd {
     // The promise is never failed.
