@@ -4,13 +4,15 @@ import EtcdAPI
 /// Finds the stored pairs of very many keys, in any order, with few round trips.
 ///
 /// The caller announces a group of keys, and then asks for them a page at a time. One scan from the group's lowest key to
-/// its highest answers for all of them. If that span holds too much else, the scan stops, and the keys after it are read by
-/// their names.
+/// its highest answers for all of them. It jumps over a long run of other keys. If the span still holds too much else, the
+/// scan stops, and the keys after it are read by their names.
 package struct KeyLookup {
   /// Fewer keys take two round trips by their names.
   private static let groupMin = 256
   /// The scan may read this much for each key of the group. A request for one key costs about as much.
   private static let bytesPerKey = 1024
+  /// More than one value, since a jump costs a few round trips.
+  private static let bytesBeforeJump = 1536 << 10
 
   private let etcd: any Etcd
   private let revision: Int64
@@ -30,9 +32,10 @@ package struct KeyLookup {
   /// Replaces the group.
   package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
     (found, lastKnown) = ([:], Data())
-    guard keys.count > Self.groupMin, etcd.remoteReader != nil else { return }
+    guard etcd.remoteReader != nil else { return }
     do throws(EtcdError) {
-      try await scan(for: keys)
+      var rest = keys
+      while rest.count > Self.groupMin { rest = try await scan(for: rest) }
     } catch {
       // A user may be allowed to read these keys, but not those between them.
       guard error.code == .permissionDenied || error.is(.compacted) else { throw error }
@@ -48,22 +51,30 @@ package struct KeyLookup {
     return pairs
   }
 
-  private mutating func scan(for keys: [Data]) async throws(EtcdError) {
+  /// Returns the keys that are worth another scan.
+  private mutating func scan(for keys: [Data]) async throws(EtcdError) -> [Data] {
     guard let lowest = keys.min(by: { $0.lexicographicallyPrecedes($1) }), !lowest.isEmpty,
       let highest = keys.max(by: { $0.lexicographicallyPrecedes($1) })
-    else { return }
+    else { return [] }
     var scan = KeyScan(KeyRange(key: lowest, end: highest + [0]), on: etcd, at: scannedRevision)
     defer { if keepsRevision { scannedRevision = scan.revision } }
     var (wanted, count, bytes) = (Set<Data>(), 0, 0)
+    var gap = (start: lowest, bytesBefore: 0)
     while let page = try await scan.next() {
       if wanted.isEmpty { wanted = Set(keys) }
       for kv in page {
-        if wanted.contains(kv.key) { found[kv.key] = kv }
         bytes += kv.key.count + kv.value.count + 64
+        if wanted.contains(kv.key) { (found[kv.key], gap) = (kv, (kv.key, bytes)) }
       }
       (lastKnown, count) = (page[page.count - 1].key, count + page.count)
-      if count < scan.count, bytes / count * scan.count > keys.count * Self.bytesPerKey { return }
+      if count < scan.count, bytes / count * scan.count > keys.count * Self.bytesPerKey { return [] }
+      guard bytes - gap.bytesBefore > Self.bytesBeforeJump else { continue }
+      // Among keys that don't exist yet, a jump wouldn't lead far.
+      let rest = keys.filter { gap.start.lexicographicallyPrecedes($0) }
+      if rest.allSatisfy({ lastKnown.lexicographicallyPrecedes($0) }) { return rest }
+      gap = (lastKnown, bytes)
     }
     lastKnown = highest
+    return []
   }
 }

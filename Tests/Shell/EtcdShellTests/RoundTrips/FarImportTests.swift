@@ -75,6 +75,19 @@ struct FarImportTests {
     }
   }
 
+  @Test("jumps over a long run of other keys")
+  func jump() async throws {
+    let wanted = (0..<9000).map { "/\($0 < 8000 ? "a" : "c")/\(10_000 + $0)".data }
+    let stored = (wanted.prefix(8000) + wanted.suffix(300)).map { KeyValue($0, Data()) }
+    let others = (100..<200).map { KeyValue("/b/\($0)".data, Data(count: 200_000)) }
+    let etcd = FarEtcd(try await EtcdNode.boot(with: stored + others))
+    var lookup = KeyLookup(on: etcd, at: 0, keepsRevision: true)
+    try await lookup.expect(wanted)
+    let calls = etcd.counts.ranges
+    #expect(try await lookup.pairs(of: wanted.suffix(1000)).count == 300)
+    #expect(etcd.counts.ranges == calls, "none is read by its name")
+  }
+
   @Test("says and leaves what it does on a node in the process", arguments: ["", "--dry-run"])
   func sameResult(flags: String) async throws {
     var random = SeededGenerator(seed: TestSeed.make())
