@@ -40,6 +40,41 @@ struct RemoteScanTests {
     await etcd.close()
   }
 
+  @Test("outlives a compaction, until an unread key changes", arguments: RealEtcd.installed)
+  func compaction(release: RealEtcd.Release) async throws {
+    let server = try await RealEtcd.start(release)
+    let etcd = try RemoteEtcd(RemoteEtcd.Configuration(endpoints: [server.clientAddress]))
+    _ = try await etcd.txn(TxnRequest(["a", "b", "c", "d"].map { .put($0, "v") }))
+    for (change, rest) in [(RequestOp.put("a", "w"), 3), (.put("d", "w"), nil), (.delete("d"), nil)] {
+      var scan = KeyScan(.all, on: etcd, firstLimit: 1)
+      _ = try await scan.next()
+      let revision = try await etcd.txn(TxnRequest([change])).header.revision
+      _ = try await etcd.compact(.with { $0.revision = revision })
+      #expect((try? await scan.next())?.count == rest)
+    }
+    await etcd.close()
+    withExtendedLifetime(server) {}
+  }
+
+  @Test("waits for a value that takes longer than the time limit, where a plain read blames the link")
+  func slowValue() async throws {
+    let server = try await RealEtcd.start(.v35)
+    let link = try await SlowLink(to: server.clientPort, megabitsPerSecond: 2, roundTrip: .milliseconds(10))
+    func client(of url: String) throws -> RemoteEtcd { try RemoteEtcd(RemoteEtcd.Configuration(endpoints: [url])) }
+    _ = try await client(of: server.clientURL).put(PutRequest("a", String(repeating: "v", count: 1_500_000)))
+    try await CommandTimeout.$current.withValue(.seconds(4)) {
+      async let plain = outcome { [etcd = try client(of: link.clientURL)] () async throws(EtcdError) in
+        try await etcd.range(RangeRequest(.all))
+      }
+      var scan = KeyScan(.all, on: try client(of: link.clientURL), firstLimit: 1)
+      #expect(try await scan.next()?.first?.value.count == 1_500_000)
+      let result = try await plain
+      let error = #expect(throws: EtcdError.self) { try result.get() }
+      #expect(error?.cause?.contains("still arriving") == true)
+    }
+    withExtendedLifetime((server, link)) {}
+  }
+
   @Test("takes no large page, wherever large values begin", arguments: [RealEtcd.Release.etch, .v35], [0, 40, 700])
   func largeValues(release: RealEtcd.Release, smallCount: Int) async throws {
     let member = try await RealEtcd.startCluster(of: 1, release)[0]

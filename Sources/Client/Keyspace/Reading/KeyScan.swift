@@ -9,6 +9,8 @@ import EtcdAPI
 /// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest, or else
 /// several pages are requested at once. If any of this fails, the scan goes on after its last key with one small page at a
 /// time. So only that way has to deal with errors.
+///
+/// If the revision is compacted meanwhile, a later one takes its place, provided that the unread keys are the same there.
 package struct KeyScan {
   /// The bytes of values to print at a time. Their text can be several times as large, and is copied on its way out.
   package static let printedBytes = 1 << 20
@@ -49,6 +51,8 @@ package struct KeyScan {
   private var pending: ArraySlice<KeyValue> = []
   private var request = RangeRequest()
   private var pace = Pace()
+  /// Reads the pages of one key once a page has run out of time, since those can't be made smaller.
+  private var patientReader: (any RemoteReader)?
   /// The average in the last page, with its value.
   private var bytesPerKey = 1
   private var returnedCount = 0
@@ -58,6 +62,8 @@ package struct KeyScan {
   /// The number of keys in the range, and the header of its response; known after the first page.
   package private(set) var count = 0
   package private(set) var header: ResponseHeader?
+  /// The revision whose keys are returned: the one given, or that of the first page.
+  package private(set) var revision: Int64
 
   /// - Parameters:
   ///   - revision: 0 for the newest.
@@ -68,15 +74,12 @@ package struct KeyScan {
     _ range: KeyRange, on etcd: any Etcd, at revision: Int64 = 0, keysOnly: Bool = false, firstLimit: Int? = nil,
     afterCompaction: (@Sendable () -> Void)? = nil
   ) {
-    self.etcd = etcd
+    (self.etcd, self.revision) = (etcd, revision)
     ranges = PageRanges(range)
     self.afterCompaction = revision == 0 ? afterCompaction : nil
     (request.revision, request.keysOnly) = (revision, keysOnly)
     request.limit = range.isSingleKey ? 0 : Int64(firstLimit ?? (keysOnly ? 1000 : 32))
   }
-
-  /// The revision that is read: the one given, or that of the first page.
-  package var revision: Int64 { request.revision }
 
   /// Returns the next keys; nil after the last.
   ///
@@ -129,7 +132,7 @@ package struct KeyScan {
       // Without the first page, which waits for the connection and for the count of all keys.
       mode = .trial(bytes: bytes + size, time: earlier + time)
     }
-    if request.revision == 0 { request.revision = response.header.revision }
+    if request.revision == 0 { (request.revision, revision) = (response.header.revision, response.header.revision) }
     if !response.kvs.isEmpty { bytesPerKey = size / response.kvs.count }
     if response.more || size > pace.bytes {
       pace.learn(that: size, took: time)
@@ -153,28 +156,48 @@ package struct KeyScan {
     request.limit > 1 ? max(limits.bytesInAnyPage, 2 * Int(request.limit) * bytesPerKey) : nil
   }
 
+  private var canReadMoreSlowly: Bool {
+    request.limit > 1 || request.limit == 1 && patientReader == nil && etcd.remoteReader != nil
+  }
+
   /// Nil if the page comes in parts.
   private mutating func read() async throws(EtcdError) -> Page? {
     while true {
       if Task.isCancelled { throw .cancelled }
       let start = ContinuousClock.now
+      if request.limit == 1, let patientReader,
+        let response = await PageStream(request, window: pace.bytes, from: patientReader)?.whole()
+      {
+        return (response, .now - start)
+      }
       do throws(EtcdError) {
         return (try await etcd.range(request, atMost: pageBytesMax), .now - start)
       } catch {
         if error.is(.compacted), request.revision != 0, let afterCompaction {
           request.revision = 0
           afterCompaction()
+        } else if error.is(.compacted), let later = await revisionWithSameRest() {
+          request.revision = later
         } else if request.limit > 1, error.isTooLarge {
           if await openLargePage() { return nil }
           carefulCount = returnedCount + Int(request.limit)
           request.limit = max(1, request.limit / 16)
-        } else if request.limit > 1, await etcd.suggestsSmallerRead(after: error) {
-          request.limit = max(1, request.limit / 16)
+        } else if canReadMoreSlowly, await etcd.suggestsSmallerRead(after: error) {
+          (request.limit, patientReader) = (max(1, request.limit / 16), etcd.remoteReader)
         } else {
           throw error
         }
       }
     }
+  }
+
+  /// The newest revision, if no unread key was written or deleted up to it. etcd counts the keys before it filters them.
+  private func revisionWithSameRest() async -> Int64? {
+    let question = RangeRequest(ranges.rest) { ($0.minModRevision, $0.keysOnly, $0.limit) = (revision + 1, true, 1) }
+    guard header != nil, etcd.remoteReader != nil, let written = try? await etcd.range(question),
+      written.kvs.isEmpty, written.count == count - returnedCount, written.header.revision > request.revision
+    else { return nil }
+    return written.header.revision
   }
 
   // MARK: A large page
@@ -183,7 +206,7 @@ package struct KeyScan {
   private mutating func openLargePage() async -> Bool {
     if case .singlePages = mode { return false }
     // The count and the revision must be known with the first keys, but come with the last part.
-    guard header != nil, revision != 0, let reader = etcd.remoteReader else { return false }
+    guard header != nil, request.revision != 0, let reader = etcd.remoteReader else { return false }
     largePage = await PageStream(request, window: 2 * pace.bytes, from: reader).map { ($0, 0, 0) }
     if largePage == nil { fallBackToSinglePages() }
     return largePage != nil
@@ -213,7 +236,7 @@ package struct KeyScan {
       Double(bytes) >= Double(limits.bytesPerSecond) * (time / .seconds(1)), count - returnedCount > request.limit
     else { return }
     guard let reader = etcd.remoteReader else { return mode = .singlePages }
-    let rest = RangeRequest(ranges.rest, at: revision) { $0.keysOnly = request.keysOnly }
+    let rest = RangeRequest(ranges.rest, at: request.revision) { $0.keysOnly = request.keysOnly }
     let stream = await PageStream(rest, window: limits.bytesAtOnce, from: reader)
     mode = stream.map(Mode.stream) ?? .severalPages([])
   }

@@ -41,4 +41,16 @@ final class PageStream: Sendable {
 
   /// The last part has a header. Nil after any failure, and if the stream ends before that part.
   func next() async -> RangeResponse? { try? await parts.next() }
+
+  /// All parts as one response. Unlike a call, this may take as long as bytes keep arriving.
+  func whole() async -> RangeResponse? {
+    var keys: [KeyValue] = []
+    while var part = await next() {
+      keys += part.kvs
+      guard part.hasHeader else { continue }
+      part.kvs = keys
+      return part
+    }
+    return nil
+  }
 }

@@ -36,7 +36,8 @@ extension Invocation {
       }
     guard namesRevision else {
       return error.explained(
-        cause: "the history was compacted while \(command.name) was reading it", remedy: "run it again")
+        cause: "the history was compacted while \(command.name) was reading it",
+        remedy: command.effects.writes ? "run it again" : "run it again; if a pager held it up, write to a file first")
     }
     // etcd's error doesn't name the oldest revision, so ask for it.
     let key = firstKey.flatMap { $0.isEmpty ? nil : $0 } ?? KeyRange.all.key

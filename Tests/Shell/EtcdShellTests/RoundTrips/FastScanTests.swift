@@ -53,12 +53,11 @@ struct FastScanTests {
         round]
       let (keysOnly, failing) = (Bool.random(using: &random), Int.random(in: 3..<60, using: &random))
       let hasFailed = Atomic(false)
-      let etcd = FarEtcd(node, stream: stream) { request, etcd in
+      let etcd = FarEtcd(node, stream: stream) { _, etcd in
         let calls = etcd.counts.ranges + etcd.counts.parts
         _ = try await node.deleteRange(.with { $0.key = pairs[calls * 31 % pairs.count].key })
         _ = try await node.put(.with { $0.key = pairs[calls * 17 % pairs.count].key + [1] })
-        // A page of one key can't be made smaller, so its timeout rightly ends the scan.
-        if calls >= failing, (request as! RangeRequest).limit != 1, !hasFailed.exchange(true, ordering: .relaxed) {
+        if calls >= failing, !hasFailed.exchange(true, ordering: .relaxed) {
           throw EtcdError(.deadlineExceeded, "late")
         }
       }
@@ -156,6 +155,31 @@ struct FastScanTests {
     }
     let count = notices.load(ordering: .relaxed)
     #expect(count == (goesOn ? 1 : 0))
+  }
+
+  @Test("outlives compactions exactly if no unread key has changed", arguments: [FarEtcd.Stream.unknown, .whole])
+  func unchangedRest(stream: FarEtcd.Stream) async throws {
+    let changes: [(operations: [RequestOp], isHarmless: Bool)] = [
+      ([.put("/a/10000", "w"), .delete("/a/10001"), .put("/b", "v")], true), ([.put("/a/10999", "w")], false),
+      ([.delete("/a/10998")], false), ([.delete("/a/10998"), .put("/a/z", "v")], false),
+    ]
+    for (operations, isHarmless) in changes {
+      let node = try await EtcdNode.boot(with: Self.numbered)
+      let whole = try await node.range(RangeRequest(.all))
+      var scan = Self.scan(KeyRange(prefix: "/a/".data), on: FarEtcd(node, stream: stream))
+      var keys: [KeyValue] = []
+      for (count, operations) in [(100, [.put("/c", "v")]), (500, operations)] {
+        while keys.count < count { keys += try #require(try await scan.next()) }
+        let revision = try await node.txn(TxnRequest(operations)).header.revision
+        _ = try await node.compact(.with { $0.revision = revision })
+      }
+      do throws(EtcdError) {
+        keys += try await Self.rest(of: &scan)
+        #expect(isHarmless && keys == whole.kvs && scan.revision == whole.header.revision)
+      } catch {
+        #expect(!isHarmless && error.is(.compacted))
+      }
+    }
   }
 
   @Test("needs fewer round trips than pages for regular keys, and uses every page that it asks for", arguments: 0..<7)
