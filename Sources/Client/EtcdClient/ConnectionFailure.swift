@@ -89,7 +89,9 @@ extension ConnectionFailure {
     case .closedDuringHandshake where tls.isUsed(for: endpoint):
       self.init(closedAfterTLS: tls.ownCertificate)
     case .closedDuringHandshake:
-      self.init(cause: "it closed the connection immediately: this isn't an etcd client port", remedy: Remedy.clientURL)
+      self.init(
+        cause: "it closed the connection immediately",
+        remedy: "if this is a forwarded port, check that etcd runs behind it; otherwise \(Remedy.clientURL)")
     case .notHTTP2(let firstBytes):
       let text = String(decoding: firstBytes.readableBytesView.prefix { $0 != 0x0d && $0 != 0x0a }, as: UTF8.self)
       self.init(

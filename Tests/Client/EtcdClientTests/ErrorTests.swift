@@ -59,6 +59,16 @@ struct ErrorTests {
     #expect((atPeerPort != nil) == (release == .v37))
   }
 
+  @Test("A forwarded port with no server behind it")
+  func deadForward() async throws {
+    let relay = try await Relay(to: 1)
+    try await relay.cut()
+    let error = await get(try RemoteEtcd("127.0.0.1:\(relay.port)"))
+    #expect(error?.cause == "it closed the connection immediately")
+    #expect(error?.remedy?.contains("check that etcd runs behind it") == true)
+    withExtendedLifetime(relay) {}
+  }
+
   @Test("A cluster without a leader", .needsEtcd, arguments: RealEtcd.installed)
   func noLeader(release: RealEtcd.Release) async throws {
     let members = try await RealEtcd.startCluster(of: 2, release)
