@@ -6,7 +6,7 @@ import Synchronization
 package final class ProgressBar: Sendable {
   private struct State {
     var count = 0
-    /// The step that was drawn last: a percentage, or without a total a fifth of a second.
+    /// The fifth of a second in which it was drawn last.
     var drawn = -1
   }
 
@@ -36,7 +36,7 @@ package final class ProgressBar: Sendable {
     let count: Int? = state.withLock { state in
       state.count = min(total ?? .max, state.count + step)
       let elapsed = ContinuousClock.now - start
-      let mark = total.map { state.count * 100 / $0 } ?? Int(elapsed / .milliseconds(200))
+      let mark = Int(elapsed / .milliseconds(200))
       guard mark != state.drawn, elapsed > .seconds(1) else { return nil }
       state.drawn = mark
       return state.count
