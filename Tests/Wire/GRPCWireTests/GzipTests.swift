@@ -19,6 +19,30 @@ import Testing
     #expect(try Self.decompress(compressed) == expected)
   }
 
+  @Test(
+    "Invalid codes are refused, even if the content can be read with them",
+    arguments: [
+      "H4sIAAAAAAAAAwXhAQkAAACAIGz1/4lUQ7636AEAAAA=",  // an incomplete literal code
+      "H4sIAAAAAAAAAwXhAQkAAACAIGz1/wlNQ7636AEAAAA=",  // an incomplete distance code
+      "H4sIAAAAAAAAAwXgAQkAAACAIGz1/wkTQ7636AEAAAA=",  // a single distance code of two bits
+      "H4sIAAAAAAAAAwXhAQkAAADAIGS1fwlVQ7636AEAAAA=",  // an incomplete code for the lengths
+      "H4sIAAAAAAAAA/XhAQkAAACAIGz1/wmfqEO+t+gBAAAA",  // 287 literal codes
+      "H4sIAAAAAAAAAwX+AQkAAACAIGz1/wl1iUO+t+gBAAAA",  // 31 distance codes
+    ])
+  func invalidCodes(compressed: String) {
+    #expect(throws: Gzip.Failure.undecodable("flate: corrupt input")) { try Self.decompress(compressed) }
+  }
+
+  @Test(
+    "A block may have no distance code, or a single one of one bit",
+    arguments: [
+      "H4sIAAAAAAAAAwXgAQkAAACAIGz1/wkRQ7636AEAAAA=",
+      "H4sIAAAAAAAAAwXgAQkAAACAIGz1/wkVQ7636AEAAAA=",
+    ])
+  func fewDistances(compressed: String) throws {
+    #expect(try Self.decompress(compressed) == "a")
+  }
+
   @Test("Several members in sequence are decompressed")
   func members() throws {
     var both = ByteBuffer(bytes: Data(base64Encoded: Self.fixed)!)

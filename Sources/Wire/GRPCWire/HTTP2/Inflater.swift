@@ -118,6 +118,7 @@ struct Inflater {
   /// Reads the codes at the beginning of a block of type 2, which are themselves compressed.
   private mutating func readCodes() throws(Failure) -> Codes {
     let (literals, distances, lengths) = (try read(5) + 257, try read(5) + 1, try read(4) + 4)
+    guard literals <= 257 + Self.lengths.count, distances <= Self.distances.count else { throw .corrupt }
     var codeLengths = [Int](repeating: 0, count: 19)
     for position in Self.lengthOrder.prefix(lengths) { codeLengths[position] = try read(3) }
     let code = try PrefixCode(lengths: codeLengths[...])
@@ -142,7 +143,7 @@ struct Inflater {
     literals: try! PrefixCode(
       lengths: ([Int](repeating: 8, count: 144) + [Int](repeating: 9, count: 112) + [Int](repeating: 7, count: 24)
         + [Int](repeating: 8, count: 8))[...]),
-    distances: try! PrefixCode(lengths: [Int](repeating: 5, count: 30)[...]))
+    distances: try! PrefixCode(lengths: [Int](repeating: 5, count: 32)[...]))
 
   /// The order of the code lengths in the input (3.2.7).
   private static let lengthOrder = [16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15]
@@ -181,5 +182,7 @@ private struct PrefixCode {
     for length in 1...Self.maxLength {
       for (symbol, itsLength) in zip(0..., lengths) where itsLength == length { symbols.append(symbol) }
     }
+    // Only an empty code, or one of a single bit, may be incomplete (3.2.7).
+    guard unused == 0 || symbols.count == counts[1] else { throw .corrupt }
   }
 }
