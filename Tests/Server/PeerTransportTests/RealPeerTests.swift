@@ -17,8 +17,8 @@ struct RealPeerTests {
     "failed to detect default host",
     // etcd starts before the other member listens.
     "connection refused", "failed to publish",
-    // etcd reconnects after applying a snapshot.
-    "context canceled", "failed to find remote peer in cluster",
+    // etcd forgets its peers while it applies a snapshot, and reconnects. The last is how 3.4 words it.
+    "context canceled", "failed to find remote peer in cluster", "rafthttp: failed to find member",
     // On a busy machine, late heartbeats cause more than one election.
     "send out heartbeat on time", "with lower term",
     // After five seconds, etcd may look at its first probe before that has a result, and then logs no error.
