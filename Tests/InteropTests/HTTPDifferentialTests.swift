@@ -54,10 +54,6 @@ private final class Target {
 
   init(_ release: RealEtcd.Release) async throws {
     etcd = try await RealEtcd.start(release)
-    // etcd serves before its cluster has a version.
-    try await eventually { [port = etcd.clientPort] in
-      try await !HTTPClient.request("GET", "/version", to: port).body.contains("not_decided")
-    }
   }
 
   /// Makes a request. Returns status, headers and body as text.

@@ -44,6 +44,12 @@ public final class RealEtcd: Sendable {
     let ports = (client: FreePort.pick(), peer: FreePort.pick())
     let etcd = RealEtcd(release, "node-a", ports, options, "node-a=http://127.0.0.1:\(ports.peer)")
     try await etcd.restart()
+    // etcd serves before the cluster's version is in its log. A test's own peer listener may not let us ask.
+    if !options.arguments.contains("--listen-peer-urls") {
+      try await eventually {
+        try await !HTTPClient.request("GET", "/version", to: ports.peer).body.contains("not_decided")
+      }
+    }
     return etcd
   }
 

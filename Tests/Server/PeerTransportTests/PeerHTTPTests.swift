@@ -51,10 +51,6 @@ struct PeerHTTPTests {
   @Test("Requests get the answers of etcd", .needsEtcd35)
   func differential() async throws {
     let etcd = try await RealEtcd.start()
-    // etcd serves before it has decided the cluster's version.
-    try await eventually {
-      try await !HTTPClient.request("GET", "/version", to: etcd.peerPort).body.contains("not_decided")
-    }
     let members = try await HTTPClient.request("GET", "/members", to: etcd.peerPort)
     let cluster = try #require(members["x-etcd-cluster-id"].flatMap { UInt64($0, radix: 16) })
     let station = try await Station.start(1, cluster: cluster)
