@@ -17,7 +17,6 @@ import collections
 import concurrent.futures
 import contextlib
 import json
-import queue
 import random
 import re
 import statistics
@@ -26,7 +25,7 @@ import sys
 import time
 import traceback
 
-from stage import ENVIRONMENT, OF_THE_MACHINE, Cluster, Relay, encoded, free_port, share_ports, until
+from stage import ENVIRONMENT, OF_THE_MACHINE, Cluster, Relay, encoded, free_port, until
 from troubles import QUOTA, TROUBLES
 
 # These say what clients get, and name no cause.
@@ -232,7 +231,6 @@ class Incident:
 
 
 def judge_one(seed):
-    share_ports(given.place, given.jobs)
     incident = Incident(seed, given.etcd[seed % len(given.etcd)])
     try:
         result = incident.judge()
@@ -245,15 +243,11 @@ def judge_one(seed):
 
 def judge_all():
     """Each incident has a process of its own, so that none leaves anything behind for the next."""
-    places, counts = queue.Queue(), collections.Counter()
-    for place in range(given.jobs):
-        places.put(place)
+    counts = collections.Counter()
 
     def run(seed):
-        place = places.get()
-        done = subprocess.run([sys.executable, "-B", *sys.argv, "--place", str(place), "--seed", str(seed)],
+        done = subprocess.run([sys.executable, "-B", *sys.argv, "--seed", str(seed)],
                               stdout=subprocess.PIPE, env=ENVIRONMENT, check=True)
-        places.put(place)
         result = json.loads(done.stdout)
         counts.update(["incidents", *result["grades"].values(), *["wrong"][:len(result["wrongs"])]])
         print(json.dumps(result), flush=True)
@@ -273,7 +267,6 @@ parser.add_argument("--jobs", type=int, default=1, help="incidents at a time")
 parser.add_argument("--kinds", type=lambda text: text.split(","), help="only these faults, separated by commas")
 parser.add_argument("--busy", action="store_true", help="the machine is overloaded: judge no times")
 parser.add_argument("--show", action="store_true", help="print each report")
-parser.add_argument("--place", type=int, help=argparse.SUPPRESS)
 parser.add_argument("--seed", type=int, help=argparse.SUPPRESS)
 parser.add_argument("first", type=int)
 parser.add_argument("count", type=int, nargs="?", default=1)

@@ -28,24 +28,21 @@ PATIENCE = 90
 OF_THE_MACHINE = {"slow-disk", "slow-link", "slow-requests", "slow-answers", "member-pauses", "elections"}
 # Ports below 32768 aren't used for outgoing connections, so a server can restart on its port. Those from 12000 on belong to
 # the Swift tests, which run meanwhile.
-ports = range(3000, 12000)
-taken_ports = set()
+PORTS = range(3000, 12000)
+port_locks = []
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 
 
 def free_port():
-    while True:
-        port = random.SystemRandom().choice(ports)
-        with socket.socket() as probe:
-            if port not in taken_ports and probe.connect_ex(("127.0.0.1", port)) != 0:
-                taken_ports.add(port)
+    """The UDP port of the same number serves as a lock, so that no other script takes the port of a stopped member."""
+    lock = socket.socket(type=socket.SOCK_DGRAM)
+    port_locks.append(lock)
+    for port in random.SystemRandom().sample(PORTS, 100):
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            if probe.connect_ex(("127.0.0.1", port)) != 0:
+                lock.bind(("127.0.0.1", port))
                 return port
-
-
-def share_ports(place, count):
-    """Keeps this process to its own part of the ports, so that no other cluster takes those of a stopped member."""
-    global ports
-    ports = ports[place::count]
+    raise OSError(f"found no free port on 127.0.0.1 in {PORTS}")
 
 
 def spawn(command, **options):
