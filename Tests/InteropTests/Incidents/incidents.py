@@ -581,6 +581,8 @@ for name in given.names or INCIDENTS:
     except Exception:
         failed.append(name)
         print(f"{name}: FAILED with --seed {given.seed}\n{traceback.format_exc()[-3000:]}", flush=True)
+        if cluster:
+            print(cluster.post_mortem(), flush=True)
     if cluster:
         cluster.end()
 sys.exit(1 if failed else 0)

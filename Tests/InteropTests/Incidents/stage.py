@@ -301,6 +301,16 @@ class Cluster:
             if member.process:
                 member.kill()
 
+    def post_mortem(self):
+        """For the report of a failure: whether each member runs, and the end of its log. Those that have ended come first."""
+        lines = []
+        for member in sorted((one for one in self.members if one.process), key=lambda one: one.process.poll() is None):
+            status = member.process.poll()
+            lines.append(f"{member.name} runs:" if status is None else f"{member.name} has ended with status {status}:")
+            log = (self.desk / f"{member.name}.log").read_text(errors="replace").splitlines()
+            lines += [f"  {line[:400]}" for line in log[-3 if status is None else -30:]]
+        return "\n".join(lines)
+
     def leader(self):
         def find():
             leaders = [member for member in self.members if int(member.status().get("leader", 0)) == member.id]

@@ -615,7 +615,7 @@ for name in given.names or [name for name in WALKS if name != "upgrade" or given
               f"took {time.monotonic() - began:.0f} s", flush=True)
     except Exception:
         failures += 1
-        print(f"{name} has failed: {traceback.format_exc()}", flush=True)
+        print(f"{name} has failed: {traceback.format_exc()}{cluster.post_mortem()}", flush=True)
     with contextlib.suppress(NameError):
         writer.is_writing = False
     cluster.end()
