@@ -8,6 +8,7 @@ import TransportSecurity
 struct ConnectionFailure: Error, Equatable, Sendable {
   var cause: String
   var remedy: String
+  var kind: EtcdError.ConnectionProblem?
 
   /// For an endpoint that didn't respond before the caller's deadline.
   static let silent = ConnectionFailure(cause: "no response in time", remedy: Remedy.reach)
@@ -19,10 +20,10 @@ struct ConnectionFailure: Error, Equatable, Sendable {
     return serverUsesTLS
       ? ConnectionFailure(
         cause: "the server expects TLS, but this client used plain text",
-        remedy: "write https://\(address), with --cacert unless the system trusts its authority")
+        remedy: "write https://\(address), with --cacert unless the system trusts its authority", kind: .settings)
       : ConnectionFailure(
         cause: "the server expects plain text, but this client used TLS",
-        remedy: "write http://\(address)")
+        remedy: "write http://\(address)", kind: .settings)
   }
 
   /// Combines the failures of all endpoints into one error.
@@ -30,7 +31,10 @@ struct ConnectionFailure: Error, Equatable, Sendable {
     let all = failures.map(\.endpoint.text)
     if failures.count == 1 {
       let failure = failures[0].failure
-      return EtcdError(.unavailable, "cannot reach etcd at \(all[0])", cause: failure.cause, remedy: failure.remedy)
+      var error = EtcdError(
+        .unavailable, "cannot reach etcd at \(all[0])", cause: failure.cause, remedy: failure.remedy)
+      error.connectionProblem = failure.kind
+      return error
     }
     var remedies: [String] = []
     for (_, failure) in failures where !remedies.contains(failure.remedy) { remedies.append(failure.remedy) }
@@ -43,7 +47,9 @@ struct ConnectionFailure: Error, Equatable, Sendable {
 
 extension EtcdError {
   /// True if there is a way to the server, but it doesn't answer.
-  package var isFrozenServer: Bool { code == .deadlineExceeded || cause == ConnectionFailure.muteServer }
+  package var isFrozenServer: Bool {
+    code == .deadlineExceeded || connectionProblem == .unresponsive || cause == ConnectionFailure.muteServer
+  }
 }
 
 extension IOError {
@@ -77,9 +83,10 @@ extension ConnectionFailure {
         remedy: "it may have no quorum, or be frozen: check its log; "
           + "if it is another service, give etcd's client URL")
     case .tlsFailed(let refusal as CertificateRefusal, _):
-      self.init(cause: refusal.cause, remedy: refusal.remedy)
+      self.init(cause: refusal.cause, remedy: refusal.remedy, kind: .settings)
     case .tlsFailed(let error, peerCertificate: .some) where "\(error)".contains("ALERT"):
       self.init(refusedWith: tls)
+      kind = .settings
     case .tlsFailed(let error as IOError, _):
       self.init(
         cause: "the connection broke during the TLS handshake: \(error.plainReason)",
@@ -98,7 +105,7 @@ extension ConnectionFailure {
         cause: text.hasPrefix("HTTP/1")
           ? "it uses HTTP/1 instead of gRPC ('\(text)'): a peer or metrics port, or another service"
           : "its response isn't from etcd; it begins with \(Self.quoted(Array(firstBytes.readableBytesView.prefix(24))))",
-        remedy: Remedy.clientURL)
+        remedy: Remedy.clientURL, kind: .settings)
     case .cancelled:
       self = .silent
     }
@@ -109,11 +116,11 @@ extension ConnectionFailure {
     if ["PROTOCOL_VERSION", "UNSUPPORTED_PROTOCOL"].contains(where: text.contains) {
       self.init(
         cause: "the server and this client have no TLS version in common; this client supports 1.2 and 1.3",
-        remedy: "upgrade the server, or enable one of these versions there")
+        remedy: "upgrade the server, or enable one of these versions there", kind: .settings)
     } else if text.contains("HANDSHAKE_FAILURE") {
       self.init(
         cause: "the server and this client have no cipher suite in common",
-        remedy: "enable more of them on the server (etcd's --cipher-suites)")
+        remedy: "enable more of them on the server (etcd's --cipher-suites)", kind: .settings)
     } else if text.contains("ALERT_INTERNAL_ERROR") {
       self.init(
         cause: "the server can't load its certificate for the TLS handshake",
@@ -135,7 +142,7 @@ extension ConnectionFailure {
     self.init(
       cause: "it closed the connection right after the TLS handshake: it may have rejected the client certificate "
         + "'\(own.subject)', which may be revoked, or have a name that the server doesn't allow",
-      remedy: "check its log, or give another certificate with --cert and --key")
+      remedy: "check its log, or give another certificate with --cert and --key", kind: .settings)
   }
 
   /// Explains the server's alert. Alerts are too vague to go by, so this client verifies its own certificate.

@@ -54,11 +54,11 @@ final class Connector: Sendable {
 
   let given: [Endpoint]
   let standIns: StandIns?
-  private let dialer: Dialer
+  private let dialer: MemberDialer
   private let waitObserver: RemoteEtcd.WaitObserver?
   private let state: Mutex<State>
 
-  init(_ given: [Endpoint], dialer: Dialer, waitObserver: RemoteEtcd.WaitObserver?, standIns: StandIns? = nil) {
+  init(_ given: [Endpoint], dialer: MemberDialer, waitObserver: RemoteEtcd.WaitObserver?, standIns: StandIns? = nil) {
     self.given = given
     self.standIns = standIns
     self.dialer = dialer
@@ -265,13 +265,13 @@ final class Connector: Sendable {
   private func dial(_ index: Int) {
     let endpoint = state.withLock { $0.endpoints[index] }
     let attempt = Task(executorPreference: dialer.executor) { [weak self, dialer, standIns] in
-      let whenDialled: @Sendable (ConnectionFailure) -> Void = { [weak self] in self?.dialled(index, $0) }
+      let progress: MemberDialer.Progress = { [weak self] in self?.dialled(index, $0) }
       do throws(ConnectionFailure) {
         let connection =
           if let standIns {
-            try await standIns.connect(to: endpoint, whenDialled: whenDialled)
+            try await standIns.connect(to: endpoint, progress: progress)
           } else {
-            try await dialer.connect(to: endpoint, whenDialled: whenDialled)
+            try await dialer.connect(to: endpoint, progress: progress)
           }
         self?.connected(Live(endpoint: endpoint, index: index, connection: connection))
       } catch {

@@ -1,6 +1,7 @@
 import EtcdAPI
 
-/// The members of a cluster as it last listed them, and which of their addresses can stand in for the given endpoints.
+/// The members of a cluster as it last listed them, and which of their addresses are trusted to receive credentials and to
+/// stand in for the given endpoints.
 ///
 /// IDs alone are no proof, because clusters that were started with the same flags share them. Behind a port forward,
 /// `localhost` or a private address may lead to such a twin. So an address is trusted only after one of these:
@@ -10,24 +11,40 @@ import EtcdAPI
 package struct KnownCluster: Sendable {
   package let id: UInt64
   package private(set) var members: [Member] = []
+  /// The client URLs of the member that has listed the others.
+  private(set) var urlsOfSource: [String] = []
   private var trustsAll = false
   private var proven: Set<String> = []
+
+  /// - Parameter earlier: what is known so far; ignored if it is about another cluster.
+  init(id: UInt64, continuing earlier: KnownCluster?) {
+    if let earlier, earlier.id == id {
+      self = earlier
+    } else {
+      self.init(id: id)
+    }
+  }
 
   init(id: UInt64) { self.id = id }
 
   /// - Parameters:
   ///   - member: the one that has listed them.
-  ///   - given: the address at which it did, if the user has given that.
-  mutating func learn(_ members: [Member], from member: UInt64, at given: Endpoint?) {
+  ///   - trusted: the address at which it did, if that is trusted.
+  mutating func learn(_ members: [Member], from member: UInt64, at trusted: Endpoint?) {
     // etcd's gRPC proxy lists itself, without an ID.
     self.members = members.filter { $0.id != 0 }
-    let own = self.members.filter { $0.id == member }.flatMap(\.clientUrls)
-    if let given, own.contains(where: { (try? Endpoint($0))?.address == given.address }) { trustsAll = true }
+    urlsOfSource = self.members.filter { $0.id == member }.flatMap(\.clientUrls)
+    if let trusted, urlsOfSource.contains(where: { (try? Endpoint($0))?.address == trusted.address }) {
+      trustsAll = true
+    }
   }
 
   mutating func trust(_ url: String) { proven.insert(url) }
 
   package func trusts(_ url: String) -> Bool { trustsAll || proven.contains(url) }
+
+  /// A learner was added to a running cluster, so its ID depends on the time of that, and no twin has it.
+  func hasUniqueID(_ memberID: UInt64) -> Bool { members.contains { $0.id == memberID && $0.isLearner } }
 
   /// The voters' client URLs; empty for a cluster of one member.
   var candidates: [String] { members.count > 1 ? members.filter { !$0.isLearner }.flatMap(\.clientUrls) : [] }

@@ -31,7 +31,7 @@ package final class MemberRoster: Sendable, Equatable {
 
   func learn(_ members: [Member], from header: ResponseHeader, at given: Endpoint?) {
     state.withLock { state in
-      var cluster = state.cluster.flatMap { $0.id == header.clusterID ? $0 : nil } ?? KnownCluster(id: header.clusterID)
+      var cluster = KnownCluster(id: header.clusterID, continuing: state.cluster)
       cluster.learn(members, from: header.memberID, at: given)
       if cluster.candidates != state.cluster?.candidates { (state.nextProof, state.proofPause) = (.now, .zero) }
       state.cluster = cluster

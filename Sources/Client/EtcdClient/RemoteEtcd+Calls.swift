@@ -17,7 +17,10 @@ extension RemoteEtcd {
         path: rpc.path, metadata: metadata, message: message, timeout: left, expecting: size)
     }
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
-    if single == nil { connector.standIns?.learn(from: response, at: answer.live.endpoint) }
+    if let list = MemberList(in: response) {
+      if single == nil { connector.standIns?.learn(list, at: answer.live.endpoint) }
+      if connector.given.contains(answer.live.endpoint) { memberDialer.learn(list, over: answer.live) }
+    }
     return response
   }
 
@@ -108,11 +111,11 @@ extension RemoteEtcd {
     }
   }
 
-  /// Requests a token. With a roster, an address that a call has only named gets no password: any server may be there.
+  /// Requests a token. A member that a call has only named gets no password, because the token is valid there too.
   private func logIn(
     after generation: Int, over live: Connector.Live, of owner: Connector, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {
-    let isTrusted = roster == nil || owner === connector || connector.given.contains(live.endpoint)
+    let isTrusted = owner === connector || connector.given.contains(live.endpoint)
     let trusted = isTrusted ? live : try await connector.connection(until: deadline)
     do throws(EtcdError) {
       try await authenticator.renew(after: generation, over: trusted, timeout: deadline - .now)

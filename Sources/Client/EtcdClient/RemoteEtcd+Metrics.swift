@@ -20,7 +20,7 @@ extension RemoteEtcd: MetricsSource {
 }
 
 /// An HTTP/1.0 request, whose response ends with the connection.
-private struct MetricsRequest {
+struct MetricsRequest {
   let dialer: Dialer
   let endpoint: Endpoint
   let deadline: ContinuousClock.Instant

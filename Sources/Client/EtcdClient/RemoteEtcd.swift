@@ -18,6 +18,7 @@ public final class RemoteEtcd: Etcd {
   let configuration: Configuration
   let authenticator: Authenticator
   let dialer: Dialer
+  let memberDialer: MemberDialer
   let connector: Connector
   let hasConnected = Atomic(false)
   /// Kept only with a roster.
@@ -26,7 +27,12 @@ public final class RemoteEtcd: Etcd {
   private let singles = Mutex<[String: Connector]?>([:])
 
   /// - Throws: if an endpoint, certificate or key is invalid. This makes no connection.
-  public init(_ configuration: Configuration) throws(EtcdError) {
+  public convenience init(_ configuration: Configuration) throws(EtcdError) {
+    try self.init(configuration, sharing: nil)
+  }
+
+  /// - Parameter shared: another client's dialer, which knows the endpoints that the user has given.
+  init(_ configuration: Configuration, sharing shared: MemberDialer?) throws(EtcdError) {
     guard !configuration.endpoints.isEmpty else {
       throw EtcdError(.invalidArgument, "no endpoint is given", remedy: "give one with --endpoints")
     }
@@ -47,10 +53,14 @@ public final class RemoteEtcd: Etcd {
       keepAlive: GRPCKeepAlive(
         interval: max(configuration.keepAliveInterval, .seconds(10)), timeout: configuration.keepAliveTimeout),
       tls: tls)
+    let hasCredentials = configuration.user != nil || configuration.token != nil
+    let memberDialer =
+      shared ?? MemberDialer(dialer, given: parsed, hasCredentials: hasCredentials, roster: configuration.roster)
     let connector = Connector(
-      parsed, dialer: dialer, waitObserver: configuration.waitObserver,
-      standIns: configuration.roster.map { StandIns(roster: $0, given: parsed, dialer: dialer) })
+      parsed, dialer: memberDialer, waitObserver: configuration.waitObserver,
+      standIns: configuration.roster.map { StandIns(roster: $0, given: parsed, dialer: memberDialer) })
     self.dialer = dialer
+    self.memberDialer = memberDialer
     self.connector = connector
     authenticator = Authenticator(
       configuration.user, token: configuration.token, userIsIgnored: configuration.userIsIgnored,
@@ -87,7 +97,7 @@ public final class RemoteEtcd: Etcd {
       if let single = singles?[text] { return single }
       let made =
         connector.given == [endpoint] && roster == nil
-        ? connector : Connector([endpoint], dialer: dialer, waitObserver: configuration.waitObserver)
+        ? connector : Connector([endpoint], dialer: memberDialer, waitObserver: configuration.waitObserver)
       singles?[text] = made
       return singles?[text]
     }

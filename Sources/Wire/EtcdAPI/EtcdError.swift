@@ -12,6 +12,18 @@ public struct EtcdError: Error, Sendable, Equatable {
     case unauthenticated
   }
 
+  /// Why there is no usable connection, in the cases where the server may well be running.
+  public enum ConnectionProblem: Sendable, Equatable {
+    /// The client and the server don't agree on the protocol or on certificates.
+    case settings
+    /// The server has accepted the connection, but doesn't respond to requests.
+    case unresponsive
+    /// The server at an advertised address has not proved to be a member, or may not receive the client's credentials.
+    case unverified
+    /// An advertised address leads to another cluster.
+    indirect case otherCluster(id: UInt64)
+  }
+
   public var code: Code
   /// etcd's text if it is one of etcd's errors (api/v3rpc/rpctypes/error.go). Clients compare it.
   public var message: String
@@ -19,6 +31,7 @@ public struct EtcdError: Error, Sendable, Equatable {
   public var cause: String?
   /// How to resolve it, if known.
   public var remedy: String?
+  public var connectionProblem: ConnectionProblem?
 
   public init(_ code: Code, _ message: String, cause: String? = nil, remedy: String? = nil) {
     self.code = code
@@ -32,7 +45,10 @@ public struct EtcdError: Error, Sendable, Equatable {
 
   /// Returns the error with a cause or a remedy added.
   public func explained(cause: String? = nil, remedy: String? = nil) -> EtcdError {
-    EtcdError(code, message, cause: cause ?? self.cause, remedy: remedy ?? self.remedy)
+    var error = self
+    error.cause = cause ?? self.cause
+    error.remedy = remedy ?? self.remedy
+    return error
   }
 }
 

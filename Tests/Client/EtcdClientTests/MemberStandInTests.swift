@@ -46,10 +46,10 @@ struct MemberStandInTests {
     }
     let etcd = try RemoteEtcd(urls[0]) { $0.roster = roster }
     let header = try await etcd.put(PutRequest("a", "1")).header
-    let twin = try await etcd.status(StatusRequest(), at: urls[1]).header
+    let twin = try await RemoteEtcd(urls[1]).status(StatusRequest(), at: urls[1]).header
     try #require(twin.clusterID == header.clusterID && twin.memberID == header.memberID)
     roster.learn([member(header.memberID, at: urls[1]), member(2)], from: header, at: try Endpoint(urls[0]))
-    await etcd.connector.standIns?.prove(against: try #require(etcd.connector.live).connection)
+    await etcd.connector.standIns?.prove(against: try #require(etcd.connector.live))
     #expect(!etcd.connector.hasOthers)
     withExtendedLifetime(servers) {}
   }

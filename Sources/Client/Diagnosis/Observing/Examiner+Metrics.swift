@@ -52,6 +52,7 @@ extension Examiner {
 extension EtcdError {
   /// True if a server has answered, or has at least taken the request.
   fileprivate var mayServeMetrics: Bool {
-    isRefusedAccess || code == .deadlineExceeded || message.hasPrefix("etcdserver:")
+    isRefusedAccess || code == .deadlineExceeded || connectionProblem == .unresponsive
+      || message.hasPrefix("etcdserver:")
   }
 }

@@ -159,6 +159,7 @@ package struct Examiner: Sendable {
     case .success(let status): (probe.status, probe.header) = (status, status.header)
     case .failure(let error):
       probe.failure = error
+      if case .otherCluster(let id) = error.connectionProblem { probe.header = .with { $0.clusterID = id } }
       if error.code != .permissionDenied { return probe }
     }
     probe.time = .now

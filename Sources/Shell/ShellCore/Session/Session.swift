@@ -211,9 +211,12 @@ package final class Session: Sendable {
   /// Connects to other nodes, without switching to them.
   package func open(_ connection: Connection) throws -> Node {
     var node = try connector(connection)
-    if settings.writes.isHeldBack { node.etcd = ReadOnlyEtcd(node.etcd) }
+    node.etcd = guarded(node.etcd)
     return node
   }
+
+  /// Keeps a client other than the session's own from writing while writes are held back.
+  package func guarded(_ other: any Etcd) -> any Etcd { settings.writes.isHeldBack ? ReadOnlyEtcd(other) : other }
 
   var overlay: OverlayEtcd? { etcd as? OverlayEtcd }
 

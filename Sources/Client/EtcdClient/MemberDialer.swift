@@ -1,0 +1,158 @@
+import EtcdAPI
+import GRPCWire
+import NIOCore
+import Synchronization
+
+/// Opens every connection that carries calls, and verifies the server at each address that the user didn't give.
+///
+/// An address that a member advertises may lead anywhere from here, as `localhost` does. So before a new connection to it
+/// is used:
+///
+/// - Its server must show the IDs of the cluster and of one of its members.
+/// - If the client has a password or token, the address must be trusted (see ``KnownCluster``), and must use TLS if a given
+///   endpoint does.
+final class MemberDialer: Sendable {
+  /// A cluster as one trusted server has listed it.
+  private struct Listing {
+    var cluster: KnownCluster
+    /// Nil for the roster's cluster, which another client may have listed.
+    var source: ServerIdentity?
+  }
+
+  typealias Progress = @Sendable (ConnectionFailure) -> Void
+
+  private let dialer: Dialer
+  private let given: [Endpoint]
+  private let hasCredentials: Bool
+  private let roster: MemberRoster?
+  /// By their source, because the given endpoints may disagree about the members, or belong to different clusters.
+  private let listings = Mutex<[Endpoint: Listing]>([:])
+
+  init(_ dialer: Dialer, given: [Endpoint], hasCredentials: Bool, roster: MemberRoster?) {
+    self.dialer = dialer
+    self.given = given
+    self.hasCredentials = hasCredentials
+    self.roster = roster
+  }
+
+  var loop: any EventLoop { dialer.loop }
+  var executor: EventLoopTaskExecutor { dialer.executor }
+
+  /// Records the members that a trusted server has listed.
+  func learn(_ list: MemberList, over live: Connector.Live) {
+    listings.withLock { listings in
+      var cluster = KnownCluster(id: list.header.clusterID, continuing: listings[live.endpoint]?.cluster)
+      cluster.learn(list.members, from: list.header.memberID, at: live.endpoint)
+      listings[live.endpoint] = Listing(cluster: cluster, source: identity(of: live))
+    }
+  }
+
+  func identity(of live: Connector.Live) -> ServerIdentity {
+    ServerIdentity(endpoint: live.endpoint, connection: live.connection, dialer: dialer)
+  }
+
+  /// True if the user has given an endpoint with TLS, and this one has none.
+  func isDowngrade(_ endpoint: Endpoint) -> Bool {
+    given.contains(where: dialer.tls.isUsed(for:)) && !dialer.tls.isUsed(for: endpoint)
+  }
+
+  /// - Parameters:
+  ///   - cluster: the one that the server must belong to; nil for that of any given endpoint.
+  ///   - progress: called before each wait, with the failure to report if the wait doesn't end.
+  func connect(
+    to endpoint: Endpoint, in cluster: KnownCluster? = nil, progress: @escaping Progress
+  ) async throws(ConnectionFailure) -> GRPCConnection {
+    let connection = try await dialer.connect(to: endpoint, whenDialled: progress)
+    if isGiven(endpoint) { return connection }
+    progress(.unresponsive)
+    // A busy member may take long. The calls that wait for this connection have their own deadlines.
+    let server = ServerIdentity(endpoint: endpoint, connection: connection, dialer: dialer, timeout: .seconds(600))
+    do throws(ConnectionFailure) {
+      let candidates = cluster.map { [Listing(cluster: $0)] } ?? allListings
+      try await verify(server, among: candidates, needsTrust: hasCredentials, progress: progress)
+      return connection
+    } catch {
+      connection.close(graceful: false)
+      throw error
+    }
+  }
+
+  /// Whether an address may receive credentials, and take the place of the given endpoints.
+  func trusts(_ endpoint: Endpoint) async -> Bool {
+    await examine(endpoint) { server in
+      (try? await verify(server, among: allListings, needsTrust: true) { _ in }) != nil
+    }
+  }
+
+  /// Runs a check over a connection of its own; false if there is none.
+  func examine(_ endpoint: Endpoint, _ check: (ServerIdentity) async -> Bool) async -> Bool {
+    guard let connection = try? await dialer.connect(to: endpoint) else { return false }
+    defer { connection.close(graceful: false) }
+    return await check(ServerIdentity(endpoint: endpoint, connection: connection, dialer: dialer))
+  }
+
+  /// `127.0.0.1:2379` and `http://127.0.0.1:2379` are the same endpoint, unless only the first uses TLS.
+  private func isGiven(_ endpoint: Endpoint) -> Bool {
+    given.contains { $0.address == endpoint.address && dialer.tls.isUsed(for: $0) == dialer.tls.isUsed(for: endpoint) }
+  }
+
+  private var allListings: [Listing] {
+    var all = listings.withLock { $0.sorted { $0.key.text < $1.key.text }.map(\.value) }
+    if let cluster = roster?.cluster { all.append(Listing(cluster: cluster)) }
+    return all
+  }
+
+  // MARK: Verification
+
+  private func verify(
+    _ server: ServerIdentity, among candidates: [Listing], needsTrust: Bool, progress: Progress
+  ) async throws(ConnectionFailure) {
+    let (memberID, matches) = try await identify(server, among: candidates)
+    guard needsTrust else { return }
+    let endpoint = server.endpoint
+    if isDowngrade(endpoint) { throw .plaintext(at: endpoint) }
+    if matches.contains(where: { $0.cluster.trusts(endpoint.text) || $0.cluster.hasUniqueID(memberID) }) { return }
+    progress(.unproven(at: endpoint))
+    for listing in matches where await prove(server, against: listing) { return }
+    throw .unproven(at: endpoint)
+  }
+
+  /// - Returns: the server's member ID, and the listings that have this member; at least one.
+  private func identify(
+    _ server: ServerIdentity, among candidates: [Listing]
+  ) async throws(ConnectionFailure) -> (memberID: UInt64, matches: [Listing]) {
+    guard let header = try await server.header() else {
+      let learners = candidates.flatMap(\.cluster.members).filter(\.isLearner)
+      guard let learner = await server.memberInMetrics(among: learners) else {
+        throw .unidentified(at: server.endpoint)
+      }
+      return (learner.id, candidates.filter { $0.cluster.members.contains(learner) })
+    }
+    let matches = candidates.filter { $0.cluster.isMember(header) }
+    if !matches.isEmpty { return (header.memberID, matches) }
+    // etcd's gRPC proxy lists no IDs, but passes on those of the cluster behind it.
+    for listing in candidates where listing.cluster.members.isEmpty {
+      if try await listing.source?.header()?.clusterID == header.clusterID { return (header.memberID, [listing]) }
+    }
+    if candidates.contains(where: { $0.cluster.id == header.clusterID }) { throw .notAMember(at: server.endpoint) }
+    throw .otherCluster(id: header.clusterID)
+  }
+
+  /// Tells a member from a server of another cluster with the same IDs, and remembers a success.
+  private func prove(_ server: ServerIdentity, against listing: Listing) async -> Bool {
+    guard let source = listing.source else { return false }
+    var isProven = await server.isInStep(with: source)
+    // A member that is behind or cut off is never in step. But if the source answers at its own advertised address, the
+    // advertised addresses mean here what they mean in the cluster.
+    for url in listing.cluster.urlsOfSource where !isProven && url != server.endpoint.text {
+      guard let own = try? Endpoint(url) else { continue }
+      isProven = await examine(own) { await $0.isInStep(with: source) }
+    }
+    guard isProven else { return false }
+    listings.withLock { listings in
+      guard listings[source.endpoint]?.cluster.id == listing.cluster.id else { return }
+      listings[source.endpoint]?.cluster.trust(server.endpoint.text)
+    }
+    return true
+  }
+}

@@ -1,0 +1,21 @@
+import EtcdAPI
+
+// For operations that take the given endpoints' own members down.
+extension RemoteEtcd {
+  /// Whether an advertised address may take the place of the given endpoints.
+  package func trusts(_ url: String) async -> Bool {
+    guard let endpoint = try? Endpoint(url) else { return false }
+    return await memberDialer.trusts(endpoint)
+  }
+
+  /// Returns a new client that also fails over to these advertised addresses. It verifies each connection to them, because
+  /// another server may take an address while its member is down.
+  package func failingOver(to urls: [String]) throws(EtcdError) -> RemoteEtcd {
+    var configuration = configuration
+    configuration.endpoints += urls
+    configuration.roster = nil
+    configuration.waitObserver = nil
+    configuration.userIsIgnored = {}
+    return try RemoteEtcd(configuration, sharing: memberDialer)
+  }
+}
