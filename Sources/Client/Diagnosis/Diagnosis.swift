@@ -12,7 +12,8 @@ package struct Diagnosis: Sendable {
 
   /// Each is a pure function. The limits stand in ``Limits``.
   private static let rules: [@Sendable (Observation) -> [Finding]] = [
-    Rules.access, Rules.identity, Rules.members, Rules.defragmentations, Rules.snapshots, Rules.brokenLinks, Rules.lag,
+    Rules.access, Rules.proxy, Rules.identity, Rules.members, Rules.defragmentations, Rules.snapshots,
+    Rules.brokenLinks, Rules.lag,
     Rules.corruption, Rules.differingData, Rules.fullDatabase, Rules.quota, Rules.fragmentation, Rules.descriptors,
     Rules.certificates, Rules.unfitCertificates, Rules.authorities, Rules.peerPorts,
   ]

@@ -8,6 +8,7 @@ package struct Finding: Sendable, Equatable {
     case noAnswer = "no-answer"
     case notPermitted = "not-permitted"
     case onlyLearner = "only-learner"
+    case behindProxy = "behind-proxy"
     case foreignCluster = "foreign-cluster"
     case twoLeaders = "two-leaders"
     case corruptAlarm = "corrupt-alarm"

@@ -71,11 +71,16 @@ package struct Observation: Sendable {
     if isConnected == true { return .unreachable }
     // A member without a leader may itself be the one that is cut off.
     let isMissed = isConnected == false && reached.contains { !$0.lacksLeader }
-    return isMissed || areAddressesUsable && probe.header == nil ? .down : .unknown
+    if isMissed { return .down }
+    let isAddressSilent = probe.header == nil && !probe.isInaccessible
+    return areAddressesUsable && isAddressSilent ? .down : .unknown
   }
 
   /// True if the addresses that members advertise can work from here.
   var areAddressesUsable: Bool { hasReachedOwnAddress || probes.contains { isOwnAnswer($0) && $0.isAdvertised } }
+
+  /// etcd's gRPC proxy lists itself, without an ID, in place of the members.
+  package var isBehindProxy: Bool { members.contains { $0.id == 0 } }
 
   /// One probe for each member of this cluster that has answered.
   package var reached: [Probe] {

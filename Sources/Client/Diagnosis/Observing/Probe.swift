@@ -50,6 +50,9 @@ package struct Probe: Sendable {
   /// True if it has only taken too long.
   var mayAnswerLater: Bool { failure?.isFrozenServer == true }
 
+  /// True if a server listens at this address, but this client can't or won't talk to it.
+  var isInaccessible: Bool { [.settings, .unverified].contains(failure?.connectionProblem) }
+
   // Recent releases show their status only to root, but their metrics to everyone.
 
   package var isLearner: Bool { status?.isLearner ?? member?.isLearner ?? false }

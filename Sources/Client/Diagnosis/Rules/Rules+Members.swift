@@ -22,10 +22,23 @@ extension Rules {
     ]
   }
 
+  static func proxy(_ seen: Observation) -> [Finding] {
+    guard seen.isBehindProxy else { return [] }
+    return [
+      Finding(
+        .behindProxy, .unknown, "a proxy hides the members, so they can't be checked",
+        remedy: "give a member's own client URL with --endpoints")
+    ]
+  }
+
   static func members(_ seen: Observation) -> [Finding] {
     let isSilent = !seen.probes.contains { seen.condition(of: $0).isAnswering }
     let hasQuorum = !seen.serving.isEmpty
-    return seen.probes.flatMap { probe -> [Finding] in
+    // A server that this client can't talk to may be part of a healthy cluster.
+    let mayWorkUnseen = seen.isAtPrompt || seen.probes.contains(where: \.isInaccessible)
+    // The address that a proxy advertises for itself is no member's.
+    let probes = seen.probes.filter { $0.isGiven || !seen.isBehindProxy }
+    return probes.flatMap { probe -> [Finding] in
       let stranger = probe.header.map {
         $0.clusterID == seen.clusterID ? seen.name(of: $0.memberID) : "another cluster"
       }
@@ -34,7 +47,7 @@ extension Rules {
       switch seen.condition(of: probe) {
       case .down where isSilent:
         let text = "\(probe.place) does not answer: \(reason)"
-        let severity: Finding.Severity = seen.isAtPrompt ? .unknown : .unhealthy
+        let severity: Finding.Severity = mayWorkUnseen ? .unknown : .unhealthy
         return [Finding(.noAnswer, severity, of: probe.name, text, remedy: probe.failure?.remedy)]
       case .down: return [down(probe, because: reason, seen)]
       case .unknown:

@@ -5,9 +5,10 @@ import GoText
 /// The rules of a diagnosis: an observation in, findings out. ``Diagnosis`` lists them.
 enum Rules {
   static func omissions(_ seen: Observation) -> [Omission] {
-    var omissions = seen.probes(.unreachable).map {
-      let refusal = $0.failure.flatMap { $0.reason.contains("certificate") ? " (\($0.reason))" : nil }
-      return Omission(.member, of: $0.name, "not reachable from here\(refusal ?? ""), but connected to the cluster")
+    var omissions = seen.probes(.unreachable).map { probe in
+      var cause = ""
+      if let failure = probe.failure, failure.connectionProblem != nil { cause = " (\(failure.reason))" }
+      return Omission(.member, of: probe.name, "not reachable from here\(cause), but connected to the cluster")
     }
     for probe in seen.reached {
       if let failure = probe.failure, !failure.isSilence {

@@ -9,23 +9,27 @@ extension Command {
   package static let clusterHealth = Command(
     "cluster-health", group: .v2, summary: "Checks the health of every member, and of the cluster",
     details: """
-      The cluster is healthy when every member is, degraded when some are not but there is a quorum, and otherwise
-      unhealthy. At the prompt, its health is unknown if members can't be reached from here. Exit status 5 when it is
-      not healthy.
+      Prints a line for each member, and then the same verdict as `status`: healthy, degraded if something is wrong but
+      writes still work, unhealthy if they don't, or unknown if that can't be checked from here. Exit status 5 when it is
+      not healthy. `status` shows the reasons.
       """,
     examples: ["cluster-health"], effects: .judgesHealth
   ) { invocation in
-    let checks = try await invocation.checkMembers()
+    try await invocation.checkMembersAreKnown()
+    let diagnosis = Diagnosis(await invocation.session.examiner(through: invocation.etcd).examine())
+    try Task.checkCancellation()
+    let members = invocation.withTrueAddresses(diagnosis.observation.members)
+    let checks = members.map { member in
+      diagnosis.observation.check(
+        member, at: invocation.etcd.addresses(of: member, among: members),
+        isEmbedded: invocation.session.node.isEmbedded)
+    }
     for check in checks {
       invocation.reportRow(
         check.line, ["id": .text(memberText(check.member.id)), "healthy": .flag(check.state == .healthy)])
     }
-    let verdict = Diagnosis.Verdict(checks)
-    invocation.report(verdict.sentence, ["verdict": .text(verdict.rawValue)])
-    if verdict == .healthy { return }
-    let count = checks.count { $0.state == (verdict == .unknown ? .unseen : .unhealthy) }
-    let state = verdict == .unknown ? "could not be checked" : "\(count == 1 ? "is" : "are") not healthy"
-    throw ShellError("\(count) of \(checks.count) members \(state)", status: ExitStatus.interrupted)
+    invocation.report(diagnosis.verdict.sentence, ["verdict": .text(diagnosis.verdict.rawValue)])
+    if diagnosis.verdict != .healthy { throw diagnosis.failure(after: checks) }
   }
 }
 
@@ -49,50 +53,39 @@ private struct MemberCheck {
   }
 }
 
-extension Diagnosis.Verdict {
-  fileprivate init(_ checks: [MemberCheck]) {
-    let voters = checks.filter { !$0.member.isLearner }
-    let quorum = voters.count / 2 + 1
-    if checks.allSatisfy({ $0.state == .healthy }) {
-      self = .healthy
-    } else if voters.count(where: { $0.state != .unhealthy }) < quorum {
-      self = .unhealthy
-    } else {
-      let isDegraded = voters.count { $0.state == .healthy } >= quorum && checks.contains { $0.state == .unhealthy }
-      self = isDegraded ? .degraded : .unknown
+extension Diagnosis {
+  fileprivate func failure(after checks: [MemberCheck]) -> ShellError {
+    let count = checks.count { $0.state == (verdict == .unknown ? .unseen : .unhealthy) }
+    if count == 0 {
+      // The members' lines don't explain the verdict.
+      return ShellError(
+        findings.first?.text ?? verdict.sentence, remedy: "see `status`", status: ExitStatus.interrupted)
     }
+    let verb = count == 1 ? "is" : "are"
+    let state = verdict == .unknown ? "could not be checked" : "\(verb) not healthy"
+    return ShellError("\(count) of \(checks.count) members \(state)", status: ExitStatus.interrupted)
   }
 }
 
 extension Invocation {
-  fileprivate func checkMembers() async throws -> [MemberCheck] {
-    if session.connection.roster != nil {
-      let seen = await session.examiner(through: etcd).look()
-      try Task.checkCancellation()
-      if !seen.members.isEmpty { return seen.members.map(seen.check) }
-    }
-    let members: [Member]
+  /// Fails as etcdctl does if the members can't be listed, unless a prompt remembers them.
+  fileprivate func checkMembersAreKnown() async throws {
+    if session.connection.roster?.cluster != nil { return }
     do {
       // Not linearizable, because the list is needed most when quorum is lost.
-      members = withTrueAddresses(try await etcd.memberList(MemberListRequest()).members)
+      _ = try await etcd.memberList(MemberListRequest())
     } catch {
       report("cluster may be unhealthy: failed to list members", ["verdict": .text("unknown")])
       var failure = ShellError(any: error)
       failure.status = ExitStatus.interrupted
       throw failure
     }
-    return await askAll(members) { [etcd] member in
-      let addresses = etcd.addresses(of: member, among: members)
-      for address in addresses where await etcd.health(of: address).isHealthy {
-        return MemberCheck(member: member, state: .healthy, address: address)
-      }
-      return MemberCheck(member: member, state: .unhealthy, address: addresses.first)
-    }
   }
 }
 
 extension Observation {
-  fileprivate func check(_ member: Member) -> MemberCheck {
+  /// - Parameter addresses: those that the member advertises.
+  fileprivate func check(_ member: Member, at addresses: [String], isEmbedded: Bool) -> MemberCheck {
     let condition = condition(of: member)
     let state: MemberCheck.State =
       switch condition {
@@ -102,9 +95,11 @@ extension Observation {
       case .down: reached.isEmpty ? .unseen : .unhealthy
       case .leaderless, .stalled, .unstarted, .foreign: .unhealthy
       }
-    let probe = probes.first { $0.member?.id == member.id && self.condition(of: $0) == condition }
-    let isAdvertised = probe.map { member.hasAddress($0.endpoint) } ?? true
-    let address = state == .healthy && !isAdvertised ? probe?.endpoint : member.clientUrls.first
+    // A healthy result names the address that gave it, spelled as the member advertises it.
+    var address = addresses.first
+    if state == .healthy, !isEmbedded, let endpoint = probe(of: member)?.endpoint {
+      address = addresses.first { ClusterIdentity.address($0) == ClusterIdentity.address(endpoint) } ?? endpoint
+    }
     return MemberCheck(member: member, state: state, address: address)
   }
 }

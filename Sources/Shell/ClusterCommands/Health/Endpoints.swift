@@ -109,7 +109,7 @@ extension Etcd {
   }
 
   /// Reads a key through one endpoint, as etcdctl does, and checks for alarms.
-  func health(of endpoint: String) async -> EndpointHealth {
+  fileprivate func health(of endpoint: String) async -> EndpointHealth {
     let start = ContinuousClock.now
     do throws(EtcdError) {
       _ = try await range(.with { $0.key = Data("health".utf8) }, at: endpoint)
@@ -139,7 +139,11 @@ extension Invocation {
     guard self[EndpointFlags.cluster] else { return etcd.endpoints }
     do throws(EtcdError) {
       let members = try await etcd.currentMembers().members
-      return members.flatMap { etcd.addresses(of: $0, among: members) }
+      let addresses = members.flatMap { etcd.addresses(of: $0, among: members) }
+      for address in Set(addresses).sorted() where members.count(where: { $0.clientUrls.contains(address) }) > 1 {
+        console.writeErrorLine("warning: several members advertise \(address), but only one of them answers there")
+      }
+      return addresses
     } catch {
       throw ShellError(error).rewording { "failed to fetch endpoints from etcd cluster member list: \($0)" }
     }

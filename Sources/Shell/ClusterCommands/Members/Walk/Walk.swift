@@ -75,7 +75,7 @@ final class Walk: Sendable {
         "cannot \(act)", cause: obstacle?.text ?? "no member has listed the others",
         remedy: obstacle?.commands.isEmpty == true ? obstacle?.remedy : "see `status`")
     }
-    if seen.members.contains(where: { $0.id == 0 }) {
+    if seen.isBehindProxy {
       throw ShellError("cannot \(act)", cause: "a proxy hides the members", remedy: "give a member with --endpoints")
     }
     if !seen.serving.isEmpty { try await checkIsRoot(invocation, to: act, at: seen.serving[0].endpoint) }
