@@ -22,7 +22,8 @@ extension Command {
 
       With --rolling, all members take their turns: each only while the others have a quorum, and the leader last, after it
       has handed over the lead. The first failure ends it. The same line then goes on, and leaves out the members that
-      are done. At the prompt, this is what `defrag` does if there are several members.
+      are done. If a voting member is down or can't be reached, the others are defragmented, and the exit status is 1.
+      At the prompt, this is what `defrag` does if there are several members.
 
       Otherwise, or with --rolling=false, it defragments the endpoints as etcdctl does, without these checks.
       """,

@@ -31,6 +31,20 @@ struct RollingDefragmentation {
       try await defragmentation.run(on: walk, resumedBy: "defrag --rolling")
       if !plan.leftOut.isEmpty { invocation.announce("not defragmented: \(plan.leftOut.titles)") }
     }
+    try checkIsComplete(plan, seen)
+  }
+
+  /// Status 0 says that every member is defragmented, except for learners, which etcd can't defragment.
+  private static func checkIsComplete(_ plan: DefragmentationPlan, _ seen: Observation) throws(ShellError) {
+    let missed = plan.leftOut.filter { !$0.isLearner }
+    if missed.isEmpty { return }
+    let isAnyHidden = missed.contains { [.unreachable, .unknown].contains(seen.condition(of: $0)) }
+    throw ShellError(
+      "\(missed.count) of \(seen.members.count) members can't be defragmented",
+      cause: missed.map { "\($0.title) \(seen.state(of: $0))" }.joined(separator: "; "),
+      remedy: isAnyHidden
+        ? "give an address for each member with --endpoints, or run this where their client URLs work"
+        : "see `status`, and run this again when every member works")
   }
 
   func steps(_ seen: Observation) -> [String] {
