@@ -2,16 +2,18 @@ import GRPCWire
 import TransportSecurity
 
 extension RemoteEtcd {
-  /// The certificate of `--cert`.
-  package var ownCertificate: ParsedCertificate? { dialer.tls.ownCertificate }
+  /// The certificates of `--cert`.
+  package var ownChain: CertificateChain? { CertificateChain(dialer.tls.ownCertificates, known: authorities) }
   /// The certificates of `--cacert`.
   package var authorities: [ParsedCertificate] { dialer.tls.authorities }
+  /// One for each part of `--cacert` that was skipped.
+  package var tlsWarnings: [String] { dialer.tls.warnings }
 
   package func usesTLS(at url: String) -> Bool { (try? Endpoint(url)).map(dialer.tls.isUsed(for:)) ?? false }
 
   package enum PortState: Sendable {
-    /// With the certificate that it shows, valid or not; nil without TLS.
-    case open(ParsedCertificate?)
+    /// With the certificates that it presents, valid or not; nil without TLS.
+    case open(CertificateChain?)
     case refused
     /// The server has ended the handshake before it showed a certificate.
     case failsHandshake
@@ -29,7 +31,8 @@ extension RemoteEtcd {
       switch error {
       case .refused: return .refused
       case .notHTTP2: return .open(nil)
-      case .tlsFailed(_, let certificate?): return .open(ParsedCertificate(certificate))
+      case .tlsFailed(let result as TLSSetup.ProbeResult, _):
+        return .open(CertificateChain(result.certificates, known: authorities))
       case .tlsFailed(let cause, nil) where "\(cause)".contains("ALERT"): return .failsHandshake
       default: return .silent
       }

@@ -32,17 +32,16 @@ final class TLSSetup: Sendable {
   /// - Throws: if a file can't be read or used.
   init(_ options: RemoteEtcd.TLS?, for endpoints: [Endpoint]) throws(EtcdError) {
     self.options = options
-    if let name = options?.serverName, NetworkAddress.isIP(name) {
-      throw TLSSetup.incomplete(
-        "--server-name '\(name)' is an IP address; for these, use the endpoint's own", "give a DNS name")
-    }
     if options != nil || endpoints.contains(where: { $0.security == .tls }) { _ = try current() }
   }
 
   var serverName: String? { options?.serverName }
-  var ownCertificate: ParsedCertificate? {
-    state.withLock { $0.contents?.ownChain.first }.flatMap(ParsedCertificate.init)
+  /// This client's certificate, and then its intermediates.
+  var ownCertificates: [ParsedCertificate] {
+    state.withLock { $0.contents?.ownChain ?? [] }.compactMap(ParsedCertificate.init)
   }
+  var ownCertificate: ParsedCertificate? { ownCertificates.first }
+  var warnings: [String] { state.withLock { $0.contents?.authorities?.warnings ?? [] } }
   var authorities: [ParsedCertificate] { state.withLock { $0.contents?.authorities?.given ?? [] } }
 
   /// Why a server that trusts the same authorities as this client would refuse its certificate; nil if it wouldn't.
@@ -97,6 +96,12 @@ final class TLSSetup: Sendable {
     return target
   }
 
+  /// The error with which a probe ends the handshake.
+  struct ProbeResult: Error {
+    /// Those that the server has presented, its own first.
+    let certificates: [ParsedCertificate]
+  }
+
   /// Like ``target(for:over:)``, but only to find out whether a server uses TLS, and with which certificate. The handshake
   /// ends when the server has shown it.
   func probe(of endpoint: Endpoint, usingTLS: Bool) throws(EtcdError) -> GRPCTarget {
@@ -109,7 +114,8 @@ final class TLSSetup: Sendable {
   }
 
   private func plainTarget(for endpoint: Endpoint) throws(EtcdError) -> GRPCTarget {
-    var target = GRPCTarget(endpoint.address, authority: serverName ?? endpoint.authority)
+    let hostname = serverName.flatMap { NetworkAddress.isIP($0) ? nil : $0 }
+    var target = GRPCTarget(endpoint.address, authority: hostname ?? endpoint.authority)
     target.proxy = try proxyRules.proxy(for: endpoint.address)
     return target
   }
@@ -133,7 +139,7 @@ final class TLSSetup: Sendable {
   private static let probingSide = {
     var configuration = plainConfiguration()
     configuration.certificateVerification = .none
-    return TLSSide(made(configuration)) { _ in throw CancellationError() }
+    return TLSSide(made(configuration)) { throw ProbeResult(certificates: $0.compactMap(ParsedCertificate.init)) }
   }()
 
   /// Can't fail: the configuration either has no files, or they were used successfully before.

@@ -31,7 +31,9 @@ public final class ReloadingTLS: Sendable {
     }
     if settings.verifiesClients || settings.ports == .peers && settings.verifiesServers {
       authorities = try Reloading("trusted-ca-file", [settings.trustedAuthorityFile], logger) { () throws(EtcdError) in
-        try .read(settings.trustedAuthorityFile, from: settings.flag("trusted-ca-file"))
+        let trusted = try TrustedAuthorities.read(settings.trustedAuthorityFile, from: settings.flag("trusted-ca-file"))
+        for warning in trusted.warnings { logger.warning("\(warning)") }
+        return trusted
       }
     } else {
       authorities = nil

@@ -16,9 +16,7 @@ struct TLSMaterial: Sendable {
     let (certificateFile, keyFile) = (settings.certificateFile, settings.keyFile)
     let chain = try Self.certificates(in: certificateFile, settings.flag("cert-file"))
     let key = try Self.key(in: keyFile, settings.flag("key-file"))
-    warning = ParsedCertificate(chain[0])?.validityProblem().map {
-      "\(certificateFile): the server's certificate \($0)"
-    }
+    warning = Self.validityProblem(of: chain).map { "\(certificateFile): \($0)" }
     if !settings.verifiesClients, let flag = settings.flagOnClientCertificates {
       throw Self.unfit(
         "\(flag) checks clients' certificates, but the server requests none",
@@ -66,6 +64,17 @@ struct TLSMaterial: Sendable {
         "\(keyFile) is not the key of the certificate in \(certificateFile)",
         "give a certificate and its own key")
     }
+  }
+
+  private static func validityProblem(of certificates: [NIOSSLCertificate]) -> String? {
+    guard let chain = CertificateChain(certificates.compactMap(ParsedCertificate.init), known: []) else { return nil }
+    if let problem = chain.leaf.validityProblem() { return "the server's certificate \(problem)" }
+    for intermediate in chain.intermediates {
+      if let problem = intermediate.validityProblem() {
+        return "the intermediate CA '\(intermediate.subject)' \(problem)"
+      }
+    }
+    return nil
   }
 
   // MARK: Files

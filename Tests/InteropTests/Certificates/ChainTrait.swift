@@ -323,6 +323,7 @@ struct ChainTrait: Sendable {
       Self("a policy twice", at: .shown, X.policies, X.policies("1.2.3.1", "1.2.3.1")),
       Self("an address of five bytes", at: .shown, X.names, X.names(besides: X.ip(1, 2, 3, 4, 5))),
       Self("a name outside ASCII", at: .shown, X.names, X.names(besides: X.dns("ö.example"))),
+      Self("an address as a URI", at: .shown, X.names, X.names(besides: X.uri("10.0.0.1:2379"))),
       Self("a URI with a space in its host", at: .shown, X.names, X.names(besides: X.uri("https://a b/"))),
       Self("empty constraints", at: .intermediate, X.constraints, E.sequence()),
       Self(

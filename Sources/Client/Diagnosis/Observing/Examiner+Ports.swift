@@ -12,7 +12,7 @@ struct MemberPort: Sendable {
   var state = RemoteEtcd.PortState.silent
 
   var isOpen: Bool { if case .open = state { true } else { false } }
-  fileprivate var certificate: ParsedCertificate? { if case .open(let shown) = state { shown } else { nil } }
+  fileprivate var chain: CertificateChain? { if case .open(let chain) = state { chain } else { nil } }
 }
 
 /// A certificate that the cluster or this client depends on.
@@ -31,6 +31,8 @@ struct Certificate: Sendable {
   /// The host of its port, if the certificate doesn't name it.
   var missingHost: String?
   var missingUsage: CertificateUsage?
+  /// True for a CA in the chain of a server, peer or client certificate.
+  var isIssuer = false
 }
 
 extension Examiner {
@@ -72,14 +74,18 @@ extension Examiner {
     // The time comes after the handshakes, or a certificate that was renewed meanwhile would seem not valid yet.
     (seen.ports, seen.time) = (ports, .now)
     guard let remote, ports.contains(where: { remote.usesTLS(at: $0.url) }) else { return }
-    let shown = ports.compactMap { port in port.certificate.map { Certificate($0, at: port, remote.authorities) } }
-    // A bundle may keep authorities that are no longer in use.
-    let issuers = Set((ports.map(\.certificate) + [remote.ownCertificate]).compactMap { $0?.issuer })
-    let used = Dictionary(grouping: remote.authorities.filter { issuers.contains($0.subject) }, by: \.subject)
-    let groups = used.isEmpty ? [remote.authorities] : used.sorted { $0.key < $1.key }.map(\.value)
-    seen.certificates =
-      shown + (remote.ownCertificate.map { [Certificate($0, use: .client)] } ?? [])
-      + groups.compactMap { $0.max { $0.notAfter < $1.notAfter } }.map { Certificate($0, use: .authority) }
+    let ownChain = remote.ownChain
+    let now = seen.time
+    seen.certificates = ports.flatMap { Certificate.all(at: $0, now: now) }
+    if let ownChain {
+      seen.certificates.append(Certificate(ownChain.leaf, use: .client))
+      seen.certificates += ownChain.intermediates.map { Certificate(issuer: $0, use: .client, member: nil) }
+    }
+    // A bundle may keep CAs that are no longer in use.
+    let anchors = (ports.map(\.chain) + [ownChain]).compactMap { $0?.anchor }
+    var used = remote.authorities.filter(anchors.contains)
+    if used.isEmpty, let latest = remote.authorities.max(by: { $0.notAfter < $1.notAfter }) { used = [latest] }
+    seen.certificates += used.map { Certificate($0, use: .authority) }
   }
 
   /// The ports with TLS that gave no answer.
@@ -100,10 +106,29 @@ extension Certificate {
       end: certificate.notAfter)
   }
 
-  fileprivate init(_ certificate: ParsedCertificate, at port: MemberPort, _ authorities: [ParsedCertificate]) {
+  fileprivate init(issuer: ParsedCertificate, use: Use, member: String?) {
+    self.init(issuer, use: use)
+    self.member = member
+    isIssuer = true
+  }
+
+  /// A port's own certificate, and the CAs with which it expires.
+  fileprivate static func all(at port: MemberPort, now: Date) -> [Certificate] {
+    guard let chain = port.chain else { return [] }
+    var issuers = chain.intermediates
+    // A CA of --cacert is reported once for all ports. But when it has expired, it also keeps each member from rejoining.
+    if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < now, anchor != chain.leaf {
+      issuers.append(anchor)
+    }
+    return [Certificate(leafOf: chain, at: port)]
+      + issuers.map { Certificate(issuer: $0, use: port.use, member: port.member) }
+  }
+
+  private init(leafOf chain: CertificateChain, at port: MemberPort) {
+    let certificate = chain.leaf
     self.init(certificate, use: port.use)
     member = port.member
-    isFromOwnAuthority = authorities.contains { $0.subject == issuer && certificate.isSigned(by: $0) }
+    isFromOwnAuthority = chain.anchor != nil
     // With --peer-auto-tls, members sign their own certificates and check none.
     guard use == .peer, !certificate.isSelfIssued else { return }
     missingHost = (try? EtcdURL(port.url).host).flatMap { certificate.names($0) ? nil : $0 }

@@ -3,53 +3,49 @@ import EtcdAPI
 
 extension Rules {
   static func certificates(_ seen: Observation) -> [Finding] {
-    seen.certificates.compactMap { certificate in
-      let seconds = certificate.end.timeIntervalSince(seen.time)
-      let days = seconds / 86400
-      let lifetime = certificate.end.timeIntervalSince(certificate.start) / 86400
-      // No tool renews an authority in passing.
-      let limit = min(
-        Limits.certificateDays, certificate.use == .authority ? .infinity : lifetime * Limits.certificateShare)
-      let isEarly = certificate.start > seen.time && certificate.member != nil
-      guard days < limit || isEarly else { return nil }
-      let (owner, effect, remedy) =
-        switch certificate.use {
-        case .server: ("", "clients can't connect", "replace the files of --cert-file and --key-file")
-        case .peer:
-          (
-            "", brokenLink,
-            "replace the files of --peer-cert-file and --peer-key-file"
-          )
-        case .client: ("this client's certificate", "it can't connect", "replace the files of --cert and --key")
-        case .authority:
-          (
-            "the authority", "nothing that it has signed is trusted",
-            "renew it on all members and clients, and restart the members"
-          )
-        }
-      let subject =
-        certificate.member.map { "the \(certificate.use) certificate '\(certificate.subject)' of \($0)" }
-        ?? "\(owner) '\(certificate.subject)'"
-      if isEarly {
-        return Finding(
-          .certificateUnfit, seen.reached.isEmpty ? .unhealthy : .degraded, of: certificate.member,
-          "\(subject) is valid only from \(certificate.start.formatted(.iso8601)); until then, \(effect)",
-          remedy: "compare the clocks of this machine and of the one that has issued it; then wait, or \(remedy)")
-      }
-      let day = certificate.end.formatted(.iso8601.year().month().day())
-      let advice = remedy + (certificate.member == nil ? "" : "; no restart is needed")
-      let hasEnded = seconds < 0
-      let fate = hasEnded ? "expired on \(day), so \(effect)" : "in \(span(seconds)), on \(day); then \(effect)"
-      var finding = Finding(
-        hasEnded ? .certificateExpired : .certificateEnding,
-        hasEnded ? seen.reached.isEmpty ? .unhealthy : .degraded : .warning, of: certificate.member,
-        "\(subject) \(hasEnded ? "" : "ends ")\(fate)", .init(days, limit: hasEnded ? 0 : limit, "days"), remedy: advice
-      )
-      if certificate.member != nil {
-        finding.joint = ["the \(certificate.use) certificates of ", " \(hasEnded ? "" : "end ")\(fate)"]
-      }
-      return finding
+    seen.certificates.compactMap { notYetValid($0, seen) ?? expiry(of: $0, seen) }
+  }
+
+  private static func notYetValid(_ certificate: Certificate, _ seen: Observation) -> Finding? {
+    guard certificate.start > seen.time, certificate.member != nil else { return nil }
+    let start = certificate.start.formatted(.iso8601)
+    return Finding(
+      .certificateUnfit, severity(ofInvalid: certificate, seen), of: certificate.member,
+      "\(certificate.title) is valid only from \(start); until then, \(certificate.effectOfExpiry)",
+      remedy: "compare the clocks of this machine and of the one that has issued it; then wait, or "
+        + certificate.renewal)
+  }
+
+  private static func expiry(of certificate: Certificate, _ seen: Observation) -> Finding? {
+    let seconds = certificate.end.timeIntervalSince(seen.time)
+    let days = seconds / 86400
+    guard days < certificate.warningDays else { return nil }
+    let day = certificate.end.formatted(.iso8601.year().month().day())
+    // etcd reads its own certificates for each handshake, but its CA bundle only at the start.
+    let isReloaded = certificate.member != nil && !certificate.isIssuer
+    let remedy = certificate.renewal + (isReloaded ? "; no restart is needed" : "")
+    var finding: Finding
+    let jointPredicate: String
+    if seconds < 0 {
+      jointPredicate = "expired on \(day), so \(certificate.effectOfExpiry)"
+      finding = Finding(
+        .certificateExpired, severity(ofInvalid: certificate, seen), of: certificate.member,
+        "\(certificate.title) \(jointPredicate)", .init(days, limit: 0, "days"), remedy: remedy)
+    } else {
+      let when = "in \(span(seconds)), on \(day); then \(certificate.effectOfExpiry)"
+      jointPredicate = (certificate.isIssuer ? "ends " : "end ") + when
+      finding = Finding(
+        .certificateEnding, .warning, of: certificate.member, "\(certificate.title) ends \(when)",
+        .init(days, limit: certificate.warningDays, "days"), remedy: remedy)
     }
+    if certificate.member != nil { finding.joint = [certificate.titleBeforeMembers, " " + jointPredicate] }
+    return finding
+  }
+
+  private static func severity(ofInvalid certificate: Certificate, _ seen: Observation) -> Finding.Severity {
+    if !seen.reached.isEmpty { return .degraded }
+    // This client's own certificate says nothing about the cluster.
+    return certificate.use == .client ? .unknown : .unhealthy
   }
 
   /// etcd reads its certificates at each handshake, so a renewal that went wrong shows only in new connections.
@@ -89,7 +85,7 @@ extension Rules {
 
   /// Members may trust several authorities, so another one is a fault only at a member that its peers don't get on with.
   static func authorities(_ seen: Observation) -> [Finding] {
-    let peers = seen.certificates.filter { $0.use == .peer && $0.issuer != $0.subject }
+    let peers = seen.certificates.filter { $0.use == .peer && !$0.isIssuer && $0.issuer != $0.subject }
     let groups = Dictionary(grouping: peers) { "\($0.issuer) \($0.isFromOwnAuthority)" }.values
     guard let usual = groups.first(where: { $0.count * 2 > peers.count })?.first else { return [] }
     return groups.filter { $0.count * 2 <= peers.count }.joined().sorted { $0.member ?? "" < $1.member ?? "" }.map {
@@ -108,7 +104,50 @@ extension Rules {
     }
   }
 
-  private static let brokenLink = "a link between members that breaks stays broken"
+  fileprivate static let brokenLink = "a link between members that breaks stays broken"
+}
+
+extension Certificate {
+  /// How many days before its expiry a warning is due.
+  fileprivate var warningDays: Double {
+    // Short-lived certificates are renewed automatically, but a CA bundle isn't.
+    if use == .authority { return Limits.certificateDays }
+    return min(Limits.certificateDays, end.timeIntervalSince(start) / 86400 * Limits.certificateShare)
+  }
+
+  fileprivate var title: String {
+    if use == .authority { return "the authority '\(subject)'" }
+    guard let member else {
+      return isIssuer
+        ? "the CA '\(subject)' in this client's certificate chain" : "this client's certificate '\(subject)'"
+    }
+    return isIssuer ? titleBeforeMembers + member : "the \(use) certificate '\(subject)' of \(member)"
+  }
+
+  /// For a sentence about several members.
+  fileprivate var titleBeforeMembers: String {
+    isIssuer ? "the CA '\(subject)' in the \(use) certificate chain of " : "the \(use) certificates of "
+  }
+
+  fileprivate var effectOfExpiry: String {
+    switch use {
+    case .server: "clients can't connect"
+    case .peer: Rules.brokenLink
+    case .client: "it can't connect"
+    case .authority: "nothing that it has signed is trusted"
+    }
+  }
+
+  fileprivate var renewal: String {
+    let flags: String
+    switch use {
+    case .server: flags = "--cert-file and --key-file"
+    case .peer: flags = "--peer-cert-file and --peer-key-file"
+    case .client: flags = "--cert and --key"
+    case .authority: return "renew it on all members and clients, and restart the members"
+    }
+    return isIssuer ? "renew that CA, and put the new chain in the files of \(flags)" : "replace the files of \(flags)"
+  }
 }
 
 extension Observation {

@@ -5,6 +5,7 @@ import Keyspace
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
+import Synchronization
 
 extension RemoteEtcd: RemoteReader {}
 
@@ -38,6 +39,9 @@ extension Connection {
     .badArguments(
       "user \(user) has no password", remedy: "give --user \(user):PASSWORD, --password or ETCDCTL_PASSWORD")
   }
+
+  /// A session opens several clients with the same files.
+  private static let shownWarnings = Mutex<Set<String>>([])
 
   /// Creates a client for these nodes. It connects on the first call.
   ///
@@ -86,6 +90,9 @@ extension Connection {
       var refusal = ShellError(error)
       if meansTLS { refusal.status = ExitStatus.badArguments }
       throw refusal
+    }
+    for warning in etcd.tlsWarnings where Self.shownWarnings.withLock({ $0.insert(warning).inserted }) {
+      console.writeErrorLine("warning: \(warning)")
     }
     let person = user.map { "\($0)@" } ?? ""
     let count = endpoints.count > 1 ? " (\(endpoints.count))" : ""

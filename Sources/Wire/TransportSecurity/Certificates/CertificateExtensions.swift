@@ -2,10 +2,15 @@ import SwiftASN1
 import X509
 
 /// The side of a connection that a certificate is for.
-public enum CertificateUsage: Sendable {
+public enum CertificateUsage: Sendable, CaseIterable {
   case serverAuth, clientAuth
 
-  fileprivate var identifier: ASN1ObjectIdentifier { [1, 3, 6, 1, 5, 5, 7, 3, self == .serverAuth ? 1 : 2] }
+  private var identifier: ASN1ObjectIdentifier { [1, 3, 6, 1, 5, 5, 7, 3, self == .serverAuth ? 1 : 2] }
+
+  func isAmong(_ identifiers: [ASN1ObjectIdentifier]) -> Bool {
+    let anyUsage: ASN1ObjectIdentifier = [2, 5, 29, 37, 0]
+    return identifiers.contains(anyUsage) || identifiers.contains(identifier)
+  }
 }
 
 /// The extensions of a certificate that decide Go's verdict.
@@ -49,10 +54,7 @@ struct CertificateExtensions: Sendable {
     }
   }
 
-  func allow(_ usage: CertificateUsage) -> Bool {
-    let anyUsage: ASN1ObjectIdentifier = [2, 5, 29, 37, 0]
-    return usages.isEmpty || usages.contains(anyUsage) || usages.contains(usage.identifier)
-  }
+  func allow(_ usage: CertificateUsage) -> Bool { usages.isEmpty || usage.isAmong(usages) }
 
   /// - Returns: whether Go understands all of the extension.
   private mutating func read(_ item: Certificate.Extension) throws -> Bool {

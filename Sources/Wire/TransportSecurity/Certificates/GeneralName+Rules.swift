@@ -16,7 +16,8 @@ extension GeneralName {
   var isValidName: Bool {
     switch self {
     case .ipAddress(let address): [4, 16].contains(address.bytes.count)
-    case .uniformResourceIdentifier(let uri): uri.printable == uri && Self.isDomain(Self.host(of: uri))
+    case .uniformResourceIdentifier(let uri):
+      uri.printable == uri && Self.hasValidScheme(uri) && Self.isDomain(Self.host(of: uri))
     default: true
     }
   }
@@ -105,6 +106,14 @@ extension GeneralName {
       || text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).allSatisfy { label in
         !label.isEmpty && label.allSatisfy { 33...126 ~= $0 }
       }
+  }
+
+  /// The text before a first colon must be a scheme, which `10.0.0.1` in `10.0.0.1:2379` isn't. A URI may also have none.
+  private static func hasValidScheme(_ uri: String) -> Bool {
+    let firstSegment = uri.prefix { !"/?#".contains($0) }
+    guard let colon = firstSegment.firstIndex(of: ":") else { return true }
+    let scheme = firstSegment[..<colon]
+    return scheme.first?.isLetter == true && scheme.allSatisfy { $0.isLetter || $0.isNumber || "+-.".contains($0) }
   }
 
   /// The host in `scheme://user@host:port/path`; empty for other forms, such as `urn:a`.

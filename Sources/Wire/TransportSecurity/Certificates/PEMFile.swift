@@ -20,17 +20,11 @@ public struct PEMFile {
     throw problem(wanted: "certificate", "a certificate")
   }
 
-  /// The contents of the blocks with this label, without those that aren't Base64.
-  ///
-  /// `PEMDocument` refuses lines that are indented or not 64 characters long, which Go accepts.
-  static func blocks(labelled label: String, in bytes: [UInt8]) -> [[UInt8]] {
-    let (begin, end) = ("BEGIN \(label)".utf8, "END \(label)".utf8)
-    // Base64 has no dashes, so a block is three parts between them.
-    let parts = bytes.split(separator: UInt8(ascii: "-"))
-    return parts.indices.dropLast(2).compactMap { index in
-      guard parts[index].elementsEqual(begin), parts[index + 2].elementsEqual(end) else { return nil }
-      return Data(base64Encoded: Data(parts[index + 1].filter { $0 > UInt8(ascii: " ") })).map(Array.init)
-    }
+  /// - Returns: a bundle with at least one certificate.
+  func caBundle() throws(Problem) -> CABundle {
+    let bundle = CABundle(PEMBlock.all(in: Array(text.utf8)))
+    if bundle.entries.isEmpty { throw problem(wanted: "certificate", "a certificate") }
+    return bundle
   }
 
   public func privateKey() throws(Problem) -> NIOSSLPrivateKey {

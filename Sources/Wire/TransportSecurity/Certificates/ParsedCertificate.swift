@@ -30,7 +30,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   public var isSelfIssued: Bool { issuerName.encoded == subjectName.encoded }
 
   /// - Returns: nil if the bytes aren't a certificate in DER.
-  init?(_ der: [UInt8]) {
+  public init?(_ der: [UInt8]) {
     guard let parts = try? DER.parse(der).children, parts.count == 3 else { return nil }
     let fields = parts[0].children.filter { $0.identifier.tagClass == .universal }
     guard fields.count == 6, fields[3].children.count == 2,
@@ -98,7 +98,7 @@ extension ParsedCertificate {
 
   public func allows(_ usage: CertificateUsage) -> Bool { extensions.allow(usage) }
 
-  public func isSigned(by authority: ParsedCertificate) -> Bool {
+  func isSigned(by authority: ParsedCertificate) -> Bool {
     signature.isValid(for: signedBytes, by: authority.key)
   }
 }

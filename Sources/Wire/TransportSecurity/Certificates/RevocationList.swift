@@ -30,7 +30,7 @@ struct RevocationList: Sendable {
   ///
   /// - Returns: nil for other files, and if one of the lists is damaged.
   init?(_ bytes: [UInt8]) {
-    let blocks = PEMFile.blocks(labelled: "X509 CRL", in: bytes)
+    let blocks = PEMBlock.contents(labelled: "X509 CRL", in: bytes)
     let text = String(decoding: bytes, as: UTF8.self).utf8
     guard ["BEGIN X509 CRL", "END X509 CRL"].allSatisfy({ text.ranges(of: $0.utf8).count == blocks.count }) else {
       return nil

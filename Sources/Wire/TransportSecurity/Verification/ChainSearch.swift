@@ -19,7 +19,7 @@ struct ChainSearch {
     _ rules: ChainRules
   ) throws(ChainProblem) -> [ParsedCertificate] {
     try rules.checkAlone(leaf)
-    if trusted.pool.contains(leaf) { return [leaf] }
+    if trusted.pool(for: rules.usage).contains(leaf) { return [leaf] }
     var search = ChainSearch(trusted: trusted, intermediates: intermediates, rules: rules)
     if let chain = search.complete([leaf]) { return chain }
     throw search.problem ?? search.unknownIssuer(of: search.top ?? leaf)
@@ -28,7 +28,7 @@ struct ChainSearch {
   private mutating func complete(_ chain: [ParsedCertificate]) -> [ParsedCertificate]? {
     let last = chain[chain.count - 1]
     if !last.isSelfIssued { top = last }
-    for issuer in trusted.pool.possibleIssuers(of: last) where mayExtend(chain, by: issuer) {
+    for issuer in trusted.pool(for: rules.usage).possibleIssuers(of: last) where mayExtend(chain, by: issuer) {
       do {
         try rules.checkSignatures(in: chain + [issuer])
         try rules.checkAuthorities(in: chain + [issuer])

@@ -5,18 +5,22 @@ import Platform
 /// The certificates in which a chain may end. As in Go, they needn't have signed themselves, and one that is no authority
 /// vouches only for itself.
 public struct TrustedAuthorities: Sendable {
-  let pool: CertificatePool
+  private let forServers: CertificatePool
+  private let forClients: CertificatePool
   /// The flag that names their file.
   let flag: String
   /// Those of the file; none for the system's.
   public let given: [ParsedCertificate]
+  /// One for each part of the file that was skipped.
+  public let warnings: [String]
 
   /// - Throws: an error that names the file, if it can't be used.
   public init(file: String, from flag: String) throws(EtcdError) {
-    given = try PEMFile.read(file, from: flag) { contents throws(PEMFile.Problem) in
-      try contents.certificates().compactMap(ParsedCertificate.init)
-    }
-    pool = CertificatePool(given)
+    let bundle = try PEMFile.read(file, from: flag) { contents throws(PEMFile.Problem) in try contents.caBundle() }
+    given = bundle.entries.filter { !$0.usages.isEmpty }.map(\.certificate)
+    forServers = CertificatePool(bundle.certificates(trustedFor: .serverAuth))
+    forClients = CertificatePool(bundle.certificates(trustedFor: .clientAuth))
+    warnings = bundle.damagedLines.map { "\(file):\($0): skipping a certificate that is truncated or damaged" }
     self.flag = flag
   }
 
@@ -24,10 +28,14 @@ public struct TrustedAuthorities: Sendable {
   ///
   /// - Parameter flag: the one that names other authorities instead.
   public init(systemOr flag: String) {
-    pool = SystemAuthorities.read()
+    forServers = SystemAuthorities.read()
+    forClients = forServers
     self.flag = flag
     given = []
+    warnings = []
   }
+
+  func pool(for usage: CertificateUsage) -> CertificatePool { usage == .serverAuth ? forServers : forClients }
 
   /// The authorities in the file, or the system's without one.
   ///
@@ -35,7 +43,7 @@ public struct TrustedAuthorities: Sendable {
   public static func read(_ file: String?, from flag: String) throws(EtcdError) -> TrustedAuthorities {
     if let file { return try TrustedAuthorities(file: file, from: flag) }
     let system = TrustedAuthorities(systemOr: flag)
-    guard system.pool.isEmpty else { return system }
+    guard system.forServers.isEmpty else { return system }
     throw EtcdError(
       .invalidArgument, "no certificate can be verified",
       cause: "there are no certificate authorities on this machine",
@@ -63,7 +71,7 @@ private enum SystemAuthorities {
     var seenFiles: Set<FileStamp?> = []
     var seenCertificates: Set<[UInt8]> = []
     let encoded = ([file].compactMap { $0 } + inFolders).filter { seenFiles.insert(FileStamp($0)).inserted }
-      .flatMap { PEMFile.blocks(labelled: "CERTIFICATE", in: (try? PosixDisk().read($0)) ?? []) }
+      .flatMap { PEMBlock.contents(labelled: "CERTIFICATE", in: (try? PosixDisk().read($0)) ?? []) }
     return CertificatePool(encoded.filter { seenCertificates.insert($0).inserted }.compactMap(ParsedCertificate.init))
   }
 

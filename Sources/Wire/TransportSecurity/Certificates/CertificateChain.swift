@@ -1,0 +1,44 @@
+import Essentials
+
+/// A certificate and the CAs that it depends on, whether they are valid or not. It expires with the earliest of them.
+///
+/// This is for a diagnosis. Only ``CertificateVerifier`` decides whether a chain is accepted.
+public struct CertificateChain: Sendable {
+  public let leaf: ParsedCertificate
+  /// The CAs that were presented with the leaf and are needed, from its issuer upwards.
+  public private(set) var intermediates: [ParsedCertificate] = []
+  /// The known CA in which the chain ends; nil if it ends in another.
+  public private(set) var anchor: ParsedCertificate?
+
+  /// Real chains are far shorter, and each candidate costs a signature check.
+  private static let candidatesMax = 16
+
+  /// - Parameters:
+  ///   - presented: the leaf, and then other certificates in any order.
+  ///   - known: the CAs that this side trusts.
+  /// - Returns: nil if no certificate was presented.
+  public init?(_ presented: [ParsedCertificate], known: [ParsedCertificate]) {
+    guard let leaf = presented.first else { return nil }
+    self.leaf = leaf
+    // A presented root doesn't count: the other side uses its own copy, which may have been renewed.
+    var candidates = presented.dropFirst().prefix(Self.candidatesMax).filter { !$0.isSelfIssued }
+    var top = leaf
+    while true {
+      anchor = Self.issuer(of: top, among: known)
+      guard let next = Self.issuer(of: top, among: candidates) else { return }
+      // A bundle may still have an old copy of an intermediate, besides the root.
+      if let anchor, anchor.notAfter > next.notAfter || anchor.isSelfIssued { return }
+      intermediates.append(next)
+      candidates.removeAll { $0 == next }
+      top = next
+    }
+  }
+
+  /// During a renewal a CA has two certificates, and the one that expires later keeps the chain valid.
+  private static func issuer(of certificate: ParsedCertificate, among all: [ParsedCertificate]) -> ParsedCertificate? {
+    let issuers = all.filter {
+      $0.subjectName.encoded == certificate.issuerName.encoded && certificate.isSigned(by: $0)
+    }
+    return issuers.max { $0.notAfter < $1.notAfter }
+  }
+}

@@ -1,0 +1,38 @@
+import Essentials
+
+/// The text from one `-----BEGIN LABEL-----` to its `-----END LABEL-----`.
+///
+/// `PEMDocument` refuses lines that are indented or not 64 characters long, which Go accepts.
+struct PEMBlock {
+  let label: String
+  /// Nil if the block is truncated, or isn't Base64.
+  let contents: [UInt8]?
+  private let precedingText: ArraySlice<UInt8>
+
+  /// The number of its first line.
+  var line: Int { precedingText.count { $0 == Self.newline } + 1 }
+
+  private static let newline = UInt8(ascii: "\n")
+
+  /// All blocks that aren't commented out.
+  static func all(in bytes: [UInt8]) -> [PEMBlock] {
+    let begin = "BEGIN ".utf8
+    // Base64 has no dashes, so a block is three parts between them.
+    let parts = bytes.split(separator: UInt8(ascii: "-"))
+    return parts.indices.filter { parts[$0].starts(with: begin) }.compactMap { index in
+      let precedingText = bytes[..<parts[index].startIndex]
+      if precedingText.reversed().prefix(while: { $0 != newline }).contains(UInt8(ascii: "#")) { return nil }
+      let label = String(decoding: parts[index].dropFirst(begin.count), as: UTF8.self)
+      var contents: [UInt8]?
+      if index + 2 < parts.count, parts[index + 2].elementsEqual("END \(label)".utf8) {
+        contents = Data(base64Encoded: Data(parts[index + 1].filter { $0 > UInt8(ascii: " ") })).map(Array.init)
+      }
+      return PEMBlock(label: label, contents: contents, precedingText: precedingText)
+    }
+  }
+
+  /// The contents of the intact blocks with this label.
+  static func contents(labelled label: String, in bytes: [UInt8]) -> [[UInt8]] {
+    all(in: bytes).filter { $0.label == label }.compactMap(\.contents)
+  }
+}
