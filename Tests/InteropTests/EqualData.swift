@@ -9,9 +9,12 @@ func expectEqualData(at endpoints: [String]) async throws {
   let newest = try await etcd.range(RangeRequest("a")).header.revision
   var hashes: Set<UInt32> = []
   for endpoint in endpoints {
-    var answer = try await etcd.hashKV(HashKVRequest(), at: endpoint)
-    while answer.header.revision < newest { answer = try await etcd.hashKV(HashKVRequest(), at: endpoint) }
-    hashes.insert(answer.hash)
+    try await eventually(orElse: "\(endpoint) has not reached revision \(newest)") {
+      let answer = try await etcd.hashKV(HashKVRequest(), at: endpoint)
+      guard answer.header.revision >= newest else { return false }
+      hashes.insert(answer.hash)
+      return true
+    }
   }
   #expect(hashes.count == 1)
   await etcd.close()

@@ -7,7 +7,6 @@ import Testing
   private struct Prompt {
     let terminal: PseudoTerminal
     private let home = TemporaryFolder()
-    private static let patience = Duration.seconds(120)
 
     init(on endpoint: String) throws {
       terminal = try PseudoTerminal.run(
@@ -23,27 +22,21 @@ import Testing
     /// Repeats a line until its output has the text, because an election or a new member takes a while.
     @discardableResult
     func insist(_ line: String, until text: String) async throws -> String {
-      let deadline = ContinuousClock.now + Self.patience
-      while true {
+      var output = ""
+      try await eventually(every: .milliseconds(200), orElse: "\(line) never prints \(text): \(output)") {
         terminal.type(line + "\r")
         try terminal.wait(for: "\u{1b}[?2004l", seconds: 120)
-        let output = try awaitPrompt()
-        if output.contains(text) { return output }
-        guard .now < deadline else { throw Program.Failure("\(line) never prints \(text): \(output)") }
-        try await Task.sleep(for: .milliseconds(200))
+        output = try awaitPrompt()
+        return output.contains(text)
       }
+      return output
     }
 
     /// Waits for a line with all these texts, after this many bytes of output.
     func isTold(_ texts: String..., after start: Int) async throws {
-      let deadline = ContinuousClock.now + Self.patience
-      while true {
-        let told = String(decoding: terminal.output.utf8.dropFirst(start), as: UTF8.self)
-        if told.split(whereSeparator: \.isNewline).contains(where: { line in texts.allSatisfy(line.contains) }) {
-          return
-        }
-        guard .now < deadline else { throw Program.Failure("waited in vain for \(texts): \(told)") }
-        try await Task.sleep(for: .milliseconds(200))
+      var told: String { String(decoding: terminal.output.utf8.dropFirst(start), as: UTF8.self) }
+      try await eventually(every: .milliseconds(200), orElse: "no line has \(texts): \(told)") {
+        told.split(whereSeparator: \.isNewline).contains { line in texts.allSatisfy(line.contains) }
       }
     }
   }

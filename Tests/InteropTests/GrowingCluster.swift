@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// Up to five members: node-a at 127.0.10.11 and so on, each with its own process and folder.
+/// Up to five members: node-a, node-b and so on, each with its own process and folder.
 final class GrowingCluster {
   static let letters = ["a", "b", "c", "d", "e"]
 
@@ -9,13 +9,16 @@ final class GrowingCluster {
   private var processes: [String: ServedProcess] = [:]
   /// The variables with which each member was first started.
   private var variables: [String: [String: String]] = [:]
-  private let ports: (client: UInt16, peer: UInt16)
+  private let clientPorts = letters.map { _ in FreePort.pick() }
+  private let peerPorts = letters.map { _ in FreePort.pick() }
 
-  init(ports: (client: UInt16, peer: UInt16) = (FreePort.pick(), FreePort.pick())) { self.ports = ports }
+  func clientURL(_ letter: String) -> String { url(of: letter, ports: clientPorts) }
+  func peerURL(_ letter: String) -> String { url(of: letter, ports: peerPorts) }
 
-  static func address(_ letter: String) -> String { "127.0.10.\(11 + letters.firstIndex(of: letter)!)" }
-  func clientURL(_ letter: String) -> String { "http://\(Self.address(letter)):\(ports.client)" }
-  func peerURL(_ letter: String) -> String { "http://\(Self.address(letter)):\(ports.peer)" }
+  private func url(of letter: String, ports: [UInt16]) -> String {
+    let number = Self.letters.firstIndex(of: letter)!
+    return "http://\(loopbackAddress(ofMember: number)):\(ports[number])"
+  }
 
   var running: [String] { processes.keys.sorted() }
   var endpoints: String { running.map { clientURL($0) }.joined(separator: ",") }

@@ -23,7 +23,7 @@ import Testing
     let most = try folder.write(lines.dropLast(1000).joined(), to: "most")
     let shell = try Conversation(
       Program.etch, ["--endpoints", etcd.clientURL, "import", most], environment: RealEtcd.environment)
-    while try await count() < 2000 {}
+    try await eventually { try await count() >= 2000 }
     _ = try shell.end(by: SIGKILL)
     #expect(try await count() < 30_000)
 

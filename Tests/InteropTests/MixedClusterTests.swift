@@ -43,7 +43,9 @@ import Testing
   func joining(first: RealEtcd.Release, second: RealEtcd.Release) async throws {
     // With short logs, a member needs a snapshot after missing 6,000 revisions.
     let flags = ["--snapshot-count", "100"]
-    let (one, two) = (Site("one", "127.0.10.21", first), Site("two", "127.0.10.22", second))
+    let (one, two) = (
+      Site("one", loopbackAddress(ofMember: 0), first), Site("two", loopbackAddress(ofMember: 1), second)
+    )
     let oneProcess = try await one.start([:], flags)
     #expect(try await one.etch("put", "a", "1").status == 0)
     let added = try await one.etch("member", "add", "two", two.peer)
@@ -56,11 +58,11 @@ import Testing
     try await expectEqualData(at: [one, two].map(\.client))
 
     // With a third member, the second can be down.
-    let three = Site("three", "127.0.10.23", first)
+    let three = Site("three", loopbackAddress(ofMember: 2), first)
     var addition = try await one.etch("member", "add", "three", three.peer)
-    let deadline = ContinuousClock.now + .seconds(30)
-    while addition.status != 0, ContinuousClock.now < deadline {
-      addition = try await one.etch("member", "add", "three", three.peer)
+    try await eventually(orElse: "cannot add the third member: \(addition)") {
+      if addition.status != 0 { addition = try await one.etch("member", "add", "three", three.peer) }
+      return addition.status == 0
     }
     let threeProcess = try await three.start(GrowingCluster.variables(in: addition.text), flags)
     _ = await twoProcess.end(by: SIGKILL)

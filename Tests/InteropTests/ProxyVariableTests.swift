@@ -58,7 +58,7 @@ struct ProxyVariableTests {
     ] {
       let output = try await run(Program.etch, ["--debug"] + arguments, ["HTTPS_PROXY": url])
       #expect(output.status != 0 && output.errorText.contains(cause), "\(url): \(output)")
-      #expect(!"\(output)".contains("s3cret"))
+      #expect(!(output.text + output.errorText).contains("s3cret"))
     }
   }
 

@@ -92,11 +92,13 @@ import Testing
 
   /// Reads `k` from a member as soon as it listens.
   private func firstAnswer(of member: RealEtcd) async throws -> Program.Output {
-    while true {
-      let output = try await member.etch(
+    var output: Program.Output?
+    try await eventually(orElse: "the member does not listen") {
+      output = try await member.etch(
         "--command-timeout", "30s", "get", "k", "--consistency=s", "--print-value-only")
-      if !output.errorText.contains("connection refused") { return output }
+      return output?.errorText.contains("connection refused") == false
     }
+    return try #require(output)
   }
 
   @Test("After a rolling restart, the members elect a new leader when theirs dies")

@@ -33,11 +33,11 @@ public final class Conversation {
   ///   - program: a path, or a name looked up in PATH.
   ///   - environment: this process's own if nil.
   public init(
-    _ program: String, _ arguments: [String], environment: [String: String]? = nil, timeout: Duration = .seconds(60)
+    _ program: String, _ arguments: [String], environment: [String: String]? = nil, timeout: Duration = testTimeout
   ) throws {
     Program.ignoreBrokenPipes
     self.timeout = timeout
-    command = ([program] + arguments).joined(separator: " ")
+    command = ([program] + arguments).joined(separator: " ").shortened(toBytes: 400)
     let pipes = (try Program.pipe(), try Program.pipe(), try Program.pipe())
     defer { for end in [pipes.0.read, pipes.1.write, pipes.2.write] { close(end) } }
     (input, output, errors) = (pipes.0.write, pipes.1.read, pipes.2.read)
@@ -84,8 +84,11 @@ public final class Conversation {
     var nothing: ArraySlice<UInt8> = []
     let deadline = ContinuousClock.now + timeout
     while output >= 0 || errors >= 0 { try exchange(&nothing, until: deadline) }
+    guard let status = Program.exitStatus(of: pid, within: timeout) else {
+      throw failure("closed its output, but did not exit within \(timeout)")
+    }
     hasEnded = true
-    return Program.Output(status: Program.waitForEnd(of: pid), stdout: received, stderr: complaints)
+    return Program.Output(status: status, stdout: received, stderr: complaints)
   }
 
   /// Waits until writing or reading is possible, and does it.
@@ -122,7 +125,7 @@ public final class Conversation {
       """
       \(command) \(what)
       printed since its last answer: \(String(decoding: received, as: UTF8.self))
-      error stream: \(String(decoding: complaints.suffix(4000), as: UTF8.self))
+      error stream: \(String(decoding: complaints, as: UTF8.self))
       """)
   }
 }

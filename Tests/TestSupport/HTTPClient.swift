@@ -57,8 +57,9 @@ public enum HTTPClient {
     #endif
     let descriptor = socket(AF_INET, stream, 0)
     defer { close(descriptor) }
-    var timeout = timeval(tv_sec: 30, tv_usec: 0)
+    var timeout = timeval(tv_sec: Int(testTimeout.components.seconds), tv_usec: 0)
     setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
+    setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_port = port.bigEndian
@@ -82,7 +83,8 @@ public enum HTTPClient {
       let count = recv(descriptor, &piece, piece.count, 0)
       if count < 0 {
         throw Failure(
-          description: "no complete response within 30 s, but: \(String(decoding: received, as: UTF8.self))")
+          description:
+            "no complete response within \(testTimeout), but: \(String(decoding: received, as: UTF8.self).shortened())")
       }
       received += piece[..<count]
       let answer = HTTPAnswer(received)

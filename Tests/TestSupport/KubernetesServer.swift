@@ -11,9 +11,8 @@ public final class KubernetesServer: Sendable {
 
   public static func start() async throws -> KubernetesServer {
     let server = try KubernetesServer(on: await RealEtcd.start(RealEtcd.newest))
-    while try await server.run(["get", "--raw", "/readyz"]).status != 0 {
-      guard server.process.isRunning else { throw Program.Failure(RunningProcess.log(in: server.folder)) }
-      try await Task.sleep(for: .milliseconds(300))
+    try await server.process.wait(every: .milliseconds(300)) {
+      try await server.run(["get", "--raw", "/readyz"]).status == 0
     }
     return server
   }

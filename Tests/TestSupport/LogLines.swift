@@ -14,7 +14,9 @@ public final class LogLines: Sendable {
 
   /// Waits for a line that contains all the texts.
   public func wait(for texts: String...) async throws {
-    try await eventually { lines.contains { line in texts.allSatisfy(line.contains) } }
+    try await eventually(orElse: "no line has \(texts); the log ends with \(lines.suffix(5))") {
+      lines.contains { line in texts.allSatisfy(line.contains) }
+    }
   }
 
   private struct Handler: LogHandler {

@@ -18,7 +18,7 @@ public enum ParallelTests {
     // Only now is it safe to set a variable: later, another thread may be reading them.
     setenv(widthVariable, "\(width)", 1)
     // For the examples of `edit`, when they run in this process.
-    setenv("VISUAL", "sed -i s/8080/8081/", 1)
+    setenv("VISUAL", ScriptedEditor.forExamples, 1)
     TaskThreads.start(count: width + ProcessInfo.processInfo.activeProcessorCount)
   }
 }

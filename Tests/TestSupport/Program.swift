@@ -1,4 +1,5 @@
 import Foundation
+import Testing
 
 #if canImport(Glibc)
   import Glibc
@@ -18,12 +19,14 @@ public enum Program {
 
     public var text: String { String(decoding: stdout, as: UTF8.self) }
     public var errorText: String { String(decoding: stderr, as: UTF8.self) }
-    public var description: String { "status \(status)\nstdout: \(text)\nstderr: \(errorText)" }
+    public var description: String {
+      "status \(status)\nstdout: \(text.shortened(toBytes: 8000))\nstderr: \(errorText.shortened(toBytes: 8000))"
+    }
   }
 
   public struct Failure: Error, CustomStringConvertible {
     public var description: String
-    public init(_ description: String) { self.description = description }
+    public init(_ description: String) { self.description = description.shortened() }
   }
 
   /// This process's variables, without the personal settings that would change what a program under test does.
@@ -43,7 +46,7 @@ public enum Program {
   ///   - timeout: the program is then killed, and the error contains its output.
   public static func run(
     _ program: String, _ arguments: [String], environment: [String: String]? = nil, input: [UInt8] = [],
-    timeout: Duration = .seconds(60)
+    timeout: Duration = testTimeout
   ) async throws -> Output {
     try await withCheckedThrowingContinuation { continuation in
       let thread = Thread {
@@ -59,7 +62,7 @@ public enum Program {
   /// ``run(_:_:environment:input:timeout:)`` on the calling thread.
   public static func runBlocking(
     _ program: String, _ arguments: [String], environment: [String: String]? = nil, input: [UInt8] = [],
-    timeout: Duration = .seconds(60)
+    timeout: Duration = testTimeout
   ) throws -> Output {
     let conversation = try Conversation(program, arguments, environment: environment, timeout: timeout)
     try conversation.write(input)
@@ -67,10 +70,23 @@ public enum Program {
   }
 
   /// Waits for a child and returns its exit status, or 128 + the signal's number if a signal ended it.
+  /// A child that doesn't exit in time is killed, and the test fails.
   @discardableResult
-  public static func waitForEnd(of pid: pid_t) -> Int32 {
+  public static func waitForEnd(of pid: pid_t, named name: String = "a child process") -> Int32 {
+    if let status = exitStatus(of: pid, within: testTimeout) { return status }
+    Issue.record("\(name) did not exit within \(testTimeout)")
+    kill(pid, SIGKILL)
+    return exitStatus(of: pid, within: testTimeout) ?? 128 + SIGKILL
+  }
+
+  /// Returns nil if the child still runs after the timeout.
+  static func exitStatus(of pid: pid_t, within timeout: Duration) -> Int32? {
+    let deadline = ContinuousClock.now + timeout
     var status: Int32 = 0
-    while waitpid(pid, &status, 0) == -1 && errno == EINTR {}
+    while waitpid(pid, &status, WNOHANG) == 0 {
+      guard ContinuousClock.now < deadline else { return nil }
+      usleep(500)
+    }
     return status & 0x7f == 0 ? (status >> 8) & 0xff : 128 + (status & 0x7f)
   }
 

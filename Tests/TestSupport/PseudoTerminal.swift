@@ -19,7 +19,10 @@ import Synchronization
 public final class PseudoTerminal: Sendable {
   public struct Failure: Error, CustomStringConvertible {
     public var description: String
+    init(description: String) { self.description = description.shortened() }
   }
+
+  public static let defaultSeconds = testTimeout / .seconds(1)
 
   public let processID: pid_t
   private let master: Int32
@@ -71,12 +74,11 @@ public final class PseudoTerminal: Sendable {
   }
 
   deinit {
-    if state.withLock({ $0.status == nil }) {
-      kill(processID, SIGKILL)
-      var status: Int32 = 0
-      waitpid(processID, &status, 0)
-    }
+    let isRunning = state.withLock { $0.status == nil }
+    if isRunning { kill(processID, SIGKILL) }
+    // On macOS, a process can't exit while its terminal has unread output.
     close(master)
+    if isRunning { Program.waitForEnd(of: processID) }
   }
 
   /// Types a text: "\r" is Return, "\u{3}" is Ctrl-C.
@@ -85,7 +87,7 @@ public final class PseudoTerminal: Sendable {
   /// Gives up if the program doesn't read for a long time.
   public func type(bytes: [UInt8]) {
     var rest = bytes[...]
-    let deadline = ContinuousClock.now + .seconds(20)
+    let deadline = ContinuousClock.now + testTimeout
     while !rest.isEmpty && ContinuousClock.now < deadline {
       let count = rest.withUnsafeBytes { write(master, $0.baseAddress!, min($0.count, 1024)) }
       if count > 0 { rest = rest.dropFirst(count) } else if errno != EINTR && errno != EAGAIN { return }
@@ -104,7 +106,7 @@ public final class PseudoTerminal: Sendable {
 
   /// Waits until the program has written `text`, and returns the output since the last wait up to there.
   @discardableResult
-  public func wait(for text: String, seconds: Double = 20) throws -> String {
+  public func wait(for text: String, seconds: Double = defaultSeconds) throws -> String {
     let sought = Array(text.utf8)
     let deadline = ContinuousClock.now + .seconds(seconds)
     repeat {
@@ -122,7 +124,7 @@ public final class PseudoTerminal: Sendable {
   }
 
   /// Waits until the screen satisfies a condition. After the time limit, throws an error with the screen's contents.
-  public func waitForScreen(seconds: Double = 20, where isWanted: (Screen) -> Bool) throws {
+  public func waitForScreen(seconds: Double = defaultSeconds, where isWanted: (Screen) -> Bool) throws {
     let deadline = ContinuousClock.now + .seconds(seconds)
     repeat {
       receive(milliseconds: 0)
@@ -141,7 +143,7 @@ public final class PseudoTerminal: Sendable {
   }
 
   /// Waits for the program to exit and returns the status from `waitpid`.
-  public func waitForExit(seconds: Double = 20) throws -> Int32 {
+  public func waitForExit(seconds: Double = defaultSeconds) throws -> Int32 {
     let deadline = ContinuousClock.now + .seconds(seconds)
     while ContinuousClock.now < deadline {
       receive(milliseconds: 5)
@@ -153,7 +155,7 @@ public final class PseudoTerminal: Sendable {
         return status
       }
     }
-    throw Failure(description: "the program didn't end; its screen: \(output.debugDescription)")
+    throw Failure(description: "the program didn't end; the screen shows\n\(screen.text)")
   }
 
   /// All output so far.
@@ -182,7 +184,9 @@ public final class PseudoTerminal: Sendable {
 
   private func receive(milliseconds: Int32) {
     var waiting = pollfd(fd: master, events: Int16(POLLIN), revents: 0)
-    while poll(&waiting, 1, milliseconds) > 0, waiting.revents & Int16(POLLIN) != 0 {
+    // A program may never stop writing.
+    let deadline = ContinuousClock.now + testTimeout
+    while ContinuousClock.now < deadline, poll(&waiting, 1, milliseconds) > 0, waiting.revents & Int16(POLLIN) != 0 {
       var buffer = [UInt8](repeating: 0, count: 65536)
       let count = read(master, &buffer, buffer.count)
       guard count > 0 else { return }

@@ -44,12 +44,6 @@ public final class RealEtcd: Sendable {
     let ports = (client: FreePort.pick(), peer: FreePort.pick())
     let etcd = RealEtcd(release, "node-a", ports, options, "node-a=http://127.0.0.1:\(ports.peer)")
     try await etcd.restart()
-    // etcd serves before the cluster's version is in its log. A test's own peer listener may not let us ask.
-    if !options.arguments.contains("--listen-peer-urls") {
-      try await eventually {
-        try await !HTTPClient.request("GET", "/version", to: ports.peer).body.contains("not_decided")
-      }
-    }
     return etcd
   }
 
@@ -129,7 +123,7 @@ public final class RealEtcd: Sendable {
     process.withLock { $0 = running }
   }
 
-  /// Waits until the log reports that the server is ready to serve clients.
+  /// Waits until the server serves clients and knows the cluster version.
   public func waitUntilServing() async throws {
     guard let running = process.withLock({ $0 }) else { throw Program.Failure("\(name) is not running") }
     try await running.waitUntilServing()

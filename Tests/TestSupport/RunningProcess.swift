@@ -47,22 +47,21 @@ struct RunningProcess: Sendable {
   /// The log of the server that runs, or last ran, with this folder.
   static func log(in folder: TemporaryFolder) -> String { (try? folder.read("log")) ?? "" }
 
-  /// Waits until the log reports that the server is ready to serve clients.
+  /// Waits until the server is ready, as Tests/Harness/README.md defines it.
   func waitUntilServing() async throws {
-    try await wait { Self.log(in: folder).contains("ready to serve client requests") }
-  }
-
-  func wait(until isServing: () -> Bool) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while !isServing() {
-      guard isRunning else { throw failure("ended while starting") }
-      guard ContinuousClock.now < deadline else { throw failure("doesn't serve clients after 60 s") }
-      try await Task.sleep(for: .milliseconds(5))
+    try await wait {
+      let log = Self.log(in: folder)
+      guard log.contains("ready to serve client requests") else { return false }
+      return !log.contains("to_be_decided") || log.contains("enabled capabilities for version")
     }
   }
 
-  private func failure(_ what: String) -> Program.Failure {
-    Program.Failure("\(program) \(what):\n\(Self.log(in: folder))")
+  func wait(every interval: Duration = .milliseconds(5), until isReady: () async throws -> Bool) async throws {
+    try await eventually(every: interval, orElse: "\(program) is not ready:\n\(Self.log(in: folder))") {
+      if try await isReady() { return true }
+      guard isRunning else { throw Program.Failure("\(program) ended while starting:\n\(Self.log(in: folder))") }
+      return false
+    }
   }
 
   func signal(_ signal: Int32) { kill(pid, signal) }
@@ -71,7 +70,7 @@ struct RunningProcess: Sendable {
   func freeze() {
     signal(SIGSTOP)
     var info = siginfo_t()
-    while waitid(P_PID, id_t(pid), &info, WSTOPPED | WNOWAIT) == -1 && errno == EINTR {}
+    while waitid(P_PID, id_t(pid), &info, WSTOPPED | WEXITED | WNOWAIT) == -1 && errno == EINTR {}
   }
 
   var isRunning: Bool {
@@ -86,7 +85,7 @@ struct RunningProcess: Sendable {
     close(guardianInput)
     self.signal(signal)
     self.signal(SIGCONT)
-    let status = Program.waitForEnd(of: pid)
+    let status = Program.waitForEnd(of: pid, named: program)
     Program.waitForEnd(of: guardian)
     return status
   }

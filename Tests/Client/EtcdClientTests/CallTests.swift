@@ -57,7 +57,7 @@ struct CallTests {
       })
     // etcd drops a membership change, and never responds, if the previous one isn't applied yet.
     var updated: MemberUpdateResponse?
-    while updated == nil {
+    try await eventually {
       updated = await CommandTimeout.$current.withValue(.seconds(2)) {
         try? await etcd.memberUpdate(
           .with {
@@ -65,14 +65,16 @@ struct CallTests {
             $0.peerUrls = ["http://127.0.0.1:2"]
           })
       }
+      return updated != nil
     }
     #expect(updated?.members.count == 2)
     let promoting = await failure { () async throws(EtcdError) in
       try await etcd.memberPromote(.with { $0.id = added.member.id })
     }
     #expect(promoting?.message == "etcdserver: can only promote a learner member which is in sync with leader")
-    while try await etcd.memberList(MemberListRequest()).members.count == 2 {
+    try await eventually {
       _ = try? await etcd.memberRemove(.with { $0.id = added.member.id })
+      return try await etcd.memberList(MemberListRequest()).members.count == 1
     }
   }
 

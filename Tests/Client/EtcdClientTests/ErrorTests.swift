@@ -75,9 +75,7 @@ struct ErrorTests {
     let etcd = try RemoteEtcd(members[0].clientURL)
     _ = try await etcd.put(PutRequest("a", "1"))
     members[1].kill()
-    while try await etcd.status(StatusRequest(), at: members[0].clientURL).leader != 0 {
-      try await Task.sleep(for: .milliseconds(20))
-    }
+    try await eventually { try await etcd.status(StatusRequest(), at: members[0].clientURL).leader == 0 }
     let error = await CommandTimeout.$current.withValue(.seconds(1)) { await get(etcd) }
     #expect(error?.cause?.contains("no leader") == true, "\(error as Any)")
     #expect(error?.message == "no answer from \(members[0].clientURL) within 1s")
@@ -168,8 +166,11 @@ struct ErrorTests {
       Program.waitForEnd(of: server)
     }
     let etcd = try RemoteEtcd("127.0.0.1:\(port)")
-    var error = await get(etcd)
-    while error?.cause == "connection refused: no server is listening there" { error = await get(etcd) }
+    var error: EtcdError?
+    try await eventually {
+      error = await get(etcd)
+      return error?.cause != "connection refused: no server is listening there"
+    }
     #expect(error?.message == "127.0.0.1:\(port) is not etcd")
     #expect(error?.remedy == "give a client URL of an etcd server, 3.4 or later")
   }

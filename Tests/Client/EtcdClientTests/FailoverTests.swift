@@ -129,7 +129,7 @@ struct FailoverTests {
     server.freeze()
     async let error = failure { () async throws(EtcdError) in try await etcd.put(PutRequest("a", "2")) }
     // It doesn't matter whether the call was sent; it must not hang.
-    while etcd.connector.live == nil { await Task.yield() }
+    try await eventually { etcd.connector.live != nil }
     server.kill()
     try await server.restart()
     let seen = await error

@@ -72,7 +72,7 @@ struct WatchTests {
     }
     for round in 0..<3 {
       let target = try await latest(server) + 200
-      while try await latest(server) < target { try await Task.sleep(for: .milliseconds(5)) }
+      try await eventually { try await latest(server) >= target }
       if round == 1 { server.kill() } else { server.stop() }
       try await server.restart()
     }
@@ -101,9 +101,9 @@ struct WatchTests {
     #expect(try await values(of: watch, until: "1") == ["1"])
     members[0].kill()
     let dead = try await other.memberList(MemberListRequest()).members.first { $0.name == "node-a" }?.id
-    var leader: UInt64? = 0
-    while leader == 0 || leader == dead {
-      leader = try await other.status(StatusRequest(), at: members[1].clientURL).leader
+    try await eventually {
+      let leader = try await other.status(StatusRequest(), at: members[1].clientURL).leader
+      return leader != 0 && leader != dead
     }
     _ = try await other.put(PutRequest("/a", "2"))
     _ = try await other.put(PutRequest("/a", "3"))

@@ -44,7 +44,7 @@ private struct Cluster {
 
   func etch(_ arguments: String..., sed: String? = nil, input: String = "") async throws -> Program.Output {
     var environment = Program.environment
-    if let sed { environment["VISUAL"] = "sed -i -f \(try folder.write(sed, to: "edit.sed"))" }
+    if let sed { environment["VISUAL"] = ScriptedEditor.command(sed: sed) }
     let output = try await Program.run(
       Program.etch, ["--endpoints", server.etcd.clientURL] + arguments, environment: environment,
       input: Array(input.utf8))
@@ -80,10 +80,11 @@ private struct Cluster {
   func compareAllKinds() async throws {
     var (expected, stored): ([Document], [Document]) = ([], [])
     // The server writes some objects a moment after they were created.
-    repeat {
+    try await eventually(orElse: "the objects keep changing") {
       expected = try await served()
       stored = try Document.all(inYAML: await etch("get", "--prefix", "/registry/", "-w", "yaml").stdout)
-    } while try await served().map(\.cbor) != expected.map(\.cbor)
+      return try await served().map(\.cbor) == expected.map(\.cbor)
+    }
     #expect(Set(expected.map { $0["kind"]?.string }).count == 34)
     var texts: [String] = []
     for object in expected {
@@ -113,7 +114,7 @@ private struct Cluster {
         #"{"maxSurge":1,"maxUnavailable":"25%"}"#
       ),
       ("deployments/shop/web", "s/nginx:1.25/nginx:1.26 # was 1.25/", "deployment/web", "..image", "nginx:1.26"),
-      ("deployments/shop/web", "s/^spec:/&\\n  paused: yes/", "deployment/web", ".spec.paused", "true"),
+      ("deployments/shop/web", "s/^spec:/&\\\n  paused: yes/", "deployment/web", ".spec.paused", "true"),
       ("configmaps/shop/web", #"s/port: "8080"/port: "9090"/"#, "configmap/web", ".data.port", "9090"),
       ("configmaps/shop/web", #"s/a\\r\\nb/c\\r\\nd/"#, "configmap/web", ".data.dos", "c\r\nd\r\n"),
       ("secrets/shop/db", "s/password: .*/password: bmV3/", "secret/db", ".data.password", "bmV3"),
@@ -131,7 +132,7 @@ private struct Cluster {
         #"{"color":"green","none":{},"on":true,"sizes":[-1,70000,5000000000,1.5,0.1],"version":"1.9"}"#
       ),
       (
-        "apiextensions.k8s.io/customresourcedefinitions/widgets.example.com", "s/^metadata:/&\\n  labels: {v: 1.10}/",
+        "apiextensions.k8s.io/customresourcedefinitions/widgets.example.com", "s/^metadata:/&\\\n  labels: {v: 1.10}/",
         "crd/widgets.example.com", ".metadata.labels", #"{"v":"1.10"}"#
       ),
     ]

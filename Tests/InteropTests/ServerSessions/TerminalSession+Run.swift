@@ -27,7 +27,7 @@ extension TerminalSession {
   }
 
   /// The time limit for a step.
-  private static let timeout = Duration.seconds(20)
+  private static let timeout = testTimeout
 
   /// Runs all steps in the same bash, so that they share variables and files.
   ///
@@ -114,14 +114,14 @@ private struct Typist {
       // Open the pipe for reading and writing, so that neither end waits for the other.
       _ = try type(
         """
-        mkfifo \(file).in; exec {input\(job)}<>\(file).in
+        mkfifo \(file).in; exec \(inputDescriptor(of: job))<>\(file).in
         \(command) >\(file).out 2>\(file).err <\(file).in & pid\(job)=$!; echo 0
 
         """)
       return .init()
     case .write(let line, let job):
       let quoted = line.replacing("'", with: "'\\''")
-      _ = try type("printf '%s\\n' '\(quoted)' >&$input\(job); echo 0\n")
+      _ = try type("printf '%s\\n' '\(quoted)' >&\(inputDescriptor(of: job)); echo 0\n")
       return .init()
     case .awaitLines(let count, let job):
       return wait("\(count) lines", job) { $0.count { $0 == "\n" } >= count }
@@ -133,6 +133,9 @@ private struct Typist {
       return outcome("job\(job).out", "job\(job).err", status)
     }
   }
+
+  /// The bash of macOS can't choose a free descriptor itself.
+  private func inputDescriptor(of job: Int) -> Int { 30 + job }
 
   private func type(_ text: String) throws -> Int32 {
     try shell.write(text)

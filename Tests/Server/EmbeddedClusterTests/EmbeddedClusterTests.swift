@@ -17,15 +17,18 @@ import Testing
 
   /// Repeats a membership change until it is accepted: etcd requires members that are started and connected for a while.
   private func untilSteady<Result>(_ change: () async throws -> Result) async throws -> Result {
-    while true {
+    var result: Result?
+    try await eventually(every: .milliseconds(100), orElse: "the membership change is still refused") {
       do {
-        return try await change()
+        result = try await change()
+        return true
       } catch let error as EtcdError
         where [EtcdError.unhealthy, .memberNotEnoughStarted].contains(where: { $0.message == error.message })
       {
-        try await Task.sleep(for: .milliseconds(100))
+        return false
       }
     }
+    return try #require(result)
   }
 
   /// Waits until the timeline contains an event.
@@ -58,20 +61,20 @@ import Testing
     let leader = try #require(cluster.quorum.leader)
     for name in cluster.members.map(\.name) {
       let node = try cluster.running(name).node
-      func refusal(in term: UInt64) async -> EtcdError? {
-        await withCheckedContinuation { continuation in
+      func refusal(in term: UInt64) async throws -> EtcdError? {
+        try await awaitCallback { done in
           node.propose(.leaseRevoke(.with { $0.id = 7 }), by: .root, leadingIn: term) { result in
             if case .failure(let error) = result {
-              continuation.resume(returning: error)
+              done(error)
             } else {
-              continuation.resume(returning: nil)
+              done(nil)
             }
           }
         }
       }
       let term = node.raftStatus.term
-      #expect(await refusal(in: term) == (name == leader ? .leaseNotFound : .leaderChanged))
-      #expect(await refusal(in: term - 1) == .leaderChanged)
+      #expect(try await refusal(in: term) == (name == leader ? .leaseNotFound : .leaderChanged))
+      #expect(try await refusal(in: term - 1) == .leaderChanged)
     }
     await cluster.close()
   }
@@ -136,13 +139,13 @@ import Testing
     let process = try cluster.running(leader)
     // Wait for the entries of the start: three members joined and published, one leads, and the cluster version is set.
     let settled = 3 + 3 + 1 + 1 + 1
-    while process.node.raftStatus.committed < settled { await Task.yield() }
+    try await eventually { process.node.raftStatus.committed >= settled }
     // The leader no longer receives acknowledgements, so it can't commit the write.
     for other in cluster.endpoints where other != leader {
       cluster.network.setFaults { $0.dropRates[.init(from: other, to: leader)] = 1 }
     }
     let write = Task { try await put("2", on: cluster) }
-    while process.node.raftStatus.lastIndex == process.node.raftStatus.committed { await Task.yield() }
+    try await eventually { process.node.raftStatus.lastIndex != process.node.raftStatus.committed }
     try await cluster.perform(.kill(leader))
     let error = await #expect(throws: EtcdError.self) { try await write.value }
     #expect(error?.cause == "\(leader) was killed")

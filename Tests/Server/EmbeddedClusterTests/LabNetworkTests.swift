@@ -73,7 +73,7 @@ final class ScribeNode: NetworkNode {
   func hasRemoved(_ member: UInt64) -> Bool { removed.withLock { $0.contains(member) } }
 }
 
-@Suite("The network of an embedded cluster") struct LabNetworkTests {
+@Suite("The network of an embedded cluster", .timeLimit(.minutes(5))) struct LabNetworkTests {
   let runtime = ManualRuntime()
   let network: LabNetwork
   let nodes = [ScribeNode(), ScribeNode(), ScribeNode()]

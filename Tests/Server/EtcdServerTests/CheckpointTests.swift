@@ -126,11 +126,11 @@ import Testing
     var entry = RaftEntry()
     (entry.index, entry.term) = (901, 2)
     try storage.append([entry], hardState: nil)
-    let failure = await withCheckedContinuation { continuation in
-      storage.write(received) { continuation.resume(returning: $0) }
+    let failure = try await awaitCallback { done in
+      storage.write(received) { done($0) }
     }
     #expect(failure == nil)
-    await withCheckedContinuation { continuation in storage.close(with: nil) { continuation.resume() } }
+    try await awaitCallback { done in storage.close(with: nil) { done(()) } }
     #expect(try open().recovered.entries.map(\.index) == [901])
   }
 
@@ -177,8 +177,8 @@ import Testing
     let node = try EtcdNode.boot(configuration, in: environment)
     try await eventually { node.replicator?.lastCheckpoint.successCount == 1 }
     disk.fail(.sync, .deviceFailed)
-    let reason: EtcdError? = await withCheckedContinuation { continuation in
-      node.put(PutRequest("a", "1"), by: .root) { _ in continuation.resume(returning: ended.withLock { $0 }) }
+    let reason: EtcdError? = try await awaitCallback { done in
+      node.put(PutRequest("a", "1"), by: .root) { _ in done(ended.withLock { $0 }) }
     }
     #expect(reason?.cause?.hasSuffix(": Input/output error") == true)
     #expect(reason?.remedy?.hasSuffix("start the node again") == true)

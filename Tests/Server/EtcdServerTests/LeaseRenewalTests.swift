@@ -6,7 +6,7 @@ import Testing
 
 @testable import EtcdServer
 
-@Suite struct LeaseRenewalTests {
+@Suite(.timeLimit(.minutes(5))) struct LeaseRenewalTests {
   private let runtime = SteppedRuntime()
   private let node: EtcdNode
 

@@ -7,7 +7,7 @@ import Testing
 @testable import EtcdServer
 
 /// Entries that only mixed clusters have, and the form of those that other releases must be able to read.
-@Suite struct LogEntryTests {
+@Suite(.timeLimit(.minutes(5))) struct LogEntryTests {
   private func read(_ bytes: [UInt8]) throws -> AppliedEntry {
     var entry = RaftEntry()
     (entry.index, entry.term, entry.data) = (1, 1, Data(bytes))
@@ -99,6 +99,6 @@ import Testing
     let entries = recovered.earlierEntries + recovered.entries
     #expect(entries.count >= 4)
     #expect(entries.allSatisfy { V2Request($0.data) == nil })
-    await withCheckedContinuation { continuation in storage.close(with: nil) { continuation.resume() } }
+    try await awaitCallback { done in storage.close(with: nil) { done(()) } }
   }
 }

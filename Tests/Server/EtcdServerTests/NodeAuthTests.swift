@@ -6,7 +6,7 @@ import Testing
 
 @testable import EtcdServer
 
-@Suite struct NodeAuthTests {
+@Suite(.timeLimit(.minutes(5))) struct NodeAuthTests {
   private func configuration(_ durability: NodeConfiguration.Durability = .inMemory) -> NodeConfiguration {
     var configuration = NodeConfiguration(durability)
     configuration.bcryptCost = 4

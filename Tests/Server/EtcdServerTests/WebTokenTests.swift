@@ -7,7 +7,7 @@ import Testing
 
 @testable import EtcdServer
 
-@Suite struct WebTokenTests {
+@Suite(.timeLimit(.minutes(5))) struct WebTokenTests {
   private static let keys: [(method: String, privateKey: String, publicKey: String)] = {
     let rsa = try! _RSA.Signing.PrivateKey(keySize: .bits2048)
     let rsaPair = (rsa.pemRepresentation, rsa.publicKey.pemRepresentation)

@@ -5,7 +5,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("The client port answers HTTP")
+@Suite("The client port answers HTTP", .timeLimit(.minutes(5)))
 struct ClientHTTPTests {
   private func serving(
     _ http: ClientHTTP.Configuration = .init(), _ body: (ServedNode) async throws -> Void

@@ -6,7 +6,7 @@ import NIOCore
 import TestSupport
 import Testing
 
-@Suite("The server's metrics")
+@Suite("The server's metrics", .timeLimit(.minutes(5)))
 struct MetricsTests {
   @Test("A Prometheus client can read /metrics", .needsPython("prometheus_client"))
   func parsed() async throws {

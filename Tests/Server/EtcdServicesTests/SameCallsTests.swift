@@ -230,10 +230,7 @@ import Testing
           $0.name = "door".data
           $0.lease = 8
         })
-      while !(await peer.ask(
-        RPCs.range, RangeRequest("door/8")
-      )
-      .contains("kvs")) {}
+      try await eventually { await peer.ask(RPCs.range, RangeRequest("door/8")).contains("kvs") }
       await ask(RPCs.unlock) { $0.key = "door/7".data }
       answers.append(await second)
       await ask(RPCs.unlock) { $0.key = "door/7".data }

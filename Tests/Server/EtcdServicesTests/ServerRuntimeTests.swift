@@ -7,7 +7,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite struct ServerRuntimeTests {
+@Suite(.timeLimit(.minutes(5))) struct ServerRuntimeTests {
   @Test("The event loop of a single connection commits by itself")
   func singleConnection() async throws {
     let connections = OpenConnections()
@@ -15,25 +15,25 @@ import Testing
     let runtime = ServerRuntime(connections, on: HandClock())
     let first = try await RawPeer.connect(served.address)
     let loop = try #require(connections.onlyLoop)
-    #expect(await loop.commitsItself(runtime))
+    #expect(try await loop.commitsItself(runtime))
     let second = try await RawPeer.connect(served.address)
-    #expect(await !loop.commitsItself(runtime))
+    #expect(try await !loop.commitsItself(runtime))
     second.connection.close(graceful: false)
     try await eventually { connections.onlyLoop != nil }
-    #expect(await loop.commitsItself(runtime))
+    #expect(try await loop.commitsItself(runtime))
     first.connection.close(graceful: false)
     try await served.stop()
   }
 
   @Test("Other commits all run on one thread, even while the system's threads are busy")
-  func oneThread() async {
+  func oneThread() async throws {
     let runtime = ServerRuntime(OpenConnections())
     var threads: Set<Int> = []
     for _ in 0..<200 {
       runtime.run(on: .reads) {}
       threads.insert(
-        await withCheckedContinuation { done in
-          runtime.run(on: .commit) { done.resume(returning: pthread_self().hashValue) }
+        try await awaitCallback { done in
+          runtime.run(on: .commit) { done(pthread_self().hashValue) }
         })
     }
     #expect(threads.count == 1)
@@ -47,10 +47,10 @@ import Testing
     let runtime = ServerRuntime(connections, on: clock)
     let client = try await RawPeer.connect(served.address)
     let loop = try #require(connections.onlyLoop)
-    #expect(await loop.commitsItself(runtime) { clock.advance(by: .milliseconds(50)) })
-    #expect(await !loop.commitsItself(runtime))
+    #expect(try await loop.commitsItself(runtime) { clock.advance(by: .milliseconds(50)) })
+    #expect(try await !loop.commitsItself(runtime))
     clock.advance(by: .seconds(10))
-    #expect(await loop.commitsItself(runtime))
+    #expect(try await loop.commitsItself(runtime))
     client.connection.close(graceful: false)
     try await served.stop()
   }
@@ -60,12 +60,12 @@ extension EventLoop {
   /// Whether a commit that this event loop asks for runs on it.
   fileprivate func commitsItself(
     _ runtime: ServerRuntime, _ commit: @escaping @Sendable () -> Void = {}
-  ) async -> Bool {
-    let isHere = await withCheckedContinuation { continuation in
+  ) async throws -> Bool {
+    let isHere = try await awaitCallback { done in
       execute {
         runtime.run(on: .commit) {
           commit()
-          continuation.resume(returning: self.inEventLoop)
+          done(self.inEventLoop)
         }
       }
     }

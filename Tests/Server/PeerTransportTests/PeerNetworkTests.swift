@@ -152,8 +152,8 @@ struct PeerNetworkTests {
     stations[0].send(.numbered(1, from: 1, to: 2))
     _ = try await stations[0].node.next { if case .unreachable(2) = $0 { true } else { nil } }
     #expect(stations[1].node.notes.isEmpty)
-    let result = await withCheckedContinuation { continuation in
-      stations[1].links.ask(1, .versions, timeout: .seconds(1)) { continuation.resume(returning: $0) }
+    let result = try await awaitCallback { done in
+      stations[1].links.ask(1, .versions, timeout: .seconds(1)) { done($0) }
     }
     #expect(throws: EtcdError.stopped) { try result.get() }
   }

@@ -12,9 +12,9 @@ import Testing
 struct PeerQuestionTests {
   private func ask(
     _ station: Station, _ member: UInt64, _ question: PeerQuestion, timeout: Duration = .seconds(10)
-  ) async -> Result<PeerAnswer, EtcdError> {
-    await withCheckedContinuation { continuation in
-      station.links.ask(member, question, timeout: timeout) { continuation.resume(returning: $0) }
+  ) async throws -> Result<PeerAnswer, EtcdError> {
+    try await awaitCallback { done in
+      station.links.ask(member, question, timeout: timeout) { done($0) }
     }
   }
 
@@ -75,7 +75,7 @@ struct PeerQuestionTests {
       (.promote(1), notReady), (.hashKV(revision: 1), .compacted), (.hashKV(revision: 1), .futureRevision),
     ] as [(PeerQuestion, EtcdError)] {
       stations[1].node.answerQuestions { _ in .failure(error.explained(cause: "a reason")) }
-      let answer = await ask(stations[0], 2, question)
+      let answer = try await ask(stations[0], 2, question)
       #expect(throws: error, "\(question)") { try answer.get() }
     }
   }
@@ -87,13 +87,13 @@ struct PeerQuestionTests {
     one.links.setMembers([
       Station.member(2, ["http://127.0.0.1:\(silent.port)"]), Station.member(3, ["http://127.0.0.1:\(dead)"]),
     ])
-    func cause(_ member: UInt64, _ timeout: Duration) async -> String? {
-      guard case .failure(let error) = await ask(one, member, .versions, timeout: timeout) else { return nil }
+    func cause(_ member: UInt64, _ timeout: Duration) async throws -> String? {
+      guard case .failure(let error) = try await ask(one, member, .versions, timeout: timeout) else { return nil }
       return error.cause
     }
-    #expect(await cause(2, .milliseconds(100)) == "http://127.0.0.1:\(silent.port): no answer in time")
-    #expect(await cause(3, .seconds(9)) == "http://127.0.0.1:\(dead): connection refused")
-    #expect(await cause(4, .seconds(9)) == "its peer URLs are not known")
+    #expect(try await cause(2, .milliseconds(100)) == "http://127.0.0.1:\(silent.port): no answer in time")
+    #expect(try await cause(3, .seconds(9)) == "http://127.0.0.1:\(dead): connection refused")
+    #expect(try await cause(4, .seconds(9)) == "its peer URLs are not known")
   }
 
   private static let questions: [PeerQuestion] = [

@@ -73,9 +73,9 @@ struct RealPeerTests {
     puppet.follow()
     try puppet.etcd.spawn()
     try await puppet.etcd.waitUntilServing()
-    func ask(_ question: PeerQuestion) async throws(EtcdError) -> PeerAnswer {
-      let result = await withCheckedContinuation { continuation in
-        puppet.station.links.ask(puppet.other, question, timeout: .seconds(10)) { continuation.resume(returning: $0) }
+    func ask(_ question: PeerQuestion) async throws -> PeerAnswer {
+      let result = try await awaitCallback { done in
+        puppet.station.links.ask(puppet.other, question, timeout: .seconds(10)) { done($0) }
       }
       return try result.get()
     }

@@ -6,7 +6,7 @@ import Testing
 
 @testable import ServerProcess
 
-@Suite("The server's config file")
+@Suite("The server's config file", .timeLimit(.minutes(5)))
 struct ConfigFileTests {
   /// The keys and the style of etcd's own sample file.
   private static let sample = """

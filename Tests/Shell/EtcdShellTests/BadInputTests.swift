@@ -5,7 +5,7 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 
-@Suite("Bad input")
+@Suite("Bad input", .timeLimit(.minutes(5)))
 struct BadInputTests {
   static func run(_ script: [UInt8]) async throws -> (status: Int32, errors: String) {
     let captured = CapturedSession(try EtcdNode.boot())

@@ -49,13 +49,15 @@ final class BrowsedScreen {
   /// Handles an input and all answers that it leads to.
   func send(_ input: ScreenInput<Browser.Answer>) async {
     take(input)
-    while openRequests > (isAsking ? 1 : 0) { await takeAnswer() }
+    while openRequests > (isAsking ? 1 : 0), !Task.isCancelled { await takeAnswer() }
   }
 
   func type(_ keys: String) async { for scalar in keys.unicodeScalars { await send(.key(.scalar(scalar))) } }
 
-  /// Takes answers until the screen shows what is wanted.
-  func wait(until isWanted: (BrowsedScreen) -> Bool) async { while !isWanted(self) { await takeAnswer() } }
+  /// Takes answers until the screen shows what is wanted, or the test's time limit cancels it.
+  func wait(until isWanted: (BrowsedScreen) -> Bool) async {
+    while !isWanted(self), !Task.isCancelled { await takeAnswer() }
+  }
 
   private func takeAnswer() async {
     guard let answer = await arriving.next() else { return }

@@ -38,19 +38,16 @@ struct ClusterMonitorTests {
 
     /// Waits for a notice after the one that was awaited last.
     func isTold(_ text: String, after last: String = "") async throws {
-      for _ in 0..<600 {
+      try await eventually(every: .milliseconds(20), orElse: "no notice has \"\(text)\":\n\(sink.errors)") {
         let told = sink.errors
         let start = told.range(of: last, options: .backwards)?.upperBound ?? told.startIndex
-        if told[start...].contains(text) { return }
-        try await Task.sleep(for: .milliseconds(50))
+        return told[start...].contains(text)
       }
-      throw Program.Failure("waited in vain for \"\(text)\"; told was:\n\(sink.errors)")
     }
 
     /// Waits for the part of the prompt that tells why nothing can be written.
     func isShown(_ outage: String?) async throws {
-      for _ in 0..<600 where session.outage != outage { try await Task.sleep(for: .milliseconds(50)) }
-      #expect(session.outage == outage)
+      try await eventually(orElse: "the prompt shows \(session.outage ?? "no outage")") { session.outage == outage }
     }
 
     func run(_ line: String) async throws {

@@ -5,7 +5,7 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 
-@Suite("Completion scripts")
+@Suite("Completion scripts", .timeLimit(.minutes(5)))
 struct CompletionScriptTests {
   static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../completions")
     .standardized

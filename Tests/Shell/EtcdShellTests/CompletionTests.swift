@@ -10,7 +10,7 @@ import Testing
 @testable import LineEditing
 @testable import ShellCore
 
-@Suite("Tab completion")
+@Suite("Tab completion", .timeLimit(.minutes(5)))
 struct CompletionTests {
   static func member(_ id: UInt64, _ name: String) -> Member {
     var member = Member()
@@ -264,19 +264,22 @@ struct CompletionTests {
   }
 
   @Test("A slow node's answer is offered when the editor asks again")
-  func slow() async {
+  func slow() async throws {
     let etcd = StubEtcd(keys: ["/a", "/b"], delay: .milliseconds(400))
     let completer = Completer(session: CapturedSession(etcd, mode: .prompt).session)
-    while await completer.complete("get /", cursor: 5).candidates.isEmpty {}
+    try await eventually { await !completer.complete("get /", cursor: 5).candidates.isEmpty }
     #expect(etcd.asked.requests == 1)
   }
 
   @Test("A slow search for a key with an @ comes to an end, although it takes two reads")
-  func slowPastKey() async {
+  func slowPastKey() async throws {
     let etcd = StubEtcd(keys: ["mail@home"], delay: .milliseconds(50))
     let completer = Completer(session: CapturedSession(etcd, mode: .prompt).session, timeout: .milliseconds(5))
     var found = await completer.complete("diff mail@", cursor: 10)
-    while found.isPartial { found = await completer.complete("diff mail@", cursor: 10) }
+    try await eventually {
+      if found.isPartial { found = await completer.complete("diff mail@", cursor: 10) }
+      return !found.isPartial
+    }
     #expect(found.candidates.map(\.insertion) == ["mail@home"])
   }
 

@@ -7,7 +7,7 @@ import Testing
 @testable import ShellLanguage
 @testable import ShellTerminal
 
-@Suite("Connection flags work as in etcdctl")
+@Suite("Connection flags work as in etcdctl", .timeLimit(.minutes(5)))
 struct ConnectionTests {
   @Test(
     "A bare address uses plain text unless a flag asks for TLS, and http:// always does",

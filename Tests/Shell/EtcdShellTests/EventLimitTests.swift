@@ -21,7 +21,7 @@ struct EventLimitTests {
     let captured = CapturedSession(etcd, mode: .prompt, isTerminal: true)
     for statement in try Tokenizer.statements(in: "watch --prefix /a/ &") { try await captured.session.run(statement) }
     try await write(to: etcd)
-    while !captured.sink.output.contains("more") { try await Task.sleep(for: .milliseconds(10)) }
+    try await eventually { captured.sink.output.contains("more") }
     let lines = captured.sink.output.split(separator: "\n")
     #expect(lines.count == 51)
     #expect(lines.last?.wholeMatch(of: /\[1\] \d\d:\d\d:\d\d and 70 more changes/) != nil)

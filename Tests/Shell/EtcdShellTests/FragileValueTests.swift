@@ -23,9 +23,9 @@ struct FragileValueTests {
 
   @Test("A Kubernetes object is edited as get shows it, and only with fields that it can have")
   func kubernetes() async throws {
-    let labelled = try await edit(Self.pod("web"), "sed -i s/name:/labels:\\x20{a:\\x20website}\\n\\x20\\x20&/")
+    let labelled = try await edit(Self.pod("web"), ScriptedEditor.command(sed: "s/name:/labels: {a: website}\\\n  &/"))
     #expect(labelled.status == 0 && labelled.text.contains("\u{7}website"), "\(labelled)")
-    let extended = try await edit(Self.pod("web"), "sed -i s/name:/nom:\\x20a\\n\\x20\\x20&/")
+    let extended = try await edit(Self.pod("web"), ScriptedEditor.command(sed: "s/name:/nom: a\\\n  &/"))
     #expect(extended.status == 1)
     #expect(extended.errorText.contains("line 4: metadata.nom is not a known field of meta.v1.ObjectMeta"))
     let file = String(try #require(extended.errorText.firstMatch(of: /your text is in (.+)/)).output.1)
@@ -39,7 +39,7 @@ struct FragileValueTests {
       (#"$'\xd9\xd9\xf7\xa1\x45color\x44red'"#, "in a form that cannot be read here"),
     ])
   func opaque(value: String, message: String) async throws {
-    let output = try await edit(value, "sed -i s/red/green/")
+    let output = try await edit(value, ScriptedEditor.command(sed: "s/red/green/"))
     #expect(output.status == 4)
     #expect(output.errorText.hasSuffix(" \(message)\n  remedy: change it with kubectl\n"))
   }
@@ -86,12 +86,12 @@ struct FragileValueTests {
   @Test("A protobuf message is not replaced by one that cannot be read")
   func protobuf() async throws {
     let message = "$'\\n\\x05hello\\x10\\x07'"
-    let longer = try await edit(message, "sed -i s/hello/hello-world/")
+    let longer = try await edit(message, ScriptedEditor.command(sed: "s/hello/hello-world/"))
     #expect(longer.status == 1)
     #expect(longer.errorText.contains("the value was a protobuf message, but isn't one after this change"))
     let file = String(try #require(longer.errorText.firstMatch(of: /your text is in (.+)/)).output.1)
     try FileManager.default.removeItem(atPath: file)
-    #expect(try await edit(message, "sed -i s/hello/jello/").status == 0)
+    #expect(try await edit(message, ScriptedEditor.command(sed: "s/hello/jello/")).status == 0)
   }
 
   @Test("A terminal sees the difference of two Kubernetes objects as get shows them")

@@ -7,7 +7,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 
-@Suite("Colours while typing")
+@Suite("Colours while typing", .timeLimit(.minutes(5)))
 struct HighlightTests {
   private static let letters = ["1": "c", "36": "f", "32": "s", "31": "!", "2": "#"]
 

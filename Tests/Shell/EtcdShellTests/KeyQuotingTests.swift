@@ -5,7 +5,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 
-@Suite("Quoting of keys on a terminal")
+@Suite("Quoting of keys on a terminal", .timeLimit(.minutes(5)))
 struct KeyQuotingTests {
   @Test(
     "etch quotes keys on a terminal so that they can be pasted back, and prints etcdctl's text under that name",

@@ -5,7 +5,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 
-@Suite("Commands of the lab") struct LabCommandTests {
+@Suite("Commands of the lab", .timeLimit(.minutes(5))) struct LabCommandTests {
   let lab = StubLab()
   let captured: CapturedSession
 

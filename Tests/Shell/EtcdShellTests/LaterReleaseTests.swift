@@ -11,7 +11,7 @@ import Testing
 @testable import ShellLanguage
 
 /// Runs the shell against what etcd 3.7 does differently, without that release.
-@Suite struct LaterReleaseTests {
+@Suite(.timeLimit(.minutes(5))) struct LaterReleaseTests {
   /// Endpoints that are named after their releases, and have the same data.
   private struct Members: EtcdWrapper {
     let base: any Etcd

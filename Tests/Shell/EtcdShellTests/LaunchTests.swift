@@ -7,7 +7,7 @@ import Testing
 @testable import ShellLanguage
 @testable import ShellTerminal
 
-@Suite("Command line arguments")
+@Suite("Command line arguments", .timeLimit(.minutes(5)))
 struct LaunchTests {
   static func launch(
     _ line: String, _ environment: [String: String] = [:], isInteractive: Bool = true, program: String = "etch"

@@ -3,7 +3,7 @@ import Keyspace
 import SwiftProtobuf
 import Testing
 
-@Suite struct LeaseCacheTests {
+@Suite(.timeLimit(.minutes(5))) struct LeaseCacheTests {
   /// Answers as etcd does for lease 1 in its last second, and for any other after its end.
   private struct Ending: EtcdWrapper {
     let base: any Etcd = StubEtcd()

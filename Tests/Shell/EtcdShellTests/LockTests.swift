@@ -40,7 +40,7 @@ struct LockTests {
           report.yield(number)
           await lease.revoke()
         })
-      while try await line(on: etcd).count < number + 2 { await Task.yield() }
+      try await eventually { try await line(on: etcd).count >= number + 2 }
     }
     await holder.revoke()
     for task in waiting { try await task.value }
@@ -56,7 +56,7 @@ struct LockTests {
     let held = try await lock(holder, on: etcd)
     let captured = CapturedSession(etcd, mode: .script)
     let waiter = Task { try await captured.session.run(Statement(words: ["lock", "/lock", "true"].map { Word($0) })) }
-    while try await line(on: etcd).count < 2 { await Task.yield() }
+    try await eventually { try await line(on: etcd).count >= 2 }
     waiter.cancel()
     await #expect(throws: (any Error).self) { try await waiter.value }
     #expect(try await etcd.leaseLeases(.init()).leases.map(\.id) == [holder.id])
@@ -102,7 +102,7 @@ struct LockTests {
     _ = try await lock(holder, on: etcd)
     let second = try await KeptLease(etcd, timeToLive: 60)
     let waiter = Task { try await lock(second, on: etcd) }
-    while try await line(on: etcd).count < 2 { await Task.yield() }
+    try await eventually { try await line(on: etcd).count >= 2 }
     _ = try await etcd.leaseRevoke(.with { $0.id = second.id })
     await holder.revoke()
     await #expect(throws: EtcdError.sessionExpired) { try await waiter.value }

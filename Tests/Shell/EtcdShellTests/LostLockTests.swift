@@ -47,7 +47,7 @@ struct LostLockTests {
     // On a slow machine, a lock may be lost before its program has started.
     try await eventually {
       terminal.type("lock /q --ttl 3 -- sh -c 'echo runs $((20 + 3)); exec sleep 3600'\r")
-      return (try? terminal.wait(for: "runs 23")) != nil
+      return (try? terminal.wait(for: "runs 23", seconds: 20)) != nil
     }
     etcd.freeze()
     try terminal.wait(for: "the lock is lost: stopping sh", seconds: 120)

@@ -6,7 +6,7 @@ import Testing
 @testable import EtcdShell
 @testable import ShellLanguage
 
-@Suite("Adding members one after another")
+@Suite("Adding members one after another", .timeLimit(.minutes(5)))
 struct MemberAddTests {
   /// Refuses the first requests, as etcd does until a new member has started, and for five seconds after that.
   private final class SettlingCluster: Etcd {

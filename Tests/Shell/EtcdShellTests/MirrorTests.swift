@@ -37,7 +37,7 @@ struct MirrorTests {
     try await put(destination, "/kept", "1")
     let mirror = Mirror(from: source, "/app/".data, to: destination, "/copy/".data)
     let running = Task { try await mirror.run() }
-    while mirror.count < 2500 { await Task.yield() }
+    try await eventually { mirror.count >= 2500 }
 
     try await put(source, "/app/0", "changed")
     _ = try await source.deleteRange(DeleteRangeRequest("/app/1"))
@@ -48,7 +48,7 @@ struct MirrorTests {
       uniqueKeysWithValues: try await contents(source).filter { $0.key.hasPrefix("/app/") }.map {
         ("/copy/" + $0.key.dropFirst(5), $0.value)
       })
-    while try await contents(destination)["/copy/new"] == nil { await Task.yield() }
+    try await eventually { try await contents(destination)["/copy/new"] != nil }
     #expect(try await contents(destination) == expected.merging(["/kept": "1"]) { $1 })
     running.cancel()
     await #expect(throws: (any Error).self) { try await running.value }
@@ -65,7 +65,7 @@ struct MirrorTests {
       .with { $0.success = (0..<5).map { RequestOp.put("new\($0)", "1") } })
     let mirror = Mirror(from: source, Data(), startingAt: 6, to: destination, Data(), operationsMax: 2)
     let running = Task { try await mirror.run() }
-    while mirror.count < 6 { await Task.yield() }
+    try await eventually { mirror.count >= 6 }
     #expect(try await contents(destination).keys.sorted() == (0..<5).map { "new\($0)" } + ["old4"])
     running.cancel()
     _ = await running.result
@@ -78,7 +78,7 @@ struct MirrorTests {
     for number in 0..<8 { try await put(source, "k\(number)", value) }
     let mirror = Mirror(from: source, Data(), to: destination, "m/".data)
     let running = Task { try await mirror.run() }
-    while mirror.count < 8 { await Task.yield() }
+    try await eventually { mirror.count >= 8 }
     #expect(try await contents(destination).keys.sorted() == (0..<8).map { "m/k\($0)" })
     running.cancel()
     _ = await running.result

@@ -5,7 +5,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 
-@Suite("Errors for missing keys")
+@Suite("Errors for missing keys", .timeLimit(.minutes(5)))
 struct MissingKeyTests {
   private func message(
     of line: String, isTerminal: Bool = true, program: ProgramName = .etch

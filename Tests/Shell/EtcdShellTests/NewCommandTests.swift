@@ -26,7 +26,7 @@ extension Command {
   }
 }
 
-@Suite("The command of the contributors' page") struct NewCommandTests {
+@Suite("The command of the contributors' page", .timeLimit(.minutes(5))) struct NewCommandTests {
   @Test("The page has the code that is tested")
   func page() throws {
     let code = try #require(ManualDocument.named("contributing.md").markdown.firstMatch(of: /(?s)```swift\n(.*?)```/)).1

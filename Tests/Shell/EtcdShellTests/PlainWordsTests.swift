@@ -5,7 +5,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 
-@Suite("A person gets plain words, and a script gets etcdctl's")
+@Suite("A person gets plain words, and a script gets etcdctl's", .timeLimit(.minutes(5)))
 struct PlainWordsTests {
   private func error(of line: String, program: ProgramName = .etch) async throws -> String {
     let captured = CapturedSession(try EtcdNode.boot(), isTerminal: true, program: program)

@@ -139,7 +139,7 @@ struct PromptScreenTests {
   func editing() throws {
     let address = "127.0.0.1:\(FreePort.pick())"
     let display = try Display(["--listen", "http://\(address)"])
-    try display.home.write("sed -i 's/80,/81/' $1", to: "editor")
+    try display.home.write("\(ScriptedEditor.command(sed: "s/80,/81/")) $1", to: "editor")
     try display.type(#"put /j {"host":"a","port":80,"tls":true}"# + "\redit /j\r", until: "edit again? [Y/n] ")
     try display.expect(
       """
@@ -151,7 +151,7 @@ struct PromptScreenTests {
       """)
     let theirs =
       #"\#(Program.etch) --endpoints \#(address) \#(Self.patience.joined(separator: " ")) put /j '{"host":"b","port":80,"tls":true}' >/dev/null"#
-    try display.home.write("sed -i s/81/81,/ $1; \(theirs)", to: "editor")
+    try display.home.write("\(ScriptedEditor.command(sed: "s/81/81,/")) $1; \(theirs)", to: "editor")
     try display.type("\r", until: "in revision 3: host a → b")
     try display.wait(for: "with both changes merged? [Y/n] ")
     try display.home.write("true", to: "editor")

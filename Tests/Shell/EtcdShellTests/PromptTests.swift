@@ -501,13 +501,12 @@ enum Tmux {
     @discardableResult
     func wait(_ isReady: (String) -> Bool) async throws -> String {
       var shown = ""
-      for _ in 0..<400 {
+      try await eventually(every: .milliseconds(25), orElse: "the screen shows:\n\(shown)") {
         shown = try await Program.run("tmux", ["-L", socket, "capture-pane", "-p"]).text
         while shown.hasSuffix("\n") || shown.hasSuffix(" ") { shown.removeLast() }
-        if isReady(shown) { return shown }
-        try await Task.sleep(for: .milliseconds(25))
+        return isReady(shown)
       }
-      throw Program.Failure("waited in vain; the screen shows:\n\(shown)")
+      return shown
     }
   }
 }

@@ -67,7 +67,7 @@ struct RedirectionTests {
       put /b 2
       ls | sort -r | tr '\\n' ' ' > \(list)
       help | grep --count '^Keys$' >> \(list)
-      time get --prefix / | wc -l >> \(list)
+      time get --prefix / | grep -c ^ >> \(list)
       """)
     #expect(status == 0, "\(errors)")
     #expect(try String(contentsOfFile: list, encoding: .utf8) == "/b /a 1\n4\n")
@@ -165,7 +165,7 @@ struct RedirectionTests {
       }
       try await run("put /a 1\nevery 0.01 get /a | head -c 3 > \(file)")
       #expect(try String(contentsOfFile: file, encoding: .utf8) == "111")
-      try await run("top 0.01 | head -n 2 | wc -l > \(file)")
+      try await run("top 0.01 | head -n 2 | grep -c ^ > \(file)")
       #expect(try String(contentsOfFile: file, encoding: .utf8) == "2\n")
       let error = await #expect(throws: ShellError.self) { try await run("browse / > \(file)") }
       #expect(error?.message == "browse needs a terminal that can move its cursor")

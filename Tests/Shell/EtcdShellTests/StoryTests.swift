@@ -35,6 +35,15 @@ import Testing
     try story.expect(story.input + output.text.lines().filter { !$0.isEmpty })
   }
 
+  @Test(
+    "An atomic script that can't print commits nothing",
+    .enabled("this system has no /dev/full") { FileManager.default.fileExists(atPath: "/dev/full") })
+  func atomicWithFullOutput() async throws {
+    let output = try await runInShell(
+      "etch --data-dir data --atomic -c 'put /a 1' > /dev/full; echo $?; etch --data-dir data -c 'ls | wc -l'")
+    #expect(output.text == "Error: cannot write to standard output: No space left on device\n6\n0\n")
+  }
+
   private func tell(_ story: Story, in captured: CapturedSession, normalize: (String) -> String = { $0 }) async throws {
     try await story.tell { line in
       let (output, errors) = (captured.sink.output, captured.sink.errors)

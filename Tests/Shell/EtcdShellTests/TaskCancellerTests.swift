@@ -3,7 +3,7 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 
-@Suite("Cancelling a command that has just begun")
+@Suite("Cancelling a command that has just begun", .timeLimit(.minutes(5)))
 struct TaskCancellerTests {
   @Test("A task that is cancelled before it starts ends at once")
   func early() async {

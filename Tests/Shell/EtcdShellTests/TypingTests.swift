@@ -43,8 +43,8 @@ struct TypingTests {
   @Test("Ctrl-X Ctrl-E opens the line in the user's editor and runs the result, unless the editor fails")
   func editor() throws {
     let home = TemporaryFolder()
-    let editor = try home.write("sed -i 's/one/two/; $a get /a --print-value-only' \"$1\"\n", to: "editor")
-    let terminal = try PromptTests.start(home: home, environment: ["VISUAL": "sh \(editor)"])
+    let editor = ScriptedEditor.command(sed: "s/one/two/\n$a\\\nget /a --print-value-only")
+    let terminal = try PromptTests.start(home: home, environment: ["VISUAL": editor])
     terminal.type("put /a one\u{18}\u{5}")
     try terminal.waitForScreen { $0.text.hasSuffix("OK\ntwo\netch:memory>") }
     terminal.type("\u{1b}[A")

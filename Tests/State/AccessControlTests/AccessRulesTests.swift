@@ -5,7 +5,7 @@ import Testing
 
 @testable import AccessControl
 
-@Suite struct AccessRulesTests {
+@Suite(.timeLimit(.minutes(5))) struct AccessRulesTests {
   /// Root, and alice, who reads `app/` and writes `app/x`.
   private func rules(isEnabled: Bool = true) throws -> AccessRules {
     var rules = AccessRules()

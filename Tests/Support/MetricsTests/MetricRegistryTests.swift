@@ -1,7 +1,7 @@
 import Metrics
 import Testing
 
-@Suite("The registry writes Prometheus's text format")
+@Suite("The registry writes Prometheus's text format", .timeLimit(.minutes(5)))
 struct MetricRegistryTests {
   @Test("Metrics are sorted by name and begin with their help and type")
   func order() {

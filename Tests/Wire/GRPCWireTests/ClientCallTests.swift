@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import GRPCWire
@@ -15,11 +16,7 @@ import Testing
     var all: [String] { events.withLock { $0 } }
 
     func wait(for event: String) async throws {
-      let deadline = ContinuousClock.now + .seconds(20)
-      while !all.contains(event) {
-        try #require(ContinuousClock.now < deadline, "'\(event)' is not among \(all)")
-        try await Task.sleep(for: .milliseconds(1))
-      }
+      try await eventually(orElse: "'\(event)' is not among \(all)") { all.contains(event) }
     }
   }
 
@@ -248,7 +245,7 @@ import Testing
     }
     let connection = try await connect(to: server.port)
     let slow = Task { try await connection.unary(path: "/a/slow", message: ByteBuffer()) }
-    while waiting.withLock({ $0 }) == nil { await Task.yield() }
+    try await eventually { waiting.withLock({ $0 }) != nil }
     await #expect(throws: GRPCStatus(.aborted, "last")) {
       try await connection.unary(path: "/a/b", message: ByteBuffer())
     }

@@ -51,11 +51,12 @@ import Testing
   @Test("If a name has several addresses, the first that answers is used", arguments: [true, false])
   func severalAddresses(firstIsSilent: Bool) async throws {
     let server = try await TestServer.start(Behaviours.echo)
-    let silent = firstIsSilent ? try FullQueue("127.0.0.2", port: server.port) : nil
+    let deadPort = Int(FreePort.pick())
+    let silent = firstIsSilent ? try FullQueue(port: deadPort) : nil
     defer { withExtendedLifetime((server, silent)) {} }
     let loop = MultiThreadedEventLoopGroup.singleton.next()
     var target = GRPCTarget(.host("etcd.example", port: server.port), authority: "etcd.example")
-    target.resolver = FixedResolver(addresses: ["127.0.0.2", "127.0.0.1"], loop: loop)
+    target.resolver = FixedResolver(ports: [deadPort, server.port], loop: loop)
     let connection = try await GRPCConnection.connect(to: target, on: loop, timeout: .seconds(5))
     let answer = try await connection.unary(path: "/a/b", message: ByteBuffer(string: "hello"))
     #expect(answer == ByteBuffer(string: "hello"))
@@ -227,11 +228,12 @@ enum Behaviours {
 
 /// Knows the addresses of every name.
 private struct FixedResolver: Resolver, Sendable {
-  let addresses: [String]
+  /// The addresses differ by port, because macOS has only one loopback address.
+  let ports: [Int]
   let loop: any EventLoop
 
   func initiateAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {
-    loop.makeCompletedFuture { try addresses.map { try SocketAddress(ipAddress: $0, port: port) } }
+    loop.makeCompletedFuture { try ports.map { try SocketAddress(ipAddress: "127.0.0.1", port: $0) } }
   }
 
   func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {
@@ -245,17 +247,20 @@ private struct FixedResolver: Resolver, Sendable {
 private final class FullQueue {
   private let sockets: [CInt]
 
-  init(_ host: String, port: Int) throws {
-    let address = try SocketAddress(ipAddress: host, port: port)
+  init(port: Int) throws {
+    let address = try SocketAddress(ipAddress: "127.0.0.1", port: port)
     #if canImport(Darwin)
       let stream = SOCK_STREAM
     #else
       let stream = Int32(SOCK_STREAM.rawValue)
     #endif
-    let sockets = (0..<3).map { _ in socket(AF_INET, stream, 0) }
+    let sockets = (0..<4).map { _ in socket(AF_INET, stream, 0) }
     self.sockets = sockets
+    // A connection of an earlier test run may still be closing on this port.
+    var isReusable: Int32 = 1
+    setsockopt(sockets[0], SOL_SOCKET, SO_REUSEADDR, &isReusable, socklen_t(MemoryLayout<Int32>.size))
     try address.withSockAddr { address, size in
-      guard bind(sockets[0], address, socklen_t(size)) == 0, listen(sockets[0], 0) == 0 else {
+      guard bind(sockets[0], address, socklen_t(size)) == 0, listen(sockets[0], 1) == 0 else {
         throw IOError(errnoCode: errno, reason: "listen")
       }
       for client in sockets.dropFirst() {

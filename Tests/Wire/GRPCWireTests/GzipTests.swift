@@ -5,7 +5,7 @@ import Testing
 
 @testable import GRPCWire
 
-@Suite struct GzipTests {
+@Suite(.timeLimit(.minutes(5))) struct GzipTests {
   static let dynamic = "H4sIAAAAAAACA0stSU5RSB0liCEAbvBW7iwBAAA="
   private static let fixed = "H4sIAAAAAAACA8tIzcnJV8hAkACAiPnlEQAAAA=="
   private static let stored = "H4sIAAAAAAAEAwEGAPn/c3RvcmVkC/lDVgYAAAA="

@@ -26,7 +26,7 @@ private final class PeerProcess: Sendable {
 
   /// Connects as soon as the server is listening.
   func connect() async throws -> GRPCConnection {
-    let deadline = ContinuousClock.now + .seconds(30)
+    let deadline = ContinuousClock.now + testTimeout
     while true {
       do {
         return try await GRPCWireTests.connect(to: Int(port))
@@ -215,11 +215,10 @@ struct GRPCIOTests {
 
   /// Waits until the server runs this number of calls that end only when cancelled.
   private static func waitForSlowCalls(_ expected: Int, on connection: GRPCConnection) async throws {
-    let deadline = ContinuousClock.now + .seconds(60)
-    while true {
-      let count = try await connection.unary(path: "/test.Service/CountSlow", message: ByteBuffer())
-      if String(buffer: count) == "\(expected)" { return }
-      try #require(ContinuousClock.now < deadline, "running at the server: \(String(buffer: count))")
+    var count = ""
+    try await eventually(orElse: "the server runs \(count) calls instead of \(expected)") {
+      count = String(buffer: try await connection.unary(path: "/test.Service/CountSlow", message: ByteBuffer()))
+      return count == "\(expected)"
     }
   }
 }

@@ -63,7 +63,7 @@ struct AccessCluster: Sendable {
 
   /// - Parameter program: the path of etcd; nil for etch.
   static func start(_ program: String?) async throws -> AccessCluster {
-    while true {
+    for _ in 0..<30 {
       let cluster = try await startOnce(program)
       guard program != nil else { return cluster }
       // etcd's gateway calls one of the client ports, chosen by chance. At the one with TLS, a caller without a token
@@ -72,6 +72,7 @@ struct AccessCluster: Sendable {
         "POST", "/v3/kv/range", body: #"{"key":"YQ=="}"#, to: cluster.leader.ports.plain)
       if !anonymous.body.contains("permission denied") { return cluster }
     }
+    throw Program.Failure("etcd's gateway chose the TLS port at every start")
   }
 
   private static func startOnce(_ program: String?) async throws -> AccessCluster {

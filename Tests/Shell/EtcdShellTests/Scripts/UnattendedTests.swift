@@ -15,8 +15,10 @@ import Testing
 func runInShell(_ line: String) async throws -> Program.Output {
   let folder = TemporaryFolder()
   try FileManager.default.createSymbolicLink(atPath: folder.file("etch"), withDestinationPath: Program.etch)
+  let tools = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../Harness/bin").path
   let output = try await Program.run(
-    "bash", ["-c", "cd '\(folder.path)'; export HOME=$PWD PATH=$PWD:$PATH; exec 2>&1\n\(line)"], timeout: .seconds(240))
+    "bash", ["-c", "cd '\(folder.path)'; export HOME=$PWD PATH=$PWD:'\(tools)':$PATH; exec 2>&1\n\(line)"],
+    timeout: .seconds(240))
   return withExtendedLifetime(folder) { output }
 }
 
@@ -219,7 +221,7 @@ struct UnattendedTests {
       "sh",
       ["-c", "cd \"$0\" && exec \"$@\"", folder.path, Program.etch, "-w", "ndjson", "--keep-going"]
         + (command.place == .lab ? ["--nodes", "3"] : []),
-      environment: Program.environment.merging(["VISUAL": "sed -i s/8080/8081/"]) { $1 },
+      environment: Program.environment.merging(["VISUAL": ScriptedEditor.forExamples]) { $1 },
       input: Array((script.replacing(/\secho nobody.*/, with: " &") + "\n").utf8))
     let lines = output.text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
     let wrong = lines.first { (try? JSONSerialization.jsonObject(with: Data($0.utf8))) as? [String: Any] == nil }
