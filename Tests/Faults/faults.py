@@ -121,7 +121,9 @@ def run(options, seed, folder):
     for client in clients:
         client.stops.set()
     for client in clients:
-        client.join()
+        client.join(120)
+        if client.is_alive():
+            raise TimeoutError("a client did not stop within 120 s")
         if client.violation:
             raise client.violation
     cluster.wait(compares_data=True)
@@ -160,7 +162,7 @@ def main():
     arguments.add_argument("--faults", default="kill,pause,partition,loss")
     arguments.add_argument("--rounds", type=int, default=1)
     arguments.add_argument("--seconds", type=int, default=60, help="for each round")
-    arguments.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="of the first round")
+    arguments.add_argument("--seed", type=int, default=1, help="of the first round")
     options = arguments.parse_args()
     isolate()
     for seed in range(options.seed, options.seed + options.rounds):

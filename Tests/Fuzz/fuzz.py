@@ -98,7 +98,7 @@ def dictionary(reader):
 
 def fuzz(reader, seconds):
     (OUT / reader).mkdir(exist_ok=True)
-    seed = int(os.environ.get("ETCH_TEST_SEED", 0)) % 2**31
+    seed = int(os.environ.get("ETCH_TEST_SEED", 1)) % 2**31
     options = [f"-artifact_prefix={reader}-", f"-max_total_time={seconds}", f"-seed={seed}", "-len_control=0", "-timeout=30",
                "-detect_leaks=0"]
     if pieces := dictionary(reader):

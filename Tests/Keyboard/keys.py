@@ -381,7 +381,7 @@ def main() -> None:
     arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     arguments.add_argument("--etch", default=str(pathlib.Path(__file__).resolve().parents[2] / ".build/debug/etch"))
     arguments.add_argument("--seconds", type=float, default=20)
-    arguments.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="of the first round")
+    arguments.add_argument("--seed", type=int, default=1, help="of the first round")
     options = arguments.parse_args()
     etch = str(pathlib.Path(options.etch).resolve())
     with tempfile.TemporaryDirectory() as name:

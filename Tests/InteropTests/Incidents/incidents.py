@@ -568,7 +568,7 @@ parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.R
 parser.add_argument("--etch", required=True)
 parser.add_argument("--etcd", required=True, help="the members' program: etcd, or etch under that name")
 parser.add_argument("--old-etcd", help="etcd 3.5.1, for version-skew")
-parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
+parser.add_argument("--seed", type=int, default=1)
 parser.add_argument("--show", action="store_true", help="print each report")
 parser.add_argument("names", nargs="*")
 given = parser.parse_args()

@@ -231,6 +231,7 @@ class Incident:
 
 
 def judge_one(seed):
+    random.seed(seed)
     incident = Incident(seed, given.etcd[seed % len(given.etcd)])
     try:
         result = incident.judge()
@@ -247,7 +248,7 @@ def judge_all():
 
     def run(seed):
         done = subprocess.run([sys.executable, "-B", *sys.argv, "--seed", str(seed)],
-                              stdout=subprocess.PIPE, env=ENVIRONMENT, check=True)
+                              stdout=subprocess.PIPE, env=ENVIRONMENT, check=True, timeout=1800)
         result = json.loads(done.stdout)
         counts.update(["incidents", *result["grades"].values(), *["wrong"][:len(result["wrongs"])]])
         print(json.dumps(result), flush=True)
