@@ -3,23 +3,23 @@
 import base64
 import http.client
 import json
-import os
 import pathlib
 import shutil
 import signal
-import socket
 import ssl
 import subprocess
+import sys
 import time
 from collections.abc import Callable
 from typing import Any, Self
 
 from processes import Command, Failure, cpu_seconds, require
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Harness"))
+from servers import free_port as free_port, is_ready  # noqa: E402
+
 JSON = dict[str, Any]
-# Connections come from 127.0.0.1, so on another address none takes the port of a member that is down.
-LOOPBACK = f"127.{100 + os.getpid() // 250 % 100}.{os.getpid() % 250}.1"
-given_ports: set[int] = set()
+LOOPBACK = "127.0.0.1"
 
 
 class Refused(Exception):
@@ -46,15 +46,6 @@ def ask(connection: http.client.HTTPConnection, path: str, body: JSON) -> JSON:
         raise Refused(text)
     answer: JSON = json.loads(text)
     return answer
-
-
-def free_port() -> int:
-    while True:
-        with socket.create_server((LOOPBACK, 0)) as probe:
-            port: int = probe.getsockname()[1]
-        if port not in given_ports:
-            given_ports.add(port)
-            return port
 
 
 class Member:
@@ -93,6 +84,9 @@ class Member:
             self.require_running()
             require(time.monotonic() < end, f"{self.name} did not {deed} within two minutes")
             time.sleep(pause)
+
+    def await_ready(self) -> None:
+        self.await_that(lambda: is_ready(self.connect(3)), "become ready")
 
     def stop(self, by: signal.Signals = signal.SIGTERM) -> None:
         self.require_running()
@@ -139,6 +133,8 @@ class Cluster:
         try:
             for member in members:
                 self.start(member)
+            for member in members:
+                member.await_ready()
             self.wait()
         except BaseException:
             self.kill()

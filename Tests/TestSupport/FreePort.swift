@@ -8,23 +8,32 @@ import Synchronization
   import Darwin
 #endif
 
-/// TCP ports on 127.0.0.1 that are not in use.
+/// TCP ports on 127.0.0.1 that no other test uses, in this or any other process. Tests/Harness/README.md has the rules.
 public enum FreePort {
-  private static let handedOut = Mutex<Set<UInt16>>([])
+  private static let blockSize: UInt16 = 100
+  private static let blockStarts = stride(from: UInt16(12_000), to: 32_000, by: Int(blockSize))
+  /// The rest of the block that was locked last.
+  private static let unused = Mutex<Range<UInt16>>(0..<0)
 
-  /// Returns a port that this process hasn't used before, or the first of several in a row. Ports below 32768 aren't used
-  /// for outgoing connections, so a server can restart on its port.
+  /// Returns a port, or the first of several in a row. They stay reserved until this process exits.
   public static func pick(count: UInt16 = 1) -> UInt16 {
-    while true {
-      let first = UInt16.random(in: 12_000..<32_000)
-      let ports = first..<first + count
-      let isNew = handedOut.withLock { handedOut in
-        guard handedOut.isDisjoint(with: ports) else { return false }
-        handedOut.formUnion(ports)
-        return true
+    precondition(count < blockSize)
+    return unused.withLock { unused in
+      while true {
+        if unused.count < count { unused = lockBlock() }
+        let ports = unused.prefix(Int(count))
+        unused = unused.dropFirst(Int(count))
+        if ports.allSatisfy(isFree) { return ports.lowerBound }
       }
-      if isNew, ports.allSatisfy(isFree) { return first }
     }
+  }
+
+  private static func lockBlock() -> Range<UInt16> {
+    // The socket is the lock, so it is never closed.
+    guard let start = blockStarts.shuffled().first(where: { SilentListener.bind($0, isUDP: true) != nil }) else {
+      fatalError("cannot reserve any ports on 127.0.0.1: \(String(cString: strerror(errno)))")
+    }
+    return start + 1..<start + blockSize
   }
 
   private static func isFree(_ port: UInt16) -> Bool {
@@ -57,14 +66,16 @@ public final class SilentListener: Sendable {
 
   deinit { close(socket) }
 
-  static func bind(_ port: UInt16) -> Int32? {
+  static func bind(_ port: UInt16, isUDP: Bool = false) -> Int32? {
     #if canImport(Darwin)
-      let descriptor = Darwin.socket(AF_INET, SOCK_STREAM, 0)
+      let descriptor = Darwin.socket(AF_INET, isUDP ? SOCK_DGRAM : SOCK_STREAM, 0)
     #else
-      let descriptor = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+      let type = isUDP ? SOCK_DGRAM : SOCK_STREAM
+      let descriptor = Glibc.socket(AF_INET, Int32(type.rawValue | SOCK_CLOEXEC.rawValue), 0)
     #endif
     // A program that another test is just starting has a copy of this socket, which must not keep a server off the port.
-    var isReusable: Int32 = 1
+    // A UDP socket is a lock, and must be exclusive.
+    var isReusable: Int32 = isUDP ? 0 : 1
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isReusable, socklen_t(MemoryLayout<Int32>.size))
     var address = loopback(port)
     let result = withUnsafePointer(to: &address) {

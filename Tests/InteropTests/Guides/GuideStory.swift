@@ -44,7 +44,7 @@ struct GuideStory: Sendable, CustomTestStringConvertible {
       try Peers.need(false, orElse: "\(name) needs \(need)")
     }
     let folders = RealEtcd.installed.map { ($0.folderVariable, RealEtcd.folder(of: $0)!) }
-    let settings = [("RELEASE", pastRelease ?? ""), ("GUIDE_FIRST_PORT", "\(FreePort.pick(count: 21))")]
+    let settings = [("RELEASE", pastRelease ?? ""), ("ETCH_TEST_FIRST_PORT", "\(FreePort.pick(count: 21))")]
     let environment = RealEtcd.environment.merging(folders + settings) { $1 }
     let arguments = [Self.folder.appending(path: "tell").path, path, RealEtcd.folder(of: release)!]
     try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in

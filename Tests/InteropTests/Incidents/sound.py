@@ -74,6 +74,6 @@ def start(view):
 counts = collections.Counter()
 clusters = {view: start(view) for view in ("direct", "forwarded", "far")}
 for thread in [background(run, cluster, view) for view, cluster in clusters.items()]:
-    thread.join()
+    thread.join(timeout=600 * given.runs)
 print(dict(counts))
 sys.exit(1 if counts["false alarms"] or counts["clusters"] != len(clusters) else 0)

@@ -9,7 +9,6 @@ import itertools
 import json
 import os
 import pathlib
-import random
 import re
 import shlex
 import shutil
@@ -22,33 +21,48 @@ import tempfile
 import threading
 import time
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Harness"))
+from servers import free_port, is_ready  # noqa: E402
+
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD", "ETCH_"))}
 PATIENCE = 90
+# For a process or thread to finish its work, in seconds.
+WORK_TIMEOUT = 300
 # An overloaded machine causes these in any cluster, and they are then true.
 OF_THE_MACHINE = {"slow-disk", "slow-link", "slow-requests", "slow-answers", "member-pauses", "elections"}
-# Ports below 32768 aren't used for outgoing connections, so a server can restart on its port. Those from 12000 on belong to
-# the Swift tests, which run meanwhile.
-PORTS = range(3000, 12000)
-port_locks = []
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 
 
-def free_port():
-    """The UDP port of the same number serves as a lock, so that no other script takes the port of a stopped member."""
-    lock = socket.socket(type=socket.SOCK_DGRAM)
-    port_locks.append(lock)
-    for port in random.SystemRandom().sample(PORTS, 100):
-        with socket.socket() as probe, contextlib.suppress(OSError):
-            if probe.connect_ex(("127.0.0.1", port)) != 0:
-                lock.bind(("127.0.0.1", port))
-                return port
-    raise OSError(f"found no free port on 127.0.0.1 in {PORTS}")
+class Process(subprocess.Popen):
+    def wait(self, timeout=WORK_TIMEOUT):
+        return super().wait(timeout)
+
+    def lines(self):
+        """Yields the lines of the output, and fails if it doesn't end in time."""
+        deadline = time.monotonic() + WORK_TIMEOUT
+        timer = threading.Timer(WORK_TIMEOUT, self.terminate)
+        timer.daemon = True
+        timer.start()
+        try:
+            while line := self.stdout.readline():
+                yield line
+        finally:
+            timer.cancel()
+        if time.monotonic() >= deadline:
+            raise subprocess.TimeoutExpired(self.args, WORK_TIMEOUT)
+
+
+class Thread(threading.Thread):
+    def join(self, timeout=WORK_TIMEOUT):
+        super().join(timeout)
+        if self.is_alive():
+            raise TimeoutError(f"{self.name} did not finish within {timeout} s")
 
 
 def spawn(command, **options):
     """Starts a process that ends with this one."""
     prctl = ctypes.CDLL(None).prctl if sys.platform == "linux" else None
-    process = subprocess.Popen(
+    process = Process(
         [str(word) for word in command], env=ENVIRONMENT, stdin=subprocess.DEVNULL,
         preexec_fn=prctl and (lambda: prctl(1, signal.SIGKILL)), **options)
     atexit.register(process.kill)
@@ -68,7 +82,7 @@ def until(attempt):
 
 
 def background(work, *arguments):
-    thread = threading.Thread(target=work, args=arguments, daemon=True)
+    thread = Thread(target=work, args=arguments, daemon=True)
     thread.start()
     return thread
 
@@ -265,6 +279,10 @@ class Member:
                     return
 
     def await_service(self):
+        def check():
+            assert is_ready(self.connect()), f"{self.name} is not ready after {PATIENCE} s"
+
+        until(check)
         # A member forgets its tokens at a restart.
         if self.cluster.headers:
             until(lambda: self.cluster.log_in(self))
@@ -336,7 +354,7 @@ class Cluster:
             member.relay.end()
 
     def openssl(self, line):
-        subprocess.run(["openssl", *line.split()], cwd=self.desk, check=True, capture_output=True)
+        subprocess.run(["openssl", *line.split()], cwd=self.desk, check=True, capture_output=True, timeout=PATIENCE)
 
     def authority(self, name):
         self.openssl(f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout {name}.key "
@@ -359,16 +377,17 @@ class Cluster:
     def etch(self, *words):
         return subprocess.run(
             [self.etch_path, "--endpoints", ",".join(self.endpoints), *self.options, *map(str, words)], cwd=self.desk,
-            env=ENVIRONMENT | {"HOME": str(self.desk)}, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+            env=ENVIRONMENT | {"HOME": str(self.desk)}, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+            timeout=WORK_TIMEOUT)
 
     def paste(self, line):
         """Runs a line of a remedy, and starts a member anew when it prints the settings for one. Returns the status and the
         output."""
         endpoints = [] if "--endpoints" in line else ["--endpoints", ",".join(self.endpoints)]
-        process = spawn(["timeout", 2 * PATIENCE, self.etch_path, *endpoints, *self.options, *shlex.split(line)],
+        process = spawn([self.etch_path, *endpoints, *self.options, *shlex.split(line)],
                         cwd=self.desk, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         printed, settings = "", {}
-        for text in process.stdout:
+        for text in process.lines():
             printed += text
             if text.startswith("ETCD_"):
                 settings.update([text.strip().replace('"', "").split("=", 1)])

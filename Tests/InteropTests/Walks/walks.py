@@ -127,7 +127,7 @@ class Run:
         self.is_interrupted = False
 
     def __iter__(self) -> Iterator[str]:
-        for line in self.process.stdout:
+        for line in self.process.lines():
             self.text += line
             if given.verbose:
                 print("   ", line, end="", flush=True)
