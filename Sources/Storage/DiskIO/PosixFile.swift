@@ -79,7 +79,9 @@ final class PosixFile: DiskFile {
       let result = retrying { fdatasync(open) }
     #else
       // On Darwin, fsync leaves the data in the drive's cache.
-      let result = retrying { fcntl(open, F_FULLFSYNC) }
+      var result = retrying { fcntl(open, F_FULLFSYNC) }
+      // Some file systems, such as SMB shares, only support fsync. An I/O error must not be hidden by a second attempt.
+      if result != 0, [ENOTSUP, ENOTTY, EINVAL].contains(errno) { result = retrying { fsync(open) } }
     #endif
     guard result == 0 else { throw DiskError(.sync, path, errno: errno) }
   }
