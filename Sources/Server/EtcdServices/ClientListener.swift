@@ -16,13 +16,16 @@ public struct ClientListener: Sendable {
   ///   - sharesPort: whether other processes may listen on the same port.
   ///   - isReading: whether connections are accepted at once. Otherwise they wait for ``setReading(_:)``.
   ///   - openConnections: lists the connections, also those of other ports.
+  ///   - kind: the share of the file descriptors that the connections use.
   ///   - report: called for connections that ended with an error.
+  ///   - whenFull: called when new connections have to wait.
   public static func bind(
     _ address: NetworkAddress, tls: ServerTLS? = nil, takesPlainText: Bool = false, limits: ServerLimits = .etcd,
     node: EtcdNode, calls: any CallRouter, http: any HTTPRouter, group: any EventLoopGroup, sharesPort: Bool = false,
     isReading: Bool = true,
-    openConnections: OpenConnections = OpenConnections(),
-    report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in }
+    openConnections: OpenConnections = OpenConnections(), kind: ConnectionBudget.PortKind = .client,
+    report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in },
+    whenFull: @escaping Listener.FullHandler = { _, _ in }
   ) async throws -> ClientListener {
     var limits = limits
     limits.maxMessageSize = node.maxMessageSize
@@ -31,7 +34,8 @@ public struct ClientListener: Sendable {
     return ClientListener(
       listener: try await .bind(
         address, tls: tls, takesPlainText: takesPlainText, limits: limits, calls: calls, http: http, group: group,
-        sharesPort: sharesPort, isReading: isReading, openConnections: openConnections, report: report))
+        sharesPort: sharesPort, isReading: isReading, openConnections: openConnections, kind: kind, report: report,
+        whenFull: whenFull))
   }
 
   /// The address of the port.

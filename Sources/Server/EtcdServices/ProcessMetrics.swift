@@ -15,32 +15,22 @@ public enum ProcessMetrics {
       ("process_max_fds", "How many files and sockets the process may open."),
       ("os_fd_limit", "The same as process_max_fds."),
     ] {
-      metrics.computed(.gauge, name, help) { Double(limit(of: openFiles).rlim_cur) }
+      metrics.computed(.gauge, name, help) { Double(ResourceLimit.openFiles.current) }
     }
     metrics.computed(
       .gauge, "process_virtual_memory_max_bytes", "How much address space the process may use."
-    ) { Double(limit(of: addressSpace).rlim_cur) }
+    ) { Double(ResourceLimit.addressSpace.current) }
     #if os(Linux)
       registerFromProc(in: metrics)
     #endif
   }
 
-  // Glibc declares these numbers as enumerations.
+  // Glibc declares this number as an enumeration.
   #if canImport(Glibc)
     private static let ownUsage = RUSAGE_SELF.rawValue
-    private static let openFiles = Int32(RLIMIT_NOFILE.rawValue)
-    private static let addressSpace = Int32(RLIMIT_AS.rawValue)
   #else
     private static let ownUsage = RUSAGE_SELF
-    private static let openFiles = RLIMIT_NOFILE
-    private static let addressSpace = RLIMIT_AS
   #endif
-
-  private static func limit(of resource: Int32) -> rlimit {
-    var limit = rlimit()
-    getrlimit(resource, &limit)
-    return limit
-  }
 
   private static func seconds(_ time: timeval) -> Double { Double(time.tv_sec) + Double(time.tv_usec) / 1e6 }
 
@@ -50,7 +40,7 @@ public enum ProcessMetrics {
         ("process_open_fds", "Files and sockets that are open."),
         ("os_fd_used", "The same as process_open_fds."),
       ] {
-        metrics.computed(.gauge, name, help) { Double(openDescriptors()) }
+        metrics.computed(.gauge, name, help) { Double(openDescriptors().count) }
       }
       metrics.computed(.gauge, "process_virtual_memory_bytes", "Address space in use.") { stat(23) }
       metrics.computed(.gauge, "process_resident_memory_bytes", "Physical memory in use.") {
@@ -75,15 +65,6 @@ public enum ProcessMetrics {
       var uptime = timespec()
       clock_gettime(CLOCK_BOOTTIME, &uptime)
       return Date().timeIntervalSince1970 - Double(uptime.tv_sec) - Double(uptime.tv_nsec) / 1e9
-    }
-
-    private static func openDescriptors() -> Int {
-      guard let folder = opendir("/proc/self/fd") else { return 0 }
-      defer { closedir(folder) }
-      var count = 0
-      while readdir(folder) != nil { count += 1 }
-      // Without ".", "..", and the descriptor of the folder itself.
-      return count - 3
     }
 
     private static func read(_ path: String) -> String {

@@ -1,4 +1,5 @@
 import EtcdAPI
+import GRPCWire
 import NIOCore
 import NIOHTTP1
 
@@ -35,17 +36,50 @@ final class HTTPCaller {
     let timer: Scheduled<Void>
   }
 
+  /// The requests to one URL. A follower forwards every lease renewal to the leader, so without a limit its clients
+  /// could make it use up its file descriptors.
+  private struct Queue {
+    var running = 0
+    var waiting = CircularBuffer<(request: PeerRequest, answer: Answer)>()
+  }
+
   let dialer: Dialer
+  private let maxRunning: Int
+  /// Keyed by URL.
+  private var queues: [String: Queue] = [:]
   /// Keyed by URL.
   private var idle: [String: [Idle]] = [:]
   private var isClosed = false
 
-  init(_ dialer: Dialer) { self.dialer = dialer }
+  init(_ dialer: Dialer, maxRunning: Int = ConnectionBudget.process.maxRequestsPerPeer) {
+    self.dialer = dialer
+    self.maxRunning = maxRunning
+  }
 
   /// - Parameter then: called once, within the timeout.
   func call(_ request: PeerRequest, at url: EtcdURL, within timeout: TimeAmount, then: @escaping Completion) {
     let answer = Answer(then)
     answer.timer = dialer.loop.assumeIsolated().scheduleTask(in: timeout) { answer.giveUp() }
+    queues[url.text, default: Queue()].waiting.append((request, answer))
+    startWaiting(for: url)
+  }
+
+  private func startWaiting(for url: EtcdURL) {
+    while let running = queues[url.text]?.running, running < maxRunning, let next = queues[url.text]?.waiting.popFirst()
+    {
+      if isClosed { next.answer.receiveEnd(.closed) }
+      if next.answer.hasEnded { continue }
+      queues[url.text]?.running += 1
+      next.answer.whenReleased = { [self] in
+        queues[url.text]?.running -= 1
+        // Deferred, because requests that fail at once would otherwise recurse through the whole queue.
+        dialer.loop.assumeIsolated().execute { self.startWaiting(for: url) }
+      }
+      start(next.request, url, next.answer)
+    }
+  }
+
+  private func start(_ request: PeerRequest, _ url: EtcdURL, _ answer: Answer) {
     if let kept = idle[url.text]?.popLast() {
       kept.timer.cancel()
       kept.connection.whenClosedIdle = nil
@@ -58,7 +92,9 @@ final class HTTPCaller {
   }
 
   private func dial(_ request: PeerRequest, _ url: EtcdURL, _ answer: Answer) {
+    answer.isDialing = true
     dialer.connect(to: url) { [self] result in
+      answer.isDialing = false
       switch result {
       case .success(let connection):
         if answer.hasEnded || isClosed {
@@ -111,6 +147,9 @@ final class HTTPCaller {
     var whenUnheard: (() -> Void)?
     /// Called when the connection can be used again.
     var whenDone: (() -> Void)?
+    /// Called once the request no longer uses a socket. Dialing can outlast the request's timeout.
+    var whenReleased: (() -> Void)?
+    var isDialing = false
 
     init(_ then: @escaping Completion) { self.then = then }
 
@@ -140,6 +179,7 @@ final class HTTPCaller {
       let (tell, done) = (then, whenDone)
       (then, whenDone, connection) = (nil, nil, nil)
       if failure == nil { done?() }
+      if !isDialing { whenReleased.take()?() }
       if let response, failure == nil { tell?(.success(response)) } else { tell?(.failure(failure ?? .closed)) }
     }
   }

@@ -76,9 +76,11 @@ public final class PeerNetwork: Sendable {
     let (log, throttle) = (ConnectionLog(configuration.logger, for: .peers), LogThrottle())
     let port = try await Listener.bind(
       address, tls: usesTLS ? tls?.serverTLS : nil, limits: limits, calls: NoCalls(),
-      http: PeerRouter(connections: connections), group: loop, sharesPort: configuration.sharesPorts
+      http: PeerRouter(connections: connections), group: loop, sharesPort: configuration.sharesPorts, kind: .peer
     ) { problem, peer in
       if throttle.isDue("\(peer.address?.ipAddress ?? "") \(problem)") { log.report(problem, peer) }
+    } whenFull: { kind, cause in
+      log.reportFull(kind, cause: cause)
     }
     ports.withLock { $0.append(port) }
     return port.port

@@ -17,11 +17,15 @@ public struct ClientPorts: Sendable {
   public private(set) var urls: [String] = []
 
   /// One core is left for the thread that commits. Every write waits while that thread waits for a core.
-  private static let loops = MultiThreadedEventLoopGroup(numberOfThreads: max(1, System.coreCount - 1))
+  private static let loops = MultiThreadedEventLoopGroup(
+    numberOfThreads: min(max(1, System.coreCount - 1), ConnectionBudget.process.maxEventLoops))
   /// Health checks are answered even while clients keep their event loops busy.
   private static let metricsLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
   private init() {}
+
+  /// Opens the file descriptors of the event loops, before connections to another port can take them.
+  static func startEventLoops() { _ = loops }
 
   /// Opens all ports that the flags name, or none. Clients that connect before the node can serve them wait.
   /// - Parameter connections: lists the connections of all ports.
@@ -43,16 +47,16 @@ public struct ClientPorts: Sendable {
     let log = ConnectionLog(logger, for: .clients)
     func bind(
       _ url: EtcdURL, takesPlainText: Bool = false, checksAddresses: Bool = false, _ calls: any CallRouter,
-      _ http: ClientHTTP,
-      on group: any EventLoopGroup, isReading: Bool
+      _ http: ClientHTTP, kind: ConnectionBudget.PortKind
     ) async throws -> ClientListener {
       let listener = try await url.bind { address in
         try await ClientListener.bind(
           address, tls: url.scheme.isTLS ? tls?.serverTLS(checkingAddresses: checksAddresses) : nil,
           takesPlainText: takesPlainText, limits: settings.limits,
-          node: node, calls: calls, http: http, group: group, sharesPort: settings.sharesPorts,
-          isReading: isReading,
-          openConnections: connections, report: log.report)
+          node: node, calls: calls, http: http, group: kind == .metrics ? metricsLoop : loops,
+          sharesPort: settings.sharesPorts,
+          isReading: kind == .metrics, openConnections: connections, kind: kind, report: log.report,
+          whenFull: log.reportFull)
       }
       ports.urls.append(url.withPort(listener.port))
       return listener
@@ -67,7 +71,7 @@ public struct ClientPorts: Sendable {
           ports.urls.append(url.text)
         } else {
           ports.entrance.add(
-            try await bind(url, takesPlainText: other != nil, calls, http, on: loops, isReading: false))
+            try await bind(url, takesPlainText: other != nil, calls, http, kind: .client))
         }
       }
       // etcd opens these ports as it does those for peers.
@@ -75,7 +79,7 @@ public struct ClientPorts: Sendable {
       for url in settings.listenMetricsURLs {
         ports.metricsListeners.append(
           try await bind(
-            url, checksAddresses: checksAddresses, NoCalls(), http.withoutGateway, on: metricsLoop, isReading: true))
+            url, checksAddresses: checksAddresses, NoCalls(), http.withoutGateway, kind: .metrics))
       }
     } catch {
       await ports.close(within: .zero)

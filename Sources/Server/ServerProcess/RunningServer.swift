@@ -31,6 +31,7 @@ struct RunningServer {
         "server has been already initialized", metadata: ["data-dir": "\(folder)", "dir-type": "member"])
     }
     logger.info("starting an etcd server", metadata: settings.summary(isInitialized: isInitialized, version: version))
+    ClientPorts.startEventLoops()
     let peers = try PeerNetwork(settings.peerConfiguration(logger))
     let termination = Termination()
     let connections = OpenConnections()

@@ -11,6 +11,16 @@ public struct ConnectionLog: Sendable {
     self.ports = ports
   }
 
+  /// Logs that a port has stopped accepting connections.
+  public func reportFull(_ kind: ConnectionBudget.PortKind, cause: String) {
+    logger.warning(
+      "too many connections; new ones wait until others close",
+      metadata: [
+        "listener": "\(kind)", "cause": "\(cause)",
+        "remedy": "close idle connections, or restart with a higher limit (ulimit -n, or LimitNOFILE for systemd)",
+      ])
+  }
+
   /// Logs the problem of a connection. Listeners call it.
   public func report(_ problem: ConnectionProblem, _ peer: Peer) {
     var metadata: Logger.Metadata = ["remote-addr": "\(peer.addressText)", "error": "\(problem)"]

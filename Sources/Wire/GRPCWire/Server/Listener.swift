@@ -5,6 +5,8 @@ import Synchronization
 
 /// A server's socket and its connections. One port serves gRPC, other HTTP/2, and HTTP/1.1.
 public final class Listener: Sendable {
+  public typealias FullHandler = @Sendable (ConnectionBudget.PortKind, _ cause: String) -> Void
+
   public let address: SocketAddress
   private let channel: any Channel
   private let connections: Connections
@@ -25,21 +27,29 @@ public final class Listener: Sendable {
   ///   - sharesPort: whether other processes may listen on the same port.
   ///   - isReading: whether to accept connections at once. Otherwise they wait until ``setReading(_:)``.
   ///   - openConnections: lists the connections, also those of other listeners.
+  ///   - kind: the share of the ``ConnectionBudget`` that the connections use.
   ///   - report: called for connections that ended with a problem, on their event loops.
+  ///   - whenFull: called when new connections have to wait, at most once a minute.
   public static func bind(
     _ address: NetworkAddress, tls: ServerTLS? = nil, takesPlainText: Bool = false,
     limits: ServerLimits = ServerLimits(), calls: any CallRouter, http: any HTTPRouter, group: any EventLoopGroup,
     sharesPort: Bool = false, isReading: Bool = true, openConnections: OpenConnections = OpenConnections(),
-    report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in }
+    kind: ConnectionBudget.PortKind = .client,
+    report: @escaping @Sendable (ConnectionProblem, Peer) -> Void = { _, _ in },
+    whenFull: @escaping FullHandler = { _, _ in }
   ) async throws -> Listener {
     let service = Service(limits: limits, calls: calls, http: http, identify: tls?.identify, report: report)
     let connections = Connections()
     var bootstrap = ServerBootstrap(group: group)
       .serverChannelOption(.backlog, value: 1024)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-      .serverChannelOption(.autoRead, value: isReading)
+      .serverChannelOption(.autoRead, value: false)
+      .serverChannelOption(.maxMessagesPerRead, value: ConnectionBudget.process.acceptBatchSize)
       .serverChannelInitializer { channel in
-        channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(AcceptBackoff()) }
+        channel.eventLoop.makeCompletedFuture {
+          let gate = AcceptGate(kind: kind, isPaused: !isReading, whenFull: whenFull)
+          try channel.pipeline.syncOperations.addHandler(gate)
+        }
       }
       .childChannelInitializer { channel in
         connections.add(channel)
@@ -75,7 +85,8 @@ public final class Listener: Sendable {
 
   /// Stops or resumes reading from clients. The connections stay open, like those of a suspended process.
   public func setReading(_ reads: Bool) {
-    for channel in [channel] + connections.all { channel.setOption(.autoRead, value: reads).whenComplete { _ in } }
+    channel.pipeline.fireUserInboundEventTriggered(AcceptGate.SetPaused(isPaused: !reads))
+    for channel in connections.all { channel.setOption(.autoRead, value: reads).whenComplete { _ in } }
   }
 
   /// Stops accepting connections, lets open calls finish, and closes the remaining connections after `timeout`.
