@@ -1,6 +1,7 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
+import Platform
 
 extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
@@ -61,6 +62,10 @@ struct MetricsRequest {
     return String(response[end.upperBound...])
   }
 
+  private struct ResponseTooLarge: Error, CustomStringConvertible {
+    var description: String { "the response is larger than \(SizeLimit.standard)" }
+  }
+
   /// Collects all data until the connection ends.
   private final class Collector: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
@@ -72,6 +77,9 @@ struct MetricsRequest {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
       var bytes = unwrapInboundIn(data)
+      guard received.readableBytes + bytes.readableBytes <= SizeLimit.standard.bytes else {
+        return errorCaught(context: context, error: ResponseTooLarge())
+      }
       received.writeBuffer(&bytes)
     }
 

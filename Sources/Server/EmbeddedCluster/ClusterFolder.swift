@@ -17,7 +17,8 @@ struct ClusterFolder: Sendable {
   func names() throws(EtcdError) -> [String]? {
     do throws(DiskError) {
       guard try disk.exists(list) else { return nil }
-      let names = String(decoding: try disk.read(list), as: UTF8.self).split(separator: "\n").map(String.init)
+      let names = String(decoding: try disk.read(list, limit: .small), as: UTF8.self).split(separator: "\n").map(
+        String.init)
       return names.isEmpty ? nil : names
     } catch { throw EtcdError("cannot read the cluster's folder", error) }
   }

@@ -68,7 +68,7 @@ public enum ProcessMetrics {
     }
 
     private static func read(_ path: String) -> String {
-      String(decoding: (try? Data(contentsOf: URL(filePath: path))) ?? Data(), as: UTF8.self)
+      String(decoding: SystemCalls.contents(of: path, limit: .small) ?? [], as: UTF8.self)
     }
   #endif
 }

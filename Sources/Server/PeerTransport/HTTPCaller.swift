@@ -2,6 +2,7 @@ import EtcdAPI
 import GRPCWire
 import NIOCore
 import NIOHTTP1
+import Platform
 
 /// A request to another member whose content and response fit into memory.
 struct PeerRequest {
@@ -28,7 +29,6 @@ final class HTTPCaller {
 
   /// An unused connection is closed after this time. etcd's members close it after 5 s.
   private static let idleTime = TimeAmount.seconds(4)
-  private static let maxAnswerSize = 64 << 20
 
   private struct Idle {
     let connection: HTTPConnection
@@ -153,6 +153,7 @@ final class HTTPCaller {
 
     init(_ then: @escaping Completion) { self.then = then }
 
+    var contentLimit: SizeLimit? { .standard }
     var hasEnded: Bool { then == nil }
 
     func receive(_ head: HTTPResponseHead) {
@@ -161,7 +162,6 @@ final class HTTPCaller {
 
     func receive(_ part: ByteBuffer) {
       response?.content.writeImmutableBuffer(part)
-      if let size = response?.content.readableBytes, size > HTTPCaller.maxAnswerSize { connection?.close() }
     }
 
     func giveUp() {

@@ -3,9 +3,12 @@ import NIOCore
 import NIOHTTP1
 import NIOSSL
 import NIOTLS
+import Platform
 
 /// Receives the response to a request, on its connection's event loop.
 protocol ResponseReceiver: AnyObject {
+  /// The limit for the response's content; nil only for a stream whose parts are consumed as they arrive.
+  var contentLimit: SizeLimit? { get }
   func receive(_ head: HTTPResponseHead)
   func receive(_ part: ByteBuffer)
   /// Everything that has arrived so far was received.
@@ -44,6 +47,7 @@ final class HTTPConnection: ChannelInboundHandler {
   /// Whether another request can follow: the other side allows it, and has received all of this one.
   private var keepsAlive = false
   private var isSent = false
+  private var contentSize = 0
   /// Called when the connection closes between requests.
   var whenClosedIdle: (() -> Void)?
 
@@ -69,6 +73,7 @@ final class HTTPConnection: ChannelInboundHandler {
     guard let context, isIdle else { return receiver.receiveEnd(.closed) }
     state = .asking(receiver)
     isSent = false
+    contentSize = 0
     var head = HTTPRequestHead(version: .http1_1, method: method, uri: path, headers: HTTPHeaders(headers))
     head.headers.add(name: "Host", value: url.address)
     context.write(wrapOutboundOut(.head(head)), promise: nil)
@@ -91,12 +96,17 @@ final class HTTPConnection: ChannelInboundHandler {
   // MARK: Responses
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    guard case .asking(let receiver) = state else { return context.close(promise: nil) }
+    guard case .asking(let receiver) = state, failure == nil else { return context.close(promise: nil) }
     switch unwrapInboundIn(data) {
     case .head(let head):
       keepsAlive = head.isKeepAlive
       receiver.receive(head)
-    case .body(let part): receiver.receive(part)
+    case .body(let part):
+      contentSize += part.readableBytes
+      if let limit = receiver.contentLimit, contentSize > limit.bytes {
+        return fail(PeerFailure("its response is larger than \(limit)"))
+      }
+      receiver.receive(part)
     case .end:
       let goesOn = keepsAlive && isSent
       state = goesOn ? .idle : .closed

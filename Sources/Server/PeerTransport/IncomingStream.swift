@@ -1,6 +1,7 @@
 import EtcdAPI
 import NIOCore
 import NIOHTTP1
+import Platform
 
 /// A stream of messages from another member. This member requests it, and requests it again whenever it ends. Used on
 /// its event loop only.
@@ -83,6 +84,9 @@ final class IncomingStream: ResponseReceiver {
   }
 
   // MARK: Receiving
+
+  /// The decoder limits each message of an open stream.
+  var contentLimit: SizeLimit? { isOpen ? nil : .small }
 
   func receive(_ head: HTTPResponseHead) {
     // TLS may still deliver data after the end, when the member may be gone.

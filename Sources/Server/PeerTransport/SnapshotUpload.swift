@@ -3,6 +3,7 @@ import EtcdServer
 import Logging
 import NIOCore
 import NIOHTTP1
+import Platform
 
 /// Sends a snapshot to another member. Used on its event loop only.
 ///
@@ -131,6 +132,8 @@ final class SnapshotUpload {
 }
 
 extension SnapshotUpload: ResponseReceiver {
+  var contentLimit: SizeLimit? { .small }
+
   func receive(_ head: HTTPResponseHead) { status = head.status }
   func receive(_ part: ByteBuffer) { reason.writeImmutableBuffer(part) }
 

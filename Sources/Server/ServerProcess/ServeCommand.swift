@@ -129,7 +129,7 @@ public struct ServeCommand: Sendable {
     }
     if let path = reader.configFile ?? configFileVariable, !path.isEmpty {
       let text: [UInt8]
-      do throws(DiskError) { text = try PosixDisk().read(path) } catch {
+      do throws(DiskError) { text = try PosixDisk().read(path, limit: .small) } catch {
         throw EtcdError.refusal("\(error)", remedy: error.remedy)
       }
       let values = try ConfigFileReader.read(text, name: path) {

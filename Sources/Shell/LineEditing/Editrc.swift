@@ -8,7 +8,7 @@ import CEditline
 /// by the character that stands for this key here (``KeyBinding``).
 enum Editrc {
   static func source(into line: OpaquePointer, of program: String) {
-    guard let path = path(), let bytes = SystemCalls.contents(of: path) else { return }
+    guard let path = path(), let bytes = SystemCalls.contents(of: path, limit: .small) else { return }
     for text in String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline) {
       let command = text.drop { $0 == " " || $0 == "\t" }
       guard !command.isEmpty, command.first != "#" else { continue }

@@ -81,11 +81,13 @@ struct HistoryFile {
 
   private static let newline = UInt8(ascii: "\n")
 
-  /// The encoded entries, without an incomplete last one.
+  /// The encoded entries, without an incomplete last one. Of an oversized file, only the end is read.
   private static func lines(in descriptor: Int32) -> [ArraySlice<UInt8>] {
-    lseek(descriptor, 0, SEEK_SET)
+    let start = max(0, lseek(descriptor, 0, SEEK_END) - off_t(SizeLimit.standard.bytes))
+    lseek(descriptor, start, SEEK_SET)
     var bytes: [UInt8] = []
     while let chunk = SystemCalls.read(from: descriptor), !chunk.isEmpty { bytes += chunk }
+    if start > 0 { bytes.trimPrefix { $0 != newline } }
     return bytes[..<(bytes.lastIndex(of: newline) ?? 0)].split(separator: newline)
       .filter { !$0.elementsEqual(HistoryText.header.utf8) }
   }

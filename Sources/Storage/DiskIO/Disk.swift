@@ -1,3 +1,5 @@
+import Platform
+
 /// The file operations of the whole program, so that tests can replace the disk.
 ///
 /// Callers must make changes durable themselves: ``DiskFile/sync()`` for the contents of a file, ``syncDirectory(_:)``
@@ -98,10 +100,12 @@ extension DiskFile {
 
 extension Disk {
   /// Reads a whole file.
-  public func read(_ path: String) throws(DiskError) -> [UInt8] {
+  public func read(_ path: String, limit: SizeLimit) throws(DiskError) -> [UInt8] {
     let file = try open(path, .read)
     defer { file.close() }
-    return try file.read(try file.size(), at: 0)
+    let size = try file.size()
+    guard size <= limit.bytes else { throw DiskError(path, exceeds: limit) }
+    return try file.read(size, at: 0)
   }
 
   /// Replaces a file atomically: after a crash it has the old or the new contents.

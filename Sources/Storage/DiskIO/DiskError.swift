@@ -21,6 +21,8 @@ public struct DiskError: Error, Sendable, Equatable {
     case deviceFailed
     /// This process has too many open files.
     case tooManyFiles
+    /// The file is too large to be read into memory.
+    case tooLarge
     /// Any other error.
     case other
   }
@@ -54,6 +56,10 @@ public struct DiskError: Error, Sendable, Equatable {
     self.init(operation, path, reason, systemText: String(cString: strerror(number)))
   }
 
+  init(_ path: String, exceeds limit: SizeLimit) {
+    self.init(.read, path, .tooLarge, systemText: "the file is larger than \(limit)")
+  }
+
   /// How to resolve the error, if known.
   public var remedy: String? {
     switch reason {
@@ -63,6 +69,7 @@ public struct DiskError: Error, Sendable, Equatable {
     case .locked: "choose another folder, or reach the server that uses this one with --endpoints"
     case .deviceFailed: "check the kernel log; the disk may be failing"
     case .tooManyFiles: "raise the limit of open files (ulimit -n)"
+    case .tooLarge: "check that this is the right file"
     case .other: nil
     }
   }

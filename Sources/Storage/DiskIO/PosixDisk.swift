@@ -18,9 +18,10 @@ public struct PosixDisk: Disk {
   }
 
   /// Reads a whole file, which may also be a pipe.
-  public func read(_ path: String) throws(DiskError) -> [UInt8] {
-    guard let bytes = SystemCalls.contents(of: path) else { throw DiskError(.open, path, errno: errno) }
-    return bytes
+  public func read(_ path: String, limit: SizeLimit) throws(DiskError) -> [UInt8] {
+    if let bytes = SystemCalls.contents(of: path, limit: limit) { return bytes }
+    if errno == EFBIG { throw DiskError(path, exceeds: limit) }
+    throw DiskError(.open, path, errno: errno)
   }
 
   public func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {

@@ -22,7 +22,8 @@ public enum ProcessArguments {
   private static var first: UnsafeMutablePointer<CChar>? {
     #if os(Linux)
       // proc(5): the fields after the program's name in parentheses begin with the third, and `arg_start` is the 48th.
-      guard let text = SystemCalls.contents(of: "/proc/self/stat"), let end = text.lastIndex(of: UInt8(ascii: ")"))
+      guard let text = SystemCalls.contents(of: "/proc/self/stat", limit: .small),
+        let end = text.lastIndex(of: UInt8(ascii: ")"))
       else { return nil }
       let fields = text[(end + 1)...].split(separator: UInt8(ascii: " "))
       guard fields.count > 45 else { return nil }

@@ -43,8 +43,9 @@ public enum SystemCalls {
     return failed ? nil : bytes
   }
 
-  /// Reads a whole file, which may be a pipe. Returns nil if it can't be read; `errno` has the reason.
-  public static func contents(of path: String) -> [UInt8]? {
+  /// Reads a whole file, which may be a pipe. Returns nil if it can't be read; `errno` has the reason, which is
+  /// `EFBIG` if the file exceeds the limit.
+  public static func contents(of path: String, limit: SizeLimit) -> [UInt8]? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     if descriptor < 0 { return nil }
     defer { close(descriptor) }
@@ -53,6 +54,10 @@ public enum SystemCalls {
     while true {
       let count = systemRead(descriptor, &chunk, chunk.count)
       if count == 0 { return bytes }
+      guard bytes.count + count <= limit.bytes else {
+        errno = EFBIG
+        return nil
+      }
       if count > 0 { bytes += chunk[..<count] } else if errno != EINTR { return nil }
     }
   }

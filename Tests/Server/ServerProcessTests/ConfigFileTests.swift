@@ -353,7 +353,10 @@ struct ConfigFileTests {
 
   @Test("A file that is no configuration is refused quickly")
   func wrongFile() async throws {
-    #expect(refusal(String(repeating: "x", count: 2 << 20))?.contains("can have at most 1048576") == true)
+    let folder = TemporaryFolder()
+    let large = try folder.write(String(repeating: "x", count: 2 << 20), to: "large.yml")
+    let output = try await Program.run(Program.etch, ["serve", "--config-file", large])
+    #expect(output.status == 1 && output.errorText.contains("the file is larger than 1 MiB"), "\(output)")
     for opening in ["[", "{a: ", "- "] {
       let text = "name: " + (opening == "- " ? "\n" : "") + String(repeating: opening, count: 100_000)
       #expect(refusal(text)?.contains("more than 100 mappings and lists are nested here") == true, "\(opening)")

@@ -78,7 +78,8 @@ struct ClusterLog {
     if snapshot.index == 0 { return V2Store(Membership()) }
     let name = SnapshotMarker.fileName(of: LogPosition(index: snapshot.index, term: snapshot.term))
     let path = "\(FolderStorage.snapshotFolder(folder))/\(name)"
-    guard try disk.exists(path), let file = SnapshotMarker.snapshot(inFile: try disk.read(path)) else { return nil }
+    guard try disk.exists(path), let file = SnapshotMarker.snapshot(inFile: try disk.read(path, limit: .database))
+    else { return nil }
     // etcd 3.4 doesn't write the voters into the log's record.
     if !snapshot.hasConfState { snapshot.confState = file.metadata.confState }
     return V2Store(of: file)

@@ -8,7 +8,7 @@ extension EtcdError {
   public init(_ message: String, _ error: DiskError) {
     let code: Code =
       switch error.reason {
-      case .full, .tooManyFiles: .resourceExhausted
+      case .full, .tooManyFiles, .tooLarge: .resourceExhausted
       case .notPermitted: .permissionDenied
       case .locked: .failedPrecondition
       case .missing, .deviceFailed, .other: .unavailable

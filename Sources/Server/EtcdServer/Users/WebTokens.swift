@@ -41,7 +41,7 @@ struct WebTokens: Sendable {
 
   private static func read(_ path: String) throws(EtcdError) -> Data {
     do throws(DiskError) {
-      return Data(try PosixDisk().read(path))
+      return Data(try PosixDisk().read(path, limit: .standard))
     } catch {
       throw EtcdError("cannot read the key file \(path)", error)
     }

@@ -6,9 +6,6 @@ import Logging
 /// Reads the YAML file of `--config-file`. Its keys are the names of the flags, except in the sections
 /// for TLS. As in etcd, their case is ignored.
 enum ConfigFileReader {
-  /// All of etcd's settings take a hundredth of this. A larger file is another one.
-  private static let sizeLimit = 1 << 20
-
   /// - Parameters:
   ///   - bytes: text in UTF-8, or in UTF-16 with a byte-order mark.
   ///   - log: receives a line for each unknown or repeated key.
@@ -18,11 +15,6 @@ enum ConfigFileReader {
   ) throws(EtcdError) -> FlagValues {
     func position(_ place: Document.Place?) -> String { name + (place.map { ":\($0.line):\($0.column)" } ?? "") }
     func refusal(_ place: Document.Place?, _ text: String) -> EtcdError { .refusal("\(position(place)): \(text)") }
-    if bytes.count > sizeLimit {
-      throw .refusal(
-        "\(name): the file has \(bytes.count) bytes; a configuration can have at most \(sizeLimit)",
-        remedy: "is this the right file?")
-    }
     guard let text = decode(bytes) else {
       throw .refusal("\(name): the file isn't text in UTF-8 or UTF-16", remedy: "save it as UTF-8")
     }

@@ -54,7 +54,7 @@ struct StartFile: Sendable {
   }
 
   private func bytes() throws(ShellError) -> [UInt8] {
-    do throws(DiskError) { return try PosixDisk().read(path) } catch { throw ShellError(error) }
+    do throws(DiskError) { return try PosixDisk().read(path, limit: .standard) } catch { throw ShellError(error) }
   }
 }
 

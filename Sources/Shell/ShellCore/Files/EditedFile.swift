@@ -32,7 +32,7 @@ package struct EditedFile {
 
   package func read() throws(ShellError) -> Data {
     do throws(DiskError) {
-      let bytes = try disk.read(path)
+      let bytes = try disk.read(path, limit: .standard)
       return Data(!hasNewline && bytes.last == Self.newline ? bytes.dropLast() : bytes[...])
     } catch {
       throw ShellError(error)

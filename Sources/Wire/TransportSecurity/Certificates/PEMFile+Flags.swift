@@ -12,7 +12,7 @@ extension PEMFile {
   ) throws(EtcdError) -> Part {
     let cause: String
     do throws(DiskError) {
-      let contents = PEMFile(try PosixDisk().read(file))
+      let contents = PEMFile(try PosixDisk().read(file, limit: .standard))
       do throws(Problem) { return try take(contents) } catch { cause = error.description }
     } catch {
       cause = error.systemText

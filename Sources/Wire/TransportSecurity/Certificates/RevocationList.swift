@@ -14,7 +14,7 @@ struct RevocationList: Sendable {
   init(file: String, from flag: String) throws(EtcdError) {
     var cause = "it contains no revocation list in PEM or DER form, or a damaged one"
     do throws(DiskError) {
-      if let list = RevocationList(try PosixDisk().read(file)) {
+      if let list = RevocationList(try PosixDisk().read(file, limit: .standard)) {
         self = list
         return
       }

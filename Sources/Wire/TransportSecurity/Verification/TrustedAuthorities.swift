@@ -71,7 +71,7 @@ private enum SystemAuthorities {
     var seenFiles: Set<FileStamp?> = []
     var seenCertificates: Set<[UInt8]> = []
     let encoded = ([file].compactMap { $0 } + inFolders).filter { seenFiles.insert(FileStamp($0)).inserted }
-      .flatMap { PEMBlock.contents(labelled: "CERTIFICATE", in: (try? PosixDisk().read($0)) ?? []) }
+      .flatMap { PEMBlock.contents(labelled: "CERTIFICATE", in: (try? PosixDisk().read($0, limit: .standard)) ?? []) }
     return CertificatePool(encoded.filter { seenCertificates.insert($0).inserted }.compactMap(ParsedCertificate.init))
   }
 

@@ -1,0 +1,27 @@
+/// The maximum size of an input that is held in memory. There is deliberately no unlimited value.
+public struct SizeLimit: Sendable, CustomStringConvertible {
+  public let bytes: Int
+
+  private init(mebibytes: Int) { bytes = mebibytes << 20 }
+
+  /// For configuration files, passwords and error messages.
+  public static let small = SizeLimit(mebibytes: 1)
+  /// For values, statements, certificates and responses.
+  public static let standard = SizeLimit(mebibytes: 64)
+  /// For text that can be as large as a database, where any fixed limit would refuse valid input. Parsing it takes
+  /// several times its size.
+  public static let document = SizeLimit(mebibytes: (usableMemory / 4) >> 20)
+  /// For binary data that can be as large as a database. Loading it makes a second copy.
+  public static let database = SizeLimit(mebibytes: (usableMemory / 2) >> 20)
+
+  public var description: String { "\(bytes >> 20) MiB" }
+
+  /// The machine's memory, unless `ulimit` or a container allows less.
+  private static var usableMemory: Int {
+    let physical = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
+    let process = Int(clamping: min(ResourceLimit.addressSpace.current, ResourceLimit.dataSize.current))
+    let container = SystemCalls.contents(of: "/sys/fs/cgroup/memory.max", limit: .small)
+      .flatMap { Int(String(decoding: $0.dropLast(), as: UTF8.self)) }
+    return min(physical, process, container ?? physical)
+  }
+}
