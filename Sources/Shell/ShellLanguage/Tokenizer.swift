@@ -1,3 +1,5 @@
+import Platform
+
 /// Splits bytes into statements of words, as a POSIX shell does: quotes, backslashes, `#` comments, `\` at the end of a
 /// line, `<<EOF` here-documents, and `$'…'` with escapes such as `\x00`. There are no globs or lists. Variables are only
 /// marked, because their values are known when the statement runs.
@@ -86,7 +88,7 @@ public struct Tokenizer {
   private let isTyped: Bool
 
   /// A longer statement is a mistake, such as an unclosed quote; etcd refuses requests of more than 1.5 MiB.
-  public static let statementLimit = 64 << 20
+  public static let statementLimit = SizeLimit.standard.bytes
   /// A word takes about 80 bytes, however short it is. No request that etcd takes needs as many.
   static let wordLimit = 500_000
   /// True after a statement that was too long. Its end is unknown, so the rest of the input may be its data.

@@ -54,8 +54,17 @@ extension Command {
     let result = KeptResult(errors: session.console)
     let output = Console(sink: result, isRedirected: true)
     let leftOutCount = session.script.leftOut.count
-    try await invocation.runInner(on: output)
+    do {
+      try await invocation.runInner(on: output)
+    } catch  where result.isFull {
+      // The program failed because it was stopped at the limit, which is reported below.
+    }
     output.flush()
+    if result.isFull {
+      throw ShellError(
+        "the value for \(name.text) is larger than \(KeptResult.limit)",
+        remedy: "filter the output, or write it to a file with > FILE", status: ExitStatus.invalidInput, at: name)
+    }
     if session.script.leftOut.count == leftOutCount {
       session.changeVariables {
         $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last)

@@ -29,7 +29,9 @@ struct KeyFileText {
   mutating func head() async throws -> [String]? {
     var head: [String] = []
     var filledCount = 0
+    var meter = InputMeter(name)
     while filledCount < 10, let bytes = try await input.nextLine(prompt: "") {
+      try meter.addItem(bytes: bytes.count)
       ahead.append((input.lineNumber, bytes))
       if ahead.count == 1 { try refuseForeignFile(bytes) }
       head.append(String(decoding: bytes.trimmed.prefix(1000), as: UTF8.self))
@@ -52,7 +54,9 @@ struct KeyFileText {
   /// All lines that are left, each with a line feed.
   mutating func rest() async throws -> [UInt8] {
     var text: [UInt8] = []
+    var meter = InputMeter(name)
     while let next = try await nextLine() {
+      try meter.add(bytes: next.bytes.count + 1)
       text += next.bytes
       text.append(UInt8(ascii: "\n"))
     }
@@ -78,6 +82,7 @@ struct KeyFileText {
   mutating func nextJSON() async throws -> Document? {
     var text: [UInt8] = []
     var nesting = JSONNesting()
+    var meter = InputMeter(name)
     while let next = try await nextLine() {
       if text.isEmpty {
         guard let first = next.bytes.trimmed.first else { continue }
@@ -87,6 +92,7 @@ struct KeyFileText {
             "is not JSON", cause: "/#".utf8.contains(first) ? "JSON has no comments" : "it should begin with { or [")
         }
       }
+      try meter.add(bytes: next.bytes.count + 1)
       nesting.add(next.bytes[...])
       text += next.bytes
       if nesting.isInString {

@@ -111,9 +111,11 @@ struct KeyFolder {
       }
       if hidden.count > 0 { warn("hidden files in \(path) are left out: \(hidden.listed)") }
       var marked = ChangeSet.Sample()
+      var meter = InputMeter(path, limit: .database)
       let keys = try listing.files.map { name in
         try Task.checkCancellation()
         let kv = KeyValue(directory + name.utf8, try value(in: name))
+        try meter.addItem(bytes: kv.value.count)
         if kv.value.split(separator: 0x0a).contains(where: { $0.starts(with: "<<<<<<< ".utf8) }) {
           warn("\(Quoting.quoted(name.utf8)) in \(path) has the marks of a conflict of git")
         }

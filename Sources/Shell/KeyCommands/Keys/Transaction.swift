@@ -179,6 +179,7 @@ struct TransactionReader {
     // The user has to replace a line that couldn't be read. Otherwise the requests might run without a comparison that
     // guards them.
     var needsReplacement = false
+    var meter = InputMeter("the transaction")
     while true {
       guard let line = try await input.nextLine(prompt: heading + " ") else {
         if isLast, failure == nil, !input.isTyped { return elements }
@@ -194,6 +195,7 @@ struct TransactionReader {
         continue
       }
       if failure != nil || line.trimmed.first == UInt8(ascii: "#") { continue }
+      try meter.addItem(bytes: line.count)
       do {
         elements.append(try await parse(line, self))
         needsReplacement = false

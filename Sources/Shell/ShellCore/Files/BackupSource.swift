@@ -36,7 +36,9 @@ public struct BackupSource: Sendable {
     try disk.createDirectory(MemoryDisk.folder(of: path))
     let copy = try disk.open(path, .create)
     var size = 0
+    var meter = InputMeter(path, limit: .database, remedy: "save it to a file, and give the name of that file")
     while let piece = try await file.next() {
+      try meter.add(bytes: piece.count)
       try copy.write(piece, at: size)
       size += piece.count
     }

@@ -33,7 +33,7 @@ package final class OneShotInput: LineInput {
 
   package var lineNumber: Int { reader.lineNumber }
 
-  package func nextSecret(prompt: String) async throws -> String? { Secret.read(prompt) }
+  package func nextSecret(prompt: String) async throws -> String? { try Secret.read(prompt) }
 
   package func remainingBytes() async throws -> [UInt8]? {
     var bytes = reader.takeUnread()

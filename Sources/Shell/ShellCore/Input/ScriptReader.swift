@@ -89,6 +89,12 @@ package final class ScriptReader: LineInput {
 
   private func fill(prompt: String? = nil) async throws {
     let piece = try await more(prompt)
+    // Unread input accumulates within a line of JSON, and while looking ahead.
+    let unread = state.withLock { $0.input.count - $0.position }
+    if unread > 0, let piece {
+      var meter = InputMeter(name)
+      try meter.add(bytes: unread + piece.count)
+    }
     state.withLock { state in
       guard let piece = piece.map({ state.file.read($0) }) else {
         state.file.finish()
@@ -170,7 +176,7 @@ package final class ScriptReader: LineInput {
     }
   }
 
-  /// A file to import may be JSON on a single line of any length.
+  /// A file to import may be JSON on a single line, which only the memory limits.
   private func checkLineLength() throws(ShellError) {
     let (isTooLong, line) = state.withLock { state in
       let rest = state.input[state.position...]

@@ -16,7 +16,7 @@ extension Connection {
   package func withPassword(isInputTaken: Bool) throws(ShellError) -> Connection {
     guard let user, password == nil else { return self }
     let prompt = "Password for \(user): "
-    guard let typed = isInputTaken ? Secret.ask(prompt) : Secret.read(prompt) else { throw noPassword(user) }
+    guard let typed = try isInputTaken ? Secret.ask(prompt) : Secret.read(prompt) else { throw noPassword(user) }
     var complete = self
     complete.password = typed
     return complete

@@ -12,7 +12,7 @@ package enum ChildProcess {
   ///   - words: the program, which is looked up in PATH, and its arguments.
   ///   - variables: additions to the environment.
   ///   - console: prints the program's output, such as above a line that is being typed. The program doesn't read this
-  ///     process's own input then.
+  ///     process's own input then. It is stopped if the console becomes full.
   ///   - withErrors: whether the console gets standard error, too.
   ///   - input: the program's standard input.
   ///   - endsWhenCancelled: sends SIGTERM if the caller is cancelled. False for a program that owns the terminal, which
@@ -23,17 +23,27 @@ package enum ChildProcess {
     withErrors: Bool = true, input: Input = .own, endsWhenCancelled: Bool = true
   ) async throws(ShellError) -> Int32 {
     let output = console.map { _ in Pipe() }
-    defer { if let output { close(output.read) } }
     var input = input
     if output != nil, case .own = input { input = .nothing }
-    let pid = try spawn(
-      words, environment: environment(adding: variables), output: output?.write, withErrors: withErrors, input: input)
+    let pid: pid_t
+    do {
+      pid = try spawn(
+        words, environment: environment(adding: variables), output: output?.write, withErrors: withErrors, input: input)
+    } catch {
+      if let output { close(output.read) }
+      throw error
+    }
     // Held while signalling, so that the process ID cannot belong to another program by then.
     let hasEnded = Mutex(false)
     return await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         DispatchQueue.global().async {
-          if let console, let output { printLines(from: output.read, on: console) }
+          if let console, let output {
+            printLines(from: output.read, on: console)
+            if console.isFull { kill(pid, SIGTERM) }
+            // Any of the program's children that still write get SIGPIPE.
+            close(output.read)
+          }
           waitForEnd(of: pid)
           let status = hasEnded.withLock { hasEnded in
             hasEnded = true
@@ -84,21 +94,21 @@ package enum ChildProcess {
     }
   }
 
-  /// Prints whole lines until the program closes its output.
+  /// Prints whole lines until the program closes its output or the console is full. A very long line is printed in parts.
   private static func printLines(from descriptor: Int32, on console: Console) {
+    let newline = UInt8(ascii: "\n")
     var held: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 4096)
-    while true {
-      let count = read(descriptor, &buffer, buffer.count)
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { break }
-      held += buffer[..<count]
-      if let end = held.lastIndex(of: UInt8(ascii: "\n")) {
+    while !console.isFull {
+      guard let chunk = SystemCalls.read(from: descriptor) else { continue }
+      if chunk.isEmpty { break }
+      if held.count > SizeLimit.small.bytes { console.writeRaw(exchange(&held, with: [])) }
+      held += chunk
+      if memchr(chunk, Int32(newline), chunk.count) != nil, let end = held.lastIndex(of: newline) {
         console.writeRaw(Array(held[...end]))
         held.removeSubrange(...end)
       }
     }
-    if !held.isEmpty { console.writeRaw(held + [UInt8(ascii: "\n")]) }
+    if !held.isEmpty { console.writeRaw(held + [newline]) }
   }
 
   /// - Parameters:

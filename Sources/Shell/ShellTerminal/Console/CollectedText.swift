@@ -1,3 +1,4 @@
+import Platform
 import Synchronization
 
 /// Keeps what a command writes, for a view that shows it.
@@ -14,7 +15,10 @@ package final class CollectedText: Console.Sink {
     written.withLock { String(decoding: $0.errors, as: UTF8.self) }.split(separator: "\n").first.map(String.init)
   }
 
+  package var isFull: Bool { written.withLock { $0.all.count >= SizeLimit.standard.bytes } }
+
   package func write(_ bytes: [UInt8], toErrors: Bool) {
+    if isFull { return }
     written.withLock {
       $0.all += bytes
       if toErrors { $0.errors += bytes }

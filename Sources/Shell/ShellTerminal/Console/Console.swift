@@ -12,6 +12,8 @@ package final class Console: Sendable {
     func write(_ bytes: [UInt8], toErrors: Bool)
     /// Makes everything written so far visible.
     func flush()
+    /// True if the sink keeps its output in memory, and has reached its limit.
+    var isFull: Bool { get }
   }
 
   /// True if a person reads the results, on a terminal that knows the usual escapes.
@@ -47,6 +49,9 @@ package final class Console: Sendable {
     result = sink as? KeptResult
     self.isPlain = isPlain || result != nil
   }
+
+  /// True if further output is discarded.
+  var isFull: Bool { sink.isFull }
 
   private var escapesOutput: Bool { isTerminal && !passesControls }
 
@@ -143,4 +148,5 @@ package final class Console: Sendable {
 
 extension Console.Sink {
   package func flush() {}
+  package var isFull: Bool { false }
 }

@@ -1,4 +1,5 @@
 import EtcdAPI
+import Platform
 import ShellLanguage
 import ShellOutput
 import Synchronization
@@ -9,7 +10,10 @@ package final class KeptResult: Console.Sink {
     var output: [UInt8] = []
     var value: [UInt8]?
     var revision: Int64?
+    var isFull = false
   }
+
+  package static let limit = SizeLimit.standard
 
   private let state = Mutex(State())
   private let errors: Console
@@ -27,9 +31,15 @@ package final class KeptResult: Console.Sink {
 
   package var revision: Int64? { state.withLock { $0.revision } }
 
+  package var isFull: Bool { state.withLock { $0.isFull } }
+
   package func write(_ bytes: [UInt8], toErrors: Bool) {
     if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
-    state.withLock { $0.output += bytes }
+    state.withLock { state in
+      let finalNewline = bytes.last == UInt8(ascii: "\n") ? 1 : 0
+      if state.output.count + bytes.count - finalNewline > Self.limit.bytes { state.isFull = true }
+      if !state.isFull { state.output += bytes }
+    }
   }
 
   /// Takes a key's value, byte for byte.

@@ -1,20 +1,26 @@
 import Platform
+import ShellLanguage
 
 /// Reads a password where there is no line editor: before the prompt starts, and in one-shots.
 package enum Secret {
   /// Reads the next line of standard input if that's a pipe or a file, as etcdctl does. At a terminal, or when the input
   /// has ended, asks the user.
-  package static func read(_ prompt: String) -> String? {
-    if isatty(STDIN_FILENO) == 0, let line = nextLine(of: STDIN_FILENO) { return line }
+  package static func read(_ prompt: String) throws(ShellError) -> String? {
+    if isatty(STDIN_FILENO) == 0, let line = try nextLine(of: STDIN_FILENO) { return line }
     return ask(prompt)
   }
 
   /// Reads a line byte by byte, because what follows it is for the command, or for the next program.
-  private static func nextLine(of descriptor: Int32) -> String? {
+  private static func nextLine(of descriptor: Int32) throws(ShellError) -> String? {
     var bytes: [UInt8] = []
     var byte: UInt8 = 0
     while readByte(descriptor, &byte) {
       if byte == UInt8(ascii: "\n") { return text(bytes) }
+      guard bytes.count < SizeLimit.small.bytes else {
+        throw ShellError(
+          "the password on standard input is longer than \(SizeLimit.small)",
+          remedy: "put the password on the first line, or set ETCDCTL_PASSWORD", status: ExitStatus.invalidInput)
+      }
       bytes.append(byte)
     }
     return bytes.isEmpty ? nil : text(bytes)
