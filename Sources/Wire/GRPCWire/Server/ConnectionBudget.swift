@@ -6,7 +6,7 @@ import Synchronization
 ///     | in use at startup | reserve | clients | peers | metrics | shared by all ports |
 ///
 /// The reserve is for the write-ahead log, checkpoints, certificates and outgoing connections to peers. Dispatch needs
-/// it too: it opens descriptors when a timer is first used, and crashes the process if that fails.
+/// it too: on Linux, its thread pool monitor opens files in /proc, and crashes the process if that fails.
 public final class ConnectionBudget: Sendable {
   /// Each kind of port has a guaranteed share, so that idle clients lock out neither peers nor health checks.
   public enum PortKind: Sendable, CaseIterable {
