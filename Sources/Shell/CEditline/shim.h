@@ -25,6 +25,39 @@ static inline int el_cursor(EditLine *line, int distance) {
 }
 #endif
 
+// Gives libedit a screen of one row, until the next line begins. Its output is discarded, but it still draws into a
+// copy of the screen, and runs past the last row of that copy if the line is taller.
+static inline void editline_shrink_screen(EditLine *line) {
+#ifdef EL_ALIAS_TEXT
+  el_wset(line, EL_SETTC, L"li", L"1", NULL);
+#else
+  // macOS's libedit rejects every numeric setting, so this changes the private fields that follow the line. The
+  // terminal's name confirms their position.
+  struct fields {
+    const wchar_t *line[4];
+    int command_state[6];
+    const char *terminal_name;
+    int columns, rows, capabilities;
+  } *fields = (struct fields *)el_wline(line);
+  const char *name = NULL;
+  if (el_wget(line, EL_TERMINAL, &name) != 0 || name != fields->terminal_name) return;
+  // This version accepts the number of rows as a row index, and wraps without any check if the terminal can wrap.
+  fields->rows = 0;
+  fields->capabilities = 0;
+#endif
+}
+
+// Shortens the line and moves the cursor to its end. Unlike el_deletestr, this leaves the kill buffer and vi's last
+// change alone.
+static inline void editline_truncate(EditLine *line, size_t length) {
+  // This is libedit's own state, not a copy.
+  LineInfoW *info = (LineInfoW *)el_wline(line);
+  wchar_t *end = (wchar_t *)info->buffer + length;
+  wmemset(end, 0, info->lastchar - end);
+  info->lastchar = end;
+  info->cursor = end;
+}
+
 // Swift can't import libedit's variadic setters, so there is a function for each use.
 
 typedef unsigned char (*editline_function)(EditLine *, wint_t);

@@ -37,6 +37,19 @@ extension EditLoop {
     }
     add("etch-search-next", "Search the history forward") { line, _ in EditLoop.of(line!).searchHistory(backward: false)
     }
+    add("etch-vi-search-prev", "Search the history backward for a pattern") { line, _ in
+      EditLoop.of(line!).beginViSearch(backward: true)
+    }
+    add("etch-vi-search-next", "Search the history forward for a pattern") { line, _ in
+      EditLoop.of(line!).beginViSearch(backward: false)
+    }
+    add("etch-vi-repeat-search-next", "Repeat the search") { line, _ in
+      EditLoop.of(line!).repeatViSearch(reversed: false)
+    }
+    add("etch-vi-repeat-search-prev", "Repeat the search in the opposite direction") { line, _ in
+      EditLoop.of(line!).repeatViSearch(reversed: true)
+    }
+    add("etch-vi-redo", "Repeat the last change") { line, _ in EditLoop.of(line!).repeatChange() }
     add("etch-last-word", "Insert the last word of the previous entry") { line, _ in
       EditLoop.of(line!).insertLastWord()
     }
@@ -89,18 +102,11 @@ extension EditLoop {
       el_winsertstr(line, wide("\n"))
       return refresh
     }
+    // libedit's record of the last change continues across lines. Repeating it must not run those lines again.
+    if isRepeatingChange { return unchanged }
     el_cursor(line, Int32(text.count - cursor))
     el_winsertstr(line, wide("\n"))
     return newLine
-  }
-
-  /// On an empty line, libedit's own command moves the cursor before the start. The next command would write there, and
-  /// vi's `.` runs several without a pause.
-  private func moveToLastCharacter() -> UInt8 {
-    if lineAndCursor().line.isEmpty { return UInt8(CC_NORM) }
-    el_wpush(line, [wchar_t(KeyBinding.lastCharacter.rawValue), 0])
-    // Keeps what vi does with the text up to there, such as deleting it.
-    return UInt8(CC_ARGHACK)
   }
 
   private func clearScreen() -> UInt8 {
@@ -185,7 +191,6 @@ extension EditLoop {
     editline_set_edit_mode(line, 1)
     SystemCalls.write("\u{1b}[?2004h", to: output)
     measure()
-    el_resize(line)
     return refresh
   }
 }

@@ -28,7 +28,7 @@ extension EditLoop {
   func takeLateCompletion() {
     guard let found = completionSearch?.arrived.take() else { return }
     apply(found)
-    editline_refresh(line)
+    prepareForKey()
   }
 
   func endCompletionSearch() {

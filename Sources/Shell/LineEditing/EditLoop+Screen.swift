@@ -53,15 +53,17 @@ extension EditLoop {
     content.continuation = Cell.cells(sgr: prompt.continuation)
     content.right = Cell.cells(sgr: prompt.rightText)
     (content.line, content.cursor) = lineAndCursor()
-    if Self.isQuestion(content.line) {
-      content.status = 0
-    } else if prompt.isForCommand, content.line.count <= Self.highlightedLength {
+    if prompt.isForCommand, content.line.count <= Self.highlightedLength {
       let highlights = configuration.highlighter(String(String.UnicodeScalarView(content.line)))
       if !highlights.isEmpty { content.styles = Highlight.styles(of: content.line, highlights) }
     }
     if let historySearch {
       content.status = content.line.count
       content.line += "\n\(historySearch.status)".unicodeScalars
+    } else if let pendingViSearch {
+      content.status = content.line.count
+      content.line += "\n\(pendingViSearch.status)".unicodeScalars
+      content.cursor = content.line.count
     }
     return content
   }
@@ -69,18 +71,13 @@ extension EditLoop {
   func lineAndCursor() -> (line: [Unicode.Scalar], cursor: Int) {
     let info = el_wline(line)!.pointee
     let count = max(info.lastchar - info.buffer, 0)
-    // While vi asks for input in place of the line, the cursor may be beyond its end.
+    // Some of libedit's commands leave the cursor outside the line.
     return (scalars(info.buffer, count: count), max(min(info.cursor - info.buffer, count), 0))
   }
 
   func scalars(_ text: UnsafePointer<wchar_t>, count: Int) -> [Unicode.Scalar] {
     UnsafeBufferPointer(start: text, count: count)
       .map { Unicode.Scalar(UInt32(bitPattern: $0)) ?? "\u{fffd}" }
-  }
-
-  /// True if libedit asks for input in place of the line: `\n/word` and `\n?word` in vi, and `\n: word` for a command.
-  static func isQuestion(_ line: [Unicode.Scalar]) -> Bool {
-    line.count > 1 && line.lastIndex(of: "\n") == 0 && "/?:".unicodeScalars.contains(line[1])
   }
 
   func measure() {
@@ -92,7 +89,5 @@ extension EditLoop {
   func resize() {
     measure()
     SystemCalls.write(painter.eraseAfterResize(columns: screen.columns), to: output)
-    el_resize(line)
-    editline_refresh(line)
   }
 }

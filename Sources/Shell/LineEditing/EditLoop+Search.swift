@@ -81,7 +81,7 @@ extension EditLoop {
       endedSearch = search
       return false
     }
-    editline_refresh(line)
+    prepareForKey()
     return true
   }
 

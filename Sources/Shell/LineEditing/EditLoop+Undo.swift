@@ -6,7 +6,7 @@ extension EditLoop {
     guard let key = Unicode.Scalar(UInt32(bitPattern: character)) else { return }
     undoStack.keep(before: key, isInSequence: decoder.isInSequence) {
       let (text, cursor) = lineAndCursor()
-      return Self.isQuestion(text) ? nil : .init(text: text, cursor: cursor)
+      return .init(text: text, cursor: cursor)
     }
   }
 
@@ -19,9 +19,7 @@ extension EditLoop {
 
   /// - Parameter cursor: the end if nil.
   func replaceLine(with new: [Unicode.Scalar], cursor: Int? = nil) {
-    let (old, oldCursor) = lineAndCursor()
-    el_cursor(line, Int32(old.count - oldCursor))
-    el_deletestr(line, Int32(old.count))
+    editline_truncate(line, 0)
     el_winsertstr(line, wide(new))
     if let cursor { el_cursor(line, Int32(cursor - new.count)) }
   }

@@ -3,7 +3,7 @@ import CEditline
 
 /// The edit thread. Only this thread calls libedit, reads the terminal, and writes to it while a line is edited.
 ///
-/// libedit handles the line, the cursor, the kill buffer, key maps and vi's searches, but its screen output is
+/// libedit handles the line, the cursor, the kill buffer and the key maps, but its screen output is
 /// discarded. Instead, `Painter` draws the line after each key. So the editor always knows what is on the screen. It
 /// can print text above the line, and show hints and candidates.
 ///
@@ -47,6 +47,13 @@ final class EditLoop {
   var historySearch: HistorySearch?
   /// The search that the last key, such as Up, has ended.
   var endedSearch: HistorySearch?
+  /// The search whose pattern is being typed.
+  var pendingViSearch: ViSearch?
+  var lastViSearch = ViSearch(isBackward: true)
+  /// Whether libedit is replaying keys for vi's `.`.
+  var isRepeatingChange = false
+  /// The number of characters that libedit's buffer is known to have room for.
+  var reservedCapacity = 0
   var insertedWord: InsertedWord?
   var completionSearch: CompletionSearch?
   var lastSearchID = 0
@@ -254,15 +261,10 @@ final class EditLoop {
   /// libedit's reader for characters. Waits for a key while drawing the line, printing above it and handling resizes.
   /// Nil ends the line, for the reason in `ending`.
   private func nextCharacter() -> wchar_t? {
-    // In vi's command mode, `$` on an empty line moves libedit's cursor before the start of the line, and the next
-    // command would write there.
-    let info = el_wline(line)!.pointee
-    if info.cursor < info.buffer { el_cursor(line, Int32(info.buffer - info.cursor)) }
+    isRepeatingChange = false
     restoreLongLine()
     let isEntered = insertStart()
-    // libedit's own drawing code crashes for a line higher than the screen if it updates its previous output.
-    // Refreshing before each key prevents that. The output is discarded.
-    editline_refresh(line)
+    prepareForKey()
     if isBeginningLine {
       isBeginningLine = false
       // Text typed before the line was read has been echoed where the prompt belongs. It will appear again after the

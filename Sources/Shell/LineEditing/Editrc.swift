@@ -51,10 +51,12 @@ enum Editrc {
   }
 
   /// Replaces keys in `bind "^[[A" ed-search-prev-history` and `bind -k up ed-search-prev-history`, and
-  /// libedit's incremental search by ours.
+  /// libedit's slow or unsafe commands by the ones in ``KeyBinding/defaults``.
   private static func translated(_ command: String) -> String {
     command
       .replacing("em-inc-search-", with: "etch-search-")
+      .replacing(#/(?:etch-)?(vi-(?:search-|repeat-search-|redo))/#) { "etch-\($0.1)" }
+      .replacing(#/\sed-command\b/#, with: " ed-unassigned")
       .replacing(#/-k\s+"?(up|down|left|right|home|end|delete)"?/#) { match in
         character(of: namedKeys[String(match.1)]) ?? String(match.0)
       }

@@ -12,6 +12,8 @@ enum KeyBinding: UInt8, CaseIterable {
   case acceptSuggestion, insertPaste, suspend
   /// Not a key: libedit's command for ``end`` in vi's command mode.
   case lastCharacter
+  /// Not a key: libedit's command for vi's `.`.
+  case repeatChange
 
   /// The binding of a key that does the same on every line; nil for characters and pasted text.
   init?(_ key: Key) {
@@ -56,6 +58,7 @@ enum KeyBinding: UInt8, CaseIterable {
     case .home: "ed-move-to-beg"
     case .end: "etch-last-character"
     case .lastCharacter: "ed-move-to-end"
+    case .repeatChange: "vi-redo"
     case .delete: "ed-delete-next-char"
     case .deleteWord: "em-delete-next-word"
     case .wordLeft: "ed-prev-word"
@@ -68,8 +71,8 @@ enum KeyBinding: UInt8, CaseIterable {
     }
   }
 
-  /// Our default bindings, which ~/.editrc can change. They replace libedit's commands that write to the screen or
-  /// differ from today's conventions.
+  /// Our default bindings, which ~/.editrc can change. They replace libedit's commands that write to the screen,
+  /// corrupt memory, or differ from today's conventions.
   static let defaults: [(key: String, command: String, modes: Modes)] = [
     ("\n", "etch-return", .all),
     ("\r", "etch-return", .all),
@@ -92,6 +95,11 @@ enum KeyBinding: UInt8, CaseIterable {
     ("\u{5}", "etch-last-character", .command),
     ("j", "etch-next-history", .command),
     ("k", "etch-prev-history", .command),
+    ("/", "etch-vi-search-prev", .command),
+    ("?", "etch-vi-search-next", .command),
+    ("n", "etch-vi-repeat-search-next", .command),
+    ("N", "etch-vi-repeat-search-prev", .command),
+    (".", "etch-vi-redo", .command),
     ("v", "etch-edit-line", .command),
     // These open libedit's own command line, which crashes on an open quote.
     ("\u{1b}x", "ed-unassigned", .emacs),

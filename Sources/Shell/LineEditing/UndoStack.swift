@@ -20,11 +20,13 @@ struct UndoStack {
   /// Call this before each key, with the state that the key may change.
   ///
   /// - Parameter isInSequence: true if an earlier key, such as Ctrl-X, has changed the meaning of this one.
-  mutating func keep(before key: Unicode.Scalar, isInSequence: Bool = false, _ state: () -> State?) {
+  mutating func keep(before key: Unicode.Scalar, isInSequence: Bool = false, _ state: () -> State) {
     let isTyped = key.value >= 0x20 && !(0x7f..<0xa0).contains(key.value) && !isInSequence
     let continuesWord = isTyped && lastTyped != nil && (lastTyped != " " || key == " ")
     lastTyped = isTyped ? key : nil
-    guard !continuesWord, let state = state(), state.text != states.last?.text else { return }
+    guard !continuesWord else { return }
+    let state = state()
+    guard state.text != states.last?.text else { return }
     states.append(state)
     size += state.text.count
     while size > Self.sizeLimit, states.count > 1 { size -= states.removeFirst().text.count }

@@ -8,7 +8,7 @@ struct LayoutTests {
 
   private func draw(
     _ line: String, cursor: Int? = nil, prompt: String = "> ", continuation: String = ". ", hint: String = "",
-    right: String = "", below: [String] = [], columns: Int = 10
+    right: String = "", below: [String] = [], status: Int? = nil, columns: Int = 10
   ) -> [String] {
     var content = Layout.Content()
     content.prompt = Cell.cells(sgr: prompt)
@@ -18,7 +18,7 @@ struct LayoutTests {
     content.hint = Cell.cells(plain: hint.unicodeScalars)
     content.right = Cell.cells(sgr: right)
     content.below = below.map { Cell.cells(plain: $0.unicodeScalars) }
-    if EditLoop.isQuestion(content.line) { content.status = 0 }
+    content.status = status
     let layout = Layout(content, columns: columns)
     #expect(layout.rows.allSatisfy { $0.width <= columns })
     return layout.rows.enumerated().map { index, row in
@@ -103,10 +103,9 @@ struct LayoutTests {
     #expect(draw("g", below: ["get", "a long candidate"]) == ["> g█", "get", "a long c…"])
   }
 
-  @Test("libedit's search status is shown below the line without a prompt")
+  @Test("The search status is shown below the line without a prompt")
   func searchStatus() {
-    #expect(draw("\n/word ", cursor: 6, columns: 20) == ["> ", "/word█ "])
-    #expect(!EditLoop.isQuestion(Array("a\nb".unicodeScalars)))
+    #expect(draw("\n/word ", cursor: 6, status: 0, columns: 20) == ["> ", "/word█ "])
   }
 
   @Test("If there are too many rows, those around the cursor are shown, with as little movement as possible")

@@ -1,0 +1,48 @@
+import CEditline
+
+/// Keeps libedit away from the states in which its commands access memory outside their buffers.
+extension EditLoop {
+  /// Call this before libedit gets a key, and after changing the line outside of a command.
+  func prepareForKey() {
+    // In vi mode, `ed-move-to-end` on an empty line moves the cursor before the start, where the next command writes.
+    let info = el_wline(line)!.pointee
+    if info.cursor < info.buffer { el_cursor(line, Int32(info.buffer - info.cursor)) }
+    reserveCapacity(forLength: info.lastchar - info.buffer)
+    editline_shrink_screen(line)
+    // In vi's command mode, this also keeps the cursor on a character.
+    editline_refresh(line)
+  }
+
+  /// Keeps libedit's buffer at least twice as large as the line. Deleting n characters reads n characters beyond the
+  /// end of the line, and `em-copy-prev-word` writes to the freed buffer if it has to enlarge it.
+  private func reserveCapacity(forLength length: Int) {
+    guard reservedCapacity < 2 * length else { return }
+    reservedCapacity = 3 * length
+    let cursor = el_cursor(line, 0)
+    el_cursor(line, Int32(length) - cursor)
+    // libedit enlarges its buffer only to insert text, and never shrinks it.
+    el_winsertstr(line, Array(repeating: wchar_t(UInt8(ascii: "x")), count: reservedCapacity - length) + [0])
+    editline_truncate(line, length)
+    el_cursor(line, cursor - Int32(length))
+  }
+
+  /// vi's `$`. On an empty line, libedit's own command moves the cursor before the start, and `.` can run the next
+  /// command without ``prepareForKey()`` in between.
+  func moveToLastCharacter() -> UInt8 {
+    if lineAndCursor().line.isEmpty { return UInt8(CC_NORM) }
+    return forward(to: .lastCharacter)
+  }
+
+  /// vi's `.`. libedit may replay typed text as commands, so a dot in that text would repeat it forever.
+  func repeatChange() -> UInt8 {
+    if isRepeatingChange { return UInt8(CC_ERROR) }
+    isRepeatingChange = true
+    return forward(to: .repeatChange)
+  }
+
+  /// Runs one of libedit's commands next, with the pending count and vi operator.
+  private func forward(to binding: KeyBinding) -> UInt8 {
+    el_wpush(line, [wchar_t(binding.rawValue), 0])
+    return UInt8(CC_ARGHACK)
+  }
+}

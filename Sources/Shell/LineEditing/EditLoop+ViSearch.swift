@@ -1,0 +1,68 @@
+import CEditline
+import Platform
+
+/// A history search with vi's `/` or `?`.
+///
+/// libedit's own corrupts the heap. Given an empty pattern, it appends to the previous one without checking its length,
+/// and Page Up on a long line leaves a pattern that fills the buffer. On macOS, Backspace also moves before the line.
+struct ViSearch {
+  var pattern = ""
+  var isBackward: Bool
+
+  var status: String { (isBackward ? "/" : "?") + pattern }
+
+  /// The position of the nearest other entry that contains the pattern, as text or as a basic regular expression.
+  func position(from start: Int, in entries: [String]) -> Int? {
+    var expression = regex_t()
+    let isExpression = regcomp(&expression, pattern, REG_NOSUB) == 0
+    defer { if isExpression { regfree(&expression) } }
+    func matches(_ entry: String) -> Bool {
+      strstr(entry, pattern) != nil || isExpression && regexec(&expression, entry, 0, nil, 0) == 0
+    }
+    if isBackward { return entries.prefix(start).lastIndex(where: matches) }
+    return entries.dropFirst(start + 1).firstIndex(where: matches)
+  }
+}
+
+extension EditLoop {
+  /// Reads a pattern and shows the entry that it finds. An empty pattern stands for the previous one.
+  func beginViSearch(backward: Bool) -> UInt8 {
+    var search = ViSearch(isBackward: backward)
+    defer { pendingViSearch = nil }
+    while true {
+      pendingViSearch = search
+      var character: wchar_t = 0
+      guard el_wgetc(line, &character) == 1 else { return UInt8(CC_EOF) }
+      switch Unicode.Scalar(UInt32(bitPattern: character)) {
+      case "\r", "\n":
+        if search.pattern.isEmpty { search.pattern = lastViSearch.pattern }
+        lastViSearch = search
+        return repeatViSearch(reversed: false)
+      case "\u{1b}": return UInt8(CC_NORM)
+      case "\u{8}", "\u{7f}":
+        if search.pattern.popLast() == nil { return UInt8(CC_NORM) }
+      case Unicode.Scalar(KeyBinding.insertPaste.rawValue):
+        search.pattern += pasted.prefix { !$0.isNewline }
+        pasted = ""
+      case let scalar? where scalar.properties.generalCategory != .control:
+        search.pattern.unicodeScalars.append(scalar)
+      default: break
+      }
+    }
+  }
+
+  /// vi's `n` and `N`. Up and Down continue from the entry that is found.
+  func repeatViSearch(reversed: Bool) -> UInt8 {
+    var search = lastViSearch
+    if reversed { search.isBackward.toggle() }
+    let entries = history.entries
+    let start = historyWalk?.position ?? entries.count
+    guard !search.pattern.isEmpty, let found = search.position(from: start, in: entries) else { return UInt8(CC_ERROR) }
+    let (text, cursor) = lineAndCursor()
+    var typed = UndoStack.State(text: text, cursor: cursor)
+    if let historyWalk, start < entries.count { typed = historyWalk.typed }
+    replaceLine(with: Array(entries[found].unicodeScalars), cursor: 0)
+    historyWalk = HistoryWalk(typed: typed, prefix: "", position: found, shown: lineAndCursor().line)
+    return UInt8(CC_REFRESH)
+  }
+}
