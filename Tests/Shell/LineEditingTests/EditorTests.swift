@@ -8,26 +8,6 @@ import Testing
 /// Runs a program at a pseudo-terminal, types keys, and checks the screen.
 @Suite(.timeLimit(.minutes(5)))
 struct EditorTests {
-  private func demo(
-    columns: Int = 40, rows: Int = 10, history: String? = nil, environment: [String: String?] = [:]
-  ) throws -> PseudoTerminal {
-    let settings: [String: String?] = [
-      "DEMO_PROMPT": "demo> ", "DEMO_HISTORY": history, "EDITRC": "/dev/null", "LC_ALL": "C.UTF-8",
-    ]
-    let terminal = try PseudoTerminal.run(
-      Program.built("LineEditingDemo"), environment: settings.merging(environment) { $1 }, columns: columns,
-      rows: rows)
-    try terminal.wait(for: "demo> ")
-    return terminal
-  }
-
-  /// Enters a line, and waits until the program has read it and shows the next prompt.
-  private func enter(_ terminal: PseudoTerminal, _ keys: String, reads line: String) throws {
-    terminal.type(keys + "\r")
-    try terminal.wait(for: "read \"\(line)\"\r\n")
-    try terminal.wait(for: "demo> ")
-  }
-
   /// Waits until the row with the prompt has this text, with the cursor after `before` characters.
   private func expect(
     _ terminal: PseudoTerminal, shows line: String, cursor: Int? = nil
@@ -591,9 +571,9 @@ struct EditorTests {
   func suspend() throws {
     let shell = try PseudoTerminal.run(
       "/bin/bash", arguments: ["--norc", "--noediting", "-i"],
-      environment: ["DEMO_PROMPT": "demo> ", "EDITRC": "/dev/null", "PS1": "shell> "], columns: 60, rows: 12)
+      environment: ["PS1": "shell> "], columns: 60, rows: 12)
     try shell.wait(for: "shell> ")
-    shell.type("'\(Program.built("LineEditingDemo"))'\r")
+    shell.type(Demo.shellCommand() + "\r")
     try shell.wait(for: "demo> ")
     shell.type("put a")
     try expect(shell, shows: "demo> put a")

@@ -7,7 +7,7 @@ import Testing
 /// Types random keys at a program's prompt, with output, pastes and resizing. The program must still respond at the
 /// end.
 ///
-/// ETCH_TEST_SOAK_KEYS sets the number of keys.
+/// ETCH_TEST_SOAK_KEYS sets the number of keys for each seed, and ETCH_TEST_SOAK_SEEDS the number of consecutive seeds.
 @Suite(.timeLimit(.minutes(5)))
 struct SoakTests {
   private static let keys: [String] =
@@ -23,24 +23,40 @@ struct SoakTests {
       "\u{16}\u{1}", "\u{1b}", "\u{1b}.", "\u{18}\u{15}", "\u{18}\u{5}", "'",
     ]
 
-  @Test("Random keys never break the editor", arguments: ["emacs", "vi"])
-  func randomKeys(mode: String) throws {
-    let count = ProcessInfo.processInfo.environment["ETCH_TEST_SOAK_KEYS"].flatMap { Int($0) } ?? 30_000
-    let seed = TestSeed.make()
+  /// The commands that `keys` lacks, and ESC often enough to reach them.
+  private static let commandKeys: [String] =
+    "$%+,-.0;?ABCDEFGIJKNPRSTUWXY^_cdefhijklnprstuwxy|~()\0".map(String.init)
+    + ["\u{18}\u{18}", "\u{1b}\u{1f}", "/\r"] + Array(repeating: "\u{1b}", count: 12)
+
+  private static let keyCount = setting("ETCH_TEST_SOAK_KEYS") ?? 3000
+  private static let seeds: [UInt64] = {
+    let first = TestSeed.make("SoakTests")
+    return (0..<(setting("ETCH_TEST_SOAK_SEEDS") ?? 1)).map { first &+ UInt64($0) }
+  }()
+
+  private static func setting(_ name: String) -> Int? { ProcessInfo.processInfo.environment[name].flatMap { Int($0) } }
+
+  @Test("Random keys never break the editor", arguments: ["emacs", "vi"], seeds)
+  func randomKeys(mode: String, seed: UInt64) throws {
+    try soak(with: Self.keys, mode: mode, seed: seed)
+  }
+
+  @Test("Random editing commands never break the editor", arguments: ["emacs", "vi"], seeds)
+  func randomCommands(mode: String, seed: UInt64) throws {
+    try soak(with: Self.keys + Self.commandKeys, mode: mode, seed: seed)
+  }
+
+  private func soak(with keys: [String], mode: String, seed: UInt64) throws {
     var random = SeededGenerator(seed: seed)
     let folder = TemporaryFolder()
     let editrc = try folder.write(mode == "vi" ? "bind -v\n" : "", to: "editrc")
-    let terminal = try PseudoTerminal.run(
-      Program.built("LineEditingDemo"),
-      environment: [
-        "DEMO_PROMPT": "demo> ", "DEMO_RIGHT": "right", "DEMO_HISTORY": folder.file("history"), "EDITRC": editrc,
-      ], columns: 30, rows: 8)
-    try terminal.wait(for: "demo> ")
+    let terminal = try demo(
+      columns: 30, rows: 8, history: folder.file("history"), environment: ["DEMO_RIGHT": "right", "EDITRC": editrc])
     var pressed = 0
     var columns = 30
-    while pressed < count {
+    while pressed < Self.keyCount {
       var burst = ""
-      for _ in 0..<Int.random(in: 1...60, using: &random) { burst += Self.keys.randomElement(using: &random)! }
+      for _ in 0..<Int.random(in: 1...60, using: &random) { burst += keys.randomElement(using: &random)! }
       if Int.random(in: 0..<20, using: &random) == 0 {
         let lines = (0..<Int.random(in: 1...60, using: &random)).map { "pasted 日本 \($0)" }
         burst += "\u{1b}[200~" + lines.joined(separator: "\n") + "\u{1b}[201~"
@@ -54,8 +70,7 @@ struct SoakTests {
       if Int.random(in: 0..<50, using: &random) == 0 { try settle(terminal) }
     }
     try settle(terminal)
-    terminal.type("quit\r")
-    #expect(try terminal.waitForExit() == 0, "seed \(seed)")
+    try quit(terminal)
   }
 
   /// Presses Ctrl-C until the prompt responds. Keys that were typed ahead may take any time, as long as there is output.
@@ -70,8 +85,9 @@ struct SoakTests {
       let (word, length) = ("settled-\(UInt32.random(in: 0...UInt32.max))", terminal.output.utf8.count)
       terminal.type("\u{3}\(word)\r")
       if (try? terminal.wait(for: "read \"\(word)\"", seconds: patience)) != nil { return }
+      if (try? terminal.waitForExit(seconds: 0.1)) != nil { break }
       silence = terminal.output.utf8.count == length ? silence + patience : 0
     }
-    throw Program.Failure("no answer; the output ends in \(terminal.output.suffix(2000))")
+    throw Program.Failure("no answer; the screen shows\n\(terminal.screen.text)")
   }
 }

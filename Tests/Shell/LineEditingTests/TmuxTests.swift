@@ -12,11 +12,9 @@ struct TmuxTests {
     let folder = TemporaryFolder()
 
     init(columns: Int, rows: Int, environment: [String: String] = [:]) throws {
-      let settings = ["DEMO_PROMPT": "demo> ", "EDITRC": "/dev/null", "LC_ALL": "C.UTF-8"]
-        .merging(environment) { $1 }.map { "\($0.key)='\($0.value)'" }.joined(separator: " ")
       try command(
         "-u", "-f", "/dev/null", "new-session", "-d", "-x", "\(columns)", "-y", "\(rows)",
-        "env -u TMUX \(settings) '\(Program.built("LineEditingDemo"))'")
+        Demo.shellCommand(environment: environment))
       try wait { $0[0].hasPrefix("demo>") }
     }
 
