@@ -39,7 +39,7 @@ struct ViTests {
   @Test("A dot in the repeated text doesn't start an endless loop")
   func repeatDot() throws {
     let terminal = try demo(editrc: "bind -v\n")
-    terminal.type("a\u{17}.\u{1b}.\u{3}")
+    terminal.type("a\u{17}..\u{1b}0.\u{3}")
     try terminal.wait(for: "interrupted")
   }
 
