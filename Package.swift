@@ -210,7 +210,7 @@ let package = Package(
         name: "InteropTests",
         dependencies: [
           "etch", "EtcdShell", "ShellCore", "Keyspace", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity",
-          "TestSupport", nioCore, nioPosix, nioSSL, x509, protobuf,
+          "GRPCWire", "TestSupport", nioCore, nioPosix, nioSSL, x509, protobuf,
         ],
         exclude: [
           "Kubernetes/objects.yaml",

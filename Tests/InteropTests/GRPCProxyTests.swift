@@ -7,7 +7,7 @@ import Testing
 @testable import EtcdShell
 
 @Suite(.needsEtcd35, .timeLimit(.minutes(2))) struct GRPCProxyTests {
-  @Test("Through etcd's gRPC proxy, Tab sees new keys, and a watch sends no progress request")
+  @Test("Through etcd's gRPC proxy, Tab sees new keys, a watch sends no progress request, and health is unknown")
   func proxy() async throws {
     let server = try await RealEtcd.start()
     let (folder, address) = (TemporaryFolder(), "127.0.0.1:\(FreePort.pick())")
@@ -15,7 +15,8 @@ import Testing
     let proxy = try Conversation(
       "sh",
       [
-        "-c", #""$0" grpc-proxy start --endpoints "$1" --listen-addr "$2" >"$3" 2>&1 & read -r line; kill -9 $!"#,
+        "-c",
+        #""$0" grpc-proxy start --endpoints "$1" --listen-addr "$2" --advertise-client-url "$2" >"$3" 2>&1 & read -r line; kill -9 $!"#,
         RealEtcd.program("etcd")!, server.clientAddress, address, folder.file("log"),
       ], environment: RealEtcd.environment, timeout: .seconds(120))
     defer { _ = try? proxy.end() }
@@ -34,6 +35,15 @@ import Testing
     let output = try await etch("--endpoints", address, "-c", "watch /b --rev 1 &", "-c", "put /other 1")
     #expect(output.text.contains("PUT\n/b\n1"), "\(output)")
     #expect(try !folder.read("log").contains("not supported request type"))
+
+    for (command, status) in [(["status"], 5), (["health", "0.1s"], 3), (["cluster-health"], 5)] {
+      let report = try await etch(["--endpoints", address] + command)
+      #expect(report.status == status && report.text.contains("the cluster's health is unknown"), "\(report)")
+      #expect((report.text + report.errorText).contains("a proxy hides the members"), "\(report)")
+    }
+    // The proxy's advertised address is verified like a member's.
+    let alias = address.replacing("127.0.0.1", with: "localhost")
+    #expect(try await etch("--endpoints", alias, "endpoint", "health", "--cluster").status == 0)
     await etcd.close()
   }
 }

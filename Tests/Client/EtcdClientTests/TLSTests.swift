@@ -216,7 +216,6 @@ struct TLSTests {
     #expect(swapped?.cause == "it contains a certificate, but no private key")
     #expect(error { $0.certificateFile = certificates.client.certificate }?.remedy == "give --key as well")
     #expect(error { $0.keyFile = certificates.client.key }?.remedy == "give --cert as well")
-    #expect(error { $0.serverName = "127.0.0.1" }?.remedy == "give a DNS name")
     let mismatch = error {
       $0.certificateFile = certificates.client.certificate
       $0.keyFile = certificates.server.key

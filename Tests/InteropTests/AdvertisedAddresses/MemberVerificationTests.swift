@@ -1,0 +1,99 @@
+import EtcdAPI
+import EtcdClient
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("What proves that an advertised address leads to a member", .timeLimit(.minutes(5)))
+struct MemberVerificationTests {
+  private static let releases = Set(RealEtcd.installed + [RealEtcd.newest, .etch]).sorted { $0.rawValue < $1.rawValue }
+  private let root = ThreeMembers.root
+
+  private func header(at url: String) async throws -> ResponseHeader {
+    try await RemoteEtcd(.init(endpoints: [url])).status(StatusRequest(), at: url).header
+  }
+
+  @Test("One endpoint gives the full status of a cluster with authentication, learners too", arguments: releases)
+  func fullStatus(release: RealEtcd.Release) async throws {
+    let cluster = try await ThreeMembers(release) { $0[0].flags = ["--strict-reconfig-check=false"] }
+    let learner = ThreeMembers.Member(name: "node-d")
+    try await cluster.etch(
+      ["member", "add", "node-d", "--learner", "--peer-urls", learner.peerURL], until: "ETCD_NAME")
+    let process = try await cluster.join(learner)
+    try await cluster.enableAuthentication()
+    // No member advertises the second, so the other addresses have to be proven.
+    for endpoint in [cluster.members[0].url, "localhost:\(cluster.members[0].port)"] {
+      let status = try await cluster.etch(root + ["status"], at: endpoint, until: "cluster is healthy")
+      #expect(!status.text.contains("not checked") && status.text.contains("learner"), "\(status)")
+      #expect(status.text.matches(of: /\s3\.\d+\.\d+/).count == 4, "\(status)")
+    }
+    withExtendedLifetime(process) {}
+  }
+
+  @Test("A server gets no credentials if it hides its IDs, is no member, or only shares the IDs")
+  func unproven() async throws {
+    try await RecordingServer.run { recorder in
+      // As with default flags: the only member advertises an address at which, from here, another one answers.
+      let server = try await RealEtcd.start(
+        .etch, .init(arguments: ["--advertise-client-urls", recorder.url, "--bcrypt-cost", "4"]))
+      var twin = try await header(at: server.clientURL)
+      twin.revision += 100
+      var stranger = twin
+      stranger.memberID += 1
+      try await server.enableAuthentication(rootPassword: "secret")
+      let causes = [
+        (nil, "without a login"), (stranger, "not in the cluster's member list"), (twin, "term and revision"),
+      ]
+      for (identity, cause) in causes {
+        recorder.identify(as: identity)
+        let output = try await server.etch(root + ["endpoint", "status", "--cluster"])
+        #expect(output.status == 1 && output.errorText.contains(cause), "\(output)")
+      }
+      #expect(recorder.leaks == [])
+    }
+  }
+
+  @Test("Without credentials, another cluster is neither defragmented nor called healthy")
+  func anonymous() async throws {
+    try await RecordingServer.run { recorder in
+      let server = try await RealEtcd.start(.etch, .init(arguments: ["--advertise-client-urls", recorder.url]))
+      #expect(try await server.etch("defrag", "--cluster").status == 1)
+      #expect(try await server.etch("endpoint", "health", "--cluster").errorText.contains("another cluster answers"))
+      #expect(Set(recorder.calls.map(\.path)) == [RPCs.memberList.path])
+    }
+  }
+
+  @Test("A session with TLS sends no credentials in plain text, not even to a member", .needsOpenSSL)
+  func plaintext() async throws {
+    try await RecordingServer.run { recorder in
+      let certificates = TestCertificates.shared
+      let cluster = try await ThreeMembers {
+        $0[0].scheme = "https"
+        $0[0].flags = ["--cert-file", certificates.server.certificate, "--key-file", certificates.server.key]
+        $0[2].advertised = recorder.url
+      }
+      let tls = ["--cacert", certificates.authority.certificate]
+      recorder.identify(as: try await header(at: cluster.members[2].url))
+      try await cluster.enableAuthentication(tls)
+      let status = try await cluster.etch(tls + root + ["status"], until: "cluster is healthy")
+      #expect(status.text.contains("its address has no TLS, so no credentials were sent"), "\(status)")
+      #expect(recorder.leaks == [])
+    }
+  }
+
+  @Test("A rolling operation's client verifies the addresses that it fails over to")
+  func failover() async throws {
+    try await RecordingServer.run { recorder in
+      let server = try await RealEtcd.start(.etch, .init(arguments: ["--advertise-client-urls", recorder.url]))
+      var configuration = RemoteEtcd.Configuration(endpoints: [server.clientURL])
+      configuration.user = .init(name: "root", password: "secret")
+      let etcd = try RemoteEtcd(configuration)
+      _ = try await etcd.memberList(MemberListRequest())
+      server.kill()
+      let error = await #expect(throws: EtcdError.self) {
+        try await etcd.failingOver(to: [recorder.url]).put(PutRequest("a", "1"))
+      }
+      #expect(error?.cause?.contains("another cluster answers there") == true && recorder.leaks == [])
+    }
+  }
+}
