@@ -2,11 +2,10 @@
 """Checks that a server with 256 file descriptors keeps working while 1,000 idle connections wait at one of its ports."""
 
 import argparse
-import base64
 import contextlib
 import http.client
-import json
 import resource
+import select
 import socket
 import subprocess
 import sys
@@ -18,13 +17,15 @@ from pathlib import Path
 HOST = "127.0.0.1"
 IDLE_CONNECTIONS = 1000
 TIMEOUT = 60
-# Small enough for the default --max-request-bytes.
+# Together they exceed a log file of 64 MB.
 LARGE_VALUE = bytes(1_500_000)
+LARGE_PUTS = 45
 
 
 class Server:
     def __init__(self, options: argparse.Namespace, cleanup: contextlib.ExitStack) -> None:
         directory = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
+        self.program = options.program
         self.data = directory / "data"
         self.log = directory / "log"
         self.ports = {kind: options.port + offset for offset, kind in enumerate(["client", "peer", "metrics"])}
@@ -78,22 +79,50 @@ def request(connection: http.client.HTTPConnection, path: str, body: str | None 
     assert response.status == 200, f"{path}: {response.status} {content!r}"
 
 
-def put(connection: http.client.HTTPConnection, value: bytes = b"") -> None:
-    request(connection, "/v3/kv/put", json.dumps({"key": "aw==", "value": base64.b64encode(value).decode()}))
+def put(connection: http.client.HTTPConnection) -> None:
+    request(connection, "/v3/kv/put", '{"key": "aw=="}')
+
+
+def rotate_log(server: Server, upstream: socket.socket) -> None:
+    """Writes with etch's gRPC client, because JSON is slow in a debug build. It is relayed over an accepted connection."""
+    value = server.data.with_name("value")
+    value.write_bytes(LARGE_VALUE)
+    with socket.create_server((HOST, 0)) as relay, contextlib.ExitStack() as cleanup:
+        relay.settimeout(TIMEOUT)
+        flags = [f"--endpoints={HOST}:{relay.getsockname()[1]}", f"--dial-timeout={TIMEOUT}s", f"--command-timeout={TIMEOUT}s"]
+        script = f"put k < '{value}'\n" * LARGE_PUTS
+        client = subprocess.Popen([server.program, *flags, "-c", script], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+        cleanup.callback(client.kill)
+        downstream = cleanup.enter_context(relay.accept()[0])
+        downstream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        forward(upstream, downstream)
+        assert client.wait(TIMEOUT) == 0, "a large put failed"
+    server.wait_for("a new log file", server.has_rotated_log)
+
+
+def forward(one: socket.socket, other: socket.socket) -> None:
+    """Copies data in both directions until one side closes."""
+    with contextlib.suppress(ConnectionError):
+        while readable := select.select([one, other], [], [], TIMEOUT)[0]:
+            data = readable[0].recv(1 << 20)
+            if not data:
+                return
+            (other if readable[0] is one else one).sendall(data)
 
 
 def check(server: Server, target: str, rotates: bool) -> None:
     crowded = "client" if target == "embedded" else target
     with contextlib.ExitStack() as idle:
+        bulk = server.connect("client") if rotates else None
         first = server.connect(crowded)
         server.open_idle_connections(crowded, idle)
         writer = first if crowded == "client" else server.connect("client")
         put(writer)
+        if bulk:
+            rotate_log(server, bulk.sock)
         check_reserve(server, writer)
         if target != "embedded":
             check_checkpoint(server, writer)
-        while rotates and not server.has_rotated_log():
-            put(writer, LARGE_VALUE)
         put(writer)
         if target != "embedded":
             server.wait_for("the warning", lambda: f'"listener":"{crowded}"' in server.log.read_text())
@@ -141,7 +170,7 @@ def main() -> None:
         server = Server(options, cleanup)
         try:
             check(server, options.target, options.rotate)
-        except (AssertionError, OSError, http.client.HTTPException) as error:
+        except (AssertionError, OSError, subprocess.TimeoutExpired, http.client.HTTPException) as error:
             with contextlib.suppress(subprocess.TimeoutExpired):
                 server.process.wait(timeout=1)
             sys.exit(f"{error!r}; the server's exit status is {server.process.returncode}\n{server.log.read_text()[-1500:]}")

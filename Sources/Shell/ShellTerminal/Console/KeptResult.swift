@@ -25,7 +25,7 @@ package final class KeptResult: Console.Sink {
   package var value: [UInt8] {
     state.withLock { state in
       if let value = state.value { return value }
-      return state.output.last == UInt8(ascii: "\n") ? state.output.dropLast() : state.output
+      return state.output.last == UInt8(ascii: "\n") ? Array(state.output[..<(state.output.count - 1)]) : state.output
     }
   }
 

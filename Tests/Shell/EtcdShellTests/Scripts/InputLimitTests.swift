@@ -8,7 +8,7 @@ struct InputLimitTests {
       ("etch -c 'let x = !yes'", "the value for x is larger than 64 MiB"),
       ("etch -c 'let x = !cat /dev/zero'", "the value for x is larger than 64 MiB"),
       ("etch -c 'let x = !while true; do yes; done'", "the value for x is larger than 64 MiB"),
-      ("etch -c 'let x = echo a | yes'", "the value for x is larger than 64 MiB"),
+      ("etch -c 'let x = version | yes'", "the value for x is larger than 64 MiB"),
       ("etch serve --config-file /dev/zero", "the file is larger than 1 MiB"),
       ("etch --endpoints unixs://none.sock --cacert /dev/zero get a", "the file is larger than 64 MiB"),
       ("etch --endpoints unix://none.sock --user root get a < /dev/zero", "is longer than 1 MiB"),
