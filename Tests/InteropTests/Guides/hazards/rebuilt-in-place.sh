@@ -4,7 +4,7 @@ start n1 n2 n3 --initial-cluster-token old
 etcdctl put key old
 stop n1
 rm -r n1
-mapfile -t flags <n1.flags
+flags=() && read_flags n1
 refuse 'has already been bootstrapped' etcd "${flags[@]}"
 stop n2
 rm -r n2

@@ -5,7 +5,7 @@ start n1 n2 n3 by etcd-3.5 --snapshot-count 10 --strict-reconfig-check=false
 etch -c 'repeat 15 0 put key value'
 agree
 crash n3
-mapfile -t flags <n3.flags
+flags=() && read_flags n3
 log=$(echo n3/member/wal/*.wal)
 # A sector that was written while those before it were not.
 printf torn | dd of="$log" bs=1 seek=1048576 conv=notrunc

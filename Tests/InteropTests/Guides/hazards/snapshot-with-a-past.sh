@@ -17,7 +17,7 @@ await "$(at n1 etcdctl member list | grep n2)" at n3 etcdctl member list
 stop n3
 curl -fsS -XPUT "$(client n1)/v2/keys/a" -d value=x
 etch bench put --total 5400 --clients 100
-mapfile -t flags <n3.flags
+flags=() && read_flags n3
 refuse "the cluster has keys in etcd's v2 store" etcd "${flags[@]}"
 expect '"value":"x"' curl -fsS "$(client n1)/v2/keys/a"
 start n3 --v2-deprecation write-only-drop-data

@@ -11,7 +11,7 @@ is_refused() {
 }
 
 start n1 by "$RELEASE" --enable-v2 --snapshot-count 15 --heartbeat-interval 10 --election-timeout 100
-mapfile -t flags <n1.flags
+flags=() && read_flags n1
 # A health check leaves a request of the v2 API in the log, but no key.
 curl -fsS "$(client n1)/health"
 stop n1
