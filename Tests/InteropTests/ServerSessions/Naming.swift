@@ -35,6 +35,8 @@ struct Naming {
     text.replace(/"Took" : .*/, with: "\"Took\" : T")
     text.replace(/\b[0-9.]+(µs|ms|s) +\|/, with: "T |")
     text.replace(/remaining\(\d+s\)/, with: "remaining(T)")
+    // A session waits for three renewals of a lease. The number of further ones depends on the machine's speed.
+    text.replace(/(lease \w+ keepalived with TTL\(\d+\)\n)\1{3,}/, with: { String(repeating: "\($0.1)", count: 3) })
     // File sizes and log indexes, which depend on the implementation.
     text.replace(/"(dbSize|dbSizeInUse|raftIndex|raftAppliedIndex|totalSize)":\d+/, with: { "\"\($0.1)\":N" })
     text.replace(/(e, \d+), \d+, \d+,/, with: { "\($0.1), N, N," })
