@@ -323,13 +323,19 @@ func wing(_ name: String, _ modules: Target...) -> [Target] {
   return modules
 }
 
-/// Options for release builds only, so that the tests keep all checks.
+/// Only release builds leave out checks, so that the tests keep them all.
 func optimisations(of module: String) -> [SwiftSetting] {
   // The program doesn't look for overlapping accesses to a variable. In debug builds, the tests do.
   var flags = ["-enforce-exclusivity=unchecked"]
   // Its generic types are used with types of the server, for which the compiler can then optimise them.
   if module == "Replication" { flags.append("-cross-module-optimization") }
-  return [.unsafeFlags(flags, .when(configuration: .release))]
+  var settings: [SwiftSetting] = [.unsafeFlags(flags, .when(configuration: .release))]
+  // These small modules work byte by byte. Unoptimised, they slow down most tests, and take seconds to hash a password.
+  let optimisedInDebug = ["AccessControl", "BoltFile", "DiskIO", "Metrics", "MVCC", "ShellLanguage", "WAL"]
+  if optimisedInDebug.contains(module) {
+    settings.append(.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
+  }
+  return settings
 }
 
 func tests(_ wing: String, _ targets: Target...) -> [Target] {

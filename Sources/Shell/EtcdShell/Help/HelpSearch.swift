@@ -17,6 +17,9 @@ struct HelpSearch {
     "etch",
   ]
 
+  /// Parsed once, because every search reads them all.
+  private static let headingsOfPages = ManualPage.all.map { ($0, $0.headings) }
+
   let table: CommandTable
 
   /// The best answers first: the commands that ``HelpTopics`` has for these words, those with all words in the name or the
@@ -38,8 +41,8 @@ struct HelpSearch {
     let commands = table.commands
     add(commands.filter { matches("\($0.name) \($0.group.title)") }.map(Answer.init))
     if most == 0 { add(commands.filter { matches("\($0.name) \($0.summary)") }.map(Answer.init)) }
-    for page in table.program == .etch ? ManualPage.all : [] {
-      add(page.headings.filter(matches).prefix(1).map { Answer(name: page.name, summary: "manual page: \($0)") })
+    for (page, headings) in table.program == .etch ? Self.headingsOfPages : [] {
+      add(headings.filter(matches).prefix(1).map { Answer(name: page.name, summary: "manual page: \($0)") })
     }
     if found.count < 2 {
       add(commands.filter { matches("\($0.name) \($0.summary) \($0.details)") }.map(Answer.init))
