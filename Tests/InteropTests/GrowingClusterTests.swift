@@ -98,7 +98,7 @@ import Testing
     let watch = try await etcd.watch(.with { $0.key = "pair".data })
     _ = try await watch.responses.next()
     var written: [String] = []
-    for (first, second) in GrowingCluster.pairs {
+    for (first, second) in TestTier.sample(GrowingCluster.pairs, every: 5) {
       await cluster.kill(first)
       await cluster.kill(second)
       let pair = "\(first)\(second)"

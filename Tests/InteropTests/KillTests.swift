@@ -10,7 +10,7 @@ import Testing
     var generator = SeededGenerator(seed: TestSeed.make())
     let folder = TemporaryFolder()
     var answered = 0
-    for _ in 0..<4 {
+    for _ in 0..<TestTier.count(everyday: 2, merge: 4) {
       let stopAfter = answered + Int.random(in: 1..<300, using: &generator)
       answered = try run(on: folder.file("data"), from: answered, killedAfter: stopAfter)
       #expect(answered >= stopAfter)

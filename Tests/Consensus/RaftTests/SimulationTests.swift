@@ -1,13 +1,12 @@
 import Foundation
+import TestSupport
 import Testing
 
 @Suite struct SimulationTests {
   /// `ETCH_TEST_SEED=7 RAFT_SEEDS=1` repeats one seed; `RAFT_SEEDS=5000` tries more.
   static let seeds: Range<UInt64> = {
-    let environment = ProcessInfo.processInfo.environment
-    func number(_ name: String) -> UInt64? { environment[name].flatMap { UInt64($0) } }
-    let first = number("ETCH_TEST_SEED") ?? 0
-    return first..<first + (number("RAFT_SEEDS") ?? 40)
+    let first = TestSeed.make()
+    return first..<first + UInt64(TestTier.count(everyday: 3, merge: 40, variable: "RAFT_SEEDS"))
   }()
 
   @Test(arguments: seeds)

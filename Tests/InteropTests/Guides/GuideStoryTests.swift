@@ -9,7 +9,19 @@ import Testing
   /// The stories that always run with etcd, too, to test `tell` itself.
   private static let proofs = ["fault-tolerance.sh", "restore.sh", "static-clustering.sh"]
 
-  @Test("The guide works with etch", arguments: GuideStory.all.filter { tellsAll || !$0.isSlow })
+  /// The everyday tier leaves out the stories that repeat what other tests show with fewer processes.
+  private static let everyday = [
+    "authentication.sh", "certificates.sh", "corrupt-member.sh", "force-new-cluster.sh", "interacting.sh",
+    "joining-errors.sh",
+    "json-gateway.sh", "learner.sh", "monitoring.sh", "peer-urls.sh", "restore.sh", "transaction.sh",
+  ]
+
+  private static func isChosen(_ story: GuideStory) -> Bool {
+    if tellsAll { return true }
+    return TestTier.isMerge ? !story.isSlow : everyday.contains(story.name)
+  }
+
+  @Test("The guide works with etch", arguments: GuideStory.all.filter(isChosen))
   func etch(story: GuideStory) async throws { try await story.tell(with: .etch) }
 
   @Test(

@@ -16,7 +16,7 @@ import Testing
 @Suite(.timeLimit(.minutes(60))) struct DamagedFolderTests {
   private enum Damage: CaseIterable { case flip, zero, cut, double, move }
 
-  private static let count = ProcessInfo.processInfo.environment["ETCH_DAMAGE_CASES"].flatMap(Int.init) ?? 200
+  private static let count = TestTier.count(everyday: 40, merge: 200, variable: "ETCH_DAMAGE_CASES")
 
   /// A folder, and the keys at each revision that it has had.
   private struct Original {

@@ -11,7 +11,7 @@ import Testing
   @Test("After requests with extreme values in every field, a node restarts with the same data")
   func everyField() async throws {
     var requests = ExtremeRequests(generator: SeededGenerator(seed: TestSeed.make()))
-    for round in 0..<10 {
+    for round in 0..<TestTier.count(everyday: 1, merge: 10) {
       let disk = SimulatedDisk(seed: 1)
       let node = try boot(on: disk)
       for _ in 0..<20 {

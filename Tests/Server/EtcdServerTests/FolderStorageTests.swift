@@ -38,7 +38,7 @@ import Testing
   @Test("Every acknowledged put survives disk errors and power failures")
   func crashes() async throws {
     var generator = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<15 {
+    for _ in 0..<TestTier.count(everyday: 3, merge: 15) {
       let disk = SimulatedDisk(seed: generator.next())
       /// The values that each key may have: the last acknowledged one, and those written after it without success.
       var allowed: [String: Set<String>] = [:]
@@ -74,7 +74,8 @@ import Testing
   @Test("After a crash at any point of a start, the next start succeeds")
   func crashesAtStart() async throws {
     for operation: DiskError.Operation in [.create, .write, .sync, .rename, .reserve, .createDirectory] {
-      for (count, seed) in (0..<8).flatMap({ count in (0..<4).map { (count, $0) } }) {
+      for (count, seed) in (0..<8).flatMap({ count in (0..<TestTier.count(everyday: 1, merge: 4)).map { (count, $0) } })
+      {
         let disk = SimulatedDisk(seed: UInt64(seed))
         for _ in 0..<2 {
           disk.fail(operation, after: count)

@@ -125,7 +125,7 @@ struct GatewayJSONTests {
   @Test("Random messages are unchanged after a conversion to JSON and back")
   func roundTrip() throws {
     var random = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<300 {
+    for _ in 0..<TestTier.count(everyday: 60, merge: 300) {
       let request = TxnRequest.random(using: &random)
       let bytes: [UInt8] = try request.serializedBytes()
       let json = JSONFromMessage.text(of: bytes, as: "etcdserverpb.TxnRequest")

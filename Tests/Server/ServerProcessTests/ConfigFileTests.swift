@@ -344,7 +344,7 @@ struct ConfigFileTests {
       "*", "<<", "\r",
     ]
     var random = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<3000 {
+    for _ in 0..<TestTier.count(everyday: 300, merge: 3000) {
       let text = (0..<Int.random(in: 0..<12, using: &random)).map { _ in pieces.randomElement(using: &random)! }
         .joined()
       _ = refusal(text)

@@ -187,7 +187,7 @@ struct ConsentTests {
     var random = SeededGenerator(seed: TestSeed.make())
     let folder = TemporaryFolder()
     let keys = ["/a/1", "/a/2", "/b/1", "/b/2"]
-    for round in 0..<25 {
+    for round in 0..<TestTier.count(everyday: 6, merge: 25) {
       let prompt = try await Prompt(keys: keys.filter { _ in Bool.random(using: &random) })
       let before = try await prompt.contents
       let script = (0..<8).map { number in

@@ -35,7 +35,7 @@ import Testing
   @Test("Listing gives the same entries as grouping all keys, in small and large directories")
   func random() async throws {
     var random = SeededGenerator(seed: TestSeed.make())
-    for round in 0..<60 {
+    for round in 0..<TestTier.count(everyday: 15, merge: 60) {
       let alphabet = Array((round % 2 == 0 ? "ab//" : "019AZa/z~/").utf8)
       let keys = Set(
         (0..<Int.random(in: 1...(round % 3 == 0 ? 1000 : 40), using: &random)).map { _ in

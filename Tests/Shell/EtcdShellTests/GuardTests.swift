@@ -64,7 +64,7 @@ struct GuardTests {
       let isRecorded =
         plain.session.withWriteLog { $0.journal.last(wholeLine: false) } != nil || name == "lease keep-alive"
       #expect(!plain.hasWritten || isRecorded, "undo would skip over \(line)")
-      for wrapper in Wrapper.allCases {
+      for wrapper in TestTier.sample(Wrapper.allCases, every: Wrapper.allCases.count, for: line) {
         let (setup, wrapped) = try wrapper.lines(around: line, in: folder)
         for check in Guard.allCases {
           let files = try FileManager.default.contentsOfDirectory(atPath: folder.path)

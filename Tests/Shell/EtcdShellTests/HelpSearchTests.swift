@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import EtcdShell
@@ -25,7 +26,7 @@ struct HelpSearchTests {
   func topics() {
     for topic in HelpTopics.all {
       for name in topic.commands { #expect(CommandTable.standard[name] != nil, "\(name)") }
-      for word in topic.words.split(separator: " ") {
+      for word in TestTier.sample(topic.words.split(separator: " "), every: 8) {
         // These are answers to a command that doesn't exist, such as \q.
         if word.count < 3 { continue }
         let found = HelpSearch(table: .standard).answers(for: [Word(String(word))]).map(\.name)

@@ -98,7 +98,7 @@ struct TimeTravelTests {
   @Test("log, diff and revert agree with random histories, even compacted ones")
   func random() async throws {
     var random = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<12 { try await Self.checkHistory(&random, Shell()) }
+    for _ in 0..<TestTier.count(everyday: 3, merge: 12) { try await Self.checkHistory(&random, Shell()) }
   }
 
   @Test("log, diff and revert agree with random histories on etcd 3.5", .needsEtcd35)

@@ -28,7 +28,7 @@ struct PainterTests {
     let seed = TestSeed.make()
     var random = SeededGenerator(seed: seed)
     let alphabet = Array("ab 日本é\t\n\u{1}e\u{301}".unicodeScalars)
-    for _ in 0..<60 {
+    for _ in 0..<TestTier.count(everyday: 15, merge: 60) {
       let columns = Int.random(in: 8...24, using: &random)
       let rows = Int.random(in: 2...8, using: &random)
       var screen = Screen(columns: columns, rows: rows)

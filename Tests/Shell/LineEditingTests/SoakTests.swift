@@ -28,13 +28,11 @@ struct SoakTests {
     "$%+,-.0;?ABCDEFGIJKNPRSTUWXY^_cdefhijklnprstuwxy|~()\0".map(String.init)
     + ["\u{18}\u{18}", "\u{1b}\u{1f}", "/\r"] + Array(repeating: "\u{1b}", count: 12)
 
-  private static let keyCount = setting("ETCH_TEST_SOAK_KEYS") ?? 3000
+  private static let keyCount = TestTier.count(everyday: 3000, merge: 30_000, variable: "ETCH_TEST_SOAK_KEYS")
   private static let seeds: [UInt64] = {
     let first = TestSeed.make("SoakTests")
-    return (0..<(setting("ETCH_TEST_SOAK_SEEDS") ?? 1)).map { first &+ UInt64($0) }
+    return (0..<TestTier.count(everyday: 1, merge: 1, variable: "ETCH_TEST_SOAK_SEEDS")).map { first &+ UInt64($0) }
   }()
-
-  private static func setting(_ name: String) -> Int? { ProcessInfo.processInfo.environment[name].flatMap { Int($0) } }
 
   @Test("Random keys never break the editor", arguments: ["emacs", "vi"], seeds)
   func randomKeys(mode: String, seed: UInt64) throws {

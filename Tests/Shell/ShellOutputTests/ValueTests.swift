@@ -164,7 +164,7 @@ struct ValueTests {
   @Test("A damaged object never crashes the decoder or the editor")
   func damaged() {
     var random = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<1000 {
+    for _ in 0..<TestTier.count(everyday: 100, merge: 1000) {
       var value = Self.deployment
       value[Int.random(in: value.indices, using: &random)] = UInt8.random(in: 0...255, using: &random)
       guard let object = KubernetesObject(value) else { continue }

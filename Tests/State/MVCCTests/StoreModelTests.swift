@@ -3,7 +3,9 @@ import TestSupport
 import Testing
 
 @Suite struct StoreModelTests {
-  @Test("A store behaves like a plain list of writes, before and after compactions", arguments: 0..<8)
+  @Test(
+    "A store behaves like a plain list of writes, before and after compactions",
+    arguments: 0..<UInt64(TestTier.count(everyday: 3, merge: 8)))
   func matchesModel(round: UInt64) throws {
     var random = SeededGenerator(seed: TestSeed.make() &+ round)
     var run = ModelRun(keyCount: [3, 20, 400][Int(round % 3)])
@@ -17,7 +19,7 @@ import Testing
     var random = SeededGenerator(seed: TestSeed.make())
     var run = ModelRun(keyCount: 200)
     var copies: [(Store, StoreModel)] = []
-    for step in 0..<2000 {
+    for step in 0..<TestTier.count(everyday: 500, merge: 2000) {
       try run.step(&random)
       if step.isMultiple(of: 97) { copies.append((run.store, run.model)) }
     }

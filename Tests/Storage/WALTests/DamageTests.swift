@@ -32,7 +32,7 @@ import Testing
   @Test("After a crash, all acknowledged batches are there, and at most a prefix of the unfinished one")
   func crashes() throws {
     var generator = SeededGenerator(seed: TestSeed.make())
-    for _ in 0..<30 {
+    for _ in 0..<TestTier.count(everyday: 6, merge: 30) {
       let disk = SimulatedDisk(seed: generator.next())
       try disk.createDirectory("/d")
       var log = try LogWriter.create(

@@ -55,7 +55,7 @@ struct CodecPair {
   @Test("Every message arrives once, complete and in order, however the data is split")
   func echo() throws {
     var random = SeededGenerator(seed: TestSeed.make())
-    for round in 0..<12 {
+    for round in 0..<TestTier.count(everyday: 4, merge: 12) {
       var limits = Limits()
       limits.streamWindow = [65_535, 70_000, 1 << 20][round % 3]
       limits.connectionWindow = 1 << 20

@@ -8,7 +8,7 @@ import Testing
 struct JudgeTests {
   @Test("In random sessions, every command is right, or says truly how far it came")
   func sessions() async throws {
-    let count = ProcessInfo.processInfo.environment["ETCH_JUDGE_SESSIONS"].flatMap { UInt64($0) } ?? 200
+    let count = UInt64(TestTier.count(everyday: 30, merge: 200, variable: "ETCH_JUDGE_SESSIONS"))
     let (first, folder) = (TestSeed.make(), TemporaryFolder())
     var outcomes: [String: Int] = [:]
     var violations = 0

@@ -103,9 +103,8 @@ struct ScriptJudgeTests {
   }
 
   private func judge(expecting wanted: [String], _ body: (inout Case) async throws -> String) async throws {
-    // Only a longer run draws new seeds.
-    let given = ProcessInfo.processInfo.environment["ETCH_JUDGE_SESSIONS"].flatMap { UInt64($0) }
-    let (count, first) = (given ?? 150, given == nil ? 1 : TestSeed.make())
+    let count = UInt64(TestTier.count(everyday: 50, merge: 150, variable: "ETCH_JUDGE_SESSIONS"))
+    let first = TestSeed.make()
     var outcomes: [String: Int] = [:]
     for seed in first..<first + count {
       var trial = try await Case(seed: seed)

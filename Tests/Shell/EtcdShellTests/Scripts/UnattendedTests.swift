@@ -149,7 +149,9 @@ struct UnattendedTests {
     #expect(output.text == "3200\n")
   }
 
-  @Test("Input without an end is refused under a cap on memory", arguments: ["put k < /dev/zero", "import /dev/zero"])
+  @Test(
+    "Input without an end is refused under a cap on memory",
+    arguments: TestTier.sample(["put k < /dev/zero", "import /dev/zero"], every: 2))
   func endlessInput(line: String) async throws {
     let output = try await runInShell("ulimit -d 1500000; etch -c '\(line)'")
     #expect([1, 3].contains(output.status) && output.text.contains("longer than 64 MiB"), "\(output)")
@@ -208,8 +210,9 @@ struct UnattendedTests {
 
   @Test(
     "With -w ndjson, the examples of every command print only JSON objects",
-    arguments: CommandTable.standard.commands.filter { !ExampleTests.elsewhere.contains($0.name) && $0.name != "!" }
-      .map(\.name))
+    arguments: TestTier.sample(CommandTable.standard.commands.map(\.name), every: 5).filter {
+      !ExampleTests.elsewhere.contains($0) && $0 != "!"
+    })
   func ndjson(name: String) async throws {
     let command = try #require(CommandTable.standard[name])
     let folder = TemporaryFolder()

@@ -49,7 +49,7 @@ struct EveryCheckTests {
       let lines = lines(of: command, flag: flag)
       // The example itself may lack a terminal, a job or a file, which is not a matter of form.
       let lack = try await start(command.examples.first(where: command.isRun) ?? "", flag: "", on: node).errors
-      for line in lines {
+      for line in TestTier.sample(lines, every: 4, for: command.name + flag) {
         let run = try await start(line, flag: flag, on: node)
         let isRefused =
           run.status != 0 && run.requests.isEmpty && Self.message(in: run.errors) != Self.message(in: lack)

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import ShellCore
@@ -17,7 +18,7 @@ struct EverySignTests {
       }
     }
     let plain = try await steps("")
-    for end in [" | cat > out.txt", " > out.txt"] {
+    for end in TestTier.sample([" | cat > out.txt", " > out.txt"], every: 2, for: name) {
       for (plain, signed) in zip(plain, try await steps(end)) {
         let comment: Comment = "\(signed.line)\n\(signed.outcome.errors)"
         #expect(signed.outcome.status == plain.outcome.status && signed.after == plain.after, comment)

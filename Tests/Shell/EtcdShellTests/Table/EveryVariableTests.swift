@@ -62,7 +62,7 @@ struct EveryVariableTests {
     await stage.run("snapshot save backup.db\n:set strict \(isStrict ? "on" : "off")")
     var before = try await reset(stage, from: try await stage.contents())
     var faults: [String] = []
-    for write in writes(of: .named(name)) {
+    for write in TestTier.sample(writes(of: .named(name)), every: 3, for: name) {
       await stage.run("cd \(write.directory)")
       // Only these two have a meaning of their own outside strict mode.
       for value in Self.values where isStrict || value == "" || value == ".." {
