@@ -15,7 +15,7 @@ package struct Diagnosis: Sendable {
     Rules.access, Rules.proxy, Rules.identity, Rules.members, Rules.defragmentations, Rules.snapshots,
     Rules.brokenLinks, Rules.lag,
     Rules.corruption, Rules.differingData, Rules.fullDatabase, Rules.quota, Rules.fragmentation, Rules.descriptors,
-    Rules.certificates, Rules.unfitCertificates, Rules.authorities, Rules.peerPorts,
+    Rules.certificates, Rules.unfitCertificates, Rules.incompleteChains, Rules.authorities, Rules.peerPorts,
   ]
   private static let rulesOverTime: [@Sendable (Observation, Study) -> [Finding]] = [
     Rules.hungDisks, Rules.slowDisks, Rules.pauses, Rules.restarts, Rules.oneWayLinks, Rules.elections, Rules.requests,

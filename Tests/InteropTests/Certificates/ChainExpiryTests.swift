@@ -50,6 +50,20 @@ struct ChainExpiryTests {
     #expect(restart.status == 1 && restart.errorText.contains(/'intermediate 1' .* expired on/), "\(restart)")
   }
 
+  @Test("status warns of a member that leaves out the intermediate CA")
+  func incomplete() async throws {
+    let signed = try chain(intermediateExpiringIn: Self.year).signed()
+    let files = [try write(signed.shown, to: "chain.pem"), try write([signed.shown[0]], to: "leaf.pem")]
+    let cluster = try await ThreeMembers { members in
+      for (index, file) in files.enumerated() {
+        members[index].scheme = "https"
+        members[index].flags = ["--cert-file", file, "--key-file", signed.keyFile]
+      }
+    }
+    let root = try write(signed.trusted, to: "root.pem")
+    try await cluster.etch(["--cacert", root, "status"], until: "of node-b comes without its intermediate CA")
+  }
+
   @Test("An expired copy of a renewed CA doesn't count")
   func renewed() throws {
     var draft = chain(intermediateExpiringIn: Self.year)

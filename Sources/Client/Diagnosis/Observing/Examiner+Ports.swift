@@ -75,8 +75,7 @@ extension Examiner {
     (seen.ports, seen.time) = (ports, .now)
     guard let remote, ports.contains(where: { remote.usesTLS(at: $0.url) }) else { return }
     let ownChain = remote.ownChain
-    let now = seen.time
-    seen.certificates = ports.flatMap { Certificate.all(at: $0, now: now) }
+    seen.certificates = ports.flatMap { Certificate.all(at: $0, in: seen) }
     if let ownChain {
       seen.certificates.append(Certificate(ownChain.leaf, use: .client))
       seen.certificates += ownChain.intermediates.map { Certificate(issuer: $0, use: .client, member: nil) }
@@ -113,11 +112,14 @@ extension Certificate {
   }
 
   /// A port's own certificate, and the CAs with which it expires.
-  fileprivate static func all(at port: MemberPort, now: Date) -> [Certificate] {
+  fileprivate static func all(at port: MemberPort, in seen: Observation) -> [Certificate] {
     guard let chain = port.chain else { return [] }
     var issuers = chain.intermediates
     // A CA of --cacert is reported once for all ports. But when it has expired, it also keeps each member from rejoining.
-    if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < now, anchor != chain.leaf {
+    // If no member was reached, only this client's copy may be out of date.
+    if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < seen.time, !seen.reached.isEmpty,
+      anchor != chain.leaf
+    {
       issuers.append(anchor)
     }
     return [Certificate(leafOf: chain, at: port)]

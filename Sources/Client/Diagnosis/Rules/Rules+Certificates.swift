@@ -44,8 +44,8 @@ extension Rules {
 
   private static func severity(ofInvalid certificate: Certificate, _ seen: Observation) -> Finding.Severity {
     if !seen.reached.isEmpty { return .degraded }
-    // This client's own certificate says nothing about the cluster.
-    return certificate.use == .client ? .unknown : .unhealthy
+    // This client's own files say nothing about the cluster.
+    return certificate.member == nil ? .unknown : .unhealthy
   }
 
   /// etcd reads its certificates at each handshake, so a renewal that went wrong shows only in new connections.
@@ -81,6 +81,20 @@ extension Rules {
           "\(subject) lacks the usage clientAuth; unless it has another in --peer-client-cert-file, \(brokenLink)",
           remedy: remedy)
       }
+  }
+
+  /// Only a warning, because other clients may have the intermediate in their CA bundles.
+  static func incompleteChains(_ seen: Observation) -> [Finding] {
+    let servers = seen.certificates.filter { $0.use == .server }
+    let intermediates = servers.filter(\.isIssuer)
+    return servers.filter { !$0.isIssuer && !$0.isFromOwnAuthority }.compactMap { leaf in
+      let presenters = intermediates.filter { $0.subject == leaf.issuer }.map(\.member)
+      if presenters.isEmpty || presenters.contains(leaf.member) { return nil }
+      return Finding(
+        .certificateUnfit, .warning, of: leaf.member,
+        "\(leaf.title) comes without its intermediate CA '\(leaf.issuer)', so clients that trust only the root can't connect",
+        remedy: "append the intermediate's certificate to the file of --cert-file; no restart is needed")
+    }
   }
 
   /// Members may trust several authorities, so another one is a fault only at a member that its peers don't get on with.
@@ -144,7 +158,9 @@ extension Certificate {
     case .server: flags = "--cert-file and --key-file"
     case .peer: flags = "--peer-cert-file and --peer-key-file"
     case .client: flags = "--cert and --key"
-    case .authority: return "renew it on all members and clients, and restart the members"
+    case .authority:
+      return
+        "update the file of --cacert; if the members use the same certificate, renew it there too, and restart them"
     }
     return isIssuer ? "renew that CA, and put the new chain in the files of \(flags)" : "replace the files of \(flags)"
   }
