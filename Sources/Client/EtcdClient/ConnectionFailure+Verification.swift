@@ -24,7 +24,8 @@ extension ConnectionFailure {
   static func unproven(at endpoint: Endpoint) -> ConnectionFailure {
     unverified(
       endpoint,
-      because: "the server there has not shown the cluster's current term and revision, so no credentials were sent")
+      because:
+        "the server there is not known to be in step with this cluster, and may belong to another with the same IDs")
   }
 
   static func plaintext(at endpoint: Endpoint) -> ConnectionFailure {
@@ -33,7 +34,7 @@ extension ConnectionFailure {
 
   private static func unverified(_ endpoint: Endpoint, because cause: String) -> ConnectionFailure {
     ConnectionFailure(
-      cause: cause, remedy: "if you trust \(endpoint.text) with your credentials, add it to --endpoints",
+      cause: cause, remedy: "if you trust \(endpoint.text), add it to --endpoints",
       kind: .unverified)
   }
 }

@@ -7,12 +7,12 @@ import EtcdAPI
 /// `localhost` or a private address may lead to such a twin. So an address is trusted only after one of these:
 ///
 ///     a given endpoint is advertised by its own member     the advertised addresses mean here what they mean there
-///     its server was in step with a trusted one            the same term and revision at the same time
+///     its server was in step with a trusted one            the same term, revision and Raft index at the same time
 package struct KnownCluster: Sendable {
   package let id: UInt64
   package private(set) var members: [Member] = []
-  /// The client URLs of the member that has listed the others.
-  private(set) var urlsOfSource: [String] = []
+  /// The member that has listed the others.
+  private(set) var source: Member?
   private var trustsAll = false
   private var proven: Set<String> = []
 
@@ -33,8 +33,8 @@ package struct KnownCluster: Sendable {
   mutating func learn(_ members: [Member], from member: UInt64, at trusted: Endpoint?) {
     // etcd's gRPC proxy lists itself, without an ID.
     self.members = members.filter { $0.id != 0 }
-    urlsOfSource = self.members.filter { $0.id == member }.flatMap(\.clientUrls)
-    if let trusted, urlsOfSource.contains(where: { (try? Endpoint($0))?.address == trusted.address }) {
+    source = self.members.first { $0.id == member }
+    if let trusted, let source, source.clientUrls.contains(where: { (try? Endpoint($0))?.address == trusted.address }) {
       trustsAll = true
     }
   }

@@ -43,13 +43,13 @@ final class MemberDialer: Sendable {
     listings.withLock { listings in
       var cluster = KnownCluster(id: list.header.clusterID, continuing: listings[live.endpoint]?.cluster)
       cluster.learn(list.members, from: list.header.memberID, at: live.endpoint)
-      listings[live.endpoint] = Listing(cluster: cluster, source: identity(of: live))
+      let source = ServerIdentity(endpoint: live.endpoint, connection: live.connection, dialer: dialer)
+      listings[live.endpoint] = Listing(cluster: cluster, source: source)
     }
   }
 
-  func identity(of live: Connector.Live) -> ServerIdentity {
-    ServerIdentity(endpoint: live.endpoint, connection: live.connection, dialer: dialer)
-  }
+  /// True if this endpoint can't be verified until a trusted server has listed the members.
+  func needsMemberList(for endpoint: Endpoint) -> Bool { !isGiven(endpoint) && allListings.isEmpty }
 
   /// True if the user has given an endpoint with TLS, and this one has none.
   func isDowngrade(_ endpoint: Endpoint) -> Bool {
@@ -85,7 +85,7 @@ final class MemberDialer: Sendable {
   }
 
   /// Runs a check over a connection of its own; false if there is none.
-  func examine(_ endpoint: Endpoint, _ check: (ServerIdentity) async -> Bool) async -> Bool {
+  private func examine(_ endpoint: Endpoint, _ check: (ServerIdentity) async -> Bool) async -> Bool {
     guard let connection = try? await dialer.connect(to: endpoint) else { return false }
     defer { connection.close(graceful: false) }
     return await check(ServerIdentity(endpoint: endpoint, connection: connection, dialer: dialer))
@@ -108,9 +108,12 @@ final class MemberDialer: Sendable {
     _ server: ServerIdentity, among candidates: [Listing], needsTrust: Bool, progress: Progress
   ) async throws(ConnectionFailure) {
     let (memberID, matches) = try await identify(server, among: candidates)
-    guard needsTrust else { return }
+    // All single members with default flags have the same IDs and advertise localhost. A true member is always in step
+    // with itself, so this is checked without credentials too.
+    let claimsToBeSource = matches.contains { $0.source != nil && $0.cluster.source?.id == memberID }
+    guard needsTrust || claimsToBeSource else { return }
     let endpoint = server.endpoint
-    if isDowngrade(endpoint) { throw .plaintext(at: endpoint) }
+    if needsTrust, isDowngrade(endpoint) { throw .plaintext(at: endpoint) }
     if matches.contains(where: { $0.cluster.trusts(endpoint.text) || $0.cluster.hasUniqueID(memberID) }) { return }
     progress(.unproven(at: endpoint))
     for listing in matches where await prove(server, against: listing) { return }
@@ -144,7 +147,7 @@ final class MemberDialer: Sendable {
     var isProven = await server.isInStep(with: source)
     // A member that is behind or cut off is never in step. But if the source answers at its own advertised address, the
     // advertised addresses mean here what they mean in the cluster.
-    for url in listing.cluster.urlsOfSource where !isProven && url != server.endpoint.text {
+    for url in listing.cluster.source?.clientUrls ?? [] where !isProven && url != server.endpoint.text {
       guard let own = try? Endpoint(url) else { continue }
       isProven = await examine(own) { await $0.isInStep(with: source) }
     }

@@ -19,7 +19,7 @@ extension RemoteEtcd {
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
     if let list = MemberList(in: response) {
       if single == nil { connector.standIns?.learn(list, at: answer.live.endpoint) }
-      if connector.given.contains(answer.live.endpoint) { memberDialer.learn(list, over: answer.live) }
+      if single == nil || connector.given.contains(answer.live.endpoint) { memberDialer.learn(list, over: answer.live) }
     }
     return response
   }
@@ -40,6 +40,7 @@ extension RemoteEtcd {
     _ method: EtcdMethod, at single: Connector? = nil, needsLeader: @autoclosure () -> Bool = false,
     _ body: Attempt<Result>
   ) async throws(EtcdError) -> (result: Result, live: Connector.Live) {
+    if let single, memberDialer.needsMemberList(for: single.given[0]) { _ = try await memberList(MemberListRequest()) }
     let connector = single ?? self.connector
     let hasOthers = connector.hasOthers
     let demandsLeader = hasOthers && needsLeader()

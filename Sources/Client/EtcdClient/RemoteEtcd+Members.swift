@@ -8,11 +8,11 @@ extension RemoteEtcd {
     return await memberDialer.trusts(endpoint)
   }
 
-  /// Returns a new client that also fails over to these advertised addresses. It verifies each connection to them, because
+  /// Returns a new client for these endpoints. It verifies each connection to those that the user didn't give, because
   /// another server may take an address while its member is down.
-  package func failingOver(to urls: [String]) throws(EtcdError) -> RemoteEtcd {
+  package func client(for urls: [String]) throws(EtcdError) -> RemoteEtcd {
     var configuration = configuration
-    configuration.endpoints += urls
+    configuration.endpoints = urls
     configuration.roster = nil
     configuration.waitObserver = nil
     configuration.userIsIgnored = {}

@@ -15,8 +15,8 @@ extension RemoteEtcd {
 
   /// Brings the roster up to date, and tries to prove the addresses that it doesn't trust yet.
   package func learnMembers() async {
-    guard (try? await memberList(MemberListRequest())) != nil, let live = connector.live else { return }
-    await connector.standIns?.prove(against: live)
+    guard (try? await memberList(MemberListRequest())) != nil else { return }
+    await connector.standIns?.prove()
   }
 
   /// Moves to the first of these endpoints that may be used, unless one of them is in use. Open calls end where they are.

@@ -12,6 +12,19 @@ import SwiftProtobuf
 ///     watch         refused without a login, but the refusal has a header; a learner doesn't accept the stream
 ///     metrics       the only source for a learner that requires a login, and they have only the member ID
 struct ServerIdentity {
+  /// How far a server has come in its cluster's history.
+  private struct Position {
+    var header: ResponseHeader
+    /// The Raft index; nil if the server shows it only after a login.
+    var index: UInt64?
+
+    func lies(between before: Position, and after: Position) -> Bool {
+      if let index, let first = before.index, let last = after.index, index < first || index > last { return false }
+      return header.raftTerm == after.header.raftTerm && before.header.revision <= header.revision
+        && header.revision <= after.header.revision
+    }
+  }
+
   let endpoint: Endpoint
   let connection: GRPCConnection
   let dialer: Dialer
@@ -26,38 +39,59 @@ struct ServerIdentity {
   func header() async throws(ConnectionFailure) -> ResponseHeader? {
     // etcd's gRPC proxy answers this request itself, without IDs.
     if let header = try await response(to: RPCs.memberList)?.header, header.clusterID != 0 { return header }
-    return try await headerWithRevision()
+    return try await position()?.header
   }
 
   /// The one of these members whose ID is in the server's metrics.
   func memberInMetrics(among members: [Member]) async -> Member? {
-    if members.isEmpty { return nil }
-    let request = MetricsRequest(dialer: dialer, endpoint: endpoint, deadline: .now + timeout)
-    guard let page = try? await request.answer() else { return nil }
-    let line = page.split(separator: "\n").first { $0.hasPrefix("etcd_server_id{") }
-    return members.first { line?.contains("\"\(String($0.id, radix: 16))\"") == true }
+    guard !members.isEmpty, let process = await process() else { return nil }
+    return members.first { $0.id == process.memberID }
   }
 
-  /// Whether this server has the cluster ID, term and revision that a trusted one has at the same time.
+  /// Whether this server belongs to the same cluster as a trusted one, and not only to one with the same IDs: it must be at
+  /// the same position at the same time.
   func isInStep(with trusted: ServerIdentity) async -> Bool {
-    guard let before = try? await trusted.headerWithRevision() else { return false }
-    var headers: [ResponseHeader] = []
+    guard let before = try? await trusted.position() else { return false }
+    var positions: [Position] = []
     for _ in 0..<Self.comparisonsMax {
-      guard let own = try? await headerWithRevision(), own.clusterID == before.clusterID,
-        let after = try? await trusted.headerWithRevision()
+      guard let own = try? await position(), own.header.clusterID == before.header.clusterID,
+        let after = try? await trusted.position()
       else { return false }
-      headers.append(own)
-      let isInStep = headers.contains {
-        $0.raftTerm == after.raftTerm && before.revision <= $0.revision && $0.revision <= after.revision
+      positions.append(own)
+      if positions.contains(where: { $0.lies(between: before, and: after) }) {
+        if own.header.memberID == after.header.memberID, let isSame = await isSameProcess(as: trusted) { return isSame }
+        // All clusters to which no key was written have revision 1.
+        return own.header.revision > 1 || own.index != nil && after.index != nil
       }
-      if isInStep { return true }
       try? await Task.sleep(for: Self.comparisonPause)
     }
     return false
   }
 
-  private func headerWithRevision() async throws(ConnectionFailure) -> ResponseHeader? {
-    if let status = try await response(to: RPCs.status) { return status.header }
+  /// Nil if the metrics don't tell.
+  private func isSameProcess(as other: ServerIdentity) async -> Bool? {
+    async let first = process()
+    async let second = other.process()
+    // A load balancer may have passed the request to another member.
+    guard let own = await first, let others = await second, own.memberID == others.memberID, own.startTime != nil
+    else { return nil }
+    return own.startTime == others.startTime
+  }
+
+  private func process() async -> (memberID: UInt64, startTime: Substring?)? {
+    let request = MetricsRequest(dialer: dialer, endpoint: endpoint, deadline: .now + timeout)
+    guard let lines = try? await request.answer().split(separator: "\n") else { return nil }
+    func text(after prefix: String) -> Substring? { lines.first { $0.hasPrefix(prefix) }?.dropFirst(prefix.count) }
+    guard let digits = text(after: #"etcd_server_id{server_id=""#)?.prefix(while: \.isHexDigit),
+      let memberID = UInt64(digits, radix: 16)
+    else { return nil }
+    return (memberID, text(after: "process_start_time_seconds "))
+  }
+
+  private func position() async throws(ConnectionFailure) -> Position? {
+    if let status = try await response(to: RPCs.status) {
+      return Position(header: status.header, index: status.raftIndex)
+    }
     let watch = WatchRequest.with { $0.createRequest.key = .init("health".utf8) }
     let response: WatchResponse? = try await unlessRefused { () async throws(GRPCStatus) in
       let stream = try await connection.open(path: RPCs.watch.path, metadata: [])
@@ -70,7 +104,7 @@ struct ServerIdentity {
       try? await stream.send(watch.encoded())
       return try await stream.next()
     }
-    return response?.header
+    return response.map { Position(header: $0.header) }
   }
 
   /// Sends an empty request.

@@ -35,14 +35,13 @@ struct StandIns: Sendable {
     return try await dialer.connect(to: endpoint, in: roster.cluster, progress: progress)
   }
 
-  /// Compares the servers at the addresses that are not trusted yet with one that is.
-  func prove(against trusted: Connector.Live) async {
+  /// Verifies the addresses that the roster doesn't trust yet.
+  func prove() async {
     guard let clusterID = roster.cluster?.id else { return }
     await withDiscardingTaskGroup { group in
       for endpoint in usable(roster.takeUnproven()) {
         group.addTask {
-          let isInStep = await dialer.examine(endpoint) { await $0.isInStep(with: dialer.identity(of: trusted)) }
-          if isInStep { roster.trust(endpoint.text, in: clusterID) }
+          if await dialer.trusts(endpoint) { roster.trust(endpoint.text, in: clusterID) }
         }
       }
     }

@@ -5,7 +5,12 @@ extension Etcd {
     do throws(EtcdError) {
       return try await call(RPCs.moveLeader, request)
     } catch {
-      guard error.is(.notLeader), let leader = await leaderEndpoint() else { throw error }
+      guard error.is(.notLeader) else { throw error }
+      guard let leader = await leaderEndpoint() else {
+        throw error.explained(
+          cause: "only the leader can transfer leadership, and it can't be reached from here",
+          remedy: "see `status`, and give the leader's address with --endpoints")
+      }
       return try await call(RPCs.moveLeader, request, at: leader)
     }
   }

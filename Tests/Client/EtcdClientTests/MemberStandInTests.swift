@@ -49,7 +49,9 @@ struct MemberStandInTests {
     let twin = try await RemoteEtcd(urls[1]).status(StatusRequest(), at: urls[1]).header
     try #require(twin.clusterID == header.clusterID && twin.memberID == header.memberID)
     roster.learn([member(header.memberID, at: urls[1]), member(2)], from: header, at: try Endpoint(urls[0]))
-    await etcd.connector.standIns?.prove(against: try #require(etcd.connector.live))
+    let list = MemberList(members: try #require(roster.cluster).members, header: header)
+    etcd.memberDialer.learn(list, over: try #require(etcd.connector.live))
+    await etcd.connector.standIns?.prove()
     #expect(!etcd.connector.hasOthers)
     withExtendedLifetime(servers) {}
   }

@@ -42,7 +42,7 @@ struct MemberVerificationTests {
       stranger.memberID += 1
       try await server.enableAuthentication(rootPassword: "secret")
       let causes = [
-        (nil, "without a login"), (stranger, "not in the cluster's member list"), (twin, "term and revision"),
+        (nil, "without a login"), (stranger, "not in the cluster's member list"), (twin, "another with the same IDs"),
       ]
       for (identity, cause) in causes {
         recorder.identify(as: identity)
@@ -51,6 +51,17 @@ struct MemberVerificationTests {
       }
       #expect(recorder.leaks == [])
     }
+  }
+
+  @Test("Two new clusters with the same flags are told apart", arguments: releases)
+  func newTwins(release: RealEtcd.Release) async throws {
+    let twin = try await RealEtcd.startTwin(release)
+    let server = try await RealEtcd.startTwin(release, ["--advertise-client-urls", twin.clientURL])
+    for flags in [[], root] {
+      let output = try await server.etch(flags + ["defrag", "--cluster"])
+      #expect(output.status == 1 && output.errorText.contains("another with the same IDs"), "\(output)")
+    }
+    #expect(try await etch("--endpoints", "localhost:\(twin.clientPort)", "defrag", "--cluster").status == 0)
   }
 
   @Test("Without credentials, another cluster is neither defragmented nor called healthy")
@@ -91,7 +102,7 @@ struct MemberVerificationTests {
       _ = try await etcd.memberList(MemberListRequest())
       server.kill()
       let error = await #expect(throws: EtcdError.self) {
-        try await etcd.failingOver(to: [recorder.url]).put(PutRequest("a", "1"))
+        try await etcd.client(for: [server.clientURL, recorder.url]).put(PutRequest("a", "1"))
       }
       #expect(error?.cause?.contains("another cluster answers there") == true && recorder.leaks == [])
     }

@@ -141,7 +141,7 @@ extension Invocation {
       let members = try await etcd.currentMembers().members
       let addresses = members.flatMap { etcd.addresses(of: $0, among: members) }
       for address in Set(addresses).sorted() where members.count(where: { $0.clientUrls.contains(address) }) > 1 {
-        console.writeErrorLine("warning: several members advertise \(address), but only one of them answers there")
+        console.writeErrorLine("warning: several members advertise \(address), so they can't be reached individually")
       }
       return addresses
     } catch {

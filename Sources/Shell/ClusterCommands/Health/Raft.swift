@@ -39,7 +39,9 @@ extension Records {
     let statuses = await askAll(members) { member -> StatusResponse? in
       if let status = known.first(where: { $0.header.memberID == member.id }) { return status }
       for address in etcd.addresses(of: member, among: members) {
-        if let status = try? await etcd.status(StatusRequest(), at: address) { return status }
+        if let status = try? await etcd.status(StatusRequest(), at: address), status.header.memberID == member.id {
+          return status
+        }
       }
       return nil
     }

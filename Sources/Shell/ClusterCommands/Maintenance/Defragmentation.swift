@@ -54,7 +54,7 @@ extension Command {
     if try await isRolling(invocation) { return try await RollingDefragmentation.run(for: invocation) }
     if invocation[Walk.dryRun] { throw dryRunRefusal(invocation) }
     let endpoints = try await invocation.endpoints()
-    var failures = 0
+    var failures: [EtcdError] = []
     for endpoint in endpoints {
       do throws(EtcdError) {
         let start = ContinuousClock.now
@@ -62,11 +62,15 @@ extension Command {
         let took = await invocation.serverRelease >= .etcd36 ? ". took \(GoValue.text(.now - start))" : ""
         invocation.reportRow("Finished defragmenting etcd member[\(endpoint)]\(took)", ["endpoint": .text(endpoint)])
       } catch {
-        failures += 1
+        failures.append(error)
         invocation.console.writeErrorLine("Failed to defragment etcd member[\(endpoint)] (\(error.message))")
       }
     }
-    if failures > 0 { throw ShellError("\(failures) of \(endpoints.count) members could not be defragmented") }
+    if failures.isEmpty { return }
+    let problem = failures.first { $0.connectionProblem != nil }
+    throw ShellError(
+      "\(failures.count) of \(endpoints.count) members could not be defragmented", cause: problem?.cause,
+      remedy: problem?.remedy)
   }
 
   private static func checkDefragmentationFlags(_ invocation: Invocation) throws {
