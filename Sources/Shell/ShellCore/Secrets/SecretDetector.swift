@@ -72,7 +72,11 @@ package struct SecretDetector: Sendable {
     }
   }
 
-  func commandTakesSecret(_ names: ArraySlice<String>) -> Bool {
+  /// Commands that are nested more deeply are assumed to hold a secret, since following them could exhaust the stack.
+  private static let depthLimit = 16
+
+  func commandTakesSecret(_ names: ArraySlice<String>, depth: Int = 0) -> Bool {
+    guard depth < Self.depthLimit else { return true }
     // The case of a command's name doesn't matter at the prompt.
     guard let first = names.first?.lowercased() else { return false }
     let rest = names.dropFirst()
@@ -89,14 +93,15 @@ package struct SecretDetector: Sendable {
       return rest.contains(where: Self.isAccount) || takesPassword && rest.count > 2
     case _ where table[first]?.syntax == .assignment:
       let isAssignment = rest.count > 1 || rest.contains { $0.contains("=") }
-      return isAssignment && Self.isSecretName(rest.first!) || commandTakesSecret(rest.dropFirst(2))
+      return isAssignment && Self.isSecretName(rest.first!) || commandTakesSecret(rest.dropFirst(2), depth: depth + 1)
     case _ where runsPrograms(first):
       return rest.indices.contains { index in
-        ["etcdctl", "etch"].contains(where: rest[index].hasSuffix) && commandTakesSecret(rest[(index + 1)...])
+        ["etcdctl", "etch"].contains(where: rest[index].hasSuffix)
+          && commandTakesSecret(rest[(index + 1)...], depth: depth + 1)
       }
     case _ where table[first]?.parameters.contains { $0.kind == .command } == true:
       // `repeat 2 1s login joe:x`
-      return commandTakesSecret(rest[(rest.firstIndex(where: isCommand) ?? rest.startIndex)...])
+      return commandTakesSecret(rest[(rest.firstIndex(where: isCommand) ?? rest.startIndex)...], depth: depth + 1)
     case _ where isCommand(first): return false
     default:
       return names.contains(where: Self.isAccount) || Self.isNear(first[...], accountCommands) && rest.count > 1

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @Suite("Limits of input that is held in memory", .timeLimit(.minutes(5)))
@@ -16,6 +17,13 @@ struct InputLimitTests {
   func endless(line: String, message: String) async throws {
     let output = try await runInShell("ulimit -d 1500000; \(line)")
     #expect(output.status != 0 && output.text.contains(message), "\(output)")
+  }
+
+  @Test("Thousands of nested commands are refused without a crash")
+  func nesting() async throws {
+    let line = String(repeating: "time ", count: 5000) + "echo a\n"
+    let output = try await Program.run(Program.etch, [], input: Array(line.utf8))
+    #expect(output.status == 128 && output.errorText.contains("more than 64 commands"), "\(output)")
   }
 
   @Test("A variable holds exactly 64 MiB", arguments: [0, 1])
