@@ -48,7 +48,11 @@ enum PiFraction {
     var remainder: UInt64 = 0
     var index = first
     while index < count {
-      (quotient[index], remainder) = divisor.dividingFullWidth((remainder, limbs[index]))
+      // The divisors are small, so two halves do. A 128-bit division would be a slow library call.
+      let high = (remainder << 32 | limbs[index] >> 32).quotientAndRemainder(dividingBy: divisor)
+      let low = (high.remainder << 32 | limbs[index] & 0xffff_ffff).quotientAndRemainder(dividingBy: divisor)
+      quotient[index] = high.quotient << 32 | low.quotient
+      remainder = low.remainder
       index += 1
     }
   }

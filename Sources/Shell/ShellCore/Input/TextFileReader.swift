@@ -44,7 +44,10 @@ package struct TextFileReader {
   /// Checks the lines that end in this text, because a character may continue in the next piece.
   private mutating func check(_ text: [UInt8]) {
     guard foreignLine == nil else { return }
-    guard let end = text.lastIndex(of: Self.newline) else { return unchecked += text }
+    // Within a very long line, memchr finds out much sooner that there is no end.
+    guard memchr(text, Int32(Self.newline), text.count) != nil, let end = text.lastIndex(of: Self.newline) else {
+      return unchecked += text
+    }
     defer { unchecked = Array(text[(end + 1)...]) }
     let (isASCII, lineCount) = text.withUnsafeBytes(Self.survey)
     if !isASCII || unchecked.contains(where: { $0 >= 0x80 }), case let lines = unchecked + text[...end],

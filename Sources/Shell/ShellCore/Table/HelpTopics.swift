@@ -5,7 +5,8 @@ package enum HelpTopics {
 
   /// The commands for a word from the table.
   package static func commands(for word: String) -> [String] {
-    let letters = word.lowercased().filter(\.isLetter)
+    // The word may be megabytes of a file that is no script.
+    let letters = word.prefix(100).lowercased().filter(\.isLetter)
     return all.first { $0.words.split(separator: " ").contains { $0 == letters } }?.commands ?? []
   }
 
