@@ -121,7 +121,7 @@ import Testing
     let refused = try await run(["put", "pair", "none"])
     #expect(refused.status != 0)
     if client == .etch { #expect(refused.errorText.contains("no leader"), "\(refused)") }
-    #expect(try await run(["get", "pair", "--consistency=s", "--print-value-only"]).text == "de\n")
+    #expect(try await run(["get", "pair", "--consistency=s", "--print-value-only"]).text == written.last! + "\n")
     for letter in ["a", "c", "e"] { try await cluster.start(letter) }
     _ = try await insist(["put", "pair", "all"])
     try await expectEqualData(at: cluster.running.map { cluster.clientURL($0) })

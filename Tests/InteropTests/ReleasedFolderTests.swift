@@ -66,14 +66,14 @@ import Testing
     try await check { try await etch("--data-dir", data, input: $0) }
   }
 
-  @Test("Opens the folder of an embedded cluster", arguments: releases)
+  @Test("Opens the folder of an embedded cluster", arguments: TestTier.sample(releases, every: 4))
   func embeddedCluster(release: String) async throws {
     let folder = TemporaryFolder()
     let data = try await unpack("cluster", of: release, in: folder)
     try await check { try await etch("--nodes", "3", "--data-dir", data, input: $0) }
   }
 
-  @Test("Serves the folder of a server with users and a checkpoint", arguments: releases)
+  @Test("Serves the folder of a server with users and a checkpoint", arguments: TestTier.sample(releases, every: 4))
   func server(release: String) async throws {
     let folder = TemporaryFolder()
     let data = try await unpack("served", of: release, in: folder)

@@ -19,6 +19,12 @@ struct EveryCommandCredentialTests {
     }
   }
 
+  /// The commands that are known to contact advertised addresses.
+  private static let knownVisitors: Set = [
+    "status", "health", "cluster-health", "top", "raft", "move-leader", "endpoint status", "endpoint health",
+    "endpoint hashkv", "member restart", "member replace", "defrag", "fix nospace",
+  ]
+
   private let folder = TemporaryFolder()
 
   /// Lines for every command that uses a remote cluster: its first example, also with each flag that widens it to all
@@ -38,7 +44,9 @@ struct EveryCommandCredentialTests {
       "user passwd": ["user passwd nobody --interactive=false"],
       "watch": ["watch /app/port"], "clear": [],
     ]
-    let commands = CommandTable.standard.commands.filter { $0.place != .offline && $0.place != .lab }
+    let all = CommandTable.standard.commands.filter { $0.place != .offline && $0.place != .lab }
+    let chosen = Self.knownVisitors.union(TestTier.sample(all.map(\.name), every: 20))
+    let commands = all.filter { chosen.contains($0.name) }
     let lines = commands.flatMap { command in
       let example = command.examples.first { $0.hasPrefix(command.name) }!.replacing("--total 200", with: "--total 2")
       let flags = command.flags.map(\.name)
@@ -81,7 +89,7 @@ struct EveryCommandCredentialTests {
       terminal.type("password\r")
     }
     if line.keepsRunning {
-      try terminal.waitForScreen { _ in terminal.output.contains(/debug:|Error|\[\?1049h/) }
+      try terminal.waitForScreen { _ in terminal.output.contains(/debug:|Error|stdin:1:|\[\?1049h/) }
       kill(terminal.processID, SIGKILL)
     }
     _ = try terminal.waitForExit(seconds: 60)
@@ -111,11 +119,7 @@ struct EveryCommandCredentialTests {
         if recorder.calls.count > before { visitors.insert(line.command.name) }
       }
       // Otherwise the commands might all have failed before they came to the address.
-      let expected: Set = [
-        "status", "health", "cluster-health", "top", "move-leader", "endpoint status", "endpoint health",
-        "endpoint hashkv", "member restart", "member replace", "defrag", "fix nospace",
-      ]
-      #expect(expected.subtracting(visitors) == [])
+      #expect(Self.knownVisitors.subtracting(visitors) == [])
     }
   }
 }

@@ -11,9 +11,7 @@ import Testing
 
   /// The everyday tier leaves out the stories that repeat what other tests show with fewer processes.
   private static let everyday = [
-    "authentication.sh", "certificates.sh", "corrupt-member.sh", "force-new-cluster.sh", "interacting.sh",
-    "joining-errors.sh",
-    "json-gateway.sh", "learner.sh", "monitoring.sh", "peer-urls.sh", "restore.sh", "transaction.sh",
+    "corrupt-member.sh", "force-new-cluster.sh", "joining-errors.sh", "peer-urls.sh", "transaction.sh",
   ]
 
   private static func isChosen(_ story: GuideStory) -> Bool {

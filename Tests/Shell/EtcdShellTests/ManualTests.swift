@@ -142,6 +142,8 @@ struct ManualTests {
       #expect(overview.contains("\n  \(page.name) "))
       let isCurrent = page.markdown == ManualDocument.named("\(page.name).md").markdown
       #expect(isCurrent, "\(page.name) has changed since the program was built")
+    }
+    for page in TestTier.sample(ManualPage.all, every: 6) {
       let output = try await Program.run(Program.etch, ["help", page.name])
       #expect(output.status == 0 && output.text.contains(page.summary.prefix(40)))
       #expect(output.text.split(separator: "\n").allSatisfy { $0.count <= 124 })

@@ -1,5 +1,6 @@
 import Foundation
 import ShellOutput
+import TestSupport
 import Testing
 
 @testable import EtcdShell
@@ -12,7 +13,7 @@ struct EveryFormatTests {
 
   @Test(
     "A format is valid, or refused before any write, and gives what Formats.txt has recorded",
-    arguments: Command.names())
+    arguments: Story.rewrites ? Command.names() : TestTier.sample(Command.names(), every: 3))
   func formats(name: String) async throws {
     let command = Command.named(name)
     let examples = command.examples.filter(command.isRun)
