@@ -12,6 +12,11 @@ import Testing
     limits: ServerLimits = ServerLimits(), calls: [String: Method] = [:],
     _ attack: (ServerUnderTest) async throws -> Void
   ) async throws {
+    // A busy machine can't flood faster than the usual rates, which `LimitsTests` checks with a simulated clock.
+    var limits = limits
+    for bucket in [\Limits.resets, \.idleFrames] {
+      limits.connection[keyPath: bucket] = TokenBucket(burst: limits.connection[keyPath: bucket].burst, perSecond: 1)
+    }
     let server = try await ServerUnderTest.start(limits: limits, calls: calls)
     let friend = try await connect(to: server.port)
     let message = ByteBuffer(repeating: 5, count: 100_000)

@@ -38,6 +38,7 @@ struct Limits {
 
 extension Limits {
   init(_ limits: ServerLimits) {
+    self = limits.connection
     maxConcurrentStreams = limits.maxConcurrentStreams
     maxMessageSize = limits.maxMessageSize
     minPingInterval = UInt64(max(0, TimeAmount(limits.minPingInterval).nanoseconds))

@@ -16,6 +16,8 @@ public struct ServerLimits: Sendable {
   public var keepAliveInterval = Duration.seconds(7200)
   /// Time to wait for the response to that PING.
   public var keepAliveTimeout = Duration.seconds(20)
+  /// The remaining limits of an HTTP/2 connection, which no setting changes.
+  var connection = Limits()
 
   public init() {}
 }
