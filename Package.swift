@@ -127,7 +127,7 @@ let package = Package(
         name: "EtcdClient",
         dependencies: [
           "CPlatform", "Essentials", "Platform", "ProtobufWire", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore,
-          nioPosix, nioSSL, protobuf,
+          nioPosix, nioHTTP1, nioSSL, protobuf,
         ]),
       .target(
         name: "Diagnosis",
@@ -182,7 +182,7 @@ let package = Package(
         dependencies: [
           "Platform", "Essentials", "GoText", "Roff", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ManualPages",
           "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse",
-          "Diagnosis", protobuf,
+          "Diagnosis", "EtcdClient", protobuf,
         ])
     ),
     [

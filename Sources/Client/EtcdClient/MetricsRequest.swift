@@ -1,0 +1,90 @@
+import EtcdAPI
+import GRPCWire
+import NIOCore
+import NIOHTTP1
+import Platform
+
+/// A request for `/metrics`, over a connection of its own. It carries no password or token.
+struct MetricsRequest {
+  let dialer: Dialer
+  let endpoint: Endpoint
+  let deadline: ContinuousClock.Instant
+
+  /// For the connection, and again for the response.
+  private var timeout: Duration { max(.milliseconds(1), min(dialer.timeout, deadline - .now)) }
+
+  /// Returns the whole page. A part of it would look like a member that lacks peers.
+  func answer() async throws -> String {
+    let target = try dialer.tls.target(for: endpoint, over: .one)
+    let head = HTTPRequestHead(
+      version: .http1_0, method: .GET, uri: "/metrics", headers: ["Host": endpoint.authority, "Accept": "text/plain"])
+    let page = try await target.dial(on: dialer.loop, timeout: timeout).flatMap { channel in
+      let body = channel.eventLoop.makePromise(of: ByteBuffer.self)
+      let timer = channel.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
+        body.fail(Failure(description: "no complete response in time"))
+      }
+      do {
+        let pipeline = channel.pipeline.syncOperations
+        try pipeline.addHandlers(target.tls?.clientHandlers(serverName: target.serverHostname) ?? [])
+        try pipeline.addHTTPClientHandlers()
+        try pipeline.addHandler(Collector(body, from: endpoint))
+        pipeline.write(NIOAny(HTTPClientRequestPart.head(head)), promise: nil)
+        pipeline.writeAndFlush(NIOAny(HTTPClientRequestPart.end(nil)), promise: nil)
+      } catch {
+        body.fail(error)
+      }
+      return body.futureResult.always { _ in
+        timer.cancel()
+        channel.close(promise: nil)
+      }
+    }.get()
+    return String(buffer: page)
+  }
+
+  private struct Failure: Error, CustomStringConvertible {
+    let description: String
+  }
+
+  /// Collects the body of a successful response. Only the first outcome completes the promise.
+  private final class Collector: ChannelInboundHandler {
+    typealias InboundIn = HTTPClientResponsePart
+
+    private let promise: EventLoopPromise<ByteBuffer>
+    private let endpoint: Endpoint
+    /// Nil until the response begins.
+    private var body: ByteBuffer?
+
+    init(_ promise: EventLoopPromise<ByteBuffer>, from endpoint: Endpoint) {
+      self.promise = promise
+      self.endpoint = endpoint
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+      switch unwrapInboundIn(data) {
+      case .head(let head) where head.status.code == 200:
+        body = ByteBuffer()
+      case .head(let head):
+        promise.fail(
+          EtcdError(.unavailable, "\(endpoint.text) responded to /metrics with \(head.version) \(head.status)"))
+      case .body(let part):
+        guard (body?.readableBytes ?? 0) + part.readableBytes <= SizeLimit.standard.bytes else {
+          return promise.fail(Failure(description: "the response is larger than \(SizeLimit.standard)"))
+        }
+        body?.writeImmutableBuffer(part)
+      case .end:
+        if let body { promise.succeed(body) }
+      }
+    }
+
+    func channelInactive(context: ChannelHandlerContext) { promise.fail(malformedResponse) }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+      promise.fail(error is HTTPParserError ? malformedResponse : error)
+    }
+
+    private var malformedResponse: any Error {
+      if body == nil { return EtcdError(.unavailable, "\(endpoint.text) doesn't use HTTP") }
+      return Failure(description: "the response is incomplete")
+    }
+  }
+}
