@@ -29,7 +29,11 @@ extension ConnectionFailure {
   }
 
   static func plaintext(at endpoint: Endpoint) -> ConnectionFailure {
-    unverified(endpoint, because: "its address has no TLS, so no credentials were sent")
+    ConnectionFailure(
+      cause: "its address has no TLS, so no credentials were sent",
+      remedy:
+        "give that member an https client URL; to send your credentials unencrypted, add \(endpoint.text) to --endpoints",
+      kind: .unverified)
   }
 
   private static func unverified(_ endpoint: Endpoint, because cause: String) -> ConnectionFailure {

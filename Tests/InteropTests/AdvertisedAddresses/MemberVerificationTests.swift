@@ -92,6 +92,26 @@ struct MemberVerificationTests {
     }
   }
 
+  @Test("From TLS to plain text, connect drops the credentials at the prompt, and warns in a script", .needsOpenSSL)
+  func connect() async throws {
+    try await RecordingServer.run { recorder in
+      let server = try await RealEtcd.start(.etch, .init(server: TestCertificates.shared.server))
+      let flags = ["--endpoints", server.clientURL, "--cacert", TestCertificates.shared.authority.certificate] + root
+      let home = TemporaryFolder()
+      let prompt = try PseudoTerminal.run(Program.etch, arguments: flags, environment: ["HOME": home.path])
+      try prompt.wait(for: "> ")
+      prompt.type("connect \(recorder.url)\r")
+      try await eventually {
+        prompt.output.contains("has no TLS") && !recorder.calls.isEmpty || !recorder.leaks.isEmpty
+      }
+      #expect(recorder.leaks == [])
+
+      let script = try await etch(flags + ["-c", "connect \(recorder.url)"])
+      #expect(script.errorText.contains("the credentials are sent unencrypted") && !recorder.leaks.isEmpty, "\(script)")
+      withExtendedLifetime((server, home)) {}
+    }
+  }
+
   @Test("A rolling operation's client verifies the addresses that it fails over to")
   func failover() async throws {
     try await RecordingServer.run { recorder in

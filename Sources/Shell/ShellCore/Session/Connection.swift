@@ -27,7 +27,7 @@ package struct Connection: Sendable, Equatable {
   /// True if the password was given as `name:password`. Another user doesn't inherit it then.
   private var isPasswordOfUser = false
   /// A token to use instead of a user and password.
-  var token: String?
+  package var token: String?
   var dialTimeout = Duration.seconds(2)
   var keepAliveTime = Duration.seconds(2)
   var keepAliveTimeout = Duration.seconds(6)

@@ -116,7 +116,9 @@ private struct MemberRestart {
       throw ShellError(
         "cannot restart members now",
         cause: "\(hidden.titles) can't be reached from here, so no restart could be checked",
-        remedy: "give an address for each member with --endpoints, or run this where their client URLs work")
+        remedy:
+          "`status` shows why; give an address for each member with --endpoints, or run this where their client URLs work"
+      )
     }
     if members.contains(where: seen.works) { try Walk.checkNoAdditionIsOpen(to: "restart members", seen) }
     // The pause of a small cluster would not end.

@@ -43,7 +43,7 @@ struct RollingDefragmentation {
       "\(missed.count) of \(seen.members.count) members can't be defragmented",
       cause: missed.map { "\($0.title) \(seen.state(of: $0))" }.joined(separator: "; "),
       remedy: isAnyHidden
-        ? "give an address for each member with --endpoints, or run this where their client URLs work"
+        ? "`status` shows why; give an address for each member with --endpoints, or run this where their client URLs work"
         : "see `status`, and run this again when every member works")
   }
 
