@@ -145,7 +145,9 @@ struct TLSTests {
   @Test("An https endpoint used only by a later call is verified, too", .needsEtcd35)
   func namedLater() async throws {
     let server = try await RealEtcd.start(.v35, .init(server: certificates.server))
-    let etcd = try RemoteEtcd("http://127.0.0.1:\(FreePort.pick())")
+    let plain = try await RealEtcd.start()
+    defer { plain.kill() }
+    let etcd = try RemoteEtcd(plain.clientURL)
     let error = await failure { () async throws(EtcdError) in
       try await etcd.status(StatusRequest(), at: server.clientURL)
     }
