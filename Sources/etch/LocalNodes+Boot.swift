@@ -24,8 +24,8 @@ extension LocalNodes {
     return (restored.memberID, restored.clusterID)
   } hash: { file, revision in
     try HashKVResponse(ofFile: file, at: revision)
-  } v2Content: { folder, logFolder in
-    try V2Content(ofFolder: folder, logFolder: logFolder)
+  } v2Content: { folder, walDirectory in
+    try V2Content(ofFolder: folder, walDirectory: walDirectory)
   }
 
   /// Refuses the folder `member` of a data folder. A new node in it would make the keys seem lost.

@@ -24,8 +24,8 @@ import Testing
   /// Puts keys through a shell, and kills it after a number of acknowledged writes.
   ///
   /// - Returns: the number of all acknowledged writes.
-  private func run(on dataFolder: String, from first: Int, killedAfter count: Int) throws -> Int {
-    let shell = try Conversation(Program.etch, ["--data-dir", dataFolder])
+  private func run(on dataDirectory: String, from first: Int, killedAfter count: Int) throws -> Int {
+    let shell = try Conversation(Program.etch, ["--data-dir", dataDirectory])
     let lines = (first..<first + 1000).map { "put k\($0) \(String(repeating: "v", count: 100))\n" }.joined()
     try shell.write(String(lines.prefix(60_000)))
     var answered = first

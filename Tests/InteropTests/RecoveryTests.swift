@@ -29,19 +29,20 @@ import Testing
     for member in cluster { member.kill() }
 
     let listing = #"find "$1" -printf '%p %s %T@ %C@\n'"#
-    let before = try await sh(listing, member.dataFolder).text
-    let read = try await InteropTests.etch("--from-snapshot", member.dataFolder, "get", "--prefix", "/", "-w", "ndjson")
+    let before = try await sh(listing, member.dataDirectory).text
+    let read = try await InteropTests.etch(
+      "--from-snapshot", member.dataDirectory, "get", "--prefix", "/", "-w", "ndjson")
     #expect(read.text == keys && read.errorText.contains("from its log"), "\(read)")
-    let saved = try await sh(#""$0" --from-snapshot "$1/member/" snapshot save saved.db"#, member.dataFolder)
+    let saved = try await sh(#""$0" --from-snapshot "$1/member/" snapshot save saved.db"#, member.dataDirectory)
     try #require(saved.status == 0, "\(saved)")
-    #expect(try await sh(listing, member.dataFolder).text == before)
+    #expect(try await sh(listing, member.dataDirectory).text == before)
 
     let tool = try #require(RealEtcd.program(release == .v37 ? "etcdutl" : "etcdctl", release))
     let restored = try await RealEtcd.startCluster(of: 1, release) { new in
       let output = try await Program.run(
         tool,
         [
-          "snapshot", "restore", folder.file("saved.db"), "--data-dir", new.dataFolder, "--name", new.name,
+          "snapshot", "restore", folder.file("saved.db"), "--data-dir", new.dataDirectory, "--name", new.name,
           "--initial-cluster", new.initialCluster, "--initial-advertise-peer-urls", new.peerURL,
         ], environment: RealEtcd.environment)
       try #require(output.status == 0, "\(output)")
@@ -51,7 +52,7 @@ import Testing
     // This database may lack its storage version. etch then counts its keys as 3.5 does, and etcdutl 3.7 doesn't.
     guard release != .v37 else { return }
     // etcd reserves space behind the pages of its database.
-    let database = member.dataFolder + "/member/snap/db"
+    let database = member.dataDirectory + "/member/snap/db"
     let ours = try await sh(#"cp "$1" db && truncate -s +1M db && "$0" snapshot status db"#, database)
     let theirs = try await sh(#""$1" snapshot status db"#, tool)
     #expect(ours.text == theirs.text && ours.status == 0, "\(ours) \(theirs)")
@@ -84,8 +85,8 @@ import Testing
       (shop + others).map { "put /registry/\($0) \($0)\n" }.joined() + "put /registry/events/shop/e 1 --ttl 600s\n"
     _ = try await etcd.etch(input: puts + "snapshot save \(folder.file("b.db"))\nexport / \(folder.file("keys"))\n")
     let expected = (shop + ["events/shop/e"]).sorted().map { "/registry/\($0)\n" }
-    for source in ["b.db", "keys", "context:old", etcd.dataFolder] {
-      if source == etcd.dataFolder { etcd.kill() }
+    for source in ["b.db", "keys", "context:old", etcd.dataDirectory] {
+      if source == etcd.dataDirectory { etcd.kill() }
       let line = "import \(source) /registry/namespaces/shop '/registry/*/shop/' '/registry/*/*/shop/'"
       let output = try await etch(
         lines: "context old --endpoints \(etcd.clientURL)", "put /registry/pods/shop/web newer",

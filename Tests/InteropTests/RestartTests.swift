@@ -41,7 +41,7 @@ import Testing
 
   private func restore(_ snapshot: String, to member: RealEtcd) async throws {
     let output = try await etch(
-      "snapshot", "restore", snapshot, "--data-dir", member.dataFolder, "--name", member.name, "--initial-cluster",
+      "snapshot", "restore", snapshot, "--data-dir", member.dataDirectory, "--name", member.name, "--initial-cluster",
       member.initialCluster, "--initial-advertise-peer-urls", member.peerURL)
     try #require(output.status == 0, "\(output)")
   }
@@ -54,7 +54,7 @@ import Testing
     #expect(try await members[2].etcdctl("get", "k").text == "k\none\n")
 
     members[2].stop()
-    try FileManager.default.removeItem(atPath: members[2].dataFolder)
+    try FileManager.default.removeItem(atPath: members[2].dataDirectory)
     try await restore(other, to: members[2])
     await #expect(throws: Program.Failure.self) { try await members[2].restart() }
     #expect(members[2].log.contains("found data inconsistency with peers"), "\(members[2].log)")

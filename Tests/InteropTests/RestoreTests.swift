@@ -31,7 +31,7 @@ import Testing
     let snapshot = try await saved(in: folder)
     let cluster = try await RealEtcd.startCluster(of: size) { member in
       let output = try await etch(
-        "snapshot", "restore", snapshot.path, "--data-dir", member.dataFolder, "--name", member.name,
+        "snapshot", "restore", snapshot.path, "--data-dir", member.dataDirectory, "--name", member.name,
         "--initial-cluster", member.initialCluster, "--initial-advertise-peer-urls", member.peerURL)
       try #require(output.status == 0 && output.stdout.isEmpty, "\(output)")
     }
@@ -119,14 +119,14 @@ import Testing
       let output = try await etcd.etcdctl(arguments)
       #expect(output.status == 0, "\(output)")
     }
-    let inUse = try await etch("defrag", "--data-dir", etcd.dataFolder)
+    let inUse = try await etch("defrag", "--data-dir", etcd.dataDirectory)
     #expect(inUse.status == 1 && inUse.errorText.contains("is in use by another process"), "\(inUse)")
     let hashBefore = try await hash("--endpoints", etcd.clientURL)
     etcd.stop()
 
-    let path = etcd.dataFolder + "/member/snap/db"
+    let path = etcd.dataDirectory + "/member/snap/db"
     let before = try Data(contentsOf: URL(fileURLWithPath: path)).count
-    let output = try await etch("defrag", "--data-dir", etcd.dataFolder)
+    let output = try await etch("defrag", "--data-dir", etcd.dataDirectory)
     #expect(output.status == 0 && output.stdout.isEmpty, "\(output)")
     #expect(try Data(contentsOf: URL(fileURLWithPath: path)).count < before / 2)
     try await etcd.restart()

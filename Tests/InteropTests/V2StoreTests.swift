@@ -9,7 +9,7 @@ struct V2StoreTests {
     let etcd = try await RealEtcd.start(.v35, .init(arguments: ["--enable-v2", "--snapshot-count", "20"]))
     func check() async throws -> Program.Output {
       etcd.stop()
-      return try await Program.run(Program.etch, ["check", "v2store", "--data-dir", etcd.dataFolder])
+      return try await Program.run(Program.etch, ["check", "v2store", "--data-dir", etcd.dataDirectory])
     }
     func write(_ count: Int) async throws {
       for number in 0..<count { _ = try await etcd.etcdctl("put", "a", "\(number)") }

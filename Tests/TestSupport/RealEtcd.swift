@@ -36,7 +36,7 @@ public final class RealEtcd: Sendable {
   public var clientAddress: String { "127.0.0.1:\(clientPort)" }
   public var clientURL: String { "\(usesTLS ? "https" : "http")://\(clientAddress)" }
   public var peerURL: String { "http://127.0.0.1:\(peerPort)" }
-  public var dataFolder: String { folder.file("data") }
+  public var dataDirectory: String { folder.file("data") }
   public var log: String { RunningProcess.log(in: folder) }
 
   /// Starts a cluster with one member and waits until it serves clients.
@@ -141,7 +141,7 @@ public final class RealEtcd: Sendable {
     // timeout, so it can have one that outlasts the stalls of a busy machine.
     let heartbeat = initialCluster.contains(",") ? (release == .etch ? 100 : 50) : 10
     var arguments = [
-      "--name", name, "--data-dir", dataFolder, "--listen-client-urls", clientURL, "--advertise-client-urls",
+      "--name", name, "--data-dir", dataDirectory, "--listen-client-urls", clientURL, "--advertise-client-urls",
       clientURL, "--listen-peer-urls", peerURL, "--initial-advertise-peer-urls", peerURL, "--initial-cluster",
       initialCluster, "--heartbeat-interval", "\(heartbeat)", "--election-timeout", "\(heartbeat * 10)",
     ]

@@ -17,7 +17,7 @@ package struct Diagnosis: Sendable {
     Rules.corruption, Rules.differingData, Rules.fullDatabase, Rules.quota, Rules.fragmentation, Rules.descriptors,
     Rules.certificates, Rules.unfitCertificates, Rules.incompleteChains, Rules.authorities, Rules.peerPorts,
   ]
-  private static let rulesOverTime: [@Sendable (Observation, Study) -> [Finding]] = [
+  private static let rulesOverTime: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [
     Rules.hungDisks, Rules.slowDisks, Rules.pauses, Rules.restarts, Rules.oneWayLinks, Rules.elections, Rules.requests,
     Rules.largeReads, Rules.logins, Rules.watchers, Rules.slowWatchers, Rules.leases, Rules.hotKey, Rules.history,
     Rules.quotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases,

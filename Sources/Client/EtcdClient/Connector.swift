@@ -53,23 +53,26 @@ final class Connector: Sendable {
   }
 
   let given: [Endpoint]
-  let standIns: StandIns?
+  let failoverEndpoints: FailoverEndpoints?
   private let dialer: MemberDialer
   private let waitObserver: RemoteEtcd.WaitObserver?
   private let state: Mutex<State>
 
-  init(_ given: [Endpoint], dialer: MemberDialer, waitObserver: RemoteEtcd.WaitObserver?, standIns: StandIns? = nil) {
+  init(
+    _ given: [Endpoint], dialer: MemberDialer, waitObserver: RemoteEtcd.WaitObserver?,
+    failoverEndpoints: FailoverEndpoints? = nil
+  ) {
     self.given = given
-    self.standIns = standIns
+    self.failoverEndpoints = failoverEndpoints
     self.dialer = dialer
     self.waitObserver = waitObserver
     state = Mutex(State(endpoints: given, balancer: EndpointBalancer(count: given.count)))
   }
 
   /// All that may be used now.
-  var endpoints: [Endpoint] { given + (standIns?.endpoints ?? []) }
+  var endpoints: [Endpoint] { given + (failoverEndpoints?.endpoints ?? []) }
 
-  var hasOthers: Bool { given.count > 1 || standIns?.endpoints.isEmpty == false }
+  var hasOthers: Bool { given.count > 1 || failoverEndpoints?.endpoints.isEmpty == false }
 
   /// The endpoint of the current connection, or of the last one.
   var lastEndpoint: Endpoint? { state.withLock { $0.lastEndpoint } }
@@ -264,12 +267,12 @@ final class Connector: Sendable {
 
   private func dial(_ index: Int) {
     let endpoint = state.withLock { $0.endpoints[index] }
-    let attempt = Task(executorPreference: dialer.executor) { [weak self, dialer, standIns] in
+    let attempt = Task(executorPreference: dialer.executor) { [weak self, dialer, failoverEndpoints] in
       let progress: MemberDialer.Progress = { [weak self] in self?.dialled(index, $0) }
       do throws(ConnectionFailure) {
         let connection =
-          if let standIns {
-            try await standIns.connect(to: endpoint, progress: progress)
+          if let failoverEndpoints {
+            try await failoverEndpoints.connect(to: endpoint, progress: progress)
           } else {
             try await dialer.connect(to: endpoint, progress: progress)
           }

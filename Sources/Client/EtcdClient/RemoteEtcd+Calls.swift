@@ -18,7 +18,7 @@ extension RemoteEtcd {
     }
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
     if let list = MemberList(in: response) {
-      if single == nil { connector.standIns?.learn(list, at: answer.live.endpoint) }
+      if single == nil { connector.failoverEndpoints?.learn(list, at: answer.live.endpoint) }
       if single == nil || connector.given.contains(answer.live.endpoint) { memberDialer.learn(list, over: answer.live) }
     }
     return response

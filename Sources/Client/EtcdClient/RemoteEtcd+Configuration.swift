@@ -35,7 +35,7 @@ extension RemoteEtcd {
   /// The TLS settings for `https` endpoints and, by default, for those without a scheme.
   public struct TLS: Sendable {
     /// A PEM file with the trusted authorities (`--cacert`); nil for those of the system.
-    public var authorityFile: String?
+    public var caFile: String?
     /// The PEM files with this client's certificate chain and its key (`--cert`, `--key`).
     public var certificateFile: String?
     public var keyFile: String?

@@ -14,7 +14,7 @@ import Synchronization
 /// the configuration demands to wait; later it waits for one to return, within its time limit.
 public final class RemoteEtcd: Etcd {
   /// The given endpoints, or the member that stands in for them.
-  public var endpoints: [String] { standIn.map { [$0] } ?? givenEndpoints }
+  public var endpoints: [String] { failover.map { [$0] } ?? givenEndpoints }
   let configuration: Configuration
   let authenticator: Authenticator
   let dialer: Dialer
@@ -58,7 +58,8 @@ public final class RemoteEtcd: Etcd {
       shared ?? MemberDialer(dialer, given: parsed, hasCredentials: hasCredentials, roster: configuration.roster)
     let connector = Connector(
       parsed, dialer: memberDialer, waitObserver: configuration.waitObserver,
-      standIns: configuration.roster.map { StandIns(roster: $0, given: parsed, dialer: memberDialer) })
+      failoverEndpoints: configuration.roster.map { FailoverEndpoints(roster: $0, given: parsed, dialer: memberDialer) }
+    )
     self.dialer = dialer
     self.memberDialer = memberDialer
     self.connector = connector

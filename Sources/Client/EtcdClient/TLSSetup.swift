@@ -11,7 +11,7 @@ final class TLSSetup: Sendable {
     var configuration: TLSConfiguration
     var context: NIOSSLContext
     /// Nil only if servers aren't verified.
-    var authorities: TrustedAuthorities?
+    var authorities: TrustedCAs?
     /// This client's certificate and its intermediates, for error messages.
     var ownChain: [NIOSSLCertificate]
   }
@@ -47,7 +47,7 @@ final class TLSSetup: Sendable {
   /// Why a server that trusts the same authorities as this client would refuse its certificate; nil if it wouldn't.
   var refusalOfOwnCertificate: CertificateRefusal? {
     guard let contents = state.withLock({ $0.contents }) else { return nil }
-    let trusted = contents.authorities ?? TrustedAuthorities(systemOr: "--cacert")
+    let trusted = contents.authorities ?? TrustedCAs(systemOr: "--cacert")
     let shown = contents.ownChain.compactMap { try? $0.toDERBytes() }
     do {
       try CertificateVerifier(of: "the client", for: .clientAuth, trusting: trusted).verify(shown)
@@ -158,7 +158,7 @@ final class TLSSetup: Sendable {
   /// The contents of the files. If they have changed and can't be used, the contents before that stay in use: someone may
   /// be replacing them, one after the other.
   private func current() throws(EtcdError) -> Contents {
-    let files = [options?.authorityFile, options?.certificateFile, options?.keyFile]
+    let files = [options?.caFile, options?.certificateFile, options?.keyFile]
     let stamps = files.map { $0.flatMap(FileStamp.init) }
     let result: Result<Contents, EtcdError> = state.withLock { state in
       if let contents = state.contents, stamps == state.stamps { return .success(contents) }
@@ -177,8 +177,8 @@ final class TLSSetup: Sendable {
   private static func read(_ options: RemoteEtcd.TLS) throws(EtcdError) -> Contents {
     var configuration = plainConfiguration()
     var ownChain: [NIOSSLCertificate] = []
-    let needsAuthorities = options.authorityFile != nil || !options.skipsVerification
-    let authorities = needsAuthorities ? try TrustedAuthorities.read(options.authorityFile, from: "--cacert") : nil
+    let needsAuthorities = options.caFile != nil || !options.skipsVerification
+    let authorities = needsAuthorities ? try TrustedCAs.read(options.caFile, from: "--cacert") : nil
     switch (options.certificateFile, options.keyFile) {
     case (let certificateFile?, let keyFile?):
       ownChain = try PEMFile.read(certificateFile, from: "--cert") { contents throws(PEMFile.Problem) in

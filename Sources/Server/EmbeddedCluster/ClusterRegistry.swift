@@ -36,13 +36,13 @@ final class ClusterRegistry: Sendable {
   private let state: Mutex<State>
   /// Taken before `state`.
   private let removal = Mutex(())
-  private let folder: ClusterFolder
+  private let folder: ClusterDirectory
   private let runtime: any NodeRuntime
   private let start: Duration
   /// The calls that wait for a leader.
   private let electorate: PendingCalls
 
-  init(names: [String], in folder: ClusterFolder, runtime: any NodeRuntime) {
+  init(names: [String], in folder: ClusterDirectory, runtime: any NodeRuntime) {
     self.folder = folder
     self.runtime = runtime
     start = runtime.now

@@ -31,13 +31,13 @@ public final class EmbeddedCluster: Sendable {
   }
 
   let configuration: Configuration
-  let folder: ClusterFolder
+  let folder: ClusterDirectory
   /// For the network between the nodes. Each node has its own clock and threads.
   let runtime: any NodeRuntime
   let board: ClusterRegistry
   let network: LabNetwork
 
-  private init(_ configuration: Configuration, _ folder: ClusterFolder, _ names: [String]) {
+  private init(_ configuration: Configuration, _ folder: ClusterDirectory, _ names: [String]) {
     self.configuration = configuration
     self.folder = folder
     let runtime = SystemRuntime()
@@ -53,14 +53,14 @@ public final class EmbeddedCluster: Sendable {
 
   /// Whether a folder holds a cluster.
   public static func isCluster(at folder: String) throws(EtcdError) -> Bool {
-    try ClusterFolder(path: folder, disk: PosixDisk()).names() != nil
+    try ClusterDirectory(path: folder, disk: PosixDisk()).names() != nil
   }
 
   /// Creates a cluster, or starts the nodes of the one in the folder.
   public static func boot(_ configuration: Configuration) async throws(EtcdError) -> EmbeddedCluster {
     let folder =
-      configuration.folder.map { ClusterFolder(path: $0, disk: PosixDisk(keepingOwnerOf: $0)) }
-      ?? ClusterFolder(path: "/cluster", disk: MemoryDisk())
+      configuration.folder.map { ClusterDirectory(path: $0, disk: PosixDisk(keepingOwnerOf: $0)) }
+      ?? ClusterDirectory(path: "/cluster", disk: MemoryDisk())
     let found = try folder.names()
     if found == nil, try folder.holdsSingleNode() {
       throw EtcdError(

@@ -18,7 +18,7 @@ struct Dialer {
   /// For a member without certificates of its own. The system's authorities are read only once.
   private static let plainContext = Result { try NIOSSLContext(configuration: .client()) }
   private static let systemVerifier = CertificateVerifier(
-    of: "the peer", for: .serverAuth, trusting: TrustedAuthorities(systemOr: "--peer-trusted-ca-file"))
+    of: "the peer", for: .serverAuth, trusting: TrustedCAs(systemOr: "--peer-trusted-ca-file"))
 
   /// - Parameter then: called once, on the event loop.
   func connect(to url: EtcdURL, then: @escaping (Result<HTTPConnection, PeerFailure>) -> Void) {

@@ -27,7 +27,7 @@ public final class PeerNetwork: Sendable {
     /// there, and shows no certificate when it connects.
     public var tls: TLSSettings?
     /// The folder for snapshots in transit, which are files without names; nil to keep them in memory.
-    public var snapshotFolder: String?
+    public var snapshotDirectory: String?
     /// Whether other processes may listen on the same ports: etcd's `--socket-reuse-port`.
     public var sharesPorts = false
     public var timeouts = PeerTimeouts()
@@ -95,7 +95,7 @@ public final class PeerNetwork: Sendable {
     loop.execute { [self] in
       let context = PeerContext(
         node, identity: identity, caller: HTTPCaller(Dialer(loop: loop, tls: tls)), metrics: counts,
-        connectedSince: times, logger: configuration.logger, files: TemporaryFiles(in: configuration.snapshotFolder),
+        connectedSince: times, logger: configuration.logger, files: TemporaryFiles(in: configuration.snapshotDirectory),
         timeouts: configuration.timeouts)
       links.begin(PeerConnections(context), at: connections)
     }

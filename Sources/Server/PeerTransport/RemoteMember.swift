@@ -57,7 +57,7 @@ final class RemoteMember {
     for stream in incoming { stream.stop() }
     for stream in outgoing.values { stream.end() }
     (incoming, outgoing) = ([], [:])
-    updateStanding()
+    updateResumePoint()
   }
 
   // MARK: Sending
@@ -91,10 +91,10 @@ final class RemoteMember {
         guard let self else { return }
         outgoing[kind] = nil
         lose()
-        updateStanding()
+        updateResumePoint()
         considerLost()
       })
-    updateStanding()
+    updateResumePoint()
   }
 
   func posted(size: Int) { sentBytes.add(size) }
@@ -108,7 +108,7 @@ final class RemoteMember {
 
   func streamOpened(_ stream: IncomingStream) {
     refusals = []
-    updateStanding()
+    updateResumePoint()
   }
 
   func streamBroke(_ stream: IncomingStream, _ failure: PeerFailure?) {
@@ -118,7 +118,7 @@ final class RemoteMember {
         "stream-reader-type": "\(stream.kind.rawValue)", "remote-peer-id": "\(hexadecimal(id))",
         "error": "\(failure ?? .closed)",
       ])
-    updateStanding()
+    updateResumePoint()
     considerLost()
   }
 
@@ -158,7 +158,7 @@ final class RemoteMember {
   }
 
   /// A member counts as connected while streams work in both directions.
-  private func updateStanding() {
+  private func updateResumePoint() {
     let isConnected = !outgoing.isEmpty && incoming.contains(where: \.isOpen)
     guard isConnected != (context.connectedSince[id] != nil) else { return }
     context.connectedSince[id] = isConnected ? .now : nil

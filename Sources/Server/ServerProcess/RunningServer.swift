@@ -23,7 +23,7 @@ struct RunningServer {
   /// Recovers the node's data, opens the ports, and joins the cluster. Clients are served once the member has caught up.
   static func start(_ settings: ServerSettings, version: String, _ logger: Logger) async throws -> RunningServer {
     Heap.keepFreedBuffers()
-    let folder = settings.dataFolder
+    let folder = settings.dataDirectory
     checkPermissions(of: folder, logger)
     let isInitialized = try FolderStorage.isInitialized(folder, walFolder: settings.node.walFolder)
     if isInitialized {
@@ -153,7 +153,7 @@ struct RunningServer {
   /// - Parameter isRemoved: whether the cluster has removed this member. It answers no more, so running calls fail at once.
   func close(isRemoved: Bool) async {
     let metadata: Logger.Metadata = [
-      "name": "\(settings.node.name)", "data-dir": "\(settings.dataFolder)",
+      "name": "\(settings.node.name)", "data-dir": "\(settings.dataDirectory)",
       "advertise-peer-urls": settings.advertisePeerURLs.metadata,
       "advertise-client-urls": settings.advertiseClientURLs.metadata,
     ]

@@ -83,8 +83,8 @@ public struct ServeCommand: Sendable {
       return Self.report(error, "failed to verify flags", logger)
     }
     Self.logFlagsWithoutEffect(settings, logger)
-    if settings.givenDataFolder == nil {
-      logger.warning("'data-dir' was empty; using default", metadata: ["data-dir": "\(settings.dataFolder)"])
+    if settings.givenDataDirectory == nil {
+      logger.warning("'data-dir' was empty; using default", metadata: ["data-dir": "\(settings.dataDirectory)"])
     }
     return await run(settings, logger)
   }

@@ -6,7 +6,7 @@ import PeerTransport
 extension ServerSettings {
   func nodeConfiguration(_ logger: Logger) -> NodeConfiguration {
     var configuration = node
-    configuration.durability = .folder(dataFolder)
+    configuration.durability = .folder(dataDirectory)
     configuration.publishesAttributes = true
     configuration.dropsV2Keys = ["write-only-drop-data", "write-only-skip-check"].contains(v2Deprecation)
     configuration.peerURLs = advertisePeerURLs.map(\.text)
@@ -25,7 +25,7 @@ extension ServerSettings {
     configuration.logger = logger
     configuration.sharesPorts = sharesPorts
     configuration.timeouts = PeerTimeouts(read: peerReadTimeout, write: peerWriteTimeout)
-    configuration.snapshotFolder = FolderStorage.snapshotFolder(dataFolder)
+    configuration.snapshotDirectory = FolderStorage.snapshotDirectory(dataDirectory)
     return configuration
   }
 
@@ -36,8 +36,8 @@ extension ServerSettings {
       "go-os": "\(GoPlatform.system)", "go-arch": "\(GoPlatform.architecture)",
       "max-cpu-set": .stringConvertible(GoPlatform.processors),
       "max-cpu-available": .stringConvertible(GoPlatform.processors),
-      "member-initialized": .stringConvertible(isInitialized), "name": "\(node.name)", "data-dir": "\(dataFolder)",
-      "wal-dir": "\(node.walFolder ?? "")", "member-dir": "\(dataFolder)/member",
+      "member-initialized": .stringConvertible(isInitialized), "name": "\(node.name)", "data-dir": "\(dataDirectory)",
+      "wal-dir": "\(node.walFolder ?? "")", "member-dir": "\(dataDirectory)/member",
       "force-new-cluster": .stringConvertible(node.forcesNewCluster),
       "heartbeat-interval": .stringConvertible(node.heartbeatInterval),
       "election-timeout": .stringConvertible(node.electionTimeout),

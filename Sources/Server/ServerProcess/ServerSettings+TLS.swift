@@ -8,7 +8,7 @@ import TransportSecurity
 /// The TLS flags of the ports for clients, or of those for peers.
 struct PortSecurity {
   let ports: TLSSettings.Ports
-  var certificateFile, keyFile, clientCertificateFile, clientKeyFile, authorityFile, revocationFile: String?
+  var certificateFile, keyFile, clientCertificateFile, clientKeyFile, caFile, revocationFile: String?
   var allowedHostnames, allowedCommonNames: [String]?
   var isGenerated = false, requiresCertificate = false, skipsAddressCheck = false
 
@@ -52,7 +52,7 @@ extension ServerSettings {
         remedy: "give --\(prefix)cert-file and --\(prefix)key-file together")
     }
     var settings = TLSSettings(certificateFile: certificate, keyFile: key, for: flags.ports)
-    settings.trustedAuthorityFile = flags.authorityFile
+    settings.trustedCAFile = flags.caFile
     settings.requiresClientCertificate = flags.requiresCertificate
     return settings
   }
@@ -61,7 +61,7 @@ extension ServerSettings {
   private func generated(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings {
     let (ports, prefix) = (flags.ports, flags.prefix)
     // etcd silently ignores these flags, and so serves clients that it should refuse.
-    if flags.requiresCertificate || flags.authorityFile != nil {
+    if flags.requiresCertificate || flags.caFile != nil {
       throw .refusal(
         "--\(prefix)auto-tls can't check client certificates, which --\(prefix)client-cert-auth or "
           + "--\(prefix)trusted-ca-file requires",
@@ -69,7 +69,7 @@ extension ServerSettings {
     }
     let urls = ports == .clients ? listenClientURLs + listenClientHTTPURLs : listenPeerURLs
     return try TLSSettings.generated(
-      in: "\(dataFolder)/fixtures/\(flags.side)", on: PosixDisk(keepingOwnerOf: dataFolder),
+      in: "\(dataDirectory)/fixtures/\(flags.side)", on: PosixDisk(keepingOwnerOf: dataDirectory),
       for: urls.map { $0.host.isEmpty ? "localhost" : $0.host }, years: UInt64(certificateYears),
       ports, logger)
   }

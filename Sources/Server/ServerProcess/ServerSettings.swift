@@ -22,7 +22,7 @@ struct ServerSettings: Sendable {
   var limits = ServerLimits.etcd
   var http = ClientHTTP.Configuration()
   var log = Log()
-  var givenDataFolder: String?
+  var givenDataDirectory: String?
   var listenClientURLs, advertiseClientURLs, listenPeerURLs, advertisePeerURLs: [EtcdURL]
   /// Further ports for everything but gRPC.
   var listenClientHTTPURLs: [EtcdURL] = []
@@ -40,7 +40,7 @@ struct ServerSettings: Sendable {
   var featureGates = "", checksDataAtStart = false, checkpointsLeases = false
   var checksCompactions = false, compactionCheckInterval = Duration.seconds(60)
 
-  var dataFolder: String { givenDataFolder ?? "\(node.name).etcd" }
+  var dataDirectory: String { givenDataDirectory ?? "\(node.name).etcd" }
 
   private init() {
     listenClientURLs = node.clientURLs.map { try! EtcdURL($0) }

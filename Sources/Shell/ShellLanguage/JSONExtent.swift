@@ -72,6 +72,6 @@ struct JSONExtent {
     return bytes[start...].firstIndex { extent.closes(with: $0) }.map { $0 + 1 }
   }
 
-  /// Slips don't count, because the text is stored as it was typed.
+  /// Typos don't count, because the text is stored as it was typed.
   static func isJSON(_ bytes: [UInt8]) -> Bool { JSONScanner.resemblesJSON(bytes[...]) }
 }

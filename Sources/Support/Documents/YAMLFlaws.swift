@@ -25,7 +25,7 @@ extension Document.Flaw {
       omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     func line(_ place: Document.Place) -> Substring { lines.dropFirst(place.line - 1).first ?? "" }
     func missingSpace(_ place: Document.Place) -> Self? {
-      let word = line(place).trimmingBlanks().prefix { !$0.isWhitespace }
+      let word = line(place).trimmingWhitespace().prefix { !$0.isWhitespace }
       guard word.dropLast().contains(":"), !word.hasSuffix(":"), !word.hasPrefix("#") else { return nil }
       return Self("a space is missing after the colon in \(word)", at: place)
     }
@@ -45,7 +45,7 @@ extension Document.Flaw {
     case "could not find expected ':'":
       self =
         missingSpace(start)
-        ?? Self("expected a colon and a space after the key \(line(start).trimmingBlanks())", at: start)
+        ?? Self("expected a colon and a space after the key \(line(start).trimmingWhitespace())", at: start)
     case _ where problem.hasPrefix("mapping values are not allowed"):
       let above = Document.Place(line: max(1, place.line - 1), column: 1)
       self =

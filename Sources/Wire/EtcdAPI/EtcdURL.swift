@@ -24,7 +24,7 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
 
   /// - Throws: the messages of etcd (client/pkg/types/urls.go) and of Go's `url.Parse`.
   public init(_ given: some StringProtocol) throws(EtcdError) {
-    let given = String(given.trimmingBlanks())
+    let given = String(given.trimmingWhitespace())
     let parts = try Self.split(given)
     guard let scheme = Scheme(rawValue: parts.scheme) else {
       throw Self.flaw("URL scheme must be http, https, unix, or unixs: \(given)")

@@ -24,7 +24,7 @@ public struct InitialCluster: Sendable {
     for entry in text.split(separator: ",") {
       let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       // A value over several lines of a configuration file has blanks after its commas.
-      urls[String(parts[0].trimmingBlanks()), default: []].append(parts.count == 2 ? parts[1] : "")
+      urls[String(parts[0].trimmingWhitespace()), default: []].append(parts.count == 2 ? parts[1] : "")
     }
     var initialMembers: [InitialMember] = []
     for (name, urls) in urls.sorted(by: { $0.key < $1.key }) {

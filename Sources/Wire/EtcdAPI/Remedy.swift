@@ -6,7 +6,7 @@ public enum Remedy {
     + "folder; keep the old one"
 
   /// A member that is restored alone returns with other data under the same ID.
-  public static let damagedFolder =
+  public static let damagedDataDirectory =
     "nothing in the folder was changed; \(replaceMember). Restore a snapshot only if the whole cluster is lost, and "
     + "then on all members: see `help clusters`. To get the keys out of this folder, see `help recovery`"
 

@@ -5,7 +5,7 @@ public struct SnapshotRestore: Sendable {
   public var snapshot: String
   public var folder: String
   /// The folder for the write-ahead log.
-  public var logFolder: String
+  public var walDirectory: String
   /// The name of this member, which must be one of the initial members.
   public var name: String
   public var initialMembers: [InitialMember]
@@ -15,12 +15,12 @@ public struct SnapshotRestore: Sendable {
   public var revisionBump: Int64
 
   public init(
-    snapshot: String, folder: String, logFolder: String, name: String, initialMembers: [InitialMember],
+    snapshot: String, folder: String, walDirectory: String, name: String, initialMembers: [InitialMember],
     clusterToken: String, revisionBump: Int64 = 0
   ) {
     self.snapshot = snapshot
     self.folder = folder
-    self.logFolder = logFolder
+    self.walDirectory = walDirectory
     self.name = name
     self.initialMembers = initialMembers
     self.clusterToken = clusterToken

@@ -13,7 +13,7 @@ public final class ReloadingTLS: Sendable {
   private let settings: TLSSettings
   private let material: Reloading<TLSMaterial>
   /// Nil if no certificate is verified.
-  private let authorities: Reloading<TrustedAuthorities>?
+  private let authorities: Reloading<TrustedCAs>?
   private let revocations: Reloading<RevocationList?>
   /// Nil until a client connects.
   private let sessions = Mutex<SessionContext?>(nil)
@@ -30,8 +30,8 @@ public final class ReloadingTLS: Sendable {
       return material
     }
     if settings.verifiesClients || settings.ports == .peers && settings.verifiesServers {
-      authorities = try Reloading("trusted-ca-file", [settings.trustedAuthorityFile], logger) { () throws(EtcdError) in
-        let trusted = try TrustedAuthorities.read(settings.trustedAuthorityFile, from: settings.flag("trusted-ca-file"))
+      authorities = try Reloading("trusted-ca-file", [settings.trustedCAFile], logger) { () throws(EtcdError) in
+        let trusted = try TrustedCAs.read(settings.trustedCAFile, from: settings.flag("trusted-ca-file"))
         for warning in trusted.warnings { logger.warning("\(warning)") }
         return trusted
       }

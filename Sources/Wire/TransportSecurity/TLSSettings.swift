@@ -16,8 +16,8 @@ public struct TLSSettings: Sendable {
   public var keyFile: String
   /// The authorities that may sign clients' certificates, in PEM. As in etcd, setting this makes a client certificate
   /// mandatory.
-  public var trustedAuthorityFile: String?
-  /// Whether clients need a certificate. Without ``trustedAuthorityFile``, the system's authorities may sign it.
+  public var trustedCAFile: String?
+  /// Whether clients need a certificate. Without ``trustedCAFile``, the system's authorities may sign it.
   public var requiresClientCertificate = false
   /// The list of revoked client certificates, in PEM or DER.
   public var revocationFile: String?
@@ -60,7 +60,7 @@ public struct TLSSettings: Sendable {
   /// For messages about the certificates that these ports see.
   var otherSide: String { ports == .clients ? "the client" : "the peer" }
 
-  var verifiesClients: Bool { requiresClientCertificate || trustedAuthorityFile != nil }
+  var verifiesClients: Bool { requiresClientCertificate || trustedCAFile != nil }
 
   /// Reads etcd's names of TLS versions, `TLS1.2` and `TLS1.3`.
   public static func version(_ name: String) -> TLSVersion? {

@@ -9,7 +9,7 @@ struct Scene {
   var alarms: [AlarmMember] = []
   var ports: [MemberPort] = []
   var certificates: [Certificate] = []
-  var study: Study?
+  var study: SamplingWindow?
   var members = ["a", "b", "c"].map(Scene.member)
 
   private static let start = ContinuousClock.now
@@ -72,7 +72,7 @@ struct Scene {
 
   /// Begins a study of five seconds, in which the member's metrics grow by these lines.
   mutating func grow(_ name: String = "a", _ lines: String = "") {
-    if study == nil { study = Study(seconds: 5, start: probes) }
+    if study == nil { study = SamplingWindow(seconds: 5, start: probes) }
     self[name].metrics = Self.page(name, lines, isLater: true)
   }
 
@@ -81,7 +81,7 @@ struct Scene {
     func times(_ range: ClosedRange<Int>) -> [Duration] {
       (0..<20).map { .milliseconds(range.lowerBound + (range.count - 1) * $0 / 20) }
     }
-    if study == nil { study = Study(seconds: 5, start: probes) }
+    if study == nil { study = SamplingWindow(seconds: 5, start: probes) }
     var waits = Waits()
     waits.way.add(times(way))
     waits.read.add(times(read))

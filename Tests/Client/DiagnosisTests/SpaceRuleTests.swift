@@ -86,9 +86,9 @@ struct SpaceRuleTests {
 
     scene = Scene()
     for name in ["a", "b"] { scene[name].metrics = Scene.page(name, "etcd_debugging_mvcc_watcher_total 8000") }
-    #expect(scene.with { $0.study = Study(seconds: 5, start: $0.probes) }.diagnosis.severity == .note)
+    #expect(scene.with { $0.study = SamplingWindow(seconds: 5, start: $0.probes) }.diagnosis.severity == .note)
     scene["a"].metrics = Scene.page("a", "etcd_debugging_mvcc_watcher_total 10")
-    scene.study = Study(seconds: 5, start: scene.probes)
+    scene.study = SamplingWindow(seconds: 5, start: scene.probes)
     #expect(scene.findings == ["watcher-leak b"] && scene.diagnosis.severity == .warning)
   }
 

@@ -11,7 +11,7 @@ struct TLSTests {
   private func client(_ endpoint: String, _ configure: (inout RemoteEtcd.TLS) -> Void = { _ in }) throws -> RemoteEtcd {
     try RemoteEtcd(endpoint) { configuration in
       var tls = RemoteEtcd.TLS()
-      tls.authorityFile = certificates.authority.certificate
+      tls.caFile = certificates.authority.certificate
       configure(&tls)
       configuration.tls = tls
     }
@@ -57,7 +57,7 @@ struct TLSTests {
   func unknownAuthority(release: RealEtcd.Release) async throws {
     let server = try await RealEtcd.start(release, .init(server: certificates.server))
     let error = await put(
-      try client(server.clientURL) { $0.authorityFile = certificates.otherAuthority.certificate })
+      try client(server.clientURL) { $0.caFile = certificates.otherAuthority.certificate })
     #expect(
       error?.cause == "the server's certificate 'server' is signed by 'etch test authority', which is not trusted here")
     #expect(error?.remedy?.contains("give its certificate with --cacert") == true)
@@ -67,12 +67,12 @@ struct TLSTests {
   @Test("An authority may be one that another has signed", arguments: RealEtcd.installed)
   func intermediateAuthority(release: RealEtcd.Release) async throws {
     let server = try await RealEtcd.start(release, .init(server: certificates.issued))
-    #expect(await put(try client(server.clientURL) { $0.authorityFile = certificates.intermediate.certificate }) == nil)
+    #expect(await put(try client(server.clientURL) { $0.caFile = certificates.intermediate.certificate }) == nil)
     let error = await put(try client(server.clientURL))
     #expect(error?.cause?.contains("is signed by 'intermediate', which is not trusted here") == true, "\(error as Any)")
     // Trusting one authority is not trusting those beside it.
     let other = try await RealEtcd.start(release, .init(server: certificates.server))
-    #expect(await put(try client(other.clientURL) { $0.authorityFile = certificates.intermediate.certificate }) != nil)
+    #expect(await put(try client(other.clientURL) { $0.caFile = certificates.intermediate.certificate }) != nil)
   }
 
   @Test("A server's own certificate can be given instead of an authority's", .needsEtcd35)
@@ -81,7 +81,7 @@ struct TLSTests {
     func error(at server: RealEtcd, _ serverName: String? = nil) async throws -> EtcdError? {
       await put(
         try client(server.clientURL) {
-          $0.authorityFile = certificates.server.certificate
+          $0.caFile = certificates.server.certificate
           $0.serverName = serverName
         })
     }
@@ -96,7 +96,7 @@ struct TLSTests {
   func metrics() async throws {
     let server = try await RealEtcd.start(.v35, .init(server: certificates.underscore))
     func areRead(trusting authority: TestCertificates.Pair, from name: String) async throws -> Bool {
-      let etcd = try client(server.clientURL) { ($0.authorityFile, $0.serverName) = (authority.certificate, name) }
+      let etcd = try client(server.clientURL) { ($0.caFile, $0.serverName) = (authority.certificate, name) }
       return (try? await etcd.metrics(at: server.clientURL))?.contains("etcd_server_has_leader") ?? false
     }
     for authority in [certificates.authority, certificates.underscore] {
@@ -115,7 +115,7 @@ struct TLSTests {
       error?.cause == "the server's certificate 'underscore' is valid for my_etcd, not for 'your_etcd'")
     let untrusted = try client(server.clientURL) {
       $0.serverName = "my_etcd"
-      $0.authorityFile = certificates.otherAuthority.certificate
+      $0.caFile = certificates.otherAuthority.certificate
     }
     #expect(await put(untrusted)?.cause?.hasSuffix("which is not trusted here") == true)
   }
@@ -203,13 +203,13 @@ struct TLSTests {
         return error
       }
     }
-    #expect(error { $0.authorityFile = "/nowhere/ca.pem" }?.message == "cannot use '/nowhere/ca.pem'")
-    #expect(error { $0.authorityFile = certificates.server.key }?.message == "cannot use '\(certificates.server.key)'")
+    #expect(error { $0.caFile = "/nowhere/ca.pem" }?.message == "cannot use '/nowhere/ca.pem'")
+    #expect(error { $0.caFile = certificates.server.key }?.message == "cannot use '\(certificates.server.key)'")
     for (file, cause) in [
       ("/nowhere/ca.pem", "No such file or directory"), ("/tmp", "Is a directory"),
       (certificates.server.key, "it contains a private key, but no certificate"),
     ] {
-      #expect(error { $0.authorityFile = file }?.cause == cause)
+      #expect(error { $0.caFile = file }?.cause == cause)
     }
     let swapped = error {
       $0.certificateFile = certificates.client.certificate

@@ -28,7 +28,7 @@ struct CABundleTests {
     )
     try #require(marked.text.contains("TRUSTED CERTIFICATE"))
     let file = try folder.write(text(of: certificates.otherAuthority) + marked.text, to: "bundle.pem")
-    let trusted = try TrustedAuthorities(file: file, from: "--cacert")
+    let trusted = try TrustedCAs(file: file, from: "--cacert")
     let accepted = CertificateUsage.allCases.filter {
       (try? CertificateVerifier(of: "the peer", for: $0, trusting: trusted).verify(chain.shown)) != nil
     }
@@ -38,7 +38,7 @@ struct CABundleTests {
   @Test("A CA that is commented out is not trusted")
   func comment() throws {
     let bundle = try "# " + text(of: certificates.otherAuthority) + text(of: certificates.authority)
-    #expect(try TrustedAuthorities(file: folder.write(bundle, to: "bundle.pem"), from: "").given.count == 1)
+    #expect(try TrustedCAs(file: folder.write(bundle, to: "bundle.pem"), from: "").given.count == 1)
   }
 
   @Test("The server and the shell skip a truncated certificate, and name its line")

@@ -14,7 +14,7 @@ struct ChainVerdictTests {
     let file = try folder.write(
       other + chain.trusted.map { Encoded.pem("CERTIFICATE", $0) }.joined(), to: "trusted.pem")
     var verifier = CertificateVerifier(
-      of: "the server", for: .serverAuth, trusting: try TrustedAuthorities(file: file, from: "--cacert"))
+      of: "the server", for: .serverAuth, trusting: try TrustedCAs(file: file, from: "--cacert"))
     verifier.host = host
     verifier.revocations = RevocationList(TestChain.revocationList(chain.revokedSerials))
     do throws(CertificateRefusal) {

@@ -105,7 +105,7 @@ import Testing
     let saved = try await snapshot(of: etcd)
     await etcd.close()
     real.stop()
-    let folder = try files(of: real.dataFolder, on: PosixDisk())
+    let folder = try files(of: real.dataDirectory, on: PosixDisk())
     return [
       writer.source("etcd's folder", "/d", folder), writer.source("etcd's snapshot", "/s", ["/s": saved]),
       writer.source("etcd's database", "/s", ["/s": folder["/d/member/snap/db"]!]),

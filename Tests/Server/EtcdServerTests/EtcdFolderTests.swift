@@ -13,7 +13,7 @@ import Testing
   func emptyFolder(_ release: RealEtcd.Release = .v35) async throws -> RealEtcd {
     let etcd = try await RealEtcd.start(release)
     etcd.stop()
-    try FileManager.default.removeItem(atPath: etcd.dataFolder)
+    try FileManager.default.removeItem(atPath: etcd.dataDirectory)
     return etcd
   }
 
@@ -57,7 +57,7 @@ import Testing
     .needsEtcd35, arguments: [Int.max, 100_000])
   func etcdTakesOver(checkpointLogSize: Int) async throws {
     let etcd = try await emptyFolder()
-    var node = try boot(etcd.dataFolder, checkpointLogSize: checkpointLogSize)
+    var node = try boot(etcd.dataDirectory, checkpointLogSize: checkpointLogSize)
     try await put(600, "a", on: node)
     var lease = LeaseGrantRequest()
     lease.ttl = 5000
@@ -67,7 +67,7 @@ import Testing
     _ = try await node.compact(compaction)
     var ours = try await node.hashKV(HashKVRequest(), at: EtcdNode.endpoint).hash
     await node.close()
-    let files = try PosixDisk().list(etcd.dataFolder + "/member/wal")
+    let files = try PosixDisk().list(etcd.dataDirectory + "/member/wal")
     if checkpointLogSize < .max {
       #expect(files.first != "0000000000000000-0000000000000000.wal", "the first segments are gone: \(files)")
     }
@@ -81,7 +81,7 @@ import Testing
     let theirs = try await hash(on: etcd)
     etcd.stop()
 
-    node = try boot(etcd.dataFolder, checkpointLogSize: checkpointLogSize)
+    node = try boot(etcd.dataDirectory, checkpointLogSize: checkpointLogSize)
     #expect(try await count("a", on: node) == 600)
     #expect(try await count("b", on: node) == 50)
     ours = try await node.hashKV(HashKVRequest(), at: EtcdNode.endpoint).hash
@@ -105,8 +105,8 @@ import Testing
     let theirs = try await hash(on: etcd)
     // Kill it, so that the backend file lags behind the log.
     etcd.kill()
-    if !hasCheckpoint { try PosixDisk().remove(etcd.dataFolder + "/member/snap/db") }
-    let node = try boot(etcd.dataFolder, checkpointLogSize: .max)
+    if !hasCheckpoint { try PosixDisk().remove(etcd.dataDirectory + "/member/snap/db") }
+    let node = try boot(etcd.dataDirectory, checkpointLogSize: .max)
     #expect(try await count("a", on: node) == 49)
     #expect(try await node.hashKV(HashKVRequest(), at: EtcdNode.endpoint).hash == theirs)
     await node.close()
@@ -118,18 +118,18 @@ import Testing
     _ = try await etcd.etcdctl("put", "a", "1")
     etcd.stop()
     func isMisleading() throws -> Bool {
-      try ClusterLog(reading: etcd.dataFolder + "/member/wal", upTo: .max, on: PosixDisk(), "").misleadsEtcd
+      try ClusterLog(reading: etcd.dataDirectory + "/member/wal", upTo: .max, on: PosixDisk(), "").misleadsEtcd
     }
     #expect(try isMisleading())
     if wasInterrupted {
       // The checkpoint of an earlier start is in place, but the log has no record of it.
-      let (log, kept) = (etcd.dataFolder + "/member/wal", etcd.dataFolder + "/kept")
+      let (log, kept) = (etcd.dataDirectory + "/member/wal", etcd.dataDirectory + "/kept")
       try FileManager.default.copyItem(atPath: log, toPath: kept)
-      await (try boot(etcd.dataFolder, checkpointLogSize: .max)).close()
+      await (try boot(etcd.dataDirectory, checkpointLogSize: .max)).close()
       try FileManager.default.removeItem(atPath: log)
       try FileManager.default.moveItem(atPath: kept, toPath: log)
     }
-    let node = try boot(etcd.dataFolder, checkpointLogSize: .max)
+    let node = try boot(etcd.dataDirectory, checkpointLogSize: .max)
     #expect(try !isMisleading())
     await node.close()
   }
@@ -139,8 +139,8 @@ import Testing
     let etcd = try await RealEtcd.start()
     etcd.stop()
     // As etcd 3.7 does.
-    #expect(truncate(etcd.dataFolder + "/member/snap/db", 16 << 20) == 0)
-    let storage = try FolderStorage.open(etcd.dataFolder, identity: LogMetadata()).storage
+    #expect(truncate(etcd.dataDirectory + "/member/snap/db", 16 << 20) == 0)
+    let storage = try FolderStorage.open(etcd.dataDirectory, identity: LogMetadata()).storage
     #expect((16 << 10...64 << 10).contains(storage.lastCheckpoint.size))
   }
 
@@ -148,10 +148,10 @@ import Testing
   func runningEtcd() async throws {
     let etcd = try await RealEtcd.start()
     // As if it were read in the middle of a write. etcd keeps its own file open.
-    try PosixDisk().replace(etcd.dataFolder + "/member/snap/db", with: [1, 2, 3])
-    let error = try #require(throws: EtcdError.self) { try boot(etcd.dataFolder, checkpointLogSize: .max) }
+    try PosixDisk().replace(etcd.dataDirectory + "/member/snap/db", with: [1, 2, 3])
+    let error = try #require(throws: EtcdError.self) { try boot(etcd.dataDirectory, checkpointLogSize: .max) }
     #expect(error.code == .failedPrecondition)
-    #expect(error.message == "cannot open the data folder \(etcd.dataFolder)")
+    #expect(error.message == "cannot open the data folder \(etcd.dataDirectory)")
     #expect(error.cause?.contains(".wal is in use by process ") == true)
   }
 

@@ -42,9 +42,9 @@ import Testing
       ["--user", "root:secret", "user", "passwd", "--interactive=false", "bob"], input: Array("b's\n".utf8))
     _ = try await etcd.etcdctl("--user", "root:secret", "role", "grant-permission", "alice", "read", "shared")
     if hasCheckpoint { etcd.stop() } else { etcd.kill() }
-    if !hasCheckpoint { try PosixDisk().remove(etcd.dataFolder + "/member/snap/db") }
+    if !hasCheckpoint { try PosixDisk().remove(etcd.dataDirectory + "/member/snap/db") }
 
-    let node = try boot(etcd.dataFolder, checkpointLogSize: .max)
+    let node = try boot(etcd.dataDirectory, checkpointLogSize: .max)
     let status = try await node.authStatus(AuthStatusRequest())
     #expect(status.enabled)
     // It starts at 1, and counts three users, a new password, two roles, two grants and two permissions.
@@ -71,8 +71,8 @@ import Testing
   func toEtcd(checkpointLogSize: Int) async throws {
     let etcd = try await RealEtcd.start()
     etcd.stop()
-    try FileManager.default.removeItem(atPath: etcd.dataFolder)
-    let node = try boot(etcd.dataFolder, checkpointLogSize: checkpointLogSize)
+    try FileManager.default.removeItem(atPath: etcd.dataDirectory)
+    let node = try boot(etcd.dataDirectory, checkpointLogSize: checkpointLogSize)
     for (name, password) in [("root", "secret"), ("alice", "a's")] {
       _ = try await node.userAdd(
         .with {

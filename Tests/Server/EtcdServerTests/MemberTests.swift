@@ -25,7 +25,7 @@ import Testing
     #expect(try await cluster[1].etcdctl("get", "k39").text == "k39\nv\n")
     for member in cluster { member.stop() }
 
-    var configuration = NodeConfiguration(.folder(cluster[1].dataFolder))
+    var configuration = NodeConfiguration(.folder(cluster[1].dataDirectory))
     #expect { try EtcdNode.boot(configuration) } throws: { error in
       (error as? EtcdError)?.message.contains("a cluster of several members") == true
     }

@@ -42,7 +42,7 @@ struct TLSTests {
 
   private func mutual(_ change: (inout TLSSettings) -> Void = { _ in }) -> TLSSettings {
     settings {
-      $0.trustedAuthorityFile = certificates.authority.certificate
+      $0.trustedCAFile = certificates.authority.certificate
       change(&$0)
     }
   }
@@ -51,7 +51,7 @@ struct TLSTests {
     _ pair: TestCertificates.Pair? = nil, authority: TestCertificates.Pair? = nil
   ) -> RemoteEtcd.TLS {
     var tls = RemoteEtcd.TLS()
-    tls.authorityFile = (authority ?? certificates.authority).certificate
+    tls.caFile = (authority ?? certificates.authority).certificate
     tls.certificateFile = pair?.certificate
     tls.keyFile = pair?.key
     return tls
@@ -121,7 +121,7 @@ struct TLSTests {
 
   @Test("The clients' authority may be one that another has signed")
   func intermediateAuthority() async throws {
-    let secured = try await Secured(settings { $0.trustedAuthorityFile = certificates.intermediate.certificate })
+    let secured = try await Secured(settings { $0.trustedCAFile = certificates.intermediate.certificate })
     #expect(try await put(secured.url, tls(certificates.issued)) == nil)
     #expect(try await put(secured.url, tls(certificates.client)) != nil)
     try await secured.served.stop()
@@ -133,7 +133,7 @@ struct TLSTests {
     for version in [TLSVersion.tlsv12, .tlsv13] {
       let secured = try await Secured(
         settings(pair) {
-          $0.trustedAuthorityFile = certificates.authority.certificate
+          $0.trustedCAFile = certificates.authority.certificate
           $0.maximumVersion = version
         })
       #expect(try await put(secured.url, tls(pair)) == nil, "\(version)")
@@ -270,7 +270,7 @@ struct TLSTests {
     try Data(empty).write(to: URL(filePath: folder.file("crl.pem")))
     let secured = try await Secured(
       settings(.init(certificate: folder.file("cert.pem"), key: folder.file("key.pem"))) {
-        $0.trustedAuthorityFile = certificates.authority.certificate
+        $0.trustedCAFile = certificates.authority.certificate
         $0.revocationFile = folder.file("crl.pem")
       })
     var configuration = RemoteEtcd.Configuration(endpoints: [secured.url])

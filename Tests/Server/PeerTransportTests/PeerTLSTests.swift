@@ -18,7 +18,7 @@ struct PeerTLSTests {
   ) -> TLSSettings {
     let pair = pair ?? certificates.server
     var settings = TLSSettings(certificateFile: pair.certificate, keyFile: pair.key, for: .peers)
-    settings.trustedAuthorityFile = certificates.authority.certificate
+    settings.trustedCAFile = certificates.authority.certificate
     settings.requiresClientCertificate = true
     change(&settings)
     return settings
@@ -147,7 +147,7 @@ struct PeerTLSTests {
     #expect(
       problem(
         settings {
-          $0.trustedAuthorityFile = nil
+          $0.trustedCAFile = nil
           $0.requiresClientCertificate = false
           $0.allowedCommonNames = ["x"]
         }

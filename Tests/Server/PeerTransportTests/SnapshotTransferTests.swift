@@ -67,7 +67,7 @@ struct SnapshotTransferTests {
     stations[0].links.send(Self.snapshot(to: 2, keys: 0))
     #expect(try await report() == false)
 
-    let full = try await Station.start(2, port: stations[1].port) { $0.snapshotFolder = "/none" }
+    let full = try await Station.start(2, port: stations[1].port) { $0.snapshotDirectory = "/none" }
     full.links.setMembers(stations.map(\.member))
     stations[0].links.send(Self.snapshot(to: 2, keys: 1000))
     #expect(try await report() == false)

@@ -240,7 +240,7 @@ struct ServeTests {
   func lockedFolder() async throws {
     let etch = try await RealEtcd.start(.etch)
     let output = try await serve(
-      "--data-dir", etch.dataFolder, "--listen-peer-urls", "http://127.0.0.1:0", "--listen-client-urls",
+      "--data-dir", etch.dataDirectory, "--listen-peer-urls", "http://127.0.0.1:0", "--listen-client-urls",
       "http://127.0.0.1:0", "--advertise-client-urls", "http://127.0.0.1:0")
     #expect(output.status == 1)
     let last = try #require(try lines(output.errorText).last)

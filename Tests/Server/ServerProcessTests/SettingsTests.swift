@@ -31,8 +31,8 @@ struct SettingsTests {
 
   @Test("The default data folder is named after the member")
   func folder() throws {
-    #expect(try settings("--name", "a").dataFolder == "a.etcd")
-    #expect(try settings("--name", "a", "--data-dir", "d").dataFolder == "d")
+    #expect(try settings("--name", "a").dataDirectory == "a.etcd")
+    #expect(try settings("--name", "a", "--data-dir", "d").dataDirectory == "d")
   }
 
   @Test("Without --initial-cluster, the member starts alone")

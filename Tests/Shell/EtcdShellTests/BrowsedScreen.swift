@@ -33,7 +33,7 @@ final class BrowsedScreen {
 
   deinit { for task in tasks { task.cancel() } }
 
-  var lines: [String] { browser.lines.map { $0.text.trimmingBlanksAtEnd } }
+  var lines: [String] { browser.lines.map { $0.text.trimmingTrailingWhitespace } }
 
   var text: String { lines.joined(separator: "\n") }
 
@@ -79,7 +79,7 @@ final class BrowsedScreen {
 }
 
 extension String {
-  fileprivate var trimmingBlanksAtEnd: String {
+  fileprivate var trimmingTrailingWhitespace: String {
     var text = self
     while text.last == " " { text.removeLast() }
     return text

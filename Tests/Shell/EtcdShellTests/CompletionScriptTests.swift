@@ -56,7 +56,7 @@ struct CompletionScriptTests {
 
   @Test(
     "Under etcd's names, the scripts complete the commands of etcd's programs", arguments: CompletionScript.allCases)
-  func standIns(script: CompletionScript) throws {
+  func failoverEndpoints(script: CompletionScript) throws {
     for (table, name) in [(CommandTable.etcdctl, "etcdctl"), (.etcdutl, "etcdutl")] {
       let text = script.text(table, serveFlags: [])
       #expect(text.contains("completion for \(name), written by `\(name) completion \(script)`"))

@@ -239,7 +239,7 @@ struct LaunchTests {
     let session = Session(
       node: Session.Node(etcd: StubEtcd(), name: "memory", isEmbedded: true),
       console: Console(sink: CapturedSession.Sink()), input: CapturedSession.NoInput(), mode: .script, table: .standard,
-      startFile: launch.startFile, credentials: launch.credentials
+      startupFile: launch.startupFile, credentials: launch.credentials
     ) { _ in Session.Node(etcd: StubEtcd(), name: "a:1", isEmbedded: false) }
     try await session.run(Statement(words: [Word("use"), Word(name)]))
     #expect(session.connection == expected)
@@ -260,7 +260,7 @@ struct LaunchTests {
     let session = Session(
       node: Session.Node(etcd: StubEtcd(), name: "memory", isEmbedded: true),
       console: Console(sink: CapturedSession.Sink()), input: CapturedSession.NoInput(), mode: .script, table: .standard,
-      startFile: launch.startFile
+      startupFile: launch.startupFile
     ) { _ in Session.Node(etcd: StubEtcd(), name: "a:1", isEmbedded: false) }
     for (name, isReadOnly) in [("prod", true), ("dev", false), ("prod", true)] {
       try await session.run(Statement(words: [Word("use"), Word(name)]))

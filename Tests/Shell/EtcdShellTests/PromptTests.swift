@@ -139,7 +139,7 @@ struct PromptTests {
   }
 
   @Test("The lines of ~/.etchrc run first, and an alias has the hints of its command")
-  func startFile() throws {
+  func startupFile() throws {
     let home = TemporaryFolder()
     try home.write("alias fetch get --print-value-only\nput /app/port 8080\n", to: ".etchrc")
     let terminal = try Self.start(home: home)

@@ -175,7 +175,7 @@ struct RedirectionTests {
   }
 
   @Test("After an error in ~/.etchrc, lines run unless they may write, also within another command or before a pipe")
-  func startFile() async throws {
+  func startupFile() async throws {
     let folder = TemporaryFolder()
     let captured = CapturedSession(try EtcdNode.boot())
     let script = """
@@ -190,7 +190,7 @@ struct RedirectionTests {
       time repeat 2 get /a --missing-ok
       """
     let reader = ScriptReader(name: "script", text: Array(script.utf8))
-    _ = try await ScriptRunner(session: captured.session, reader: reader, isStartFile: true).run()
+    _ = try await ScriptRunner(session: captured.session, reader: reader, isStartupFile: true).run()
     #expect(try await captured.session.etcd.currentRevision() == 1)
     await captured.session.end()
     let errors = captured.sink.errors.split(separator: "\n").filter { $0.hasPrefix("script:") }.map(String.init)

@@ -23,7 +23,7 @@ struct ScriptTests {
   func startFilePasswords() async throws {
     let captured = CapturedSession(StubEtcd(), mode: .prompt)
     let reader = ScriptReader(name: "script", text: Array("user joe:one\nuser joe:two\n".utf8))
-    _ = try await ScriptRunner(session: captured.session, reader: reader, isStartFile: true).run()
+    _ = try await ScriptRunner(session: captured.session, reader: reader, isStartupFile: true).run()
     #expect(captured.sink.errors.ranges(of: "user joe:***").count == 2)
   }
 

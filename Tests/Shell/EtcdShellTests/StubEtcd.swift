@@ -183,7 +183,7 @@ extension LocalNodes {
     return (restored.memberID, restored.clusterID)
   } hash: { file, revision in
     try HashKVResponse(ofFile: file, at: revision)
-  } v2Content: { folder, logFolder in
-    try V2Content(ofFolder: folder, logFolder: logFolder)
+  } v2Content: { folder, walDirectory in
+    try V2Content(ofFolder: folder, walDirectory: walDirectory)
   }
 }

@@ -62,7 +62,7 @@ import Testing
     let saved = try await etcd.etcdctl("snapshot", "save", snapshot)
     #expect(saved.status == 0, "\(saved)")
     etcd.stop()
-    for path in [snapshot, etcd.dataFolder + "/member/snap/db"] {
+    for path in [snapshot, etcd.dataDirectory + "/member/snap/db"] {
       let reader = try BoltReader(try disk.open(path, .read))
       #expect(Set(reader.buckets).isSuperset(of: ["key", "meta", "lease", "alarm", "auth", "cluster", "members"]))
       var count = 0

@@ -12,14 +12,14 @@ extension Examiner {
   private static let replayedBytesMax: Int64 = 8 << 20
 
   /// Makes the checks one after another. Cancellation ends them, and leaves the rest as omissions.
-  func withCostlyChecks(_ seen: Observation, _ study: Study) async -> Observation {
+  func withCostlyChecks(_ seen: Observation, _ study: SamplingWindow) async -> Observation {
     var (seen, study) = (seen, study)
     await addCostlyChecks(to: &seen, &study)
     seen.study = study
     return seen
   }
 
-  private func addCostlyChecks(to seen: inout Observation, _ study: inout Study) async {
+  private func addCostlyChecks(to seen: inout Observation, _ study: inout SamplingWindow) async {
     guard let witness = seen.serving.first else {
       return study.omissions += [.hashes, .leases].map { Omission($0, "no member serves reads") }
     }
@@ -54,7 +54,7 @@ extension Examiner {
   }
 
   /// Hashes can be compared only if they cover the same revisions. A difference counts once it has been seen twice.
-  private func hashes(of voters: [Probe]) async throws(EtcdError) -> Study.Hashes {
+  private func hashes(of voters: [Probe]) async throws(EtcdError) -> SamplingWindow.Hashes {
     var revision = voters.compactMap(\.revision).min() ?? 0
     if let size = voters.compactMap(\.sizeInUse).max(), size > Self.hashedBytesMax {
       throw EtcdError(
@@ -79,7 +79,7 @@ extension Examiner {
       let byMember = Dictionary(answers.map { ($0.header.memberID, $0.hash) }) { first, _ in first }
       if spans.count == 1, byMember.count == voters.count {
         if hasDiffered || Set(byMember.values).count == 1 {
-          return Study.Hashes(revision: spans.first![1], byMember: byMember)
+          return SamplingWindow.Hashes(revision: spans.first![1], byMember: byMember)
         }
         hasDiffered = true
       }
@@ -89,9 +89,9 @@ extension Examiner {
     throw EtcdError(.aborted, "compactions came between the members' answers")
   }
 
-  private func leases(at endpoint: String) async throws(EtcdError) -> Study.Leases {
+  private func leases(at endpoint: String) async throws(EtcdError) -> SamplingWindow.Leases {
     let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: endpoint).leases
-    var leases = Study.Leases(count: all.count)
+    var leases = SamplingWindow.Leases(count: all.count)
     guard all.count > Limits.leases else { return leases }
     let sample = stride(from: 0, to: all.count, by: all.count / Self.leasesSampled).map { all[$0].id }
     let answers = await askAll(sample) { id in
@@ -102,7 +102,7 @@ extension Examiner {
     return leases
   }
 
-  private func churn(seenBy witness: Probe) async throws -> Study.Churn? {
+  private func churn(seenBy witness: Probe) async throws -> SamplingWindow.Churn? {
     guard let last = witness.revision else { return nil }
     var compacted = max(1, witness.number(.compactedRevision) ?? 1)
     for _ in 0..<3 {
@@ -119,7 +119,7 @@ extension Examiner {
         continue
       }
       return changes.max { $0.value < $1.value }.map {
-        Study.Churn(key: $0.key, changes: $0.value, allChanges: changes.values.reduce(0, +))
+        SamplingWindow.Churn(key: $0.key, changes: $0.value, allChanges: changes.values.reduce(0, +))
       }
     }
     throw EtcdError.compacted

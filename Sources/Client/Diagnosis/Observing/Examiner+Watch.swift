@@ -32,7 +32,9 @@ extension Examiner {
   }
 
   /// Adds the times of calls to each member, one of each kind in every tick.
-  func watch(_ seen: Observation, until end: ContinuousClock.Instant, every tick: Duration, into study: inout Study)
+  func watch(
+    _ seen: Observation, until end: ContinuousClock.Instant, every tick: Duration, into study: inout SamplingWindow
+  )
     async
   {
     let lanes = seen.probes.filter(\.wasAsked).flatMap { probe in

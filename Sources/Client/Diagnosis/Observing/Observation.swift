@@ -23,7 +23,7 @@ package struct Observation: Sendable {
   var ports: [MemberPort] = []
   var certificates: [Certificate] = []
   /// Only after a look that took time.
-  var study: Study?
+  var study: SamplingWindow?
   /// Read only if space is short.
   package var contents: Contents?
   var time = Date()

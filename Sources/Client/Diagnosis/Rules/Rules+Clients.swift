@@ -8,7 +8,7 @@ extension Rules {
     "ResourceExhausted", "Internal", "Unavailable", "DataLoss", "DeadlineExceeded",
   ]
 
-  static func requests(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func requests(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     seen.reached.flatMap { probe -> [Finding] in
       guard let growth = study.growth(of: probe) else { return [] }
       let all = growth.sum(.requests) { $0["grpc_type"] == "unary" }
@@ -48,7 +48,7 @@ extension Rules {
     }
   }
 
-  static func largeReads(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func largeReads(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     seen.reached.compactMap { probe in
       guard let growth = study.growth(of: probe), let bytes = growth[.bytesToClients], growth.seconds > 1,
         growth.sum(.messagesSent, where: { $0["grpc_method"] == "Snapshot" }) == 0
@@ -69,7 +69,7 @@ extension Rules {
     }
   }
 
-  static func logins(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func logins(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     seen.reached.compactMap { probe in
       guard let growth = study.growth(of: probe), let logins = growth.requests["Authenticate"], logins >= 10,
         logins > Limits.loginsPerSecond * growth.seconds
@@ -85,7 +85,7 @@ extension Rules {
   }
 
   /// A watcher that has only just begun in the past is slow too, but not for long.
-  static func slowWatchers(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func slowWatchers(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     seen.reached.compactMap { probe in
       let slow = min(probe.metrics?[.slowWatchers] ?? 0, study.start(of: probe)?.metrics?[.slowWatchers] ?? 0)
       guard slow >= Limits.slowWatchers else { return nil }
@@ -99,7 +99,7 @@ extension Rules {
     }
   }
 
-  static func hotKey(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func hotKey(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     guard let churn = study.churn, churn.allChanges >= 20, churn.changes * 2 > churn.allChanges else { return [] }
     return [
       Finding(
@@ -110,7 +110,7 @@ extension Rules {
     ]
   }
 
-  static func leases(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func leases(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     guard let leases = study.leases, leases.count > Limits.leases, leases.withoutKeys * 4 > leases.sampled * 3
     else { return [] }
     return [
@@ -124,7 +124,7 @@ extension Rules {
     ]
   }
 
-  static func watchers(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func watchers(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     seen.reached.compactMap { probe in
       guard let count = probe.metrics?[.watchers], count > Limits.watchers else { return nil }
       let most = seen.reached.filter { $0.id != probe.id }.compactMap { $0.metrics?[.watchers] }.max()

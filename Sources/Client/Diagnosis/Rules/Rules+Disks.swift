@@ -4,7 +4,7 @@ import EtcdAPI
 extension Rules {
   /// A member that waits for its disk still receives, but syncs nothing and answers no peer. One behind a broken link
   /// receives nothing, or still answers.
-  static func hungDisks(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func hungDisks(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     seen.measured.filter { probe in
       guard seen.condition(of: probe) == .stalled, probe.metrics?.times(.fsync) != nil,
         let growth = study.growth(of: probe),
@@ -27,7 +27,7 @@ extension Rules {
     }
   }
 
-  static func slowDisks(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func slowDisks(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     let slow = seen.measured.compactMap { probe in study.growth(of: probe).flatMap(slowness).map { (probe, $0) } }
     return slow.map { probe, slowness in
       let (what, seconds, limit, severity) = slowness

@@ -1,5 +1,5 @@
 extension Rules {
-  static func elections(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func elections(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     let remedy =
       "unless somebody has restarted members, see their logs: a leader is replaced when its disk, its links or its CPU "
       + "hold up its heartbeats"

@@ -55,7 +55,7 @@ extension Rules {
   }
 
   /// The member sends, and the leader receives nothing of it.
-  static func oneWayLinks(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func oneWayLinks(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     guard let leader = seen.leader, let leaderID = leader.id else { return [] }
     return seen.probes(.stalled).filter(seen.isUnheardByLeader).compactMap { probe in
       guard let growth = study.growth(of: probe),

@@ -127,7 +127,7 @@ extension Rules {
   }
 
   /// A member that comes and goes may be up at the moment of a look.
-  static func restarts(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func restarts(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     seen.reached.filter(study.hasRestarted).map {
       Finding(
         .memberRestarted, .degraded, of: $0.name, "\($0.name) has started within the last \(span(study.seconds))",
@@ -148,7 +148,7 @@ extension Rules {
     }
   }
 
-  static func membership(_ seen: Observation, _: Study) -> [Finding] {
+  static func membership(_ seen: Observation, _: SamplingWindow) -> [Finding] {
     guard let voters = seen.voters, !seen.serving.isEmpty else { return [] }
     let isEven = voters.count.isMultiple(of: 2)
     let learners = seen.members.filter { $0.isLearner && [.serving, .unreachable].contains(seen.condition(of: $0)) }

@@ -41,7 +41,7 @@ extension Rules {
   }
 
   /// A disk or a link between members doesn't delay an answer from memory, and the way from here would delay all members'.
-  static func pauses(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func pauses(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     func spread(_ probe: Probe) -> Double? {
       seen.waits(at: probe).flatMap { $0.way.typical == nil ? nil : $0.way.spread }
     }

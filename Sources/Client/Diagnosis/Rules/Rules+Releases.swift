@@ -14,7 +14,7 @@ extension Rules {
   ]
   .map { Series(sound: Release($0), mended: Release($1), newest: Release($2)) }
 
-  static func faultyReleases(_ seen: Observation, _: Study) -> [Finding] {
+  static func faultyReleases(_ seen: Observation, _: SamplingWindow) -> [Finding] {
     seen.etcdReleases.compactMap { release, probes in
       guard let series = series.first(where: { release.minor == $0.sound.minor || release < $0.sound }),
         release < series.mended
@@ -31,7 +31,7 @@ extension Rules {
     }
   }
 
-  static func mixedReleases(_ seen: Observation, _: Study) -> [Finding] {
+  static func mixedReleases(_ seen: Observation, _: SamplingWindow) -> [Finding] {
     let (releases, ours) = (seen.etcdReleases, seen.reached.filter(\.isEtch))
     guard let newest = releases.last?.release else { return [] }
     func finding(_ severity: Finding.Severity, _ probes: [Probe], _ text: String, _ remedy: String?) -> Finding {

@@ -21,7 +21,7 @@ extension Rules {
   }
 
   /// The member with the smallest quota stops the writes of all.
-  static func quotas(_ seen: Observation, _: Study) -> [Finding] {
+  static func quotas(_ seen: Observation, _: SamplingWindow) -> [Finding] {
     let known = seen.reached.filter { $0.quota != nil }
     guard let least = known.min(by: { $0.quota! < $1.quota! }), let most = known.compactMap(\.quota).max(),
       Double(least.quota!) < Double(most) * 0.9
@@ -97,7 +97,7 @@ extension Rules {
     ]
   }
 
-  static func history(_ seen: Observation, _ study: Study) -> [Finding] {
+  static func history(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
     guard let (probe, revisions) = seen.uncompactedRevisions, let revision = probe.revision, let used = probe.sizeInUse
     else { return [] }
     let keys = probe.number(.keys) ?? 0

@@ -10,7 +10,7 @@ extension Backup {
   }
 
   /// Takes the first of these that it can: a sound database, a log that has everything, the database's sound pages.
-  mutating func salvage(_ folder: MemberFolder) throws(EtcdError) {
+  mutating func salvage(_ folder: MemberDirectory) throws(EtcdError) {
     let file = try folder.backendFile()
     guard folder.hasLog else {
       if let file { try salvage(file: file.file.path, on: folder.disk) }

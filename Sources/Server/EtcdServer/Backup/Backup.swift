@@ -12,7 +12,7 @@ public struct Backup: Sendable {
   /// - Parameter salvages: whether to read what is sound in spite of damage.
   /// - Throws: an error with the code `dataLoss` for damage.
   public init(_ path: String, on disk: any Disk = PosixDisk(), salvages: Bool = false) throws(EtcdError) {
-    let folder = try MemberFolder(path, on: disk)
+    let folder = try MemberDirectory(path, on: disk)
     do throws(EtcdError) {
       if let folder { try read(folder) } else { try read(file: path, on: disk) }
     } catch {
@@ -42,7 +42,7 @@ public struct Backup: Sendable {
     }
     let member = NodeConfiguration.inMemory
     let restore = SnapshotRestore(
-      snapshot: name, folder: folder, logFolder: "\(folder)/member/wal", name: member.name,
+      snapshot: name, folder: folder, walDirectory: "\(folder)/member/wal", name: member.name,
       initialMembers: [InitialMember(name: member.name, peerURLs: member.peerURLs)], clusterToken: member.clusterToken)
     _ = try restore.run(on: disk, from: memory)
   }
@@ -62,7 +62,7 @@ public struct Backup: Sendable {
         + "name that folder to get the writes that only its log has")
   }
 
-  private mutating func read(_ folder: MemberFolder) throws(EtcdError) {
+  private mutating func read(_ folder: MemberDirectory) throws(EtcdError) {
     let file = try folder.backendFile()
     let checkpoint = try file?.checkpoint() ?? Checkpoint(state: ClusterState(), position: LogPosition())
     guard folder.hasLog else {

@@ -12,8 +12,8 @@ struct SalvagedLog {
   private(set) var endsInDamage = false
   private var isDamaged = false
 
-  init(_ folder: MemberFolder) throws(EtcdError) {
-    try LogReader.forEachFind(in: folder.logFolder, on: folder.disk) { find throws(EtcdError) in
+  init(_ folder: MemberDirectory) throws(EtcdError) {
+    try LogReader.forEachFind(in: folder.walDirectory, on: folder.disk) { find throws(EtcdError) in
       switch find {
       case .record(let record, _, _): add(record)
       case .damage(.disk(let error)) where error.reason != .deviceFailed: throw BackendFile.failure(error)

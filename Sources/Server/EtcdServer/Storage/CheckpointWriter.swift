@@ -136,7 +136,7 @@ final class CheckpointWriter: Sendable {
   ) throws(EtcdError) -> Written {
     let path = FolderStorage.checkpointPath(folder)
     let message = "cannot write the checkpoint \(path)"
-    let temporary = "\(FolderStorage.snapshotFolder(folder))/\(name)"
+    let temporary = "\(FolderStorage.snapshotDirectory(folder))/\(name)"
     let marker = SnapshotMarker(position: checkpoint.position, membership: checkpoint.state.membership)
     let begun = runtime.now
     do {
@@ -156,7 +156,7 @@ final class CheckpointWriter: Sendable {
         try disk.rename(temporary, to: path)
         // This syncs the folder, and so makes both renames durable.
         let markerBegun = runtime.now
-        try disk.replace("\(FolderStorage.snapshotFolder(folder))/\(marker.fileName)", with: marker.bytes)
+        try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
         metrics.markerSync.observe(runtime.now - markerBegun)
         placed = checkpoint.position.index
         return true

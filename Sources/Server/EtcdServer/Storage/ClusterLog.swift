@@ -34,7 +34,8 @@ struct ClusterLog {
     } catch let error as LogError {
       throw EtcdError(message, error)
     } catch {
-      throw EtcdError(.dataLoss, message, cause: "an entry in \(folder) cannot be read", remedy: Remedy.damagedFolder)
+      throw EtcdError(
+        .dataLoss, message, cause: "an entry in \(folder) cannot be read", remedy: Remedy.damagedDataDirectory)
     }
   }
 
@@ -77,7 +78,7 @@ struct ClusterLog {
   mutating func readV2Store(in folder: String, on disk: any Disk) throws(DiskError) -> V2Store? {
     if snapshot.index == 0 { return V2Store(Membership()) }
     let name = SnapshotMarker.fileName(of: LogPosition(index: snapshot.index, term: snapshot.term))
-    let path = "\(FolderStorage.snapshotFolder(folder))/\(name)"
+    let path = "\(FolderStorage.snapshotDirectory(folder))/\(name)"
     guard try disk.exists(path), let file = SnapshotMarker.snapshot(inFile: try disk.read(path, limit: .database))
     else { return nil }
     // etcd 3.4 doesn't write the voters into the log's record.

@@ -19,7 +19,8 @@ extension EtcdError {
   init(_ message: String, _ error: LogError) {
     switch error {
     case .disk(let error): self.init(message, error)
-    case .damaged, .missingSegment: self.init(.dataLoss, message, cause: "\(error)", remedy: Remedy.damagedFolder)
+    case .damaged, .missingSegment:
+      self.init(.dataLoss, message, cause: "\(error)", remedy: Remedy.damagedDataDirectory)
     }
   }
 

@@ -36,43 +36,43 @@ extension FolderStorage {
     segmentSize: Int = LogWriter.segmentSize
   ) throws(EtcdError) -> (storage: FolderStorage, recovered: RecoveredState) {
     let message = openingFailure(folder)
-    let ownLogFolder = "\(folder)/member/wal"
-    let logFolder = walFolder ?? ownLogFolder
+    let ownWALDirectory = "\(folder)/member/wal"
+    let walDirectory = walFolder ?? ownWALDirectory
     var lock = try diskCall(message) { () throws(DiskError) in
       try disk.exists(lockPath(folder)) ? Self.lock(folder, on: disk) : nil
     }
-    let hasLog = try holdsLog(logFolder, message, on: disk)
+    let hasLog = try holdsLog(walDirectory, message, on: disk)
     // The backend file of a running etcd can look damaged.
-    if hasLog { try logCall(message) { () throws(LogError) in try LogWriter.checkUnused(logFolder, on: disk) } }
+    if hasLog { try logCall(message) { () throws(LogError) in try LogWriter.checkUnused(walDirectory, on: disk) } }
     var checkpoint = try readCheckpoint(folder, message, on: disk)
-    if !hasLog, walFolder != nil, try holdsLog(ownLogFolder, message, on: disk) {
+    if !hasLog, walFolder != nil, try holdsLog(ownWALDirectory, message, on: disk) {
       throw EtcdError(
-        .failedPrecondition, message, cause: "its log is in \(ownLogFolder), not in \(logFolder)",
-        remedy: "omit --wal-dir, or move the log's files to \(logFolder) while the member is stopped")
+        .failedPrecondition, message, cause: "its log is in \(ownWALDirectory), not in \(walDirectory)",
+        remedy: "omit --wal-dir, or move the log's files to \(walDirectory) while the member is stopped")
     }
     if !hasLog && checkpoint != nil {
       throw EtcdError(
-        .dataLoss, message, cause: "it has \(checkpointPath(folder)), but no log in \(logFolder)",
-        remedy: "if the log is elsewhere, give `etch serve` its --wal-dir. Otherwise: \(Remedy.damagedFolder)")
+        .dataLoss, message, cause: "it has \(checkpointPath(folder)), but no log in \(walDirectory)",
+        remedy: "if the log is elsewhere, give `etch serve` its --wal-dir. Otherwise: \(Remedy.damagedDataDirectory)")
     }
-    var history = LogHistory(after: checkpoint?.position ?? LogPosition(), folder: logFolder)
+    var history = LogHistory(after: checkpoint?.position ?? LogPosition(), folder: walDirectory)
     var clusterLog = ClusterLog(upTo: history.position.index)
     var brokenCopy: String?
     let log: Log
     if hasLog {
-      let recovered = try readLog(logFolder, message, on: disk, segmentSize, into: &history, &clusterLog)
+      let recovered = try readLog(walDirectory, message, on: disk, segmentSize, into: &history, &clusterLog)
       (log, brokenCopy) = (.recovered(recovered), recovered.brokenCopy)
     } else {
       try diskCall(message) { () throws(DiskError) in
-        try disk.createDirectory(snapshotFolder(folder))
+        try disk.createDirectory(snapshotDirectory(folder))
         if lock == nil { lock = try Self.lock(folder, on: disk) }
       }
       let metadata = LogRecord(.metadata, serialized(identity))
-      log = .open(try createLog(logFolder, with: metadata, message, on: disk, segmentSize))
+      log = .open(try createLog(walDirectory, with: metadata, message, on: disk, segmentSize))
       _ = try? history.add(metadata)
     }
     guard let found = history.identity else {
-      throw EtcdError(.dataLoss, message, cause: "the log in \(logFolder) doesn't name its member")
+      throw EtcdError(.dataLoss, message, cause: "the log in \(walDirectory) doesn't name its member")
     }
     let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.readV2Store(in: folder, on: disk) }
     if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty { throw .v2Keys(in: "the data folder \(folder)") }
@@ -90,7 +90,7 @@ extension FolderStorage {
         if members != stored { isMisleading = true }
       } catch {
         throw EtcdError(
-          .dataLoss, message, cause: "the log in \(logFolder) \(error.what)", remedy: Remedy.damagedFolder)
+          .dataLoss, message, cause: "the log in \(walDirectory) \(error.what)", remedy: Remedy.damagedDataDirectory)
       }
     }
     let checkpoints = CheckpointWriter(
@@ -160,16 +160,16 @@ extension FolderStorage {
       let (checkpoint, reader) = try Checkpoint.read(file)
       return (checkpoint.state, checkpoint.position, reader.size, BackendConfState(in: reader)?.voters)
     } catch {
-      throw error.code == .dataLoss ? error.explained(remedy: Remedy.damagedFolder) : error
+      throw error.code == .dataLoss ? error.explained(remedy: Remedy.damagedDataDirectory) : error
     }
   }
 
   private static func readLog(
-    _ logFolder: String, _ message: String, on disk: any Disk, _ segmentSize: Int, into history: inout LogHistory,
+    _ walDirectory: String, _ message: String, on disk: any Disk, _ segmentSize: Int, into history: inout LogHistory,
     _ clusterLog: inout ClusterLog
   ) throws(EtcdError) -> RecoveredLog {
     let log = try logCall(message) { () throws(LogError) in
-      try RecoveredLog.read(logFolder, on: disk, from: history.position.index, segmentSize: segmentSize) {
+      try RecoveredLog.read(walDirectory, on: disk, from: history.position.index, segmentSize: segmentSize) {
         record throws(InvalidRecord) in
         if let entry = try history.add(record) { clusterLog.add(entry) } else { clusterLog.add(record) }
       }
@@ -177,20 +177,20 @@ extension FolderStorage {
     try history.finish()
     // etcd's last snapshot can lie segments before the position of its backend file.
     if !clusterLog.isComplete {
-      clusterLog = try ClusterLog(reading: logFolder, upTo: history.position.index, on: disk, message)
+      clusterLog = try ClusterLog(reading: walDirectory, upTo: history.position.index, on: disk, message)
     }
     return log
   }
 
   private static func createLog(
-    _ logFolder: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int
+    _ walDirectory: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int
   ) throws(EtcdError) -> LogWriter {
     // A new folder had no lock yet when it was found empty.
-    if try holdsLog(logFolder, message, on: disk) {
+    if try holdsLog(walDirectory, message, on: disk) {
       throw EtcdError(.failedPrecondition, message, cause: "another process has just created it", remedy: "try again")
     }
     return try logCall(message) { () throws(LogError) in
-      try LogWriter.create(logFolder, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize)
+      try LogWriter.create(walDirectory, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize)
     }
   }
 }

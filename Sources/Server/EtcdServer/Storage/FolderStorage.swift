@@ -82,8 +82,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   /// The folder of the checkpoint. Files whose names end in `.tmp` are unfinished, and are removed at the next start.
-  public static func snapshotFolder(_ folder: String) -> String { "\(folder)/member/snap" }
-  static func checkpointPath(_ folder: String) -> String { "\(snapshotFolder(folder))/db" }
+  public static func snapshotDirectory(_ folder: String) -> String { "\(folder)/member/snap" }
+  static func checkpointPath(_ folder: String) -> String { "\(snapshotDirectory(folder))/db" }
   static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
 
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
@@ -100,13 +100,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     case .open(let writer): return writer
     case .recovered(let recovered):
       let message = Self.openingFailure(folder)
-      let snapshotFolder = Self.snapshotFolder(folder)
+      let snapshotDirectory = Self.snapshotDirectory(folder)
       try diskCall(message) { () throws(DiskError) in
         if lock == nil { lock = try Self.lock(folder, on: disk) }
-        try disk.createDirectory(snapshotFolder)
+        try disk.createDirectory(snapshotDirectory)
         // A snapshot that is arriving removes its own file.
-        for name in try disk.list(snapshotFolder) where name.hasSuffix(".tmp") {
-          try? disk.remove("\(snapshotFolder)/\(name)")
+        for name in try disk.list(snapshotDirectory) where name.hasSuffix(".tmp") {
+          try? disk.remove("\(snapshotDirectory)/\(name)")
         }
       }
       let writer = try logCall(message) { () throws(LogError) in try recovered.resume() }
@@ -224,9 +224,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   private func removeMarkers(except kept: SnapshotMarker) throws(DiskError) {
-    let snapshotFolder = Self.snapshotFolder(folder)
-    for name in try disk.list(snapshotFolder) where name.hasSuffix(SnapshotMarker.suffix) && name != kept.fileName {
-      try disk.remove("\(snapshotFolder)/\(name)")
+    let snapshotDirectory = Self.snapshotDirectory(folder)
+    for name in try disk.list(snapshotDirectory) where name.hasSuffix(SnapshotMarker.suffix) && name != kept.fileName {
+      try disk.remove("\(snapshotDirectory)/\(name)")
     }
   }
 

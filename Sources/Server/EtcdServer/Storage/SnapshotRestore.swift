@@ -36,15 +36,15 @@ extension SnapshotRestore {
       // All members begin their logs with the same entries, in the order of the members' IDs.
       let position = LogPosition(index: UInt64(members.count), term: 1)
 
-      try disk.createDirectory(FolderStorage.snapshotFolder(folder))
+      try disk.createDirectory(FolderStorage.snapshotDirectory(folder))
       let path = FolderStorage.checkpointPath(folder)
       try writeBackend(to: path + ".tmp", membership, position, on: disk, from: snapshotDisk ?? disk)
       try writeLog(own, clusterID, membership, position, on: disk)
       let marker = SnapshotMarker(position: position, membership: membership)
-      try disk.replace("\(FolderStorage.snapshotFolder(folder))/\(marker.fileName)", with: marker.bytes)
+      try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
       // Written last: a folder without it is refused, so an interrupted restore isn't mistaken for a complete one.
       try disk.rename(path + ".tmp", to: path)
-      try disk.syncDirectory(FolderStorage.snapshotFolder(folder))
+      try disk.syncDirectory(FolderStorage.snapshotDirectory(folder))
       return Identity(memberID: own.id, clusterID: clusterID)
     } catch let error as DiskError {
       throw EtcdError(message, error)
@@ -65,8 +65,8 @@ extension SnapshotRestore {
         throw EtcdError(.failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read")
       }
     }
-    if try disk.exists(logFolder), !isEmpty(logFolder, on: disk) {
-      throw EtcdError(.failedPrecondition, "wal-dir \"\(logFolder)\" exists")
+    if try disk.exists(walDirectory), !isEmpty(walDirectory, on: disk) {
+      throw EtcdError(.failedPrecondition, "wal-dir \"\(walDirectory)\" exists")
     }
   }
 
@@ -169,7 +169,7 @@ extension SnapshotRestore {
     records.append(LogRecord(.state, serialized(state)))
     let marker = SnapshotMarker(position: position, membership: membership)
     records.append(LogRecord(.snapshot, serialized(marker.logRecord)))
-    try disk.createDirectory(PosixDisk.folder(of: logFolder))
-    try LogWriter.create(logFolder, on: disk, records).close()
+    try disk.createDirectory(PosixDisk.folder(of: walDirectory))
+    try LogWriter.create(walDirectory, on: disk, records).close()
   }
 }

@@ -3,13 +3,13 @@ import EtcdAPI
 
 extension V2Content {
   /// Looks for keys of the v2 store in the folder of a member that doesn't run.
-  public init(ofFolder folder: String, logFolder: String, on disk: any Disk = PosixDisk()) throws(EtcdError) {
+  public init(ofFolder folder: String, walDirectory: String, on disk: any Disk = PosixDisk()) throws(EtcdError) {
     let message = "cannot check the data folder \(folder)"
-    var log = try ClusterLog(reading: logFolder, upTo: .max, on: disk, message)
+    var log = try ClusterLog(reading: walDirectory, upTo: .max, on: disk, message)
     let store = try diskCall(message) { () throws(DiskError) in try log.readV2Store(in: folder, on: disk) }
     guard let store else {
       // Without the snapshot's file, any write that the log still has counts.
-      self.init(nil, try ClusterLog(reading: logFolder, upTo: 0, on: disk, message))
+      self.init(nil, try ClusterLog(reading: walDirectory, upTo: 0, on: disk, message))
       return
     }
     self.init(store, log)

@@ -66,7 +66,7 @@ enum ConfigFileReader {
     in text: String, _ refusal: (Document.Place?, String) -> EtcdError
   ) -> EtcdError? {
     for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
-      let word = line.trimmingBlanks().prefix { $0 != "=" }
+      let word = line.trimmingWhitespace().prefix { $0 != "=" }
       guard word.hasPrefix("ETCD_") || word.hasPrefix("export ETCD_"), word.count < line.count else { continue }
       return refusal(
         Document.Place(line: number + 1, column: 1), "the file has environment variables instead of YAML"

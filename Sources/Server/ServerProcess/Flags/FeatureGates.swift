@@ -74,7 +74,7 @@ enum FeatureGates {
   private static func pairs(_ text: String) -> [(name: String, value: String?)] {
     text.split(separator: ",").map { pair in
       let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      return (String(parts[0].trimmingBlanks()), parts.count == 2 ? String(parts[1].trimmingBlanks()) : nil)
+      return (String(parts[0].trimmingWhitespace()), parts.count == 2 ? String(parts[1].trimmingWhitespace()) : nil)
     }
   }
 }

@@ -31,7 +31,7 @@ extension FlagFormat {
   }
 
   private static func words(in text: String) -> [String] {
-    text.split(separator: ",").map { String($0.trimmingBlanks()) }.filter { !$0.isEmpty }
+    text.split(separator: ",").map { String($0.trimmingWhitespace()) }.filter { !$0.isEmpty }
   }
 }
 

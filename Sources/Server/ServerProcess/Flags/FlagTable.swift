@@ -57,7 +57,7 @@ enum FlagTable {
 
   private static let member = [
     ServerFlag("name", \.node.name, .text(), "this member's name"),
-    ServerFlag("data-dir", \.givenDataFolder, .path, "the data folder; NAME.etcd by default"),
+    ServerFlag("data-dir", \.givenDataDirectory, .path, "the data folder; NAME.etcd by default"),
     ServerFlag("wal-dir", \.node.walFolder, .path, "a separate folder for the write-ahead log"),
     ServerFlag(
       "snapshot-count", \.node.snapshotCount, .count,
@@ -186,7 +186,7 @@ enum FlagTable {
       "don't check that a certificate at a metrics port is valid for its address; etcd has this only in its config file"
     ),
     ServerFlag(
-      "trusted-ca-file", \.clients.authorityFile, .path, "the authority that signs clients' certificates (PEM)"),
+      "trusted-ca-file", \.clients.caFile, .path, "the authority that signs clients' certificates (PEM)"),
     ServerFlag("auto-tls", \.clients.isGenerated, .bool, "generate the certificate for clients if none is given"),
     ServerFlag("peer-cert-file", \.peers.certificateFile, .path, "the certificate for connections with peers (PEM)"),
     ServerFlag("peer-key-file", \.peers.keyFile, .path, "the key of that certificate (PEM)"),
@@ -196,7 +196,7 @@ enum FlagTable {
     ServerFlag("peer-client-key-file", \.peers.clientKeyFile, .path, "the key of that certificate"),
     ServerFlag("peer-client-cert-auth", \.peers.requiresCertificate, .bool, "require a certificate from peers"),
     ServerFlag(
-      "peer-trusted-ca-file", \.peers.authorityFile, .path, "the authority that signs peers' certificates (PEM)"),
+      "peer-trusted-ca-file", \.peers.caFile, .path, "the authority that signs peers' certificates (PEM)"),
     ServerFlag(
       "peer-cert-allowed-cn", \.peers.allowedCommonNames, .names,
       "common names, of which a peer's certificate must have one"),

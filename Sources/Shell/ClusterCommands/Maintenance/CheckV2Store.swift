@@ -3,12 +3,12 @@ import ShellLanguage
 
 extension Command {
   private static let folder = Flag.file("data-dir", "a data folder that no running etcd uses")
-  private static let logFolder = Flag.file(
+  private static let walDirectory = Flag.file(
     "wal-dir", "the folder of the write-ahead log, if it is not in the data folder")
 
   package static let checkV2Store = Command(
     "check v2store", group: .maintenance, summary: "Checks a data folder for keys of the old v2 store",
-    flags: [folder, logFolder],
+    flags: [folder, walDirectory],
     details: """
       etcd 3.6 no longer starts with a folder that has such keys. Stop a member that runs etcd 3.5 or older, and check its
       folder before the upgrade. Exit status 1 if there are any.
@@ -21,7 +21,7 @@ extension Command {
     try invocation.require(folder)
     let folder = invocation[folder]
     let content = try invocation.session.localNodes.v2Content(
-      folder, invocation.given(logFolder) ?? "\(folder)/member/wal")
+      folder, invocation.given(walDirectory) ?? "\(folder)/member/wal")
     let message =
       switch (content.contains(.snapshot), content.contains(.log)) {
       case (true, true): "detected custom v2 content in both v2store and WAL records"

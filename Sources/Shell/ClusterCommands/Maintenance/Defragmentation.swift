@@ -14,7 +14,8 @@ extension Command {
   package static let defrag = Command(
     "defrag", group: .maintenance, summary: "Returns the unused space of databases to the disk",
     flags: [
-      rolling, Walk.dryRun, Confirmation.yes, EndpointFlags.cluster, defragmentedFolder, GlobalFlags.lockTimeout,
+      rolling, RollingOperation.dryRun, Confirmation.yes, EndpointFlags.cluster, defragmentedFolder,
+      GlobalFlags.lockTimeout,
       MetricsURLs.flag,
     ],
     details: """
@@ -31,7 +32,7 @@ extension Command {
     checkForm: checkDefragmentationFlags
   ) { invocation in
     try checkDefragmentationFlags(invocation)
-    if invocation.session.conventions.needsDataFolder { try invocation.require(defragmentedFolder) }
+    if invocation.session.conventions.needsDataDirectory { try invocation.require(defragmentedFolder) }
     let folder = invocation[defragmentedFolder]
     if !folder.isEmpty {
       if invocation.session.conventions.pointsToEtcdutl {
@@ -52,7 +53,7 @@ extension Command {
       }
     }
     if try await isRolling(invocation) { return try await RollingDefragmentation.run(for: invocation) }
-    if invocation[Walk.dryRun] { throw dryRunRefusal(invocation) }
+    if invocation[RollingOperation.dryRun] { throw dryRunRefusal(invocation) }
     let endpoints = try await invocation.endpoints()
     var failures: [EtcdError] = []
     for endpoint in endpoints {
@@ -74,16 +75,19 @@ extension Command {
   }
 
   private static func checkDefragmentationFlags(_ invocation: Invocation) throws {
-    if invocation.isGiven(defragmentedFolder), let flag = [rolling, Walk.dryRun].first(where: { invocation[$0] }) {
+    if invocation.isGiven(defragmentedFolder),
+      let flag = [rolling, RollingOperation.dryRun].first(where: { invocation[$0] })
+    {
       throw ShellError.badArguments(
         "--\(flag.flag.name) and --data-dir cannot be combined", at: invocation.word(of: flag))
     }
-    if invocation[Walk.dryRun], !mayRoll(invocation) { throw dryRunRefusal(invocation) }
+    if invocation[RollingOperation.dryRun], !mayRoll(invocation) { throw dryRunRefusal(invocation) }
   }
 
   private static func dryRunRefusal(_ invocation: Invocation) -> ShellError {
     .badArguments(
-      "--dry-run needs --rolling", remedy: "defrag --rolling --dry-run", at: invocation.word(of: Walk.dryRun))
+      "--dry-run needs --rolling", remedy: "defrag --rolling --dry-run",
+      at: invocation.word(of: RollingOperation.dryRun))
   }
 
   private static func mayRoll(_ invocation: Invocation) -> Bool {

@@ -11,7 +11,7 @@ import ShellTerminal
 extension Command {
   package static let fixNoSpace = Command(
     "fix nospace", group: .maintenance, summary: "Makes room in a full database, and allows writes again",
-    flags: [Confirmation.yes, Walk.dryRun, MetricsURLs.flag],
+    flags: [Confirmation.yes, RollingOperation.dryRun, MetricsURLs.flag],
     details: """
       When a database reaches its quota, etcd raises the alarm NOSPACE and refuses every write. The way out is to
       compact the history, defragment each member to return the free space to the disk, and disarm the alarm. The steps
@@ -40,18 +40,18 @@ private struct SpaceFix {
     try Task.checkCancellation()
     guard seen.isShortOfSpace else { return try showNothingToFix(Diagnosis(seen)) }
     try SpaceRepair.checkSafety(Diagnosis(seen))
-    try await Walk.checkIsRoot(invocation, to: "defragment", at: seen.serving.first?.endpoint)
+    try await RollingOperation.checkIsRoot(invocation, to: "defragment", at: seen.serving.first?.endpoint)
     if SpaceRepair.needsOnlyDisarming(seen) { return try await onlyDisarm(seen) }
     seen.contents = try? await Contents(of: etcd)
     let repair = try SpaceRepair(Diagnosis(seen))
     let objection = repair.defragmentation.members.compactMap(seen.objection(toStopping:)).first
     // During the alarm, writes fail already, so a pause is the lesser harm.
     if let objection, !seen.isRaised(.nospace), !seen.hasNoSpare {
-      throw Walk.refusal(to: "make room", because: objection, seen)
+      throw RollingOperation.refusal(to: "make room", because: objection, seen)
     }
     let pauses = objection != nil
     let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: pauses)
-    var plan = Walk.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
+    var plan = RollingOperation.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
     plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(seen)
     if seen.isRaised(.nospace) { plan.steps.append(Self.disarming) }
     if pauses, seen.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
@@ -60,7 +60,7 @@ private struct SpaceFix {
       "this session's writes can then no longer be undone; save the keys from before the last one with "
         + "\(session.rescueLines(for: $0))"
     }
-    try await Walk.run(plan, for: invocation, after: seen) { [seen] walk in
+    try await RollingOperation.run(plan, for: invocation, after: seen) { [seen] walk in
       try await makeRoom(repair, defragmentation, on: walk)
       walk.standing = nil
       try await finish(after: seen, on: walk)
@@ -69,11 +69,11 @@ private struct SpaceFix {
 
   private func onlyDisarm(_ seen: Observation) async throws {
     console.writeErrorLine("every database has room, so the history can stay")
-    let plan = Walk.Plan(steps: [Self.disarming], fields: ["needed": .flag(true)])
-    try await Walk.run(plan, for: invocation, after: seen) { try await finish(after: seen, on: $0) }
+    let plan = RollingOperation.Plan(steps: [Self.disarming], fields: ["needed": .flag(true)])
+    try await RollingOperation.run(plan, for: invocation, after: seen) { try await finish(after: seen, on: $0) }
   }
 
-  private func finish(after before: Observation, on walk: Walk) async throws {
+  private func finish(after before: Observation, on walk: RollingOperation) async throws {
     var after = await examiner.look()
     after.contents = before.contents
     let (old, new) = (sizeText(before.largestDatabase), sizeText(after.largestDatabase))
@@ -109,7 +109,9 @@ private struct SpaceFix {
     for sentence in diagnosis.omissions.sentences { console.writeErrorLine(sentence) }
   }
 
-  private func makeRoom(_ repair: SpaceRepair, _ defragmentation: RollingDefragmentation, on walk: Walk) async throws {
+  private func makeRoom(_ repair: SpaceRepair, _ defragmentation: RollingDefragmentation, on walk: RollingOperation)
+    async throws
+  {
     // The question may have been open for long.
     let seen = await walk.look()
     try SpaceRepair.checkSafety(Diagnosis(seen))
@@ -123,7 +125,7 @@ private struct SpaceFix {
     }
   }
 
-  private func compact(to revision: Int64, at endpoint: String?, on walk: Walk) async throws(EtcdError) {
+  private func compact(to revision: Int64, at endpoint: String?, on walk: RollingOperation) async throws(EtcdError) {
     do throws(EtcdError) {
       try await walk.patiently { () async throws(EtcdError) in
         let request = CompactionRequest.with { ($0.revision, $0.physical) = (revision, true) }

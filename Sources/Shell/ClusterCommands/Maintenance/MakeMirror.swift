@@ -63,7 +63,7 @@ private enum MirrorFlags {
   static let certificateFile = Flag.file(
     "dest-cert", "like --cert, for the destination")
   static let keyFile = Flag.file("dest-key", "like --key, for the destination")
-  static let authorityFile = Flag.file(
+  static let caFile = Flag.file(
     "dest-cacert", "like --cacert, for the destination")
   static let allowsPlaintext = Flag.bool(
     "dest-insecure-transport", default: true, "allow a connection without TLS to the destination")
@@ -72,7 +72,7 @@ private enum MirrorFlags {
   static let password = Flag.secret(.password, "dest-password", "like --password, for the destination")
 
   static let all = Flag.list(
-    prefix, revision, operationsMax, destinationPrefix, noDestinationPrefix, certificateFile, keyFile, authorityFile,
+    prefix, revision, operationsMax, destinationPrefix, noDestinationPrefix, certificateFile, keyFile, caFile,
     allowsPlaintext, user,
     password)
 }
@@ -86,7 +86,7 @@ private func openDestination(_ invocation: Invocation) async throws -> any Etcd 
   }
   connection.certificateFile = invocation.given(MirrorFlags.certificateFile)
   connection.keyFile = invocation.given(MirrorFlags.keyFile)
-  connection.caFile = invocation.given(MirrorFlags.authorityFile)
+  connection.caFile = invocation.given(MirrorFlags.caFile)
   connection.allowsPlaintext = invocation[MirrorFlags.allowsPlaintext]
   if !invocation[MirrorFlags.user].isEmpty { connection.setUser(invocation[MirrorFlags.user]) }
   connection.password = invocation.given(MirrorFlags.password) ?? connection.password

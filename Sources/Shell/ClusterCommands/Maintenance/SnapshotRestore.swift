@@ -23,7 +23,7 @@ extension Command {
 
 private enum RestoreFlags {
   static let folder = Flag.file("data-dir", "the data folder to make; NAME.etcd by default")
-  static let logFolder = Flag.file("wal-dir", "a separate folder for the write-ahead log")
+  static let walDirectory = Flag.file("wal-dir", "a separate folder for the write-ahead log")
   static let name = Flag.text("name", default: "default", "the name of the member that will use the folder")
   static let cluster = Flag.text(
     "initial-cluster", default: "default=http://localhost:2380",
@@ -44,7 +44,7 @@ private enum RestoreFlags {
   static let mapSize = Flag.integer("initial-memory-map-size", "ignored: the file is not mapped into memory")
 
   static let all = Flag.list(
-    folder, logFolder, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize)
+    folder, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize)
 }
 
 private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
@@ -70,12 +70,12 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
 }
 
 private func restoration(from invocation: Invocation) throws(ShellError) -> SnapshotRestore {
-  if invocation.session.conventions.needsDataFolder { try invocation.require(RestoreFlags.folder) }
+  if invocation.session.conventions.needsDataDirectory { try invocation.require(RestoreFlags.folder) }
   let path = invocation.words[0].text
   let name = invocation[RestoreFlags.name]
   let folder = invocation[RestoreFlags.folder].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.folder]
-  let logFolder =
-    invocation[RestoreFlags.logFolder].isEmpty ? "\(folder)/member/wal" : invocation[RestoreFlags.logFolder]
+  let walDirectory =
+    invocation[RestoreFlags.walDirectory].isEmpty ? "\(folder)/member/wal" : invocation[RestoreFlags.walDirectory]
   let initialMembers = try initialMembers(name, invocation)
   let revisionBump = try invocation.count(RestoreFlags.revisionBump)
   guard invocation[RestoreFlags.marksCompacted] == (revisionBump > 0) else {
@@ -84,7 +84,7 @@ private func restoration(from invocation: Invocation) throws(ShellError) -> Snap
       at: invocation.word(of: RestoreFlags.revisionBump) ?? invocation.word(of: RestoreFlags.marksCompacted))
   }
   return SnapshotRestore(
-    snapshot: path, folder: folder, logFolder: logFolder, name: name, initialMembers: initialMembers,
+    snapshot: path, folder: folder, walDirectory: walDirectory, name: name, initialMembers: initialMembers,
     clusterToken: invocation[RestoreFlags.clusterToken], revisionBump: revisionBump)
 }
 

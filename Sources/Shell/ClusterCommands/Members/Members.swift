@@ -34,7 +34,7 @@ extension Command {
   package static let memberAdd = Command(
     "member add", group: .members, summary: "Adds a member, and prints the settings to start it",
     parameters: [Parameter("name", .text), Parameter("peer_url", .url, optional: true)],
-    flags: [peerURLs, isLearner, waitsForMember, Walk.dryRun, Confirmation.yes, Walk.timeout],
+    flags: [peerURLs, isLearner, waitsForMember, RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout],
     details: """
       Prints the variables to start the new member with. Give its address with --peer-urls as in etcdctl, or as a
       second word as in etcdctl v2.
@@ -46,8 +46,8 @@ extension Command {
     effects: .administers, output: .memberChange, wordsMessage: "member name not provided"
   ) { invocation in
     if invocation[waitsForMember] { return try await MemberReplacement.add(for: invocation) }
-    if invocation[Walk.dryRun] || invocation.isGiven(Walk.timeout) {
-      let flag = invocation[Walk.dryRun] ? Walk.dryRun.flag : Walk.timeout.flag
+    if invocation[RollingOperation.dryRun] || invocation.isGiven(RollingOperation.timeout) {
+      let flag = invocation[RollingOperation.dryRun] ? RollingOperation.dryRun.flag : RollingOperation.timeout.flag
       throw ShellError.badArguments("--\(flag.name) needs --wait", at: invocation.word(of: flag))
     }
     try await MemberAddition(invocation: invocation).run()

@@ -57,7 +57,7 @@ extension Launch {
       ?? GlobalFlags.identity.first { isScript && inherited.isGiven($0) }.map { "\($0.variable) is set" }
       ?? (isScript && environment[endpoints] != nil ? "\(endpoints) is empty" : nil)
     unmeantNode = hint.map { hint in
-      Habit(
+      LintWarning(
         "\(hint), but no cluster is named: this is a new, empty node in memory",
         remedy: isScript ? "give --endpoints or --context" : "connect ENDPOINTS, or repeat the line to stay here")
     }

@@ -36,13 +36,13 @@ struct Launch: Sendable {
   /// The variables given by `-v`.
   var variables = Variables()
   /// Set if the flags suggest a remote cluster, but name none.
-  var unmeantNode: Habit?
+  var unmeantNode: LintWarning?
   /// True with `--check`.
   var onlyChecks = false
   /// True if standard input is a terminal.
   let isInteractive: Bool
   /// `~/.etchrc`
-  let startFile: String?
+  let startupFile: String?
   /// The user and password from the ETCDCTL_ variables.
   var credentials = Connection()
 
@@ -59,7 +59,7 @@ struct Launch: Sendable {
       case .etcdutl: .etcdutl
       }
     self.isInteractive = isInteractive
-    startFile = environment["HOME"].map { "\($0)/.etchrc" }
+    startupFile = environment["HOME"].map { "\($0)/.etchrc" }
     // The calling shell has already interpreted unquoted semicolons, so any `;` left is literal.
     let words = arguments.dropFirst().map { Word($0, endsBare: false) }
     let variables = try readEnvironment(environment, isVersion2: isVersion2)
@@ -127,7 +127,7 @@ struct Launch: Sendable {
   /// Starts with the context named by `--context`, which other flags may change.
   private mutating func applyContext(_ flags: FlagValues) throws(ShellError) {
     guard let name = flags.given(GlobalFlags.context) else { return }
-    let contexts = try startFile.map(StartFile.init)?.contexts(table) ?? Contexts()
+    let contexts = try startupFile.map(StartupFile.init)?.contexts(table) ?? Contexts()
     connection = try contexts.connection(named: Word(name))
   }
 
@@ -177,13 +177,13 @@ struct Launch: Sendable {
 
   private mutating func chooseNode(_ flags: FlagValues) throws(ShellError) {
     let embedded = Flag.list(
-      GlobalFlags.dataFolder, GlobalFlags.snapshot, GlobalFlags.listen, GlobalFlags.nodeCount)
+      GlobalFlags.dataDirectory, GlobalFlags.snapshot, GlobalFlags.listen, GlobalFlags.nodeCount)
     let remote = Flag.list(GlobalFlags.endpoints, GlobalFlags.context, GlobalFlags.discoveryDomain)
     if let one = embedded.first(where: flags.isGiven), let other = remote.first(where: flags.isGiven) {
       throw .badArguments(
         "--\(one.name) starts an embedded node and --\(other.name) names remote ones; give only one")
     }
-    let folder = flags.given(GlobalFlags.dataFolder)
+    let folder = flags.given(GlobalFlags.dataDirectory)
     if folder?.isEmpty == true { throw .badArguments("--data-dir is empty") }
     salvages = flags[GlobalFlags.salvage]
     if salvages, !flags.isGiven(GlobalFlags.snapshot) {

@@ -72,7 +72,7 @@ extension Shell {
     var monitor = ClusterMonitor(session: session) { sink.announce(console.fitted($0.escapingControls)) }
     monitor.promptChanged = sink.promptChanged
     let monitoring = await start(monitor)
-    await runStartFile(session, interrupts)
+    await runStartupFile(session, interrupts)
     let prompt = PromptLoop(
       session: session, input: input, interrupts: interrupts, completer: completer, suggestions: suggestions)
     let status = await prompt.run()
@@ -116,7 +116,7 @@ extension Shell {
     // Notices would end up within the line being typed.
     let monitoring = await start(ClusterMonitor(session: session) { _ in })
     defer { monitoring.cancel() }
-    await runStartFile(session, interrupts)
+    await runStartupFile(session, interrupts)
     var status = ExitStatus.success
     do throws(ExitRequest) {
       // The user has seen every error, so leaving with Ctrl-D is a success.

@@ -93,10 +93,10 @@ public struct Shell: Sendable {
   }
 
   /// Runs the commands in ~/.etchrc. Ctrl-C ends the current one, and each error is reported.
-  func runStartFile(_ session: Session, _ interrupts: InterruptSource) async {
+  func runStartupFile(_ session: Session, _ interrupts: InterruptSource) async {
     do {
-      if let reader = try session.startFile.map(StartFile.init)?.reader() {
-        _ = await runToEnd(ScriptRunner(session: session, reader: reader, interrupts: interrupts, isStartFile: true))
+      if let reader = try session.startupFile.map(StartupFile.init)?.reader() {
+        _ = await runToEnd(ScriptRunner(session: session, reader: reader, interrupts: interrupts, isStartupFile: true))
       }
     } catch {
       _ = Self.report(error, session.console, session.program)
@@ -134,7 +134,7 @@ public struct Shell: Sendable {
   ) -> Session {
     let session = Session(
       node: node, console: console, input: input, mode: mode, table: launch.table, settings: launch.settings,
-      program: launch.program, localNodes: localNodes, historyFile: historyFile, startFile: launch.startFile,
+      program: launch.program, localNodes: localNodes, historyFile: historyFile, startupFile: launch.startupFile,
       credentials: launch.credentials, connection: launch.connection, findContext: Connection.ofContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }

@@ -51,7 +51,7 @@ struct ClusterMonitor: Sendable {
     var notices = Notices()
     var last: Observation?
     var looks = 0
-    var standIn = session.standIn?.url
+    var failover = session.failover?.url
     let learning = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
@@ -62,7 +62,7 @@ struct ClusterMonitor: Sendable {
       show(notices.outage)
       await session.follow(seen, of: connection)
       if session.connection != connection { break }
-      standIn = reportStandIn(after: standIn)
+      failover = reportFailover(after: failover)
       (last, looks) = (seen, looks + 1)
       if looks % looksPerConnection == 0, connection.usesTLS, !seen.reached.isEmpty {
         report(notices.sentences(afterNewConnection: await failureOfNewConnection(connection)))
@@ -74,15 +74,15 @@ struct ClusterMonitor: Sendable {
   }
 
   /// - Returns: the address of the member that stands in now.
-  private func reportStandIn(after last: String?) -> String? {
-    let standIn = session.standIn
-    if standIn?.url == last { return last }
+  private func reportFailover(after last: String?) -> String? {
+    let failover = session.failover
+    if failover?.url == last { return last }
     report([
-      standIn.map { "going on with \($0.name) at \($0.url), a member of the same cluster" }
+      failover.map { "going on with \($0.name) at \($0.url), a member of the same cluster" }
         ?? "back at \(session.connection.endpoints.joined(separator: ", "))"
     ])
     promptChanged()
-    return standIn?.url
+    return failover?.url
   }
 
   private func reportAccess(of user: String, on etcd: any Etcd) async {
@@ -108,7 +108,7 @@ struct ClusterMonitor: Sendable {
   private func failureOfNewConnection(_ connection: Connection) async -> EtcdError? {
     var connection = connection
     // Another member would hide that the given endpoints refuse.
-    if session.standIn == nil { connection.roster = nil }
+    if session.failover == nil { connection.roster = nil }
     guard let etcd = open(connection) else { return nil }
     var failure: EtcdError?
     do throws(EtcdError) {

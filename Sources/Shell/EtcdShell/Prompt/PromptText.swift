@@ -15,7 +15,7 @@ struct PromptText {
   /// The reason why remote nodes accept no writes; nil if they do.
   var outage: String?
   /// The member that is used in place of the given endpoints.
-  var standIn: String?
+  var failover: String?
   /// True if the terminal and the user want colours.
   var isColored: Bool
 
@@ -29,7 +29,7 @@ struct PromptText {
     guard let quorum = node.lab?.quorum else {
       if node.isEmbedded { return paint("etch:\(node.shortName)", Self.good) }
       let mark =
-        outage.map { paint($0, Self.bad) } ?? standIn.map { paint("via \($0.escapingControls)", Self.doubtful) }
+        outage.map { paint($0, Self.bad) } ?? failover.map { paint("via \($0.escapingControls)", Self.doubtful) }
       return paint(node.shortName, node.style) + (mark.map { " " + $0 } ?? "")
     }
     let count = "\(quorum.reachableCount)/\(quorum.voterCount)"
@@ -50,6 +50,6 @@ extension PromptText {
   init(_ session: Session, isColored: Bool) {
     self.init(
       node: session.node, settings: session.settings, viewpoint: session.viewpoint, outage: session.outage,
-      standIn: session.standIn?.name, isColored: isColored)
+      failover: session.failover?.name, isColored: isColored)
   }
 }

@@ -171,7 +171,7 @@ struct KeyFile: KeyPages {
     } catch {
       throw text.flaw("is not YAML", cause: error.text, line: error.place?.line)
     }
-    let slips = YAMLSlips(in: bytes)
+    let slips = YAMLMistakes(in: bytes)
     for document in documents { try slips.check(document, &text) }
     if requested == nil, let format = documents.first.flatMap(UnreadFormat.init) { throw text.error(format) }
     if documents.count == 1, documents[0].items != nil || requested == nil && KeyRecords.hasPrevious(documents[0]) {

@@ -80,7 +80,7 @@ extension Command {
       if failure.status == ExitStatus.badArguments || error is ExitRequest || Task.isCancelled { throw error }
       let message =
         (error as? ExitAfterReport).map { $0.message ?? "exit status \($0.status)" }
-        ?? String(failure.message.trimmingBlanks())
+        ?? String(failure.message.trimmingWhitespace())
       guard let expected = invocation.given(failsWith) else {
         invocation.console.writeErrorLine("failed as asserted: \(message)")
         return nil

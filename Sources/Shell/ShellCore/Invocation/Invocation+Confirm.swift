@@ -39,7 +39,7 @@ extension Invocation {
       for line in lines { tell(String(line)) }
       console.flush()
       guard let typed = try await person.nextAnswer(to: prompt) else { return false }
-      let answer = String(decoding: typed, as: UTF8.self).trimmingBlanks().lowercased()
+      let answer = String(decoding: typed, as: UTF8.self).trimmingWhitespace().lowercased()
       if answer.isEmpty { return question.isYesByDefault }
       if let answer = Answer(answer) { return answer.isYes }
       if answer == "l", let listAll = question.listAll {

@@ -38,7 +38,7 @@ package enum Confirmation {
 package enum Answer: String {
   case y, yes, n, no
 
-  package init?(_ line: String) { self.init(rawValue: line.trimmingBlanks().lowercased()) }
+  package init?(_ line: String) { self.init(rawValue: line.trimmingWhitespace().lowercased()) }
 
   package var isYes: Bool { self == .y || self == .yes }
 }

@@ -17,7 +17,7 @@ package struct Line: Sendable {
   package let tailCount: Int
   /// The variable that the line sets, also if its command has a mistake.
   package let assignedName: String?
-  let habits: [Habit]
+  let habits: [LintWarning]
   private let isVariableMissing: Bool
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]

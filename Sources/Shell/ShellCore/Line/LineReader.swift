@@ -12,7 +12,7 @@ struct LineReader {
   private(set) var tailCount: Int?
   private(set) var assignedName: String?
   private(set) var isVariableMissing = false
-  var habits: [Habit] = []
+  var habits: [LintWarning] = []
 
   /// Each wrapper takes some of the stack.
   private static let depthLimit = 64
@@ -137,7 +137,7 @@ struct LineReader {
       guard let remedy = try remedy(forSignAsDataAt: index, in: head) else { return index }
       let message =
         "\(words[index].text) is an ordinary word here, and no \(words[index].sign == .pipe ? "pipe" : "redirection")"
-      if !isNoted { habits.append(Habit(message, remedy: remedy, at: words[index], refusal: .never)) }
+      if !isNoted { habits.append(LintWarning(message, remedy: remedy, at: words[index], refusal: .never)) }
       isNoted = true
       // All that follows is data, too.
       if command.syntax == .literal || command.effects.contains(.runsPrograms) { break }
@@ -225,7 +225,7 @@ struct LineReader {
     let line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
     if let name = line.unknownName(in: variables) {
       habits.append(
-        Habit(
+        LintWarning(
           "there is no variable \(name), so it is empty in the file's name", remedy: variables.advice(forUnknown: name),
           at: rest.first { $0.references.contains { $0.name == name } } ?? first))
     }

@@ -34,7 +34,7 @@ package struct HeldWrites {
       if script.leftOut.writes(file.text) { throw unwritten(file.shown, at: file) }
       guard script.leftOut.hasPrograms else { continue }
       let message = "\(file.shown) is read as it is now; a program that was left out may change it"
-      try session.object(to: Habit(message, remedy: nil, at: file, refusal: .never), isCounted: false)
+      try session.object(to: LintWarning(message, remedy: nil, at: file, refusal: .never), isCounted: false)
     }
     return false
   }

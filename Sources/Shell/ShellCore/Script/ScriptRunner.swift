@@ -12,20 +12,20 @@ package struct ScriptRunner {
   var interrupts: InterruptSource?
   /// True for `~/.etchrc`, which continues after an error, so that the aliases and settings that follow still apply.
   /// Only lines that may write are skipped then, because they may depend on the one that failed.
-  var isStartFile = false
+  var isStartupFile = false
   /// Receives the output in place of the session's console.
   var output: Console?
   var isSourced = false
   private let echoes: Bool
 
   package init(
-    session: Session, reader: ScriptReader, interrupts: InterruptSource? = nil, isStartFile: Bool = false,
+    session: Session, reader: ScriptReader, interrupts: InterruptSource? = nil, isStartupFile: Bool = false,
     output: Console? = nil, isSourced: Bool = false
   ) {
     self.session = session
     self.reader = reader
     self.interrupts = interrupts
-    self.isStartFile = isStartFile
+    self.isStartupFile = isStartupFile
     self.output = output
     self.isSourced = isSourced
     echoes = session.settings.echoes
@@ -128,7 +128,7 @@ package struct ScriptRunner {
     let statement = line.statement
     echo(line)
     do {
-      if isStartFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
+      if isStartupFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
         try await WriteBan.imposing(ShellError("not run, because an earlier line failed")) { try await run(line) }
       } else {
         try await run(line)
@@ -181,7 +181,7 @@ package struct ScriptRunner {
     session.console.write(frame.jsonLine)
   }
 
-  private var goesOn: Bool { isStartFile || session.continuesAfterError }
+  private var goesOn: Bool { isStartupFile || session.continuesAfterError }
 
   private func run(_ line: Line) async throws {
     guard let interrupts else { return try await session.run(line, on: output) }

@@ -11,7 +11,7 @@ package final class ScriptState: Sendable {
     var lastFailure: ShellError?
     var warningCount = 0
     var leftOut = LeftOutSteps()
-    var unmeantNode: Habit?
+    var unmeantNode: LintWarning?
     /// A read-only context that has the addresses in use, until the first write has warned of it.
     var bypassedContext: String?
     /// True if the script runs on a node in memory only because it names no other.
@@ -41,7 +41,7 @@ package final class ScriptState: Sendable {
   }
 
   /// The objection of the first command that uses the node, unless the session has connected to another one by then.
-  package var unmeantNode: Habit? {
+  package var unmeantNode: LintWarning? {
     get { state.withLock { $0.unmeantNode } }
     set { self[\.unmeantNode] = newValue }
   }

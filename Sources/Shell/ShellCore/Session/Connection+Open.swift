@@ -57,7 +57,7 @@ extension Connection {
     let meansTLS = namesFile || serverName != nil || !allowsPlaintext
     if meansTLS || skipsVerification {
       var tls = RemoteEtcd.TLS()
-      tls.authorityFile = caFile
+      tls.caFile = caFile
       tls.certificateFile = certificateFile
       tls.keyFile = keyFile
       tls.serverName = serverName

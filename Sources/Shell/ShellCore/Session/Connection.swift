@@ -146,7 +146,7 @@ package struct Connection: Sendable, Equatable {
         throw .badArguments("--endpoints contains no address", remedy: "for example --endpoints 127.0.0.1:2379")
       }
     }
-    caFile = flags.given(GlobalFlags.authorityFile) ?? caFile
+    caFile = flags.given(GlobalFlags.caFile) ?? caFile
     certificateFile = flags.given(GlobalFlags.certificateFile) ?? certificateFile
     keyFile = flags.given(GlobalFlags.keyFile) ?? keyFile
     if let name = flags.given(GlobalFlags.serverName) {

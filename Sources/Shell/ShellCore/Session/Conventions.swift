@@ -17,7 +17,7 @@ package struct Conventions: Sendable {
   package var helpsWithMembers: Bool { program == .etch }
   package var deletesBetweenTwoKeys: Bool { program == .etcdctl }
   package var pointsToEtcdutl: Bool { program == .etcdctl }
-  package var needsDataFolder: Bool { program == .etcdutl }
+  package var needsDataDirectory: Bool { program == .etcdutl }
   /// How long to wait for a backend file that is in use; nil for the command's own rule.
   package var lockTimeout: Duration? { program == .etcdutl ? .seconds(10) : nil }
 

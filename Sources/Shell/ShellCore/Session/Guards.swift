@@ -126,7 +126,7 @@ package struct Guards {
         word.bytes.starts(with: "--".utf8)
         ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
       try session.object(
-        to: Habit(
+        to: LintWarning(
           "\(reason), so \(command.name) applies to \(Quoting.quoted(viewpoint.key(Array(key)))) as a whole",
           remedy: "check the `let` or -v that sets it; if this is meant, write the key without the variable", at: word),
         isCounted: false)
@@ -142,7 +142,8 @@ package struct Guards {
       for file in replaced where effects.contains(.backsUp) {
         let message = "no cluster is named, so \(file) is replaced by the keys of a node in memory"
         try session.object(
-          to: Habit(message, remedy: "give --endpoints or --context; --nodes 1 asks for such a node", refusal: .never),
+          to: LintWarning(
+            message, remedy: "give --endpoints or --context; --nodes 1 asks for such a node", refusal: .never),
           isCounted: false)
       }
       return

@@ -40,7 +40,7 @@ public struct LocalNodes: Sendable {
   package let boot: @Sendable (Start, _ listenURLs: [String]) async throws -> Node
   package let restore: @Sendable (SnapshotRestore) throws -> (memberID: UInt64, clusterID: UInt64)
   package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse
-  package let v2Content: @Sendable (_ folder: String, _ logFolder: String) throws -> V2Content
+  package let v2Content: @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
 
   /// For sessions without embedded nodes.
   package static let none = LocalNodes { _, _ in
@@ -62,7 +62,7 @@ public struct LocalNodes: Sendable {
     boot: @escaping @Sendable (Start, _ listenURLs: [String]) async throws -> Node,
     restore: @escaping @Sendable (SnapshotRestore) throws -> (memberID: UInt64, clusterID: UInt64),
     hash: @escaping @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse,
-    v2Content: @escaping @Sendable (_ folder: String, _ logFolder: String) throws -> V2Content
+    v2Content: @escaping @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
   ) {
     self.boot = boot
     self.restore = restore

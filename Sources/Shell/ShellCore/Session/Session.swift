@@ -79,7 +79,7 @@ package final class Session: Sendable {
   /// The file that keeps the lines typed at the prompt.
   package let historyFile: String?
   /// `~/.etchrc`
-  package let startFile: String?
+  package let startupFile: String?
   /// The user and password from the ETCDCTL_ variables.
   package let credentials: Connection
   private let connector: @Sendable (Connection) throws -> Node
@@ -92,7 +92,7 @@ package final class Session: Sendable {
   package init(
     node: Node, console: Console, input: any LineInput, mode: Mode, table: CommandTable,
     settings: Settings = Settings(), program: ProgramName = .etch, localNodes: LocalNodes = .none,
-    historyFile: String? = nil, startFile: String? = nil, credentials: Connection = Connection(),
+    historyFile: String? = nil, startupFile: String? = nil, credentials: Connection = Connection(),
     connection: Connection = Connection(),
     findContext: @escaping ContextFinder = { name, _ in throw ShellError("no context \(name.shown)", at: name) },
     connector: @escaping @Sendable (Connection) throws -> Node
@@ -102,7 +102,7 @@ package final class Session: Sendable {
     self.console = console
     self.localNodes = localNodes
     self.historyFile = historyFile
-    self.startFile = startFile
+    self.startupFile = startupFile
     self.credentials = credentials
     self.connector = connector
     self.findContext = findContext

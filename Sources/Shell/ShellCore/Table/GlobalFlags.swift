@@ -27,7 +27,7 @@ package enum GlobalFlags {
     "endpoints", default: "127.0.0.1:2379", "addresses of the nodes, separated by commas; may be repeated")
   package static let context = Flag.text(
     "context", "use the context of this name from ~/.etchrc (see `help context`)")
-  package static let authorityFile = Flag.file("cacert", "the authorities that sign the servers' certificates (PEM)")
+  package static let caFile = Flag.file("cacert", "the authorities that sign the servers' certificates (PEM)")
   package static let certificateFile = Flag.file("cert", "the certificate to show to the servers (PEM)")
   package static let keyFile = Flag.file("key", "the key of that certificate (PEM)")
   static let serverName = Flag.text(
@@ -57,12 +57,12 @@ package enum GlobalFlags {
   static let debug = Flag.bool("debug", "log every call to a remote node on standard error")
 
   package static let connection = Flag.list(
-    endpoints, context, authorityFile, certificateFile, keyFile, serverName, user, password, token, dialTimeout,
+    endpoints, context, caFile, certificateFile, keyFile, serverName, user, password, token, dialTimeout,
     keepAliveTime, keepAliveTimeout, requestLimit, responseLimit, skipsVerification, allowsPlaintext, insecureDiscovery,
     discoveryDomain, discoveryName, debug)
 
   /// The flags that say who the client or the server is, and so mean nothing without a cluster.
-  package static let identity = Flag.list(authorityFile, certificateFile, keyFile, serverName, user, password, token)
+  package static let identity = Flag.list(caFile, certificateFile, keyFile, serverName, user, password, token)
 
   package static let all = everywhere + connection
 
@@ -72,7 +72,7 @@ package enum GlobalFlags {
   package static let line = Flag.bytes("command", short: "c", "run this line; may be repeated")
   package static let keepGoing = Flag.bool("keep-going", "continue after an error")
   package static let readOnly = Flag.bool("readonly", "refuse every command that may write")
-  package static let dataFolder = Flag.file("data-dir", "start an embedded node that keeps its data in this folder")
+  package static let dataDirectory = Flag.file("data-dir", "start an embedded node that keeps its data in this folder")
   package static let snapshot = Flag.file(
     "from-snapshot", "start an embedded node from a copy of a snapshot or data folder")
   package static let salvage = Flag.bool("salvage", "read what is sound in a damaged snapshot or data folder")
@@ -82,7 +82,7 @@ package enum GlobalFlags {
 
   /// The flags that may stand before a command.
   package static let launch = Flag.list(
-    file, line, keepGoing, readOnly, dataFolder, snapshot, salvage, version, nodeCount, listen)
+    file, line, keepGoing, readOnly, dataDirectory, snapshot, salvage, version, nodeCount, listen)
 
   // MARK: Only without a command, which may have flags of the same names
 

@@ -10,7 +10,7 @@ package enum V2GlobalFlags {
     (Flag.text("peers", short: "C", "the same"), GlobalFlags.endpoints),
     (Flag.file("cert-file", "the certificate to show to the servers (PEM)"), GlobalFlags.certificateFile),
     (Flag.file("key-file", "the key of that certificate (PEM)"), GlobalFlags.keyFile),
-    (Flag.file("ca-file", "the authorities that sign the servers' certificates (PEM)"), GlobalFlags.authorityFile),
+    (Flag.file("ca-file", "the authorities that sign the servers' certificates (PEM)"), GlobalFlags.caFile),
     (Flag.secret(.account, "username", short: "u", "username[:password]"), GlobalFlags.user),
     (Flag.duration("timeout", "timeout for connecting to a node"), GlobalFlags.dialTimeout),
     (Flag.duration("total-timeout", "timeout for a command"), GlobalFlags.commandTimeout),

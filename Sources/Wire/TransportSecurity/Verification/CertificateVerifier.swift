@@ -7,7 +7,7 @@ public struct CertificateVerifier: Sendable {
   /// For messages: `the server`, `the client` or `the peer`.
   private let owner: String
   private let usage: CertificateUsage
-  private let trusted: TrustedAuthorities
+  private let trusted: TrustedCAs
   var revocations: RevocationList?
   /// Why the list can't be read. As in etcd, nobody is accepted then, because anybody may be on it.
   var problemOfRevocations: EtcdError?
@@ -29,7 +29,7 @@ public struct CertificateVerifier: Sendable {
     }
   }
 
-  public init(of owner: String, for usage: CertificateUsage, trusting trusted: TrustedAuthorities) {
+  public init(of owner: String, for usage: CertificateUsage, trusting trusted: TrustedCAs) {
     self.owner = owner
     self.usage = usage
     self.trusted = trusted

@@ -3,7 +3,7 @@ import X509
 /// Looks for a chain from a leaf to a trusted certificate that keeps all rules. There may be several candidates: authorities
 /// are renewed under the same name, and sign each other.
 struct ChainSearch {
-  private let trusted: TrustedAuthorities
+  private let trusted: TrustedCAs
   private let intermediates: CertificatePool
   private let rules: ChainRules
   /// Go's limit. A few dozen certificates that name each other would otherwise give more chains than can be tried.
@@ -15,7 +15,7 @@ struct ChainSearch {
 
   /// - Returns: the chain, from the leaf to the trusted certificate.
   static func chain(
-    from leaf: ParsedCertificate, through intermediates: CertificatePool, to trusted: TrustedAuthorities,
+    from leaf: ParsedCertificate, through intermediates: CertificatePool, to trusted: TrustedCAs,
     _ rules: ChainRules
   ) throws(ChainProblem) -> [ParsedCertificate] {
     try rules.checkAlone(leaf)

@@ -25,7 +25,7 @@ import Testing
     for (pair, isAccepted) in [(certificates.client, true), (certificates.revokedClient, false)] {
       var configuration = RemoteEtcd.Configuration(endpoints: ["https://127.0.0.1:\(calls)"])
       var tls = RemoteEtcd.TLS()
-      tls.authorityFile = certificates.authority.certificate
+      tls.caFile = certificates.authority.certificate
       (tls.certificateFile, tls.keyFile) = (pair.certificate, pair.key)
       configuration.tls = tls
       let etcd = try RemoteEtcd(configuration)

@@ -2,7 +2,7 @@ import EtcdAPI
 import GRPCWire
 
 /// The members that may take the place of a client's given endpoints.
-struct StandIns: Sendable {
+struct FailoverEndpoints: Sendable {
   let roster: MemberRoster
   let given: [Endpoint]
   let dialer: MemberDialer

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Runs the shell under the names of etcd's programs.
-@Suite(.timeLimit(.minutes(5))) struct StandInTests {
+@Suite(.timeLimit(.minutes(5))) struct PromptFailoverTests {
   private let folder = TemporaryFolder()
 
   /// Links the shell under another name.

@@ -2,7 +2,7 @@ import Essentials
 import EtcdAPI
 
 /// Observations that take seconds, or are too costly for a quick look. Members are known by their IDs.
-struct Study: Sendable {
+struct SamplingWindow: Sendable {
   struct Leadership: Sendable, Equatable {
     var member: UInt64
     var term: UInt64

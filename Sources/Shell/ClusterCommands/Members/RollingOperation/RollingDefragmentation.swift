@@ -6,7 +6,7 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-/// Defragments the members on a ``Walk``, for `defrag --rolling` and `fix nospace`.
+/// Defragments the members on a ``RollingOperation``, for `defrag --rolling` and `fix nospace`.
 struct RollingDefragmentation {
   static let pauseWarning = "no member can be spared, so the cluster pauses during each defragmentation"
 
@@ -16,18 +16,19 @@ struct RollingDefragmentation {
   init(_ plan: DefragmentationPlan, acceptsPause: Bool) { (self.plan, self.acceptsPause) = (plan, acceptsPause) }
 
   static func run(for invocation: Invocation) async throws {
-    let seen = try await Walk.survey(for: invocation, to: "defragment")
-    try Walk.checkNoAdditionIsOpen(to: "defragment", seen)
+    let seen = try await RollingOperation.survey(for: invocation, to: "defragment")
+    try RollingOperation.checkNoAdditionIsOpen(to: "defragment", seen)
     let plan = DefragmentationPlan(seen)
     let obstacle =
       plan.members.isEmpty
       ? "no member serves reads"
       : plan.members.lazy.compactMap { seen.obstacle(toTurnOf: $0, acceptsPause: seen.hasNoSpare) }.first
-    if let obstacle { throw Walk.refusal(to: "defragment", because: obstacle, seen) }
+    if let obstacle { throw RollingOperation.refusal(to: "defragment", because: obstacle, seen) }
     let defragmentation = RollingDefragmentation(plan, acceptsPause: seen.hasNoSpare)
     let pauses = seen.hasNoSpare && !invocation.session.node.isEmbedded
-    let shown = Walk.Plan(steps: defragmentation.steps(seen), warnings: plan.warnings + (pauses ? [pauseWarning] : []))
-    try await Walk.run(shown, for: invocation, after: seen) { walk in
+    let shown = RollingOperation.Plan(
+      steps: defragmentation.steps(seen), warnings: plan.warnings + (pauses ? [pauseWarning] : []))
+    try await RollingOperation.run(shown, for: invocation, after: seen) { walk in
       try await defragmentation.run(on: walk, resumedBy: "defrag --rolling")
       if !plan.leftOut.isEmpty { invocation.announce("not defragmented: \(plan.leftOut.titles)") }
     }
@@ -50,7 +51,7 @@ struct RollingDefragmentation {
   func steps(_ seen: Observation) -> [String] {
     plan.members.map { member in
       let size = seen.probe(of: member)?.size.map { " (\(sizeText($0)))" } ?? ""
-      return Walk.handover(from: member, seen) + "defragment \(member.title)\(size)"
+      return RollingOperation.handover(from: member, seen) + "defragment \(member.title)\(size)"
     } + plan.seemDone.map { "leave \($0.title) as it is, if it is then as small as the others" }
   }
 
@@ -59,14 +60,14 @@ struct RollingDefragmentation {
   ///   - earlier: the steps that were taken before.
   ///   - prepare: runs before each member's defragmentation, with its endpoint.
   func run(
-    on walk: Walk, resumedBy line: String, after earlier: String? = nil,
+    on walk: RollingOperation, resumedBy line: String, after earlier: String? = nil,
     prepare: (String, Observation) async throws -> Void = { _, _ in }
   ) async throws {
     var done: [Member] = []
     var size: Int64 = 0
-    func standing(_ note: String? = nil) -> Walk.Standing {
+    func standing(_ note: String? = nil) -> RollingOperation.ResumePoint {
       let parts = [earlier, done.isEmpty ? nil : "defragmented: \(done.titles)", note].compactMap(\.self)
-      return Walk.Standing(done: parts.isEmpty ? nil : parts.joined(separator: "; "), line: line)
+      return RollingOperation.ResumePoint(done: parts.isEmpty ? nil : parts.joined(separator: "; "), line: line)
     }
     func step(_ member: Member, _ seen: Observation) async throws {
       guard let before = seen.probe(of: member), seen.works(member) else {

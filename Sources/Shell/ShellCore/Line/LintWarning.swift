@@ -3,7 +3,7 @@ import ShellLanguage
 
 /// Something that means one thing to a shell, and another here. A script that has relied on it keeps its result and gets
 /// a warning.
-package struct Habit: Sendable {
+package struct LintWarning: Sendable {
   /// The places where the line is refused instead.
   package enum Refusal: Sendable { case strictOrTyped, strict, never }
 
@@ -23,7 +23,7 @@ extension Session {
   /// Warns of a habit, or refuses it.
   ///
   /// - Parameter isCounted: false for a warning that is shown however many have come before it.
-  package func object(to habit: Habit, isCounted: Bool = true) throws(ShellError) {
+  package func object(to habit: LintWarning, isCounted: Bool = true) throws(ShellError) {
     if settings.isStrict && habit.refusal != .never || habit.refusal == .strictOrTyped && isAttended {
       throw .badArguments(habit.message, remedy: habit.remedy, at: habit.word)
     }
@@ -43,7 +43,7 @@ extension Session {
     if settings.isStrict {
       word.openTemplate()
       try variables.replace(in: &word, keepingJSON: true)
-    } else if let habit = Habit(keptVariableIn: word, variables, isSecret: true) {
+    } else if let habit = LintWarning(keptVariableIn: word, variables, isSecret: true) {
       try object(to: habit)
     }
     return word
@@ -60,8 +60,8 @@ extension LineReader {
     let isCompared = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")
     let takesSigns = isCompared || command?.parameters.contains { $0.kind == .nodeGroups } == true
     let found =
-      (takesSigns ? nil : Habit(gluedSignIn: word, isSecret: isSecret)) ?? Habit(expansionIn: word)
-      ?? (settings.isStrict ? nil : Habit(keptVariableIn: word, variables, isSecret: isSecret))
+      (takesSigns ? nil : LintWarning(gluedSignIn: word, isSecret: isSecret)) ?? LintWarning(expansionIn: word)
+      ?? (settings.isStrict ? nil : LintWarning(keptVariableIn: word, variables, isSecret: isSecret))
     if let found { return habits.append(found) }
     // `$command /a`, `--$flag`
     guard variables.areInUse, let start = word.references.first?.place.lowerBound else { return }
@@ -69,10 +69,10 @@ extension LineReader {
       word.looksLikeFlag && !word.bytes[..<start].contains(UInt8(ascii: "=")) && command?.readsFlags != false
       && !words[..<index].contains { $0.text == "--" }
     if index == 0 {
-      habits.append(Habit("a variable chooses the command here", remedy: "write the command's name", at: word))
+      habits.append(LintWarning("a variable chooses the command here", remedy: "write the command's name", at: word))
     } else if isFlag {
       let remedy = "write the flag's name; before a value with a dash, put --"
-      habits.append(Habit("a variable chooses the flag here", remedy: remedy, at: word))
+      habits.append(LintWarning("a variable chooses the flag here", remedy: remedy, at: word))
     }
   }
 
@@ -83,24 +83,24 @@ extension LineReader {
     if last.endsInSemicolon, parsed.command.readsFlags, parsed.command.syntax != .requests {
       let word = PasswordMask(words.map(\.bytes), table: table).applied(to: last.shown)
       habits.append(
-        Habit(
+        LintWarning(
           "\(word) includes its semicolon; a command needs none at its end", remedy: nil, at: last, refusal: .strict))
     }
     for (index, word) in parsed.words.enumerated() where word.endsBare && parsed.command.syntax != .literal {
-      if let habit = Habit(innerSignIn: parsed, at: index) { habits.append(habit) }
+      if let habit = LintWarning(innerSignIn: parsed, at: index) { habits.append(habit) }
     }
     if words.count == 2, first.bytes.elementsEqual("export".utf8), last.origin != .variable,
       last.text.prefixMatch(of: /[A-Z_][A-Z0-9_]*=/) != nil
     {
       habits.append(
-        Habit(
+        LintWarning(
           "export writes the keys below a prefix, and sets no variable",
           remedy: "`connect ENDPOINTS` changes the cluster, and `let NAME = echo VALUE` sets a variable", at: first))
     }
   }
 }
 
-extension Habit {
+extension LintWarning {
   /// `<file`, `|jq`, `2>/dev/null`
   fileprivate init?(gluedSignIn word: Word, isSecret: @autoclosure () -> Bool) {
     guard let sign = word.gluedSign else { return nil }

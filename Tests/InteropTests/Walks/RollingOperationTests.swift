@@ -4,7 +4,7 @@ import Testing
 
 /// Restarts, replaces and defragments members. With ETCH_WALKS=all in the environment, all of `walks.py` runs, also on etch's
 /// own members. That takes about a quarter of an hour.
-@Suite(.serialized, .timeLimit(.minutes(60))) struct WalkTests {
+@Suite(.serialized, .timeLimit(.minutes(60))) struct RollingOperationTests {
   private static let runsAll = ProcessInfo.processInfo.environment["ETCH_WALKS"] == "all"
 
   private func lab(_ lines: String...) async throws -> Program.Output {

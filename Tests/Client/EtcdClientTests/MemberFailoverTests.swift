@@ -6,7 +6,7 @@ import Testing
 @testable import EtcdClient
 
 @Suite("Members that stand in for the given endpoint", .timeLimit(.minutes(5)))
-struct MemberStandInTests {
+struct MemberFailoverTests {
   private let roster = MemberRoster()
 
   private func member(_ id: UInt64, at urls: String...) -> Member { .with { ($0.id, $0.clientUrls) = (id, urls) } }
@@ -51,7 +51,7 @@ struct MemberStandInTests {
     roster.learn([member(header.memberID, at: urls[1]), member(2)], from: header, at: try Endpoint(urls[0]))
     let list = MemberList(members: try #require(roster.cluster).members, header: header)
     etcd.memberDialer.learn(list, over: try #require(etcd.connector.live))
-    await etcd.connector.standIns?.prove()
+    await etcd.connector.failoverEndpoints?.prove()
     #expect(!etcd.connector.hasOthers)
     withExtendedLifetime(servers) {}
   }

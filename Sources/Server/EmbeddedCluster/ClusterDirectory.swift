@@ -7,7 +7,7 @@ import EtcdAPI
 ///     demo/node-1/member/…    as etcd's data folders are
 ///
 /// The list is written before the first node starts, so that an interrupted bootstrap can be resumed.
-struct ClusterFolder: Sendable {
+struct ClusterDirectory: Sendable {
   let path: String
   let disk: any Disk
 

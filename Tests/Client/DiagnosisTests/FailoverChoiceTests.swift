@@ -5,7 +5,7 @@ import Testing
 @testable import EtcdClient
 
 @Suite("A prompt that was given only the member a")
-struct StandInChoiceTests {
+struct FailoverChoiceTests {
   private let sound = Scene().with { scene in
     scene["a"].members = scene.members
     for name in ["b", "c"] { scene[name].isGiven = false }

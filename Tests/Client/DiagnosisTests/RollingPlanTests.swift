@@ -4,7 +4,7 @@ import Testing
 @testable import Diagnosis
 
 @Suite("The decisions of a walk over the members")
-struct WalkPlanTests {
+struct RollingPlanTests {
   private let a = Scene.member("a")
   private let b = Scene.member("b")
   private let c = Scene.member("c")

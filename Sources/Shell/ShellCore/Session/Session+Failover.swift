@@ -8,8 +8,8 @@ extension Session {
   private var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
 
   /// Nil while a given endpoint is in use.
-  package var standIn: (name: String, url: String)? {
-    guard let remote, let url = remote.standIn else { return nil }
+  package var failover: (name: String, url: String)? {
+    guard let remote, let url = remote.failover else { return nil }
     return (remote.roster?.cluster?.members.first { $0.clientUrls.contains(url) }?.title ?? url, url)
   }
 

@@ -13,7 +13,7 @@ import Synchronization
 ///     show the plan, and ask
 ///     for each member, the leader last:  check that it can be spared, hand over the lead, act, wait until it is back
 ///     at the first failure, or Ctrl-C:   say what is done, and which line goes on
-final class Walk: Sendable {
+final class RollingOperation: Sendable {
   struct Plan {
     var steps: [String] = []
     var warnings: [String] = []
@@ -24,7 +24,7 @@ final class Walk: Sendable {
   }
 
   /// The state that a stop would leave behind.
-  struct Standing {
+  struct ResumePoint {
     var done: String?
     /// The command that goes on from there, and the program after it.
     var line: String
@@ -36,7 +36,7 @@ final class Walk: Sendable {
     /// The members that have to keep working: those that did at the start, and those that have had their turn.
     var relied: [Member]
     var visited: Set<UInt64> = []
-    var standing: Standing?
+    var standing: ResumePoint?
   }
 
   static let dryRun = DryRun.described("only show the steps")
@@ -51,7 +51,7 @@ final class Walk: Sendable {
   var etcd: any Etcd { client.etcd }
   var lab: (any Lab)? { invocation.session.node.lab }
   var timeLimit: Duration { invocation.flags[Self.timeout] }
-  var standing: Standing? {
+  var standing: ResumePoint? {
     get { state.withLock { $0.standing } }
     set { state.withLock { $0.standing = newValue } }
   }
@@ -95,7 +95,7 @@ final class Walk: Sendable {
   /// Shows the plan, and takes the steps unless this is a dry run or the answer is no.
   static func run(
     _ plan: Plan, for invocation: Invocation, after seen: Observation,
-    steps: @escaping @Sendable (Walk) async throws -> Void
+    steps: @escaping @Sendable (RollingOperation) async throws -> Void
   ) async throws {
     for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step)") }
     for warning in plan.warnings { invocation.console.writeErrorLine("warning: \(warning)") }
@@ -104,7 +104,7 @@ final class Walk: Sendable {
       Question((plan.loss.map { "\($0). " } ?? "") + "run these?"), otherwise: "nothing was changed")
     invocation.console.flush()
     try await invocation.accountingForSignals {
-      let walk = Walk(invocation, try await ClusterClient(for: invocation, after: seen), seen)
+      let walk = RollingOperation(invocation, try await ClusterClient(for: invocation, after: seen), seen)
       var failure: (any Error)?
       do { try await steps(walk) } catch { failure = walk.account(for: error) }
       await walk.client.close()
@@ -134,7 +134,7 @@ final class Walk: Sendable {
   ///
   /// - Parameter standing: describes the state from the members that are still waiting.
   func visit(
-    _ members: [Member], acceptsPause: Bool, standing: ([Member]) -> Standing,
+    _ members: [Member], acceptsPause: Bool, standing: ([Member]) -> ResumePoint,
     step: (Member, Observation) async throws -> Void
   ) async throws {
     var waiting = members
@@ -272,7 +272,7 @@ private struct Progress {
 }
 
 // Words that all plans share.
-extension Walk {
+extension RollingOperation {
   /// The beginning of the leader's step; empty for other members.
   static func handover(from member: Member, _ seen: Observation) -> String {
     seen.leads(member) && seen.heir(of: member, preferring: []) != nil ? "hand over the lead, and " : ""

@@ -10,7 +10,7 @@ extension Command {
   package static let memberRestart = Command(
     "member restart", group: .members, summary: "Restarts or upgrades one member after another, keeping the quorum",
     parameters: [Parameter("member", .member, optional: true, repeated: true)],
-    flags: [Walk.dryRun, Confirmation.yes, Walk.timeout, MetricsURLs.flag],
+    flags: [RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MetricsURLs.flag],
     details: """
       Takes the named members, or all. A program after -- restarts each of them, with ETCH_MEMBER_NAME and
       ETCH_MEMBER_HOST, the host of its peer URL, in its environment:
@@ -26,7 +26,8 @@ extension Command {
       remaining names, as it does after Ctrl-C.
       """,
     examples: ["member restart --dry-run"], effects: [.administers, .runsPrograms],
-    except: { .runsPrograms.when($0.wordsBeforeDashes == nil || $0.flags[Walk.dryRun]) }, syntax: .programAfterDashes,
+    except: { .runsPrograms.when($0.wordsBeforeDashes == nil || $0.flags[RollingOperation.dryRun]) },
+    syntax: .programAfterDashes,
     checkForm: { _ = try MemberRestart(for: $0) }
   ) { try await MemberRestart(for: $0).run() }
 }
@@ -47,14 +48,15 @@ private struct MemberRestart {
   }
 
   func run() async throws {
-    let seen = try await Walk.survey(for: invocation, to: "restart members")
+    let seen = try await RollingOperation.survey(for: invocation, to: "restart members")
     try invocation.checkHasMemberProcesses()
     let members = try await chosen(in: seen)
     try check(members, seen)
-    var plan = Walk.Plan()
+    var plan = RollingOperation.Plan()
     plan.steps = members.map { member in
       let state = seen.works(member) ? seen.uptime(of: member) : "it \(seen.state(of: member))"
-      return Walk.handover(from: member, seen) + "restart \(member.title)" + (state.map { " (\($0))" } ?? "")
+      return RollingOperation.handover(from: member, seen) + "restart \(member.title)"
+        + (state.map { " (\($0))" } ?? "")
     }
     if nameCount == 0 {
       plan.warnings = seen.members.filter(\.name.isEmpty).map { "\($0.title) is left out: it has not been started" }
@@ -63,10 +65,10 @@ private struct MemberRestart {
     if seen.hasNoSpare, members.contains(where: { !$0.isLearner && seen.works($0) }) {
       plan.warnings.append("no member can be spared, so the cluster pauses during each restart")
     }
-    try await Walk.run(plan, for: invocation, after: seen) { walk in
+    try await RollingOperation.run(plan, for: invocation, after: seen) { walk in
       var done: [Member] = []
       try await walk.visit(members, acceptsPause: seen.hasNoSpare) { waiting in
-        Walk.Standing(
+        RollingOperation.ResumePoint(
           done: done.isEmpty ? nil : "restarted: \(done.titles)",
           line: "member restart " + waiting.map(seen.word(for:)).joined(separator: " "), program: program)
       } step: { member, now in
@@ -120,22 +122,23 @@ private struct MemberRestart {
           "`status` shows why; give an address for each member with --endpoints, or run this where their client URLs work"
       )
     }
-    if members.contains(where: seen.works) { try Walk.checkNoAdditionIsOpen(to: "restart members", seen) }
+    if members.contains(where: seen.works) { try RollingOperation.checkNoAdditionIsOpen(to: "restart members", seen) }
     // The pause of a small cluster would not end.
     if seen.hasNoSpare, seen.members.count > 1, let obstacle = seen.objectionToBreakingLinks {
-      throw Walk.refusal(to: "restart members", because: obstacle, seen)
+      throw RollingOperation.refusal(to: "restart members", because: obstacle, seen)
     }
     // The members that are down come first, and may make the others' turns possible.
     let sure = members.allSatisfy(seen.works) ? members[...] : members.prefix(1)
     for member in sure {
       guard let obstacle = seen.obstacle(toTurnOf: member, acceptsPause: seen.hasNoSpare) else { continue }
-      throw Walk.refusal(to: "restart \(member.title)", because: obstacle, seen)
+      throw RollingOperation.refusal(to: "restart \(member.title)", because: obstacle, seen)
     }
   }
 
   // MARK: One member
 
-  private func restart(_ member: Member, after seen: Observation, isLast: Bool, on walk: Walk) async throws {
+  private func restart(_ member: Member, after seen: Observation, isLast: Bool, on walk: RollingOperation) async throws
+  {
     let before = seen.probe(of: member)
     let wasDown = Latch(before == nil)
     // Without the start time from the metrics, only a moment of silence shows a restart.

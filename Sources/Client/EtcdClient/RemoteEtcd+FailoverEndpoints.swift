@@ -8,7 +8,7 @@ extension RemoteEtcd {
   package var givenEndpoints: [String] { configuration.endpoints }
 
   /// The address of the member that is used in place of the given endpoints; nil if one of those is.
-  package var standIn: String? {
+  package var failover: String? {
     guard roster != nil, let last = connector.lastEndpoint, !connector.given.contains(last) else { return nil }
     return last.text
   }
@@ -16,7 +16,7 @@ extension RemoteEtcd {
   /// Brings the roster up to date, and tries to prove the addresses that it doesn't trust yet.
   package func learnMembers() async {
     guard (try? await memberList(MemberListRequest())) != nil else { return }
-    await connector.standIns?.prove()
+    await connector.failoverEndpoints?.prove()
   }
 
   /// Moves to the first of these endpoints that may be used, unless one of them is in use. Open calls end where they are.

@@ -29,7 +29,7 @@ extension Examiner {
       add(await ports(of: seen, within: patience), to: &seen)
       return seen
     }
-    var study = Study(
+    var study = SamplingWindow(
       seconds: 0, isBrief: duration < .seconds(1),
       start: seen.probes.filter { seen.isOwnAnswer($0) || $0.metrics != nil })
     study.refusedAtFirst = Set(seen.probes(.down).filter { !$0.mayAnswerLater }.compactMap(\.member?.id))

@@ -9,7 +9,7 @@ extension Command {
   package static let memberReplace = Command(
     "member replace", group: .members, summary: "Replaces a lost, damaged or moving member by one with fresh data",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
-    flags: [Walk.dryRun, Confirmation.yes, Walk.timeout, MetricsURLs.flag],
+    flags: [RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MetricsURLs.flag],
     details: """
       Takes a member's ID or name. Removes the member, adds it again as a learner, and prints the settings with which you
       start it on an empty data folder. When it has caught up, it is promoted. The nodes of an embedded cluster are
@@ -22,7 +22,7 @@ extension Command {
   ) { try await MemberReplacement.replace(for: $0) }
 }
 
-/// Carries out a ``Replacement`` on a ``Walk``, for `member replace` and `member add --wait`.
+/// Carries out a ``Replacement`` on a ``RollingOperation``, for `member replace` and `member add --wait`.
 struct MemberReplacement {
   /// etcd changes its members only when all have been connected for five seconds.
   private static let changeTime = Duration.seconds(30)
@@ -39,7 +39,7 @@ struct MemberReplacement {
   static func replace(for invocation: Invocation) async throws {
     let words = invocation.words
     let urls = words.count > 1 ? try normalized(invocation.peerURLs(words[1].text, from: words[1])) : nil
-    let seen = try await Walk.survey(for: invocation, to: "replace a member")
+    let seen = try await RollingOperation.survey(for: invocation, to: "replace a member")
     try invocation.checkHasMemberProcesses()
     // Two embedded nodes can't share a name, so the new one is named after its host.
     let name = invocation.session.node.lab == nil ? nil : try urls.map { try EtcdURL($0[0]).host }
@@ -59,7 +59,7 @@ struct MemberReplacement {
 
   static func add(for invocation: Invocation) async throws {
     let (name, urls) = (invocation.words[0].text, try normalized(invocation.peerURLs()))
-    let seen = try await Walk.survey(for: invocation, to: "add a member")
+    let seen = try await RollingOperation.survey(for: invocation, to: "add a member")
     try invocation.checkHasMemberProcesses()
     let replacement = try Replacement(adding: name, at: urls, promoting: !invocation[Command.isLearner], in: seen)
     try await MemberReplacement(invocation: invocation, replacement: replacement, line: replacement.addition).run(
@@ -69,14 +69,15 @@ struct MemberReplacement {
   private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
 
   private func run(after seen: Observation) async throws {
-    let plan = Walk.Plan(steps: steps(seen), warnings: replacement.warnings + Diagnosis(seen).restartWarnings)
-    try await Walk.run(plan, for: invocation, after: seen) { walk in
+    let plan = RollingOperation.Plan(
+      steps: steps(seen), warnings: replacement.warnings + Diagnosis(seen).restartWarnings)
+    try await RollingOperation.run(plan, for: invocation, after: seen) { walk in
       var new = try await makePlace(on: walk)
       try Task.checkCancellation()
       try await start(new, on: walk)
       new = try await promote(new, on: walk)
       if let old = replacement.old, !replacement.removesFirst {
-        walk.standing = Walk.Standing(
+        walk.standing = RollingOperation.ResumePoint(
           done: "the new \(name) has its vote, and the old one is still a member", line: line)
         try await relieve(old, on: walk)
         try await withoutInterruption { try await remove(old, on: walk, unless: $0) }
@@ -99,7 +100,7 @@ struct MemberReplacement {
 
   private func steps(_ seen: Observation) -> [String] {
     let new = replacement.new
-    let handover = replacement.old.map { Walk.handover(from: $0, seen) } ?? ""
+    let handover = replacement.old.map { RollingOperation.handover(from: $0, seen) } ?? ""
     // As in `makePlace`.
     let isHandoverFirst = !replacement.removesFirst && new == nil
     let removal = replacement.old.map { old in
@@ -120,8 +121,8 @@ struct MemberReplacement {
   // MARK: Steps
 
   /// Adds the learner, after the removal if that comes first.
-  private func makePlace(on walk: Walk) async throws -> Member {
-    walk.standing = Walk.Standing(line: line)
+  private func makePlace(on walk: RollingOperation) async throws -> Member {
+    walk.standing = RollingOperation.ResumePoint(line: line)
     // The leader sends its data to the new member, and the old one's may be wrong.
     if let old = replacement.old, replacement.removesFirst || replacement.new == nil {
       try await relieve(old, on: walk)
@@ -130,21 +131,21 @@ struct MemberReplacement {
     return try await withoutInterruption { interruption in
       if let old = replacement.old, replacement.removesFirst {
         try await remove(old, on: walk, unless: interruption)
-        walk.standing = Walk.Standing(
+        walk.standing = RollingOperation.ResumePoint(
           done: "\(old.title) is removed", line: replacement.addition)
       }
       let stop = replacement.removesFirst ? nil : interruption
       let new = if let new = replacement.new { new } else { try await add(on: walk, unless: stop) }
       // After the promotion, `member replace` would begin again, and `member add` wouldn't.
       let removal = replacement.old.map { replacement.removesFirst ? "the old \($0.title) is removed, and " : "" } ?? ""
-      walk.standing = Walk.Standing(
+      walk.standing = RollingOperation.ResumePoint(
         done: removal + "the new \(name) is \(new.isLearner ? "a learner" : "added")",
         line: replacement.old != nil && !replacement.removesFirst ? line : replacement.addition)
       return new
     }
   }
 
-  private func relieve(_ old: Member, on walk: Walk) async throws {
+  private func relieve(_ old: Member, on walk: RollingOperation) async throws {
     walk.forget(old)
     _ = try await walk.relieve(old) { seen in
       let isRemovalNext = replacement.removesFirst || seen.member(at: replacement.urls)?.isLearner == false
@@ -154,7 +155,7 @@ struct MemberReplacement {
     }
   }
 
-  private func remove(_ old: Member, on walk: Walk, unless interruption: Latch) async throws {
+  private func remove(_ old: Member, on walk: RollingOperation, unless interruption: Latch) async throws {
     try await change(on: walk, avoiding: old.id, unless: interruption) {
       !$0.members.contains { $0.id == old.id }
     } by: { endpoint in
@@ -170,7 +171,7 @@ struct MemberReplacement {
     }
   }
 
-  private func add(on walk: Walk, unless interruption: Latch?) async throws -> Member {
+  private func add(on walk: RollingOperation, unless interruption: Latch?) async throws -> Member {
     let seen = try await change(on: walk, unless: interruption) {
       $0.member(at: replacement.urls) != nil
     } by: { endpoint in
@@ -185,7 +186,8 @@ struct MemberReplacement {
   /// Repeats a change of the members until the list shows it, because an error doesn't tell whether it was made.
   @discardableResult
   private func change(
-    on walk: Walk, avoiding member: UInt64? = nil, unless interruption: Latch?, until isMade: (Observation) -> Bool,
+    on walk: RollingOperation, avoiding member: UInt64? = nil, unless interruption: Latch?,
+    until isMade: (Observation) -> Bool,
     by call: (String) async throws -> Void
   ) async throws -> Observation {
     var isAccepted = false
@@ -213,7 +215,7 @@ struct MemberReplacement {
     }
   }
 
-  private func start(_ new: Member, on walk: Walk) async throws {
+  private func start(_ new: Member, on walk: RollingOperation) async throws {
     guard new.name.isEmpty else { return }
     invocation.session.nameMember(new.id, name)
     if let lab = walk.lab {
@@ -241,7 +243,7 @@ struct MemberReplacement {
   }
 
   /// Waits until the new member has caught up, and gives it its vote.
-  private func promote(_ new: Member, on walk: Walk) async throws -> Member {
+  private func promote(_ new: Member, on walk: RollingOperation) async throws -> Member {
     var index: UInt64?
     var member = new
     let last = try await walk.wait(for: new) { seen in

@@ -8,7 +8,7 @@ import ShellLanguage
 ///     context prod --endpoints 10.0.0.1:2379,10.0.0.2:2379 --user alice
 ///     alias ll lease list -l
 ///     :set timing on
-struct StartFile: Sendable {
+struct StartupFile: Sendable {
   let path: String
 
   /// Nil if the file doesn't exist.
@@ -61,7 +61,7 @@ struct StartFile: Sendable {
 extension Session {
   /// The contexts from `~/.etchrc`, and those defined in this session, which take precedence.
   func contexts() throws(ShellError) -> Contexts {
-    var contexts = try startFile.map(StartFile.init)?.contexts(table) ?? Contexts()
+    var contexts = try startupFile.map(StartupFile.init)?.contexts(table) ?? Contexts()
     for (name, connection) in settings.contexts { contexts.lines[name] = .success(connection) }
     return contexts
   }

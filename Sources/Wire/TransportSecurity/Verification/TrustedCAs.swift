@@ -4,7 +4,7 @@ import Platform
 
 /// The certificates in which a chain may end. As in Go, they needn't have signed themselves, and one that is no authority
 /// vouches only for itself.
-public struct TrustedAuthorities: Sendable {
+public struct TrustedCAs: Sendable {
   private let forServers: CertificatePool
   private let forClients: CertificatePool
   /// The flag that names their file.
@@ -28,7 +28,7 @@ public struct TrustedAuthorities: Sendable {
   ///
   /// - Parameter flag: the one that names other authorities instead.
   public init(systemOr flag: String) {
-    forServers = SystemAuthorities.read()
+    forServers = SystemCAs.read()
     forClients = forServers
     self.flag = flag
     given = []
@@ -40,9 +40,9 @@ public struct TrustedAuthorities: Sendable {
   /// The authorities in the file, or the system's without one.
   ///
   /// - Throws: if the file can't be used, or the system has none, because no certificate could be verified.
-  public static func read(_ file: String?, from flag: String) throws(EtcdError) -> TrustedAuthorities {
-    if let file { return try TrustedAuthorities(file: file, from: flag) }
-    let system = TrustedAuthorities(systemOr: flag)
+  public static func read(_ file: String?, from flag: String) throws(EtcdError) -> TrustedCAs {
+    if let file { return try TrustedCAs(file: file, from: flag) }
+    let system = TrustedCAs(systemOr: flag)
     guard system.forServers.isEmpty else { return system }
     throw EtcdError(
       .invalidArgument, "no certificate can be verified",
@@ -55,7 +55,7 @@ public struct TrustedAuthorities: Sendable {
 ///
 ///     SSL_CERT_FILE   the file to read instead of the system's
 ///     SSL_CERT_DIR    the folders to read instead of the system's, separated by colons
-private enum SystemAuthorities {
+private enum SystemCAs {
   private static let files = [
     "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
     "/etc/pki/tls/cacert.pem", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/cert.pem",

@@ -6,7 +6,7 @@ import ShellLanguage
 ///     color: #ff0000        a comment
 ///     pw: &Passw0rd         an anchor
 ///     {?name: 1}            the mark of a key
-struct YAMLSlips {
+struct YAMLMistakes {
   /// Only the lines with one of these signs, by their numbers. Columns count Unicode scalars.
   private var lines: [Int: [Unicode.Scalar]] = [:]
   private let aliases: Set<ArraySlice<UInt8>>

@@ -3,17 +3,17 @@ import EtcdAPI
 import WAL
 
 /// The files of a member, for reading only.
-struct MemberFolder {
+struct MemberDirectory {
   /// As the user has named it: the data folder, or `member` in it.
   let path: String
   let disk: any Disk
   let hasLog: Bool
   private let member: String
 
-  var logFolder: String { "\(member)/wal" }
+  var walDirectory: String { "\(member)/wal" }
 
   var missingLogNote: String {
-    "\(logFolder) has no log, so the latest writes may be missing; if it is elsewhere, see `help recovery`"
+    "\(walDirectory) has no log, so the latest writes may be missing; if it is elsewhere, see `help recovery`"
   }
 
   /// Nil if the path names no folder.
@@ -50,9 +50,9 @@ struct MemberFolder {
 
   /// Reads the log, and throws for any damage other than a torn write at its end.
   func history(after position: LogPosition) throws(EtcdError) -> (history: LogHistory, isTorn: Bool) {
-    var history = LogHistory(after: position, folder: logFolder)
+    var history = LogHistory(after: position, folder: walDirectory)
     var isTorn = false
-    try LogReader.forEachFind(in: logFolder, on: disk, from: position.index) { find throws(EtcdError) in
+    try LogReader.forEachFind(in: walDirectory, on: disk, from: position.index) { find throws(EtcdError) in
       switch find {
       case .record(let record, let path, let offset):
         if let index = record.restoredIndex, index > position.index {
