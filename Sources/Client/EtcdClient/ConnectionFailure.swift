@@ -8,22 +8,21 @@ import TransportSecurity
 struct ConnectionFailure: Error, Equatable, Sendable {
   var cause: String
   var remedy: String
-  var kind: EtcdError.ConnectionProblem?
+  var kind = EtcdError.ConnectionProblem.network
 
   /// For an endpoint that didn't respond before the caller's deadline.
   static let silent = ConnectionFailure(cause: "no response in time", remedy: Remedy.reach)
-
-  fileprivate static let muteServer = "it accepted the connection but sent nothing"
 
   static func wrongScheme(_ endpoint: Endpoint, serverUsesTLS: Bool) -> ConnectionFailure {
     let address = endpoint.authority
     return serverUsesTLS
       ? ConnectionFailure(
         cause: "the server expects TLS, but this client used plain text",
-        remedy: "write https://\(address), with --cacert unless the system trusts its authority", kind: .settings)
+        remedy: "write https://\(address), with --cacert unless the system trusts its authority",
+        kind: .protocolMismatch)
       : ConnectionFailure(
         cause: "the server expects plain text, but this client used TLS",
-        remedy: "write http://\(address)", kind: .settings)
+        remedy: "write http://\(address)", kind: .protocolMismatch)
   }
 
   /// Combines the failures of all endpoints into one error.
@@ -48,7 +47,7 @@ struct ConnectionFailure: Error, Equatable, Sendable {
 extension EtcdError {
   /// True if there is a way to the server, but it doesn't answer.
   package var isFrozenServer: Bool {
-    code == .deadlineExceeded || connectionProblem == .unresponsive || cause == ConnectionFailure.muteServer
+    code == .deadlineExceeded || connectionProblem == .unresponsive || connectionProblem == .handshakeTimeout
   }
 }
 
@@ -70,7 +69,7 @@ extension ConnectionFailure {
     case .proxy(let proxy, let failure):
       self.init(failure, of: proxy)
     case .refused:
-      self.init(cause: "connection refused: no server is listening there", remedy: Remedy.start)
+      self.init(cause: "connection refused: no server is listening there", remedy: Remedy.start, kind: .refused)
     case .unreachable(let error):
       self.init(cause: "the connection failed: \(error)", remedy: Remedy.reach)
     case .nameNotResolved(let host, _):
@@ -79,14 +78,14 @@ extension ConnectionFailure {
       self.init(cause: "no response to the connection in time", remedy: Remedy.reach)
     case .timedOut(isConnected: true):
       self.init(
-        cause: Self.muteServer,
+        cause: "it accepted the connection but sent nothing",
         remedy: "it may have no quorum, or be frozen: check its log; "
-          + "if it is another service, give etcd's client URL")
+          + "if it is another service, give etcd's client URL", kind: .handshakeTimeout)
     case .tlsFailed(let refusal as CertificateRefusal, _):
-      self.init(cause: refusal.cause, remedy: refusal.remedy, kind: .settings)
+      self.init(cause: refusal.cause, remedy: refusal.remedy, kind: .certificate)
     case .tlsFailed(let error, peerCertificate: .some) where "\(error)".contains("ALERT"):
       self.init(refusedWith: tls)
-      kind = .settings
+      kind = .certificate
     case .tlsFailed(let error as IOError, _):
       self.init(
         cause: "the connection broke during the TLS handshake: \(error.plainReason)",
@@ -105,7 +104,7 @@ extension ConnectionFailure {
         cause: text.hasPrefix("HTTP/1")
           ? "it uses HTTP/1 instead of gRPC ('\(text)'): a peer or metrics port, or another service"
           : "its response isn't from etcd; it begins with \(Self.quoted(Array(firstBytes.readableBytesView.prefix(24))))",
-        remedy: Remedy.clientURL, kind: .settings)
+        remedy: Remedy.clientURL, kind: .protocolMismatch)
     case .cancelled:
       self = .silent
     }
@@ -116,15 +115,16 @@ extension ConnectionFailure {
     if ["PROTOCOL_VERSION", "UNSUPPORTED_PROTOCOL"].contains(where: text.contains) {
       self.init(
         cause: "the server and this client have no TLS version in common; this client supports 1.2 and 1.3",
-        remedy: "upgrade the server, or enable one of these versions there", kind: .settings)
+        remedy: "upgrade the server, or enable one of these versions there", kind: .protocolMismatch)
     } else if text.contains("HANDSHAKE_FAILURE") {
       self.init(
         cause: "the server and this client have no cipher suite in common",
-        remedy: "enable more of them on the server (etcd's --cipher-suites)", kind: .settings)
+        remedy: "enable more of them on the server (etcd's --cipher-suites)", kind: .protocolMismatch)
     } else if text.contains("ALERT_INTERNAL_ERROR") {
       self.init(
         cause: "the server can't load its certificate for the TLS handshake",
-        remedy: "check on the server that the files of its certificate and key can be read, and belong together")
+        remedy: "check on the server that the files of its certificate and key can be read, and belong together",
+        kind: .serverCertificateMissing)
     } else {
       self.init(cause: "the TLS handshake failed: \(TLSFailure.reason(in: text))", remedy: Remedy.clientURL)
     }
@@ -142,7 +142,7 @@ extension ConnectionFailure {
     self.init(
       cause: "it closed the connection right after the TLS handshake: it may have rejected the client certificate "
         + "'\(own.subject)', which may be revoked, or have a name that the server doesn't allow",
-      remedy: "check its log, or give another certificate with --cert and --key", kind: .settings)
+      remedy: "check its log, or give another certificate with --cert and --key", kind: .certificate)
   }
 
   /// Explains the server's alert. Alerts are too vague to go by, so this client verifies its own certificate.

@@ -23,7 +23,7 @@ struct Dialer: Sendable {
     do throws(EtcdError) {
       target = try tls.target(for: endpoint)
     } catch {
-      throw ConnectionFailure(cause: error.cause ?? error.message, remedy: error.remedy ?? "", kind: .settings)
+      throw ConnectionFailure(cause: error.cause ?? error.message, remedy: error.remedy ?? "", kind: .certificate)
     }
     do throws(GRPCConnectionError) {
       return try await GRPCConnection.connect(

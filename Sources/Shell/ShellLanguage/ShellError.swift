@@ -6,10 +6,12 @@ import EtcdAPI
 ///       remedy: did you mean --prefix?                                 <- cause and remedy, where known
 public struct ShellError: Error, Sendable, Equatable {
   public var message: String
-  /// The message for a person, if the other one is etcdctl's, which scripts may search for.
+  /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
   public var plainMessage: String?
   public var cause: String?
   public var remedy: String?
+  /// The commands that carry out the remedy.
+  public var commands: [SuggestedCommand]
   /// A line below the explanation, such as how long the command took.
   public var footnote: String?
   public var status: Int32
@@ -19,12 +21,13 @@ public struct ShellError: Error, Sendable, Equatable {
 
   public init(
     _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil,
-    status: Int32 = ExitStatus.error, at word: Word? = nil
+    run commands: [SuggestedCommand] = [], status: Int32 = ExitStatus.error, at word: Word? = nil
   ) {
     self.message = message
     self.plainMessage = plainMessage
     self.cause = cause
     self.remedy = remedy
+    self.commands = commands
     self.status = status
     self.line = word?.line
     self.column = word?.column
@@ -33,10 +36,11 @@ public struct ShellError: Error, Sendable, Equatable {
   /// An error in the arguments of a command; exits with ``ExitStatus/badArguments``.
   public static func badArguments(
     _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil,
-    at word: Word? = nil
+    run commands: [SuggestedCommand] = [], at word: Word? = nil
   ) -> ShellError {
     ShellError(
-      message, plainly: plainMessage, cause: cause, remedy: remedy, status: ExitStatus.badArguments, at: word)
+      message, plainly: plainMessage, cause: cause, remedy: remedy, run: commands, status: ExitStatus.badArguments,
+      at: word)
   }
 
   public init(_ error: EtcdError) {
@@ -47,7 +51,9 @@ public struct ShellError: Error, Sendable, Equatable {
       case _ where error.is(.authFailed): ExitStatus.badConnection
       default: ExitStatus.error
       }
-    self.init(error.message, cause: error.cause, remedy: error.remedy, status: status)
+    self.init(
+      error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
+      status: status)
   }
 
   /// Converts any error that a command may throw.
@@ -64,22 +70,28 @@ public struct ShellError: Error, Sendable, Equatable {
   public func rewording(_ words: (String) -> String) -> ShellError {
     var error = self
     error.message = words(message)
+    error.plainMessage = plainMessage.map(words)
     return error
   }
 
   /// The message with its explanation.
   ///
   /// - Parameter isForPerson: false for a script, and under the name etcdctl.
-  public func text(forPerson isForPerson: Bool) -> String {
-    (isForPerson ? plainMessage ?? message : message) + explanation
-  }
-
-  /// Cause, remedy and footnote, each on its own line; empty if there are none.
-  public var explanation: String {
-    var text = ""
+  public func text(forPerson isForPerson: Bool, formatter: SuggestedCommand.Formatter = \.promptLine) -> String {
+    var text = message
+    if isForPerson, let plainMessage { text = plainMessage }
     if let cause { text += "\n  cause:  \(cause)" }
     if let remedy { text += "\n  remedy: \(remedy)" }
+    for command in commands { text += "\n  \(formatter(command))" }
     if let footnote { text += "\n\(footnote)" }
     return text
+  }
+
+  /// The remedy and its commands on one line, for output that has a single field for both.
+  public var remedyWithCommands: String? {
+    if commands.isEmpty { return remedy }
+    let list = commands.map(\.text).joined(separator: ", ")
+    guard let remedy else { return list }
+    return "\(remedy): \(list)"
   }
 }

@@ -12,42 +12,75 @@ public struct EtcdError: Error, Sendable, Equatable {
     case unauthenticated
   }
 
-  /// Why there is no usable connection, in the cases where the server may well be running.
+  /// Why there is no usable connection.
   public enum ConnectionProblem: Sendable, Equatable {
-    /// The client and the server don't agree on the protocol or on certificates.
-    case settings
+    /// Nothing listens on the port.
+    case refused
+    /// The host or a proxy can't be reached, or the connection broke.
+    case network
+    /// The server has accepted the connection, but has sent nothing.
+    case handshakeTimeout
+    /// The server can't load its own certificate.
+    case serverCertificateMissing
+    /// One side has rejected the other's certificate, or the client can't load its own.
+    case certificate
+    /// The client and the server don't agree on the protocol.
+    case protocolMismatch
     /// The server has accepted the connection, but doesn't respond to requests.
     case unresponsive
     /// The server at an advertised address has not proved to be a member, or may not receive the client's credentials.
     case unverified
     /// An advertised address leads to another cluster.
     indirect case otherCluster(id: UInt64)
+
+    /// True if the server may be serving other clients normally.
+    public var serverMayBeRunning: Bool {
+      switch self {
+      case .certificate, .protocolMismatch, .unresponsive, .unverified, .otherCluster: true
+      case .refused, .network, .handshakeTimeout, .serverCertificateMissing: false
+      }
+    }
+
+    public var involvesCertificate: Bool { self == .certificate || self == .serverCertificateMissing }
   }
 
   public var code: Code
   /// etcd's text if it is one of etcd's errors (api/v3rpc/rpctypes/error.go). Clients compare it.
   public var message: String
+  /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
+  public var plainMessage: String?
   /// The cause, if known.
   public var cause: String?
   /// How to resolve it, if known.
   public var remedy: String?
+  /// The commands that carry out the remedy.
+  public var commands: [SuggestedCommand]
   public var connectionProblem: ConnectionProblem?
 
-  public init(_ code: Code, _ message: String, cause: String? = nil, remedy: String? = nil) {
+  public init(
+    _ code: Code, _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil,
+    run commands: [SuggestedCommand] = []
+  ) {
     self.code = code
     self.message = message
+    self.plainMessage = plainMessage
     self.cause = cause
     self.remedy = remedy
+    self.commands = commands
   }
 
   /// True if this is one of the given errors. Only the message counts, as it does for etcd's own client.
   public func `is`(_ kinds: EtcdError...) -> Bool { kinds.contains { $0.message == message } }
 
-  /// Returns the error with a cause or a remedy added.
-  public func explained(cause: String? = nil, remedy: String? = nil) -> EtcdError {
+  /// Returns the error with a cause or a remedy added. A new remedy replaces both the old text and the old commands.
+  public func explained(cause: String? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = []) -> EtcdError
+  {
     var error = self
     error.cause = cause ?? self.cause
-    error.remedy = remedy ?? self.remedy
+    if remedy != nil || !commands.isEmpty {
+      error.remedy = remedy
+      error.commands = commands
+    }
     return error
   }
 }
@@ -57,6 +90,7 @@ extension EtcdError: CustomStringConvertible {
     var text = message
     if let cause { text += "\n  cause:  \(cause)" }
     if let remedy { text += "\n  remedy: \(remedy)" }
+    for command in commands { text += "\n  \(command.promptLine)" }
     return text
   }
 }

@@ -17,7 +17,7 @@ import Testing
     do {
       for statement in try Tokenizer.statements(in: line) { try await captured.session.run(statement) }
     } catch let error as ShellError {
-      return "\(error.column.map { "\($0): " } ?? "")\(error.message)\(error.explanation)"
+      return "\(error.column.map { "\($0): " } ?? "")\(error.text(forPerson: false))"
     }
     captured.session.console.flush()
     return String(captured.sink.output.dropFirst(before))

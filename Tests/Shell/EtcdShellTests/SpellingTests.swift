@@ -28,7 +28,7 @@ struct Aftermath: Equatable {
       for statement in try Tokenizer.statements(in: lines) { try await captured.session.run(statement) }
     } catch {
       let error = ShellError(any: error)
-      captured.session.console.writeErrorLine("Error: \(error.message)\(error.explanation)")
+      captured.session.console.writeErrorLine("Error: \(error.text(forPerson: false))")
     }
     captured.session.console.flush()
     (output, errors) = (captured.sink.output, captured.sink.errors)

@@ -51,7 +51,7 @@ import Testing
         for statement in try Tokenizer.statements(in: line) { try await captured.session.run(statement) }
       } catch {
         let error = ShellError(any: error)
-        captured.session.console.writeErrorLine("[\(error.status)] Error: \(error.message)\(error.explanation)")
+        captured.session.console.writeErrorLine("[\(error.status)] Error: \(error.text(forPerson: false))")
       }
       captured.session.console.flush()
       let actual = captured.sink.output.dropFirst(output.count) + captured.sink.errors.dropFirst(errors.count)

@@ -310,7 +310,7 @@ extension Observation {
 
   fileprivate var mayHaveCertificateTrouble: Bool {
     !probes(.down, .leaderless, .stalled).isEmpty || !closedLinks.isEmpty
-      || probes.contains { $0.failure?.reason.contains("certificate") == true }
+      || probes.contains { $0.failure?.connectionProblem?.involvesCertificate == true }
   }
 }
 

@@ -106,7 +106,7 @@ extension Rules {
     if seen.isConnected(probe.member) == true {
       return Finding(
         .memberDown, .degraded, of: probe.name, text + "; its peers are connected to it",
-        remedy: probe.failure.flatMap { $0.reason.contains("certificate") ? $0.remedy : nil }
+        remedy: probe.failure.flatMap { $0.connectionProblem?.involvesCertificate == true ? $0.remedy : nil }
           ?? "it runs, so check this address, and the way there")
     }
     if !probe.isGiven, !seen.areAddressesUsable {
@@ -116,7 +116,7 @@ extension Rules {
         "\(probe.name) is not connected to \(witnesses), and not reachable from here",
         remedy: "see whether it runs, and whether it and \(witnesses) reach each other at their peer URLs")
     }
-    guard reason.hasPrefix("connection refused") || probe.failure == nil else {
+    guard probe.failure?.connectionProblem == .refused || probe.failure == nil else {
       return Finding(.memberDown, .degraded, of: probe.name, text, remedy: probe.failure?.remedy)
     }
     let replacement = probe.member.flatMap { seen.replacement(of: $0).first }

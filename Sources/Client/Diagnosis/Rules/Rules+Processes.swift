@@ -17,7 +17,7 @@ extension Rules {
     return seen.members.filter { seen.condition(of: $0) != .serving }.compactMap { member in
       let failures = page.sum(.snapshotFailures, of: member.id)
       let isRefused = seen.probes.contains {
-        $0.member == member && $0.failure?.reason.hasPrefix("connection refused") == true
+        $0.member == member && $0.failure?.connectionProblem == .refused
       }
       // The counters have no dates: a member that has had a snapshot since, or is down now, has another trouble.
       let fails =

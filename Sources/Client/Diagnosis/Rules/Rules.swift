@@ -7,7 +7,9 @@ enum Rules {
   static func omissions(_ seen: Observation) -> [Omission] {
     var omissions = seen.probes(.unreachable).map { probe in
       var cause = ""
-      if let failure = probe.failure, failure.connectionProblem != nil { cause = " (\(failure.reason))" }
+      if let failure = probe.failure, failure.connectionProblem?.serverMayBeRunning == true {
+        cause = " (\(failure.reason))"
+      }
       return Omission(.member, of: probe.name, "not reachable from here\(cause), but connected to the cluster")
     }
     for probe in seen.reached {

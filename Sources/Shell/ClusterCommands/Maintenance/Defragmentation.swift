@@ -68,7 +68,7 @@ extension Command {
       }
     }
     if failures.isEmpty { return }
-    let problem = failures.first { $0.connectionProblem != nil }
+    let problem = failures.first { $0.connectionProblem?.serverMayBeRunning == true }
     throw ShellError(
       "\(failures.count) of \(endpoints.count) members could not be defragmented", cause: problem?.cause,
       remedy: problem?.remedy)

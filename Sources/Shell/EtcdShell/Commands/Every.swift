@@ -32,7 +32,7 @@ extension Command {
         try await WriteBan.imposing(refusal) { try await invocation.runInner(on: console) }
       } catch is ExitAfterReport {
       } catch  where !Task.isCancelled {
-        console.writeErrorLine("Error: \(ShellError(any: error).text(forPerson: console.isTerminal))")
+        console.writeErrorLine("Error: \(invocation.session.describe(ShellError(any: error)))")
       } catch {}
       console.flush()
     }

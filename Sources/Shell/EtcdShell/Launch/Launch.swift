@@ -31,6 +31,8 @@ struct Launch: Sendable {
   var connection = Connection()
   var settings = Settings()
   let program: ProgramName
+  /// The word that starts etch in the user's shell.
+  let executablePath: String
   let table: CommandTable
   var warnings: [String] = []
   /// The variables given by `-v`.
@@ -50,7 +52,9 @@ struct Launch: Sendable {
   ///   - arguments: the program's name first.
   ///   - isInteractive: whether standard input is a terminal.
   init(arguments: [[UInt8]], environment: [String: String], isInteractive: Bool) throws(ShellError) {
-    program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
+    let path = String(decoding: arguments.first ?? [], as: UTF8.self)
+    program = ProgramName(path: path)
+    executablePath = program == .etch ? path : ProgramName.etch.rawValue
     let isVersion2 = program == .etcdctl && environment["ETCDCTL_API"].map(VariableValue.unwrapped) == "2"
     self.table =
       switch program {
@@ -219,7 +223,7 @@ struct Launch: Sendable {
     if connection.namesNodes {
       node = .remote
     } else if case .oneShot = way {
-      connection.endpoints = Connection.defaultEndpoints
+      connection.useDefaultEndpoints()
       node = .remote
     }
   }
@@ -284,6 +288,23 @@ struct Launch: Sendable {
     return flags.contains { flag in
       text == "--\(flag.name)" || text.hasPrefix("--\(flag.name)=")
         || flag.shorthand.map { text.hasPrefix("-\($0)") } ?? false
+    }
+  }
+
+  /// The flags that select the same node in another process.
+  var nodeArguments: [String] {
+    func flag(_ flag: Flag, _ value: String?) -> [String] { value.map { ["--\(flag.name)", $0] } ?? [] }
+    switch node {
+    case .remote:
+      return connection.arguments()
+    case .memory:
+      return flag(GlobalFlags.nodeCount.flag, "1")
+    case .durable(let folder), .copy(_, let folder?):
+      return flag(GlobalFlags.dataDirectory.flag, folder)
+    case .copy(let snapshot, nil):
+      return flag(GlobalFlags.snapshot.flag, snapshot) + (salvages ? ["--\(GlobalFlags.salvage.flag.name)"] : [])
+    case .cluster(let nodeCount, let folder):
+      return flag(GlobalFlags.nodeCount.flag, String(nodeCount)) + flag(GlobalFlags.dataDirectory.flag, folder)
     }
   }
 

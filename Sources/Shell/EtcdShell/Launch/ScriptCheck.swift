@@ -59,7 +59,7 @@ struct ScriptCheck {
         if error is ExitAfterReport { continue }
         let error = ShellError(any: line?.masked(error, session.table) ?? error)
         let (row, column) = (error.line ?? statement?.line ?? 1, error.column ?? statement?.words.first?.column ?? 1)
-        console.writeErrorLine("\(reader.name):\(row):\(column): \(error.text(forPerson: session.isForPerson))")
+        console.writeErrorLine("\(reader.name):\(row):\(column): \(session.describe(error))")
         // A file that can't be read has no next line.
         if statement == nil, error.status == ExitStatus.io { return status }
       }

@@ -57,16 +57,20 @@ public struct Shell: Sendable {
     let readers =
       if case .script(let sources) = launch.way { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
     if launch.onlyChecks, !readers.isEmpty { return await ScriptCheck(launch, console).run(readers) }
+    var launchArguments = launch.node == .remote ? nil : launch.nodeArguments
     if launch.node == .remote, launch.needsNoNode {
+      // The correction of a mistyped command has to reach the cluster that the user named.
+      launchArguments = launch.nodeArguments
       launch.connection = Connection()
-      launch.connection.endpoints = Connection.defaultEndpoints
+      launch.connection.useDefaultEndpoints()
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withPassword(isInputTaken: launch.readsStandardInput)
         .withDiscoveredEndpoints()
       if case .prompt = launch.way { launch.connection = launch.connection.followingMembers() }
     }
-    let node = try await open(launch, console)
-    return await withTaskExecutorPreference(node.executor) { [launch] in
+    var node = try await open(launch, console)
+    node.launchArguments = launchArguments
+    return await withTaskExecutorPreference(node.executor) { [launch, node] in
       switch launch.way {
       case .usage, .manual: preconditionFailure("needs no node")
       case .oneShot(let words):
@@ -122,7 +126,9 @@ public struct Shell: Sendable {
     } catch let failure as ExitAfterReport {
       status = failure.status
     } catch {
-      status = Self.report(error, session.console, session.program)
+      let failure = ShellError(any: error)
+      session.console.writeErrorLine("Error: \(session.describe(failure))")
+      status = failure.status
     }
     await session.end()
     return status
@@ -134,7 +140,8 @@ public struct Shell: Sendable {
   ) -> Session {
     let session = Session(
       node: node, console: console, input: input, mode: mode, table: launch.table, settings: launch.settings,
-      program: launch.program, localNodes: localNodes, historyFile: historyFile, startupFile: launch.startupFile,
+      program: launch.program, executablePath: launch.executablePath, localNodes: localNodes, historyFile: historyFile,
+      startupFile: launch.startupFile,
       credentials: launch.credentials, connection: launch.connection, findContext: Connection.ofContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
@@ -178,7 +185,11 @@ public struct Shell: Sendable {
 
   static func report(_ error: any Error, _ console: Console, _ program: ProgramName) -> Int32 {
     let error = ShellError(any: error)
-    console.writeErrorLine("Error: \(error.text(forPerson: console.isTerminal && program == .etch))")
+    // No session is running, so the reader is at the system shell.
+    let text = error.text(forPerson: console.isTerminal && program == .etch) {
+      SuggestedCommand.Label.run.rawValue + $0.text
+    }
+    console.writeErrorLine("Error: \(text)")
     return error.status
   }
 }

@@ -216,7 +216,7 @@ struct TransactionReader {
           continue
         }
         needsReplacement = true
-        let text = error.text(forPerson: invocation.session.isForPerson)
+        let text = invocation.session.describe(error)
         invocation.console.writeErrorLine("Error: \(text)\ntry again, or press Ctrl-C:")
       }
     }

@@ -1,3 +1,4 @@
+import EtcdAPI
 import Platform
 import ShellLanguage
 
@@ -9,11 +10,19 @@ package struct LintWarning: Sendable {
 
   var message: String
   var remedy: String?
+  var commands: [SuggestedCommand]
   var word: Word?
   var refusal: Refusal
 
-  package init(_ message: String, remedy: String?, at word: Word? = nil, refusal: Refusal = .strictOrTyped) {
-    (self.message, self.remedy, self.word, self.refusal) = (message, remedy, word, refusal)
+  package init(
+    _ message: String, remedy: String?, run commands: [SuggestedCommand] = [], at word: Word? = nil,
+    refusal: Refusal = .strictOrTyped
+  ) {
+    self.message = message
+    self.remedy = remedy
+    self.commands = commands
+    self.word = word
+    self.refusal = refusal
   }
 }
 
@@ -24,8 +33,9 @@ extension Session {
   ///
   /// - Parameter isCounted: false for a warning that is shown however many have come before it.
   package func object(to habit: LintWarning, isCounted: Bool = true) throws(ShellError) {
+    let error = ShellError.badArguments(habit.message, remedy: habit.remedy, run: habit.commands, at: habit.word)
     if settings.isStrict && habit.refusal != .never || habit.refusal == .strictOrTyped && isAttended {
-      throw .badArguments(habit.message, remedy: habit.remedy, at: habit.word)
+      throw error
     }
     if isCounted, !isAttended {
       script[\.warningCount] += 1
@@ -34,7 +44,7 @@ extension Session {
       if count > Self.warningsMax { return }
     }
     let place = input.scriptName.flatMap { name in habit.word.map { "\(name):\($0.line):\($0.column): " } } ?? ""
-    console.writeErrorLine("warning: \(place)\(habit.message)" + (habit.remedy.map { "\n  remedy: \($0)" } ?? ""))
+    console.writeErrorLine("warning: \(place)\(describe(error))")
   }
 
   /// Replaces the variables in a word that a command has read from the script's next lines, or warns of them.

@@ -99,7 +99,7 @@ package struct HeldWrites {
       return status
     } catch {
       let error = ShellError(any: error)
-      console.writeErrorLine("Error: \(error.text(forPerson: session.isForPerson))")
+      console.writeErrorLine("Error: \(session.describe(error))")
       return isFailed ? status : error.status
     }
   }

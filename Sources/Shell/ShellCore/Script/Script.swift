@@ -58,7 +58,7 @@ package struct Script: Sendable {
       return status
     } catch {
       let error = script.haltReason ?? ShellError(any: error)
-      if isDone { session.console.writeErrorLine("Error: \(error.text(forPerson: session.isForPerson))") }
+      if isDone { session.console.writeErrorLine("Error: \(session.describe(error))") }
       return isDone ? error.status : status
     }
   }

@@ -164,7 +164,7 @@ package struct ScriptRunner {
   }
 
   private func report(_ error: ShellError, in statement: Statement, _ outcome: inout Outcome) {
-    let text = error.text(forPerson: session.isForPerson).drop { $0 == " " }
+    let text = session.describe(error).drop { $0 == " " }
     session.console.writeErrorLine(place(error, statement) + text)
     session.script[\.lastFailure] = error
     if outcome.status == ExitStatus.success { outcome.status = error.status }
@@ -176,7 +176,7 @@ package struct ScriptRunner {
     func text(_ text: String?) -> Records.Field { text.map { .text(String($0.drop { $0 == " " })) } ?? .nothing }
     let frame: Record = [
       "line": .count(statement.line), "status": .count(error?.status ?? ExitStatus.success),
-      "error": text(error?.message), "cause": text(error?.cause), "remedy": text(error?.remedy),
+      "error": text(error?.message), "cause": text(error?.cause), "remedy": text(error?.remedyWithCommands),
     ]
     session.console.write(frame.jsonLine)
   }

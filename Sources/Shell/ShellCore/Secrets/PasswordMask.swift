@@ -94,9 +94,11 @@ package struct PasswordMask {
   package func applied(to error: any Error) -> any Error {
     let original = ShellError(any: error)
     var masked = original.rewording(applied)
-    for part in [\ShellError.plainMessage, \.cause, \.remedy] {
+    for part in [\ShellError.cause, \.remedy] {
       masked[keyPath: part] = original[keyPath: part].map(applied)
     }
+    // A command with a masked password would set or send the mask.
+    masked.commands.removeAll { applied(to: $0.text) != $0.text }
     return masked == original ? error : masked
   }
 }

@@ -9,7 +9,20 @@ package struct Connection: Sendable, Equatable {
   /// The members that stand in when these endpoints fail. Only a prompt has one.
   package var roster: MemberRoster?
   /// The name of the `context` that the endpoints come from, and what marks its cluster.
-  package var context: String? { didSet { if context == nil { color = nil } } }
+  package var context: String? {
+    didSet {
+      if context == nil {
+        color = nil
+      } else {
+        baseContext = context
+        impliedFlags = flags
+      }
+    }
+  }
+  /// The context that this connection began with, even if its endpoints have been replaced since.
+  private(set) var baseContext: String?
+  /// The flags that a suggested command needn't repeat, because the context or a default supplies them.
+  private(set) var impliedFlags: [[String]] = []
   /// The name of the context, if sessions on its cluster begin read-only. `--endpoints` beside `--context` leaves it.
   package var readOnlyContext: String?
   /// The background of the cluster's name at the prompt.
@@ -60,6 +73,11 @@ package struct Connection: Sendable, Equatable {
   package static let defaultEndpoints = ["127.0.0.1:2379"]
 
   package init() {}
+
+  package mutating func useDefaultEndpoints() {
+    endpoints = Self.defaultEndpoints
+    impliedFlags.append(["--\(GlobalFlags.endpoints.flag.name)"] + endpoints)
+  }
 
   /// Splits a list of endpoints at its commas. Ignores blanks and quotes around each.
   package static func endpoints(in text: String) -> [String] {

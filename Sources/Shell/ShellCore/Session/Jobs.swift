@@ -71,7 +71,7 @@ package final class Jobs: Sendable {
 
   private func end(_ job: Job, _ failure: ShellError?) {
     guard all.contains(where: { $0 === job }) else { return }
-    let reason = failure.map { ": \($0.message)\($0.explanation)" } ?? ""
+    let reason = failure.map { ": \($0.text(forPerson: false))" } ?? ""
     console.writeErrorLine("[\(job.number)] ended: \(job.title)\(reason)")
     // Before the job is removed, so that no line runs without its fence.
     if job.fence != nil { script?.halt(because: job.loss) }

@@ -32,6 +32,8 @@ package final class Session: Sendable {
     package var executor: (any TaskExecutor)?
     /// The addresses at which other clients can reach an embedded node.
     package var urls: [String] = []
+    /// The flags with which another process reaches this node; nil if the session's connection has them.
+    package var launchArguments: [String]?
     package var closePorts: @Sendable () async -> Void = {}
 
     package init(
@@ -69,6 +71,8 @@ package final class Session: Sendable {
   }
 
   package let conventions: Conventions
+  /// The word that starts etch in the user's shell, such as `etch` or `./etch`.
+  let executablePath: String
   package let table: CommandTable
   package let console: Console
   package let jobs: Jobs
@@ -91,13 +95,15 @@ package final class Session: Sendable {
 
   package init(
     node: Node, console: Console, input: any LineInput, mode: Mode, table: CommandTable,
-    settings: Settings = Settings(), program: ProgramName = .etch, localNodes: LocalNodes = .none,
+    settings: Settings = Settings(), program: ProgramName = .etch, executablePath: String = "etch",
+    localNodes: LocalNodes = .none,
     historyFile: String? = nil, startupFile: String? = nil, credentials: Connection = Connection(),
     connection: Connection = Connection(),
     findContext: @escaping ContextFinder = { name, _ in throw ShellError("no context \(name.shown)", at: name) },
     connector: @escaping @Sendable (Connection) throws -> Node
   ) {
     conventions = Conventions(program: program, mode: mode)
+    self.executablePath = executablePath
     self.table = table
     self.console = console
     self.localNodes = localNodes

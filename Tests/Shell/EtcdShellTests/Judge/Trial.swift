@@ -46,7 +46,7 @@ struct Trial {
 
   private var hasChangedStore: Bool { ledger.states.dropFirst(start + 1).contains(where: \.isByShell) }
   private var isDeclined: Bool { exchange?.isAgreed == false }
-  private var message: String { errors + (failure.map { $0.message + $0.explanation } ?? "") }
+  private var message: String { errors + (failure.map { $0.text(forPerson: false) } ?? "") }
 
   var brokenPromise: String? {
     let writes = writes

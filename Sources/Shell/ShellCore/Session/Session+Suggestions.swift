@@ -1,0 +1,41 @@
+import EtcdAPI
+import ShellLanguage
+
+extension Session {
+  /// The error with its cause, remedy and suggested commands, as this session's user should see it.
+  package func describe(_ error: ShellError) -> String {
+    error.text(forPerson: isForPerson, formatter: formatted)
+  }
+
+  /// The labelled line that offers a command, written for the shell into which the user will paste it.
+  package func formatted(_ command: SuggestedCommand) -> String {
+    guard isForSystemShell(command) else { return command.promptLine }
+    return SuggestedCommand.Label.run.rawValue + systemShellCommand(command).text
+  }
+
+  private func isForSystemShell(_ command: SuggestedCommand) -> Bool {
+    switch mode {
+    case .prompt: return false
+    case .oneShot: return true
+    case .script:
+      if command.needsSystemShell { return true }
+      // Other commands may depend on the script's directory and variables, so they belong in the script.
+      let administrative: [Command.Group?] = [.members, .health, .maintenance, .auth]
+      return !node.isEmbedded && (!command.endpoints.isEmpty || administrative.contains(definition(of: command)?.group))
+    }
+  }
+
+  private func systemShellCommand(_ command: SuggestedCommand) -> SuggestedCommand {
+    if command.needsSystemShell { return command }
+    var arguments = [executablePath]
+    if definition(of: command)?.place != .offline {
+      arguments += node.launchArguments ?? connection.arguments(replacingEndpointsWith: command.endpoints)
+    }
+    return "\(arguments: arguments) \(command)"
+  }
+
+  private func definition(of command: SuggestedCommand) -> Command? {
+    let words = command.text.split(separator: " ").prefix(2)
+    return table[words.joined(separator: " ")] ?? words.first.flatMap { table[String($0)] }
+  }
+}

@@ -1,0 +1,26 @@
+private let plainPunctuation = Set("-_.,:/+".utf8)
+
+/// Quotes an argument so that etch and a POSIX shell both read exactly these bytes, and expand nothing.
+///
+/// Unprintable bytes need `$'…'`. A shell without that syntax, such as dash, reads other text but executes nothing.
+public func shellQuoted(_ bytes: some Collection<UInt8>) -> String {
+  guard let text = String(validating: bytes, as: UTF8.self), text.unicodeScalars.allSatisfy(\.isPrintable) else {
+    return "$'" + bytes.map(escapedUnlessPlain).joined() + "'"
+  }
+  if !bytes.isEmpty, bytes.allSatisfy(isPlain) { return text }
+  // By scalar, because a quote and a combining mark form a single character.
+  let pieces = text.unicodeScalars.map { $0 == "'" ? #"'\''"# : String($0) }
+  return "'" + pieces.joined() + "'"
+}
+
+private func isPlain(_ byte: UInt8) -> Bool {
+  switch Unicode.Scalar(byte) {
+  case "a"..."z", "A"..."Z", "0"..."9": true
+  default: plainPunctuation.contains(byte)
+  }
+}
+
+private func escapedUnlessPlain(_ byte: UInt8) -> String {
+  if isPlain(byte) { return String(Unicode.Scalar(byte)) }
+  return "\\x" + String(byte >> 4, radix: 16) + String(byte & 0x0f, radix: 16)
+}

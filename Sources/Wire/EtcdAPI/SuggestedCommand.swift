@@ -1,0 +1,85 @@
+import GoText
+
+/// A command that an error or a finding offers for pasting.
+///
+/// The literal parts are syntax. Each interpolated value is exactly one argument, whatever characters it contains:
+///
+///     let command: SuggestedCommand = "member add \(name) \(url) --wait"
+public struct SuggestedCommand: Sendable, Hashable {
+  /// The command as it is typed at etch's prompt, without connection flags. A system shell reads the same arguments.
+  public private(set) var text: String
+  /// True if only the system shell can run it, as with `ulimit -n 1024` or `etch --nodes 5`.
+  public private(set) var needsSystemShell = false
+  /// The endpoints to use instead of the session's; empty if the session's will do.
+  public var endpoints: [String] = []
+
+  /// Marks a complete command line for the system shell.
+  public static func system(_ command: SuggestedCommand) -> SuggestedCommand {
+    var command = command
+    command.needsSystemShell = true
+    return command
+  }
+}
+
+extension SuggestedCommand: ExpressibleByStringInterpolation {
+  public struct StringInterpolation: StringInterpolationProtocol {
+    fileprivate var text = ""
+
+    public init(literalCapacity: Int, interpolationCount: Int) {}
+
+    public mutating func appendLiteral(_ literal: StaticString) { text += literal.description }
+
+    public mutating func appendInterpolation(_ argument: some Collection<UInt8>) { text += shellQuoted(argument) }
+
+    public mutating func appendInterpolation(_ argument: some StringProtocol) { text += shellQuoted(argument.utf8) }
+
+    public mutating func appendInterpolation(_ number: some BinaryInteger) { text += number.description }
+
+    /// Embeds a command, or a part of one.
+    public mutating func appendInterpolation(_ command: SuggestedCommand) { text += command.text }
+
+    /// Appends several arguments, separated by spaces.
+    public mutating func appendInterpolation(arguments: [String]) {
+      text += arguments.map { shellQuoted($0.utf8) }.joined(separator: " ")
+    }
+
+    /// Appends a command's last arguments, after `--` if one of them would be read as a flag.
+    public mutating func appendInterpolation(operands: [some Collection<UInt8>]) {
+      if operands.contains(where: { $0.first == UInt8(ascii: "-") }) { text += "-- " }
+      text += operands.map { shellQuoted($0) }.joined(separator: " ")
+    }
+
+    /// Appends text without quoting it, such as the name of a command. It must not come from a server or a file.
+    public mutating func appendInterpolation(syntax: String) { text += syntax }
+  }
+
+  public init(stringLiteral text: StaticString) { self.text = text.description }
+
+  public init(stringInterpolation: StringInterpolation) { text = stringInterpolation.text }
+}
+
+extension SuggestedCommand {
+  /// Returns the line that shows a command to its reader, beginning with a label.
+  public typealias Formatter = (SuggestedCommand) -> String
+
+  /// The labels that precede a command. A line that begins with one is never wrapped.
+  public enum Label: String, CaseIterable {
+    /// For the shell at which the user is typing.
+    case run = "run: "
+    /// For the system shell, while etch is reading the commands.
+    case runOutsideEtch = "run outside etch: "
+  }
+
+  /// The command with its label, for etch's own prompt.
+  public var promptLine: String {
+    let label: Label = needsSystemShell ? .runOutsideEtch : .run
+    return label.rawValue + text
+  }
+
+  /// The command with its own `--endpoints`, for a program that adds the other connection flags.
+  public var textWithEndpoints: String {
+    if endpoints.isEmpty { return text }
+    let command: SuggestedCommand = "\(self) --endpoints \(endpoints.joined(separator: ","))"
+    return command.text
+  }
+}
