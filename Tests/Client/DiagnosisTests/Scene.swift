@@ -52,9 +52,9 @@ struct Scene {
   }
 
   mutating func silence(_ name: String, isGiven: Bool = true) {
-    self[name] = Probe(
-      endpoint: "\(name):2379", isGiven: isGiven, member: Self.member(name),
-      failure: EtcdError(.unavailable, "cannot reach etcd", cause: "connection refused"))
+    var failure = EtcdError(.unavailable, "cannot reach etcd", cause: "connection refused")
+    failure.connectionProblem = .refused
+    self[name] = Probe(endpoint: "\(name):2379", isGiven: isGiven, member: Self.member(name), failure: failure)
   }
 
   mutating func cutOff(_ name: String) {
