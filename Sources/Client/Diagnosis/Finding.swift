@@ -1,4 +1,4 @@
-/// One thing that is wrong with a cluster, or soon will be.
+/// A problem that a cluster has, or will soon have.
 package struct Finding: Sendable, Equatable {
   /// Programs depend on these names. The order is that of a report: causes before their effects.
   package enum Code: String, Sendable, CaseIterable {
@@ -56,72 +56,70 @@ package struct Finding: Sendable, Equatable {
     case hotKey = "hot-key"
     case staleEndpoint = "stale-endpoint"
   }
-
   package enum Severity: String, Sendable, CaseIterable, Comparable {
-    /// Worth knowing, and may be as intended.
+    /// Worth knowing, but possibly intended.
     case note
     /// The cluster works, but needs attention.
     case warning
-    /// Something keeps the diagnosis from knowing.
+    /// The cluster's health could not be determined.
     case unknown
     case degraded
-    /// Writes fail, or answers may be wrong.
+    /// Writes fail, or responses may be wrong.
     case unhealthy
 
-    package static func < (one: Severity, other: Severity) -> Bool {
-      allCases.firstIndex(of: one)! < allCases.firstIndex(of: other)!
+    package static func < (lhs: Severity, rhs: Severity) -> Bool {
+      allCases.firstIndex(of: lhs)! < allCases.firstIndex(of: rhs)!
     }
   }
 
-  /// A figure, and the limit that it has crossed.
+  /// A measured value, and the threshold that it crossed.
   package struct Measure: Sendable, Equatable {
     package var figure: Double
     package var limit: Double
     package var unit: String
 
     init(_ figure: Double, limit: Double, _ unit: String) {
-      (self.figure, self.limit, self.unit) = (figure, limit, unit)
+      self.figure = figure
+      self.limit = limit
+      self.unit = unit
     }
+
+    static func milliseconds(fromSeconds seconds: Double, limit: Double) -> Measure {
+      Measure(seconds * 1000, limit: limit * 1000, "ms")
+    }
+
+    static func percent(fromFraction fraction: Double, limit: Double) -> Measure {
+      Measure(fraction * 100, limit: limit * 100, "percent")
+    }
+  }
+
+  /// A sentence that reports the same finding for several members at once.
+  struct GroupText: Equatable {
+    var beforeNames: String
+    var afterNames: String
   }
 
   package var code: Code
   package var severity: Severity
-  /// Nil if it concerns the whole cluster.
+  /// Nil if the finding concerns the whole cluster.
   package var member: String?
   package var text: String
   package var measure: Measure?
   package var remedy: String?
-  /// Lines for the shell that carry out the remedy, as far as any can. They are safe in the state that was seen.
+  /// The commands that carry out the remedy, in order. They are safe to run in the observed state.
   package var commands: [String]
-  /// The words around the members' names, for findings that a report may join in one sentence.
-  var joint: [String]?
+  var groupText: GroupText?
 
   init(
     _ code: Code, _ severity: Severity, of member: String? = nil, _ text: String, _ measure: Measure? = nil,
     remedy: String? = nil, run commands: [String] = []
   ) {
-    (self.code, self.severity, self.member, self.text) = (code, severity, member, text)
-    (self.measure, self.remedy, self.commands) = (measure, remedy, commands)
-  }
-
-  /// The lines below the text.
-  package var advice: [String] {
-    (remedy.map { ["remedy: \($0)"] } ?? []) + commands.map { "run: \($0)" }
-  }
-}
-
-/// A check that could not be made.
-package struct Omission: Sendable, Equatable {
-  /// Programs depend on these names.
-  package enum Check: String, Sendable {
-    case member, status, alarms, quota, metrics, certificates, hashes, leases, contents, churn
-  }
-
-  package var check: Check
-  package var member: String?
-  package var reason: String
-
-  init(_ check: Check, of member: String? = nil, _ reason: String) {
-    (self.check, self.member, self.reason) = (check, member, reason)
+    self.code = code
+    self.severity = severity
+    self.member = member
+    self.text = text
+    self.measure = measure
+    self.remedy = remedy
+    self.commands = commands
   }
 }

@@ -2,128 +2,152 @@ import EtcdAPI
 
 /// Turns successive diagnoses into the notices that the prompt prints.
 ///
-///     look       1         2                       3                  4
-///     a          leads     refuses connections     refuses them       follows
-///     b          follows   no leader               leads              leads
-///     notices              a does not answer: …    b leads now …      a answers again after 2 s
+///     poll       1          2                      3                      4
+///     a          leader     refuses connections    refuses connections    follower
+///     b          follower   has no leader          leader                 leader
+///     notices               a is down              b is the new leader    a is back
 package struct Notices {
+  /// Identifies a finding from one poll to the next.
   private struct Subject: Hashable {
     var code: Finding.Code
     var member: String?
   }
 
-  /// The findings that are announced, with the words for their end.
-  private static let endings: [Finding.Code: String] = [
+  /// The findings that are announced, each with the notice for its resolution.
+  private static let resolutions: [Finding.Code: String] = [
     .noSpaceAlarm: "the alarm NOSPACE is cleared: writes are accepted again",
-    .corruptAlarm: "the alarm CORRUPT is cleared", .quota: "the databases have room again",
-    .memberCutOff: "is no longer cut off", .memberStalled: "is no longer stalled",
-    .defragmenting: "has finished defragmenting", .foreignCluster: "no longer answers for another cluster",
+    .corruptAlarm: "the alarm CORRUPT is cleared",
+    .quota: "the databases have room again",
+    .memberCutOff: "is no longer cut off",
+    .memberStalled: "is no longer stalled",
+    .defragmenting: "has finished defragmenting",
+    .foreignCluster: "no longer answers for another cluster",
     .twoLeaders: "there are no longer two leaders",
     .dataDiffers: "no longer shows different revisions",
   ]
+  /// A normal election can leave a single poll without a leader, which isn't worth a notice.
+  private static let leaderlessPollsBeforeNotice = 2
 
-  private var silentSince: [String: ContinuousClock.Instant] = [:]
-  private var leader: UInt64 = 0
-  private var term: UInt64 = 0
-  /// The number of successive looks without a leader. An election causes one or so, which isn't worth a notice.
-  private var leaderlessLooks = 0
-  private var suspected: Set<Subject> = []
+  /// By endpoint.
+  private var downSince: [String: ContinuousClock.Instant] = [:]
+  private var leadership: SamplingWindow.Leadership?
+  /// The number of consecutive polls without a leader.
+  private var leaderlessPolls = 0
+  private var previousSubjects: Set<Subject> = []
   private var announced: [Subject] = []
-  private var refusal: String?
-  /// Why nothing can be written, in the few words that fit into a prompt; nil if writes work.
+  private var newConnectionFailure: String?
+  /// Why writes are failing, short enough to fit into the prompt; nil if writes work.
   package private(set) var outage: String?
 
   package init() {}
 
+  private var isLeaderless: Bool { leaderlessPolls >= Self.leaderlessPollsBeforeNotice }
+
   package mutating func sentences(after diagnosis: Diagnosis) -> [String] {
-    let seen = diagnosis.observation
+    let observation = diagnosis.observation
     var sentences: [String] = []
-    var hasReturned = false
-    for probe in seen.probes {
-      let condition = seen.condition(of: probe)
-      if condition == .down, silentSince[probe.endpoint] == nil {
-        silentSince[probe.endpoint] = probe.time
-        sentences.append(
-          "\(probe.endpoint) does not answer: \(probe.failure?.reason ?? "another member has its address")")
-      } else if condition.isAnswering || condition == .unreachable,
-        let since = silentSince.removeValue(forKey: probe.endpoint)
-      {
-        hasReturned = true
+    var hasMemberReturned = false
+    for probe in observation.probes {
+      let condition = observation.condition(of: probe)
+      if condition == .down, downSince[probe.endpoint] == nil {
+        downSince[probe.endpoint] = probe.time
+        let reason = probe.failure?.reason ?? "another member has its address"
+        sentences.append("\(probe.endpoint) does not answer: \(reason)")
+      } else if condition.isRunning, let since = downSince.removeValue(forKey: probe.endpoint) {
+        hasMemberReturned = true
         let state = condition == .unreachable ? "is connected to its peers" : "answers"
         sentences.append("\(probe.endpoint) \(state) again after \((probe.time - since).components.seconds) s")
       }
     }
-    guard seen.probes.contains(where: { seen.condition(of: $0).isAnswering }) else {
-      outage = seen.probes(.unknown).isEmpty ? "no answer" : "health unknown"
+    guard observation.isAnyMemberResponding else {
+      outage = observation.probes(.unknown).isEmpty ? "no answer" : "health unknown"
       return sentences
     }
-    sentences += leaderSentences(diagnosis, hasReturned) + findingSentences(diagnosis)
-    outage =
-      leaderlessLooks < 2
-      ? nil : seen.voters.map { "no \($0.areTooFew ? "quorum" : "leader") \($0.up)/\($0.count)" } ?? "no leader"
+    if let notice = leaderNotice(diagnosis, hasMemberReturned: hasMemberReturned) { sentences.append(notice) }
+    sentences += findingNotices(diagnosis)
+    outage = leaderOutage(observation)
     return sentences
   }
 
-  private mutating func leaderSentences(_ diagnosis: Diagnosis, _ hasReturned: Bool) -> [String] {
-    let seen = diagnosis.observation
+  private func leaderOutage(_ observation: Observation) -> String? {
+    guard isLeaderless else { return nil }
+    guard let voters = observation.voters else { return "no leader" }
+    let problem = voters.areTooFew ? "no quorum" : "no leader"
+    return "\(problem) \(voters.up)/\(voters.count)"
+  }
+
+  private mutating func leaderNotice(_ diagnosis: Diagnosis, hasMemberReturned: Bool) -> String? {
+    let observation = diagnosis.observation
     if diagnosis.findings.contains(where: { $0.code == .noQuorum || $0.code == .noLeader }) {
-      leaderlessLooks += 1
-      return leaderlessLooks == 2 ? ["there is no leader: writes wait until more than half of the members are up"] : []
+      leaderlessPolls += 1
+      guard leaderlessPolls == Self.leaderlessPollsBeforeNotice else { return nil }
+      return "there is no leader: writes wait until more than half of the members are up"
     }
-    let wasLeaderless = leaderlessLooks >= 2
-    leaderlessLooks = 0
-    // A member that is behind may report an old leader.
-    guard
-      let status = seen.serving.compactMap(\.status).filter({ $0.leader != 0 }).max(by: { $0.raftTerm < $1.raftTerm })
-    else { return wasLeaderless && !seen.serving.isEmpty ? ["there is a leader: writes continue"] : [] }
-    defer { (leader, term) = (status.leader, status.raftTerm) }
-    let name = seen.name(of: status.leader)
-    if wasLeaderless { return ["\(name) is the leader: writes continue (term \(status.raftTerm))"] }
-    if leader == 0 { return [] }
-    if leader != status.leader {
-      return ["\(name) is the new leader, replacing \(seen.name(of: leader)) (term \(status.raftTerm))"]
+    let wasLeaderless = isLeaderless
+    leaderlessPolls = 0
+    // A member that is behind may report an old leader, so the highest term decides.
+    let statuses = observation.serving.compactMap(\.status).filter { $0.leader != 0 }
+    guard let status = statuses.max(by: { $0.raftTerm < $1.raftTerm }) else {
+      guard wasLeaderless, !observation.serving.isEmpty else { return nil }
+      return "there is a leader: writes continue"
     }
-    // The leader restarted between two looks. If one noticed it, there has been a notice already.
-    return term < status.raftTerm && !hasReturned ? ["\(name) was elected again (term \(status.raftTerm))"] : []
+    let previous = leadership
+    leadership = .init(member: status.leader, term: status.raftTerm)
+    let name = observation.name(of: status.leader)
+    if wasLeaderless { return "\(name) is the leader: writes continue (term \(status.raftTerm))" }
+    guard let previous else { return nil }
+    if previous.member != status.leader {
+      return "\(name) is the new leader, replacing \(observation.name(of: previous.member)) (term \(status.raftTerm))"
+    }
+    // A new term with the same leader suggests a restart. If a poll saw the member down, that was already announced.
+    guard previous.term < status.raftTerm, !hasMemberReturned else { return nil }
+    return "\(name) was elected again (term \(status.raftTerm))"
   }
 
-  /// A finding about a member counts when two looks have it: one that has just started has no leader either.
-  private mutating func findingSentences(_ diagnosis: Diagnosis) -> [String] {
-    // Without a quorum, nothing shows whether a finding has ended.
+  private mutating func findingNotices(_ diagnosis: Diagnosis) -> [String] {
+    // Without quorum, there is no way to tell whether a finding has been resolved.
     guard !diagnosis.observation.serving.isEmpty else { return [] }
-    var sentences: [String] = []
-    var present: Set<Subject> = []
-    for finding in diagnosis.findings where Self.endings[finding.code] != nil {
-      let isOfStore = [.noSpaceAlarm, .corruptAlarm, .quota].contains(finding.code)
-      let subject = Subject(code: finding.code, member: isOfStore ? nil : finding.member)
-      present.insert(subject)
-      guard !announced.contains(subject), isOfStore || suspected.contains(subject) else { continue }
+    var notices: [String] = []
+    var current: Set<Subject> = []
+    for finding in diagnosis.findings where Self.resolutions[finding.code] != nil {
+      let isAboutDatabase = [.noSpaceAlarm, .corruptAlarm, .quota].contains(finding.code)
+      let subject = Subject(code: finding.code, member: isAboutDatabase ? nil : finding.member)
+      current.insert(subject)
+      // Other findings must last for two polls: a member that has just started also has no leader, for example.
+      let isConfirmed = isAboutDatabase || previousSubjects.contains(subject)
+      guard isConfirmed, !announced.contains(subject) else { continue }
       announced.append(subject)
-      sentences.append(
-        "\(finding.text): see `\(finding.commands.first?.hasPrefix("fix nospace") == true ? "fix nospace" : "status")`")
+      if finding.commands.first?.hasPrefix(SpaceRepair.command) == true {
+        notices.append("\(finding.text): see `fix nospace`")
+      } else {
+        notices.append("\(finding.text): see `status`")
+      }
     }
-    let seen = diagnosis.observation
-    for subject in announced where !present.contains(subject) {
-      // It has become worse, which has its own notice.
-      if subject.code == .quota, seen.isRaised(.nospace) { continue }
-      if seen.probes.contains(where: { $0.name == subject.member && seen.condition(of: $0) != .serving }) { continue }
-      let actor = subject.member ?? (subject.code == .dataDiffers ? "the cluster" : nil)
-      sentences.append((actor.map { $0 + " " } ?? "") + Self.endings[subject.code]!)
-    }
-    announced.removeAll { !present.contains($0) }
-    suspected = present
-    return sentences
+    let resolved = announced.filter { !current.contains($0) }
+    announced.removeAll(where: resolved.contains)
+    previousSubjects = current
+    return notices + resolved.compactMap { Self.resolutionNotice(for: $0, diagnosis.observation) }
   }
 
-  /// Reports whether new connections succeed. An expired certificate shows only there, while existing connections go
-  /// on.
+  private static func resolutionNotice(for subject: Subject, _ observation: Observation) -> String? {
+    guard let resolution = resolutions[subject.code] else { return nil }
+    // A finding also disappears when the problem gets worse, which has its own notice.
+    if subject.code == .quota, observation.isRaised(.nospace) { return nil }
+    if observation.probes.contains(where: { $0.name == subject.member && observation.condition(of: $0) != .serving }) {
+      return nil
+    }
+    if let member = subject.member { return "\(member) \(resolution)" }
+    if subject.code == .dataDiffers { return "the cluster \(resolution)" }
+    return resolution
+  }
+
+  /// Reports a change in whether new connections succeed. An expired certificate doesn't affect existing connections.
   package mutating func sentences(afterNewConnection failure: EtcdError?) -> [String] {
-    defer { refusal = failure?.reason }
-    if failure?.reason == refusal { return [] }
+    if failure?.reason == newConnectionFailure { return [] }
+    newConnectionFailure = failure?.reason
     guard let failure else { return ["new connections are possible again"] }
-    return [
-      "new connections fail, although this one still works: \(failure.reason)"
-        + (failure.remedy.map { "\n  remedy: \($0)" } ?? "")
-    ]
+    var notice = "new connections fail, although this one still works: \(failure.reason)"
+    if let remedy = failure.remedy { notice += "\n  remedy: \(remedy)" }
+    return [notice]
   }
 }

@@ -6,14 +6,14 @@ import Testing
 
 @Suite("A prompt that was given only the member a")
 struct FailoverChoiceTests {
-  private let sound = Scene().with { scene in
+  private let healthy = Scene().with { scene in
     scene["a"].members = scene.members
     for name in ["b", "c"] { scene[name].isGiven = false }
   }
 
   private var cluster: KnownCluster {
     var cluster = KnownCluster(id: 1)
-    cluster.learn(sound.members, from: Scene.id("a"), at: nil)
+    cluster.learn(healthy.members, from: Scene.id("a"), at: nil)
     return cluster
   }
 
@@ -23,30 +23,31 @@ struct FailoverChoiceTests {
 
   @Test("It uses the others only while they do better")
   func choice() {
-    #expect(best(sound) == ["a:2379"])
-    #expect(best(sound.with { $0.silence("a") }) == ["b:2379", "c:2379"])
-    #expect(best(sound.with { $0.cutOff("a") }) == ["b:2379", "c:2379"])
-    #expect(best(sound.with { for name in ["a", "b", "c"] { $0.cutOff(name) } }) == ["a:2379"])
+    #expect(best(healthy) == ["a:2379"])
+    #expect(best(healthy.with { $0.stop("a") }) == ["b:2379", "c:2379"])
+    #expect(best(healthy.with { $0.cutOff("a") }) == ["b:2379", "c:2379"])
+    #expect(best(healthy.with { for name in ["a", "b", "c"] { $0.cutOff(name) } }) == ["a:2379"])
   }
 
   @Test("It doesn't return to a founder that was started again without its data")
   func impostor() {
-    #expect(best(sound.with { $0["a"].members = [Scene.member("a")] }) == ["b:2379", "c:2379"])
+    #expect(best(healthy.with { $0["a"].members = [Scene.member("a")] }) == ["b:2379", "c:2379"])
   }
 
   @Test(
-    "Without a word from the others, the verdict is unknown; for a script it stays unhealthy", arguments: [true, false])
+    "If no other member responds, the verdict is unknown; for a script it stays unhealthy", arguments: [true, false])
   func unknown(isSilent: Bool) {
-    var seen = sound.with { scene in
-      for name in ["b", "c"] { scene.silence(name, isGiven: false) }
-      if isSilent { scene.silence("a") } else { scene.cutOff("a") }
-      (scene.probes[0].endpoint, scene.probes[0].metrics) = ("localhost:1", nil)
+    var observation = healthy.with { scene in
+      for name in ["b", "c"] { scene.stop(name, isGiven: false) }
+      if isSilent { scene.stop("a") } else { scene.cutOff("a") }
+      scene.probes[0].endpoint = "localhost:1"
+      scene.probes[0].metrics = nil
     }.observation
-    #expect(Diagnosis(seen).verdict == .unhealthy)
-    seen.isAtPrompt = true
-    #expect(Diagnosis(seen).verdict == .unknown)
+    #expect(Diagnosis(observation).verdict == .unhealthy)
+    observation.isAtPrompt = true
+    #expect(Diagnosis(observation).verdict == .unknown)
     var notices = Notices()
-    _ = notices.sentences(after: Diagnosis(seen))
+    _ = notices.sentences(after: Diagnosis(observation))
     if isSilent { #expect(notices.outage == "health unknown") }
   }
 }

@@ -8,8 +8,8 @@ import Testing
 struct MemberRuleTests {
   private let linked = Scene.connections(to: ["b", "c"])
 
-  @Test("A sound cluster has no findings")
-  func sound() {
+  @Test("A healthy cluster has no findings")
+  func healthy() {
     #expect(Scene().diagnosis.text == "cluster is healthy")
     #expect(Scene().with { $0.grow() }.diagnosis.text == "cluster is healthy")
   }
@@ -17,7 +17,7 @@ struct MemberRuleTests {
   @Test("One member down is degraded; two are unhealthy, and so are all")
   func down() {
     var scene = Scene()
-    scene.silence("c")
+    scene.stop("c")
     #expect(
       scene.diagnosis.text == """
         cluster is degraded
@@ -25,19 +25,19 @@ struct MemberRuleTests {
             remedy: start it; only if its folder is lost: `member replace c`
         """)
     #expect(scene.diagnosis.spareMembers == 0)
-    scene.silence("a")
+    scene.stop("a")
     scene.cutOff("b")
     #expect(scene.findings == ["no-quorum", "member-down a", "member-down c"])
     #expect(scene.diagnosis.text.contains("start 1 more: 1 of 3 members answers, and 2 are needed"))
     #expect(scene.commands == ["snapshot save survivor.db --endpoints b:2379"])
-    scene.silence("b")
+    scene.stop("b")
     #expect(scene.diagnosis.verdict == .unhealthy)
   }
 
   @Test("Its peers tell whether a member is down or only not reachable from here")
   func unreachable() {
     var scene = Scene()
-    scene.silence("c", isGiven: false)
+    scene.stop("c", isGiven: false)
     #expect(scene.findings == ["member-down c"])
     scene["a"].metrics = Scene.page("a", linked)
     #expect(
@@ -50,17 +50,17 @@ struct MemberRuleTests {
   @Test("Without metrics, and with no advertised address that works, the health is unknown")
   func unknown() {
     var scene = Scene()
-    for name in ["b", "c"] { scene.silence(name, isGiven: false) }
+    for name in ["b", "c"] { scene.stop(name, isGiven: false) }
     scene["a"].metrics = nil
     #expect(scene.diagnosis.verdict == .degraded)
     scene["a"].endpoint = "localhost:9"
     #expect(scene.diagnosis.verdict == .unknown && scene.diagnosis.spareMembers == nil)
   }
 
-  @Test("Behind a forwarded port, a member without a leader is no witness that the others are down")
+  @Test("Behind a forwarded port, a member without a leader doesn't prove that the others are down")
   func cutOffWitness() {
     var scene = Scene()
-    for name in ["b", "c"] { scene.silence(name, isGiven: false) }
+    for name in ["b", "c"] { scene.stop(name, isGiven: false) }
     scene.cutOff("a")
     #expect(scene.findings.first == "no-quorum")
     scene["a"].endpoint = "localhost:9"
@@ -88,7 +88,7 @@ struct MemberRuleTests {
   @Test("The address of a removed member doesn't make a cluster unhealthy")
   func removed() {
     var scene = Scene()
-    scene.silence("c")
+    scene.stop("c")
     scene["c"].member = nil
     scene.members.removeLast()
     #expect(scene.findings == ["stale-endpoint c:2379"] && scene.diagnosis.verdict == .healthy)
@@ -97,7 +97,7 @@ struct MemberRuleTests {
   @Test("A refusal is not a failure")
   func refusal() {
     var scene = Scene()
-    scene.silence("c")
+    scene.stop("c")
     scene["c"].failure = .userEmpty
     #expect(scene.findings == ["not-permitted c"] && scene.diagnosis.verdict == .unknown)
   }
@@ -121,8 +121,12 @@ struct MemberRuleTests {
   @Test("The cluster is the one that most endpoints belong to, also if the first is another")
   func foreign() {
     var probes = Scene().probes
-    for index in probes.indices { (probes[index].members, probes[index].member) = (Scene().members, nil) }
-    (probes[0].header!.clusterID, probes[0].members) = (2, [Scene.member("a")])
+    for index in probes.indices {
+      probes[index].members = Scene().members
+      probes[index].member = nil
+    }
+    probes[0].header!.clusterID = 2
+    probes[0].members = [Scene.member("a")]
     let findings = Diagnosis(Observation(given: probes)).findings
     #expect(findings.map(\.code) == [.foreignCluster] && findings.first?.member == "a")
   }
@@ -135,7 +139,7 @@ struct MemberRuleTests {
     func scene(_ revisions: [Int64], before: Int64) -> Scene {
       Scene().with { scene in
         for (index, revision) in revisions.enumerated() {
-          scene.probes[index].read = .success(.init(took: .zero, revision: revision))
+          scene.probes[index].read = .success(.init(latency: .zero, revision: revision))
           scene.probes[index].revisionSeenBefore = before
         }
       }
@@ -143,7 +147,7 @@ struct MemberRuleTests {
     #expect(scene([52, 55, 53], before: 52).findings == [])
     #expect(scene([52, 53, 2], before: 52).commands == ["member replace c --endpoints a:2379,b:2379"])
     #expect(scene([4, 6, 4], before: 6).findings == ["data-differs b"])
-    for scene in [scene([4, 5, 6], before: 6), scene([4, 6, 4], before: 6).with { $0.silence("c") }] {
+    for scene in [scene([4, 5, 6], before: 6), scene([4, 6, 4], before: 6).with { $0.stop("c") }] {
       #expect(scene.findings.first == "data-differs" && scene.commands == [])
     }
   }
@@ -151,7 +155,7 @@ struct MemberRuleTests {
   @Test("A hash that differs from the majority names its member")
   func hashes() {
     var scene = Scene().with { $0.grow() }
-    scene.study?.hashes = .init(revision: 50, byMember: [0xa: 1, 0xb: 2, 0xc: 1])
+    scene.window?.hashes = .init(revision: 50, byMember: [0xa: 1, 0xb: 2, 0xc: 1])
     #expect(scene.findings == ["data-differs b"])
   }
 
@@ -161,16 +165,16 @@ struct MemberRuleTests {
     #expect(scene.commands == ["health"])
     scene.grow()
     for (hashes, disarms) in [([1, 1, 1], true), ([1, 1], false), ([1, 2, 1], false)] as [([UInt32], Bool)] {
-      scene.study?.hashes = .init(revision: 50, byMember: Dictionary(uniqueKeysWithValues: zip(0xa..., hashes)))
+      scene.window?.hashes = .init(revision: 50, byMember: Dictionary(uniqueKeysWithValues: zip(0xa..., hashes)))
       #expect(scene.commands.contains("alarm disarm") == disarms)
     }
   }
 
   @Test("An embedded cluster without a quorum is unhealthy, even while its members name a leader")
   func lab() {
-    var seen = Scene().observation
-    seen.labQuorum = LabQuorum(voterCount: 3, reachableCount: 1)
-    #expect(Diagnosis(seen).findings.map(\.code) == [.noQuorum])
+    var observation = Scene().observation
+    observation.labQuorum = LabQuorum(voterCount: 3, reachableCount: 1)
+    #expect(Diagnosis(observation).findings.map(\.code) == [.noQuorum])
   }
 
   @Test("A learner is offered for promotion only if that makes the voters odd")
@@ -194,34 +198,39 @@ struct MemberRuleTests {
     #expect(scene.diagnosis.findings.contains { $0.code == .mixedVersions })
   }
 
-  @Test("etch beside etcd is no unfinished upgrade, and neither is a downgrade")
+  @Test("Neither a mix of etch and etcd nor a downgrade is reported as an unfinished upgrade")
   func programs() {
     var scene = Scene()
     for name in ["a", "b"] { scene[name].status?.version = "3.7.1" }
     scene.grow("c", "etcd_server_go_version{server_go_version=\"none (Swift)\"} 1")
     #expect(scene.diagnosis.text == "cluster is healthy\n  note: c runs etch, beside etcd 3.7.1")
-    scene["a"].status?.downgradeInfo = .with { ($0.enabled, $0.targetVersion) = (true, "3.5.0") }
+    scene["a"].status?.downgradeInfo = .with {
+      $0.enabled = true
+      $0.targetVersion = "3.5.0"
+    }
     #expect(scene.diagnosis.text.contains("c runs etch, which takes no part in one"))
     scene.grow("c")
     #expect(scene.diagnosis.findings.map(\.text) == ["a downgrade to 3.5 is enabled, and a, b run 3.7.1"])
   }
 
-  @Test("Certificates that end together take one sentence, and a short life is no reason for a warning")
+  @Test("Certificates that expire together share a sentence, and short-lived ones cause no warning")
   func endingCertificates() {
     var scene = Scene()
     let end = Date.now + 80_000
-    scene.certificates = ["a", "b", "c"].map { Certificate(use: .server, member: $0, subject: $0, end: end) }
+    scene.certificates = ["a", "b", "c"].map { Certificate(use: .server, member: $0, subject: $0, notAfter: end) }
     #expect(scene.findings.count == 3 && scene.diagnosis.text.split(separator: "\n").count == 3)
     #expect(scene.diagnosis.text.contains("the server certificates of a, b, c end in 22 hours"))
-    for index in 0..<3 { scene.certificates[index].start = .now - 3600 }
+    for index in 0..<3 { scene.certificates[index].notBefore = .now - 3600 }
     #expect(scene.findings == [])
   }
 
-  @Test("An expired certificate stands before the member that it keeps away")
+  @Test("An expired certificate is reported before the outage that it causes")
   func certificates() {
     var scene = Scene()
-    scene.silence("c")
-    scene.certificates = [-1, 5, 60].map { Certificate(use: .peer, member: "c", subject: "c", end: .now + $0 * 86400) }
+    scene.stop("c")
+    scene.certificates = [-1, 5, 60].map {
+      Certificate(use: .peer, member: "c", subject: "c", notAfter: .now + $0 * 86400)
+    }
     #expect(scene.findings == ["certificate-expired c", "member-down c", "certificate-ending c"])
   }
 }

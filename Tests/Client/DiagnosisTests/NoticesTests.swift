@@ -5,11 +5,11 @@ import Testing
 
 @Suite("Notices about a cluster")
 struct NoticesTests {
-  private let sound = Scene()
+  private let healthy = Scene()
   private let leaderless = Scene().with { for name in ["a", "b", "c"] { $0.cutOff(name) } }
 
-  /// The notices after each look, and the prompt's outage after the last. Looks are a second apart.
-  private func told(_ scenes: Scene...) -> (sentences: [[String]], outage: String?) {
+  /// The notices after each poll, and the prompt's outage after the last. Polls are a second apart.
+  private func announced(_ scenes: Scene...) -> (sentences: [[String]], outage: String?) {
     var notices = Notices()
     let start = ContinuousClock.now
     let sentences = scenes.enumerated().map { second, scene in
@@ -22,47 +22,48 @@ struct NoticesTests {
 
   @Test("A member gives one notice when it goes and one when it returns, also if no endpoint names it")
   func restart() {
-    let down = sound.with { $0.silence("c", isGiven: false) }
+    let down = healthy.with { $0.stop("c", isGiven: false) }
     #expect(
-      told(sound, sound, down, down, sound).sentences
+      announced(healthy, healthy, down, down, healthy).sentences
         == [[], [], ["c:2379 does not answer: connection refused"], [], ["c:2379 answers again after 2 s"]])
   }
 
   @Test("Of members that disagree about the leader, the one with the newest term is right")
   func newLeader() {
-    let changing = sound.with { $0["b"].status?.raftTerm = 3 }.with { $0["b"].status?.leader = 0xc }
+    let changing = healthy.with { $0["b"].status?.raftTerm = 3 }.with { $0["b"].status?.leader = 0xc }
     #expect(
-      told(sound, changing, sound.with { $0.elect("c", term: 3) }, sound.with { $0.elect("c", term: 4) }).sentences
+      announced(healthy, changing, healthy.with { $0.elect("c", term: 3) }, healthy.with { $0.elect("c", term: 4) })
+        .sentences
         == [[], ["c is the new leader, replacing a (term 3)"], [], ["c was elected again (term 4)"]])
   }
 
   @Test("A lost quorum is reported, but not a short election")
   func quorum() {
     #expect(
-      told(sound, leaderless, sound, leaderless, leaderless, leaderless, sound).sentences == [
+      announced(healthy, leaderless, healthy, leaderless, leaderless, leaderless, healthy).sentences == [
         [], [], [], [], ["there is no leader: writes wait until more than half of the members are up"], [],
         ["a is the leader: writes continue (term 2)"],
       ])
-    #expect(told(leaderless, leaderless).outage == "no leader 3/3")
-    let alone = leaderless.with { $0.silence("a") }.with { $0.silence("b") }
-    #expect(told(alone, alone).outage == "no quorum 1/3")
-    #expect(told(alone.with { $0.silence("c") }).outage == "no answer")
+    #expect(announced(leaderless, leaderless).outage == "no leader 3/3")
+    let alone = leaderless.with { $0.stop("a") }.with { $0.stop("b") }
+    #expect(announced(alone, alone).outage == "no quorum 1/3")
+    #expect(announced(alone.with { $0.stop("c") }).outage == "no answer")
   }
 
   @Test("A follower that is cut off is named, and the prompt still has a leader", arguments: ["b", "c"])
   func cutOff(name: String) {
-    let scene = sound.with { $0.cutOff(name) }.with { $0.probes.reverse() }
-    #expect(told(scene, scene, scene).outage == nil)
-    let sentences = told(scene, scene, scene, sound).sentences
+    let scene = healthy.with { $0.cutOff(name) }.with { $0.probes.reverse() }
+    #expect(announced(scene, scene, scene).outage == nil)
+    let sentences = announced(scene, scene, scene, healthy).sentences
     #expect(sentences.map(\.count) == [0, 1, 0, 1] && sentences.last == ["\(name) is no longer cut off"])
   }
 
   @Test("A database is reported when it is nearly full, when it is full, and when there is room again")
   func space() {
-    let nearly = sound.with { $0["a"].status?.dbSize = 900 }
+    let nearly = healthy.with { $0["a"].status?.dbSize = 900 }
     let full = nearly.with { $0.alarms = [.with { $0.alarm = .nospace }] }
     #expect(
-      told(nearly, full, full, sound).sentences == [
+      announced(nearly, full, full, healthy).sentences == [
         ["the database of a has reached 90% of its quota: see `fix nospace`"],
         ["a database is full (alarm NOSPACE), so nothing can be written: see `fix nospace`"], [],
         ["the alarm NOSPACE is cleared: writes are accepted again"],
@@ -71,13 +72,13 @@ struct NoticesTests {
 
   @Test("A member that refuses the request counts as up")
   func refused() {
-    let scene = sound.with { scene in
+    let scene = healthy.with { scene in
       for name in ["a", "b", "c"] {
-        scene.silence(name)
+        scene.stop(name)
         scene[name].failure = .userEmpty
       }
     }
-    #expect(told(sound, scene, scene) == ([[], [], []], nil))
+    #expect(announced(healthy, scene, scene) == ([[], [], []], nil))
   }
 
   @Test("An expired certificate is reported while the connection still works")

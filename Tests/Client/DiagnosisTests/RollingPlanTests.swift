@@ -3,7 +3,7 @@ import Testing
 
 @testable import Diagnosis
 
-@Suite("The decisions of a walk over the members")
+@Suite("The decisions of a rolling operation")
 struct RollingPlanTests {
   private let a = Scene.member("a")
   private let b = Scene.member("b")
@@ -13,7 +13,11 @@ struct RollingPlanTests {
   /// The scene with a learner that was added, and has not started.
   private func adding(at urls: [String], to scene: Scene) -> Scene {
     scene.with { scene in
-      let learner = Member.with { ($0.id, $0.peerUrls, $0.isLearner) = (0xd, urls, true) }
+      let learner = Member.with {
+        $0.id = 0xd
+        $0.peerUrls = urls
+        $0.isLearner = true
+      }
       scene.members.append(learner)
       scene.probes.append(Probe(endpoint: urls[0], isGiven: false, member: learner))
     }
@@ -26,28 +30,29 @@ struct RollingPlanTests {
   @Test("A member that is down comes first and costs nothing, and the leader comes last")
   func turns() {
     #expect(Scene().observation.inTurn([a, b, c]) == [b, c, a])
-    let seen = Scene().with { $0.silence("c") }.observation
-    #expect(seen.inTurn([a, b, c]) == [c, b, a] && seen.heir(of: a, preferring: [c.id]) == b)
+    let observation = Scene().with { $0.stop("c") }.observation
+    #expect(observation.inTurn([a, b, c]) == [c, b, a] && observation.heir(of: a, preferring: [c.id]) == b)
     #expect(
-      seen.obstacle(toTurnOf: c, acceptsPause: false) == nil && seen.obstacle(toTurnOf: b, acceptsPause: false) != nil)
+      observation.obstacle(toTurnOf: c, acceptsPause: false) == nil
+        && observation.obstacle(toTurnOf: b, acceptsPause: false) != nil)
   }
 
   @Test("A stalled member is kept if the quorum needs its vote, and so is the survivor of a lost quorum")
   func neededMembers() {
     let stalled = Scene().with { scene in
-      scene.silence("c")
+      scene.stop("c")
       scene["b"].read = .failure(.timeout)
     }
     #expect(stalled.observation.obstacle(toTurnOf: b, acceptsPause: false) != nil)
     let lost = Scene().with { scene in
-      for name in ["b", "c"] { scene.silence(name) }
+      for name in ["b", "c"] { scene.stop(name) }
       scene.cutOff("a")
     }.observation
     #expect(
       lost.obstacle(toTurnOf: a, acceptsPause: true) != nil && lost.obstacle(toTurnOf: b, acceptsPause: false) == nil)
   }
 
-  @Test("A restart shows in the start time, but an adjusted clock is none")
+  @Test("A restart shows in the start time, but a clock adjustment doesn't count")
   func restarts() {
     func probe(started: Double?) -> Probe {
       var probe = Scene.probe("a")
@@ -60,14 +65,14 @@ struct RollingPlanTests {
     #expect(verdicts == [false, false, true, true, nil])
   }
 
-  @Test("A member that works stays until its replacement at a new URL has its vote")
+  @Test("A member that works stays until its replacement at a new URL is promoted")
   func order() throws {
     #expect(try Replacement(of: "b", at: nil, in: Scene().observation).removesFirst)
     #expect(try !Replacement(of: "b", at: elsewhere, in: Scene().observation).removesFirst)
-    #expect(try Replacement(of: "b", at: elsewhere, in: Scene().with { $0.silence("b") }.observation).removesFirst)
+    #expect(try Replacement(of: "b", at: elsewhere, in: Scene().with { $0.stop("b") }.observation).removesFirst)
   }
 
-  @Test("The member list shows where a replacement goes on")
+  @Test("The member list shows where a replacement resumes")
   func resumption() throws {
     let without = Scene().with { scene in
       scene.members.removeLast()
@@ -86,10 +91,10 @@ struct RollingPlanTests {
 
   @Test("No member is removed if etcd would then refuse the new one")
   func refusals() {
-    #expect(refusal("b", in: Scene().with { $0.silence("c") }).contains("c does not answer"))
+    #expect(refusal("b", in: Scene().with { $0.stop("c") }).contains("c does not answer"))
     #expect(refusal("b", in: adding(at: elsewhere, to: Scene())).contains("member remove d"))
     #expect(refusal("b", at: c.peerUrls, in: Scene()).contains("belongs to c"))
-    #expect(refusal("a", in: Scene().with { ($0.members, $0.probes) = ([a], [$0["a"]]) }).contains("give a new URL"))
+    #expect(refusal("a", in: Scene(probes: [Scene.probe("a")], members: [a])).contains("give a new URL"))
   }
 
   @Test("A member seems defragmented only beside a larger one, and a faulty release is named")

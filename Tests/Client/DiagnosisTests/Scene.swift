@@ -3,13 +3,13 @@ import Foundation
 
 @testable import Diagnosis
 
-/// A sound cluster of the members a, b and c, led by a, which a test then spoils.
+/// A healthy cluster of the members a, b and c, led by a, in which a test then injects faults.
 struct Scene {
   var probes = ["a", "b", "c"].map(Scene.probe)
   var alarms: [AlarmMember] = []
   var ports: [MemberPort] = []
   var certificates: [Certificate] = []
-  var study: SamplingWindow?
+  var window: SamplingWindow?
   var members = ["a", "b", "c"].map(Scene.member)
 
   private static let start = ContinuousClock.now
@@ -17,17 +17,28 @@ struct Scene {
   static func id(_ name: String) -> UInt64 { UInt64(name, radix: 16)! }
 
   static func member(_ name: String) -> Member {
-    .with { ($0.id, $0.name, $0.clientUrls, $0.peerUrls) = (id(name), name, ["\(name):2379"], ["http://\(name):2380"]) }
+    .with {
+      $0.id = id(name)
+      $0.name = name
+      $0.clientUrls = ["\(name):2379"]
+      $0.peerUrls = ["http://\(name):2380"]
+    }
   }
 
   static func probe(_ name: String) -> Probe {
     let status = StatusResponse.with {
-      ($0.header.clusterID, $0.header.memberID, $0.header.revision) = (1, id(name), 50)
-      ($0.leader, $0.raftTerm, $0.version, $0.dbSize, $0.dbSizeQuota) = (id("a"), 2, "3.5.30", 100, 1000)
+      $0.header.clusterID = 1
+      $0.header.memberID = id(name)
+      $0.header.revision = 50
+      $0.leader = id("a")
+      $0.raftTerm = 2
+      $0.version = "3.5.30"
+      $0.dbSize = 100
+      $0.dbSizeQuota = 1000
     }
     return Probe(
       endpoint: "\(name):2379", member: member(name), header: status.header, status: status,
-      read: .success(.init(took: .milliseconds(1), revision: 50)), metrics: page(name, ""))
+      read: .success(.init(latency: .milliseconds(1), revision: 50)), metrics: page(name, ""))
   }
 
   static func page(_ name: String, _ lines: String, isLater: Bool = false) -> MetricsPage {
@@ -51,7 +62,7 @@ struct Scene {
     return scene
   }
 
-  mutating func silence(_ name: String, isGiven: Bool = true) {
+  mutating func stop(_ name: String, isGiven: Bool = true) {
     var failure = EtcdError(.unavailable, "cannot reach etcd", cause: "connection refused")
     failure.connectionProblem = .refused
     self[name] = Probe(endpoint: "\(name):2379", isGiven: isGiven, member: Self.member(name), failure: failure)
@@ -70,36 +81,37 @@ struct Scene {
     }
   }
 
-  /// Begins a study of five seconds, in which the member's metrics grow by these lines.
+  /// Begins a sampling window of five seconds, in which the member's metrics grow by these lines.
   mutating func grow(_ name: String = "a", _ lines: String = "") {
-    if study == nil { study = SamplingWindow(seconds: 5, start: probes) }
+    if window == nil { window = SamplingWindow(seconds: 5, initialProbes: probes) }
     self[name].metrics = Self.page(name, lines, isLater: true)
   }
 
   /// Gives a member the times of twenty calls of each kind, in milliseconds, spread evenly over these ranges.
-  mutating func time(_ name: String, way: ClosedRange<Int> = 1...1, read: ClosedRange<Int>, write: ClosedRange<Int>) {
+  mutating func time(_ name: String, network: ClosedRange<Int> = 1...1, read: ClosedRange<Int>, write: ClosedRange<Int>)
+  {
     func times(_ range: ClosedRange<Int>) -> [Duration] {
       (0..<20).map { .milliseconds(range.lowerBound + (range.count - 1) * $0 / 20) }
     }
-    if study == nil { study = SamplingWindow(seconds: 5, start: probes) }
-    var waits = Waits()
-    waits.way.add(times(way))
-    waits.read.add(times(read))
-    waits.write.add(times(write))
-    study?.waits["\(name):2379"] = waits
+    if window == nil { window = SamplingWindow(seconds: 5, initialProbes: probes) }
+    var latencies = Waits()
+    latencies.network.add(times(network))
+    latencies.read.add(times(read))
+    latencies.write.add(times(write))
+    window?.latencies["\(name):2379"] = latencies
   }
 
   var observation: Observation {
     Observation(
       probes: probes, members: members, clusterID: 1, alarms: alarms, ports: ports, certificates: certificates,
-      study: study)
+      window: window)
   }
 
   var diagnosis: Diagnosis { Diagnosis(observation) }
 
   /// `member-down c`
   var findings: [String] { diagnosis.findings.map { $0.code.rawValue + ($0.member.map { " \($0)" } ?? "") } }
-  var advice: String { diagnosis.findings.flatMap(\.advice).joined(separator: "\n") }
+  var advice: String { diagnosis.findings.compactMap(\.remedy).joined(separator: "\n") }
   var commands: [String] { diagnosis.findings.flatMap(\.commands) }
 }
 

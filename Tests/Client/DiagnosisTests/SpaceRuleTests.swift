@@ -12,9 +12,9 @@ struct SpaceRuleTests {
   }
 
   private func refusal(_ scene: Scene, contents: Contents? = nil) -> String? {
-    var seen = scene.observation
-    seen.contents = contents
-    return #expect(throws: EtcdError.self) { try SpaceRepair(Diagnosis(seen)) }?.description
+    var observation = scene.observation
+    observation.contents = contents
+    return #expect(throws: EtcdError.self) { try SpaceRepair(Diagnosis(observation)) }?.description
   }
 
   @Test("The quota is a warning from 80%, and a fault from 95%")
@@ -38,9 +38,9 @@ struct SpaceRuleTests {
     scene["a"].status?.dbSizeInUse = 1000
     scene["a"].metrics = Scene.page("a", "etcd_debugging_mvcc_compact_revision 50")
     #expect(scene.commands == ["fix nospace"])
-    var seen = scene.observation
-    seen.contents = Contents(bytes: 900, directories: [Data("/events/".utf8): 900])
-    #expect(Diagnosis(seen).findings.flatMap(\.commands) == ["du"])
+    var observation = scene.observation
+    observation.contents = Contents(bytes: 900, directories: [Data("/events/".utf8): 900])
+    #expect(Diagnosis(observation).findings.flatMap(\.commands) == ["du"])
     for index in scene.probes.indices { scene.probes[index].status?.dbSizeQuota = 2 << 30 }
     #expect(scene.diagnosis.text.contains("no database takes more than 1% of its quota"))
   }
@@ -48,13 +48,13 @@ struct SpaceRuleTests {
   @Test("A defragmentation is offered only while every member works")
   func fragmentation() {
     var scene = Scene()
-    (scene["b"].status!.dbSize, scene["b"].status!.dbSizeInUse, scene["b"].status!.dbSizeQuota) = (
-      200 << 20, 1, 2 << 30
-    )
-    #expect(scene.commands == ["defrag --rolling"] && scene.with { $0.silence("c") }.commands == [])
+    scene["b"].status!.dbSize = 200 << 20
+    scene["b"].status!.dbSizeInUse = 1
+    scene["b"].status!.dbSizeQuota = 2 << 30
+    #expect(scene.commands == ["defrag --rolling"] && scene.with { $0.stop("c") }.commands == [])
   }
 
-  @Test("A database that is half full and grows is told when it will be full")
+  @Test("A database that is half full and grows gets a forecast")
   func forecast() {
     var scene = Scene()
     scene["b"].status?.dbSize = 590
@@ -79,23 +79,23 @@ struct SpaceRuleTests {
   @Test("Many leases leak only if they have no keys, and many watchers if one member has them")
   func leaks() {
     var scene = Scene().with { $0.grow() }
-    scene.study?.leases = .init(count: 10_000, sampled: 20, withoutKeys: 3)
+    scene.window?.leases = .init(count: 10_000, sampled: 20, withoutKeys: 3)
     #expect(scene.findings == [])
-    scene.study?.leases?.withoutKeys = 19
+    scene.window?.leases?.withoutKeys = 19
     #expect(scene.findings == ["lease-leak"])
 
     scene = Scene()
     for name in ["a", "b"] { scene[name].metrics = Scene.page(name, "etcd_debugging_mvcc_watcher_total 8000") }
-    #expect(scene.with { $0.study = SamplingWindow(seconds: 5, start: $0.probes) }.diagnosis.severity == .note)
+    #expect(scene.with { $0.window = SamplingWindow(seconds: 5, initialProbes: $0.probes) }.diagnosis.severity == .note)
     scene["a"].metrics = Scene.page("a", "etcd_debugging_mvcc_watcher_total 10")
-    scene.study = SamplingWindow(seconds: 5, start: scene.probes)
+    scene.window = SamplingWindow(seconds: 5, initialProbes: scene.probes)
     #expect(scene.findings == ["watcher-leak b"] && scene.diagnosis.severity == .warning)
   }
 
-  @Test("The plan takes the leader last, and leaves out a member that is down")
+  @Test("The plan takes the leader last, and skips a member that is down")
   func plan() throws {
     #expect(try SpaceRepair(full.diagnosis).defragmentation.members.map(\.name) == ["b", "c", "a"])
-    let plan = try SpaceRepair(full.with { $0.silence("b") }.diagnosis)
+    let plan = try SpaceRepair(full.with { $0.stop("b") }.diagnosis)
     #expect(plan.defragmentation.members.map(\.name) == ["c", "a"])
     #expect(plan.warnings.first?.hasPrefix("b is left out") == true)
   }
@@ -103,7 +103,7 @@ struct SpaceRuleTests {
   @Test("There is no plan that would lose the history in vain")
   func refusals() {
     let hidden = full.with { scene in
-      scene.silence("c", isGiven: false)
+      scene.stop("c", isGiven: false)
       scene["a"].metrics = Scene.page("a", "etcd_network_active_peers{Remote=\"c\"} 1")
     }
     #expect(refusal(hidden)?.contains("c can't be reached from here") == true)

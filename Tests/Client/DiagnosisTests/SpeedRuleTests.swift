@@ -6,7 +6,7 @@ import Testing
 
 @Suite("The diagnosis of slowness")
 struct SpeedRuleTests {
-  private func waits(_ milliseconds: Int...) -> Scene {
+  private func sampled(_ milliseconds: Int...) -> Scene {
     Scene().with { scene in
       for (name, time) in zip(["a", "b", "c"], milliseconds) {
         scene.time(name, read: time + 1...time + 1, write: time + 3...time + 3)
@@ -15,9 +15,9 @@ struct SpeedRuleTests {
     }
   }
 
-  @Test("A slow disk is named instead of the slow reads that it causes, and its leader hands over")
+  @Test("A slow disk is named instead of the slow reads that it causes, and a slow leader should step down")
   func disk() {
-    var scene = waits(600, 700, 650)
+    var scene = sampled(600, 700, 650)
     scene.grow("a", histogram(.fsync, [0.6, 0.6, 0.6]))
     #expect(
       scene.diagnosis.text == """
@@ -31,7 +31,7 @@ struct SpeedRuleTests {
     #expect(scene.commands == ["move-leader b"])
   }
 
-  @Test("One slow fsync is no finding, nor are those before the study")
+  @Test("A single slow fsync isn't reported, nor are those before the sampling window")
   func outlier() {
     #expect(Scene().with { $0.grow("a", histogram(.fsync, [0.001, 0.001, 0.001, 2])) }.findings == [])
     var scene = Scene()
@@ -42,14 +42,14 @@ struct SpeedRuleTests {
 
   @Test("A slow link belongs to the follower that waits longer, or to the leader if all wait")
   func links() {
-    #expect(waits(1, 2, 140).findings == [])
-    #expect(waits(1, 400, 2).findings == ["slow-link b"])
-    #expect(waits(400, 800, 800).findings == ["slow-link a"])
+    #expect(sampled(1, 2, 140).findings == [])
+    #expect(sampled(1, 400, 2).findings == ["slow-link b"])
+    #expect(sampled(400, 800, 800).findings == ["slow-link a"])
   }
 
-  @Test("Uneven waits are a finding, but no link is blamed for them")
+  @Test("Uneven latencies are a finding, but no link is blamed for them")
   func unknownCause() throws {
-    var scene = waits(1, 1, 1)
+    var scene = sampled(1, 1, 1)
     scene.time("b", read: 300...900, write: 500...1100)
     scene.grow("b", histogram(.fsync, [0.001, 0.001]))
     #expect(scene.findings == ["slow-answers b"] && scene.diagnosis.verdict == .degraded)
@@ -59,31 +59,31 @@ struct SpeedRuleTests {
     #expect(scene.findings == ["slow-disk b"])
   }
 
-  @Test("A member pauses only if the way to the others is steady; a bad way to all is no fault of the cluster")
+  @Test("Jitter on one member is reported as pauses; jitter on all members is blamed on the client's network")
   func pauses() {
-    var scene = waits(1, 1, 1)
-    scene.time("a", way: 1...400, read: 1...400, write: 3...400)
+    var scene = sampled(1, 1, 1)
+    scene.time("a", network: 1...400, read: 1...400, write: 3...400)
     #expect(scene.findings == ["member-pauses a"] && scene.commands == ["move-leader b"])
-    for name in ["b", "c"] { scene.time(name, way: 1...400, read: 1...400, write: 3...400) }
+    for name in ["b", "c"] { scene.time(name, network: 1...400, read: 1...400, write: 3...400) }
     #expect(scene.findings == [])
   }
 
   @Test("A client that is itself kept waiting doesn't blame the cluster for that")
   func busyClient() {
-    var scene = waits(1, 400, 2)
-    scene.study?.lateness.add([.milliseconds(100)])
+    var scene = sampled(1, 400, 2)
+    scene.window?.schedulingDelay.add([.milliseconds(100)])
     #expect(scene.findings == [])
     scene.time("b", read: 300...900, write: 500...1100)
     #expect(scene.findings == ["slow-answers b"] && scene.advice.contains("This machine is overloaded"))
   }
 
-  @Test("A quick look mentions a slow answer, and leaves the verdict to health")
+  @Test("status warns of a slow response, and leaves the verdict to health")
   func slowAnswer() {
-    let scene = Scene().with { $0["b"].slowAnswer = .milliseconds(600) }
+    let scene = Scene().with { $0["b"].confirmedSlowWrite = .milliseconds(600) }
     #expect(scene.findings == ["slow-answers b"] && scene.commands == ["health"] && scene.diagnosis.verdict == .healthy)
   }
 
-  @Test("A member of which the leader hears nothing is told apart by what it sends and syncs")
+  @Test("A follower whose messages the leader misses is diagnosed by what it sends and syncs")
   func silentFollower() {
     func scene(sent: Int, synced: Int, heard: Int = 0) -> Scene {
       var scene = Scene()
@@ -94,7 +94,7 @@ struct SpeedRuleTests {
         "c", bytes(from: "a", 5000, sent: sent) + histogram(.fsync, Array(repeating: 0.001, count: 1 + synced)))
       return scene
     }
-    #expect(scene(sent: 5000, synced: 20).findings == ["one-way-link c"])
+    #expect(scene(sent: 5000, synced: 20).findings == ["one-network-link c"])
     #expect(scene(sent: 180, synced: 0).findings == ["hung-disk c"])
     #expect(scene(sent: 5000, synced: 20, heard: 5000).findings == ["member-stalled c"])
     #expect(scene(sent: 5000, synced: 20, heard: 5000).advice.contains("the cause is unknown"))
@@ -108,11 +108,13 @@ struct SpeedRuleTests {
     scene.grow("a", histogram(.fsync, [0.001]))
     let old = scene["a"].status
     scene.elect("b", term: 3)
-    (scene["a"].status, scene["a"].read, scene["a"].write) = (old, .failure(.timeout), .failure(.timeout))
+    scene["a"].status = old
+    scene["a"].read = .failure(.timeout)
+    scene["a"].write = .failure(.timeout)
     #expect(scene.findings == ["hung-disk a"] && scene.probes.map(scene.observation.isLeading) == [false, true, false])
   }
 
-  @Test("A busy member is told to be left alone")
+  @Test("A defragmentation or a snapshot is named as the cause of a stall")
   func busy() {
     var scene = Scene()
     scene["c"].read = .failure(.timeout)
@@ -124,7 +126,7 @@ struct SpeedRuleTests {
       scene["a"].metrics = Scene.page("a", "etcd_network_snapshot_send_" + line)
       #expect(scene.findings == ["\(code) c"])
     }
-    scene.silence("c")
+    scene.stop("c")
     #expect(scene.findings == ["member-down c"])
   }
 
@@ -144,19 +146,19 @@ struct SpeedRuleTests {
 
   private static let sending = "etcd_network_client_grpc_sent_bytes_total 170e6\n"
 
-  @Test("Planned handovers of the lead are no elections")
-  func handovers() {
+  @Test("Leadership transfers don't count as elections")
+  func leadershipTransfers() {
     var scene = Scene().with {
       $0.grow("b", "grpc_server_handled_total{grpc_method=\"MoveLeader\",grpc_code=\"OK\"} 3")
     }
-    scene.study?.leaders = zip([0xb, 0xc, 0xb, 0xa], 2...).map { .init(member: $0, term: $1) }
+    scene.window?.leaders = zip([0xb, 0xc, 0xb, 0xa], 2...).map { .init(member: $0, term: $1) }
     #expect(scene.findings == [])
   }
 
-  @Test("Elections count during the study, and before it if they are many for a member's age")
+  @Test("Elections count during the sampling window, and before it if they are many for a member's age")
   func elections() {
     var scene = Scene().with { $0.grow() }
-    scene.study?.leaders = zip([0xb, 0xc, 0xb, 0xa], 2...).map { .init(member: $0, term: $1) }
+    scene.window?.leaders = zip([0xb, 0xc, 0xb, 0xa], 2...).map { .init(member: $0, term: $1) }
     #expect(scene.findings == ["elections b"] && scene.diagnosis.verdict == .degraded)
     for (age, findings) in [(300.0, ["elections"]), (86400, [])] {
       var scene = Scene()
@@ -168,8 +170,8 @@ struct SpeedRuleTests {
     }
   }
 
-  @Test("Earlier changes of the lead are no warning if a member whose metrics can't be read may have handed it over")
-  func unseenHandovers() {
+  @Test("Earlier leader changes are only a note if missing metrics could hide leadership transfers")
+  func unreadableTransferCounts() {
     var scene = Scene()
     let lines =
       "etcd_server_leader_changes_seen_total 7\nprocess_start_time_seconds \(Date().timeIntervalSince1970 - 300)"
@@ -198,7 +200,10 @@ struct SpeedRuleTests {
   @Test("Without metrics, the report says what it could not check")
   func withoutMetrics() {
     var scene = Scene().with { $0.grow() }
-    for name in ["a", "b"] { (scene[name].metrics, scene[name].metricsFailure) = (nil, EtcdError(.unavailable, "404")) }
+    for name in ["a", "b"] {
+      scene[name].metrics = nil
+      scene[name].metricsFailure = EtcdError(.unavailable, "404")
+    }
     #expect(
       scene.diagnosis.omissions.sentences == [
         "not checked: disk, links, requests, history and watchers of a, b: no metrics (404); "

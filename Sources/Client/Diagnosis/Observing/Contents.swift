@@ -5,16 +5,18 @@ import Keyspace
 
 /// The size of the current keys and values, by directory.
 package struct Contents: Sendable {
-  /// etcd reports no sizes, so they have to be read. This bounds the cost.
+  /// etcd doesn't report sizes, so the keys have to be read. This limit bounds the cost.
   static let bytesMax: Int64 = 16 << 20
 
   package private(set) var bytes: Int64 = 0
-  /// False if there was more than may be read.
+  /// False if the scan stopped at ``bytesMax``.
   private(set) var isComplete = false
   private var directories: [Data: Int64] = [:]
 
   init(bytes: Int64, directories: [Data: Int64]) {
-    (self.bytes, self.directories, isComplete) = (bytes, directories, true)
+    self.bytes = bytes
+    self.directories = directories
+    isComplete = true
   }
 
   package init(of etcd: any Etcd) async throws(EtcdError) {
@@ -30,18 +32,20 @@ package struct Contents: Sendable {
     isComplete = true
   }
 
-  /// `/registry/events/` for all that lies below it.
+  /// The first two levels of a key, such as `/registry/events/`.
   private static func directory(of key: Data) -> Data {
-    let ends = key.indices.dropFirst().filter { key[$0] == UInt8(ascii: "/") }.prefix(2)
-    return ends.last.map { Data(key[...$0]) } ?? key
+    let slashes = key.indices.dropFirst().filter { key[$0] == UInt8(ascii: "/") }
+    guard let end = slashes.prefix(2).last else { return key }
+    return Data(key[...end])
   }
 
-  /// `/events/ 1.8 MB, /app/ 20 kB`; nil if not all keys were read.
+  /// The three largest directories, as in `/events/ 1.8 MB, /app/ 20 kB`; nil if not all keys were read.
   package var largest: String? {
     guard isComplete, !directories.isEmpty else { return nil }
-    let sorted = directories.sorted {
-      $0.value == $1.value ? $0.key.lexicographicallyPrecedes($1.key) : $0.value > $1.value
+    let sorted = directories.sorted { first, second in
+      if first.value != second.value { return first.value > second.value }
+      return first.key.lexicographicallyPrecedes(second.key)
     }
-    return sorted.prefix(3).map { "\(Rules.text(ofKey: $0.key)) \(sizeText($0.value))" }.joined(separator: ", ")
+    return list(sorted.prefix(3).map { "\(keyText($0.key)) \(sizeText($0.value))" })
   }
 }

@@ -1,22 +1,24 @@
 import EtcdClient
 
 extension KnownCluster {
-  func isListed(by probe: Probe) -> Bool { probe.header.map { isListed(probe.members, by: $0) } ?? false }
+  func isListed(by probe: Probe) -> Bool {
+    guard let header = probe.header else { return false }
+    return isListed(probe.members, by: header)
+  }
 }
 
 extension Observation {
-  /// The given endpoints at which another cluster answers, while the known one answers elsewhere.
+  /// The given endpoints that now lead to a different cluster. Empty unless the known cluster responds elsewhere.
   package func strangers(to cluster: KnownCluster) -> Set<String> {
-    let strangers = Set(
-      probes.filter { $0.isGiven && !$0.members.isEmpty && !cluster.isListed(by: $0) }.map(\.endpoint))
-    return clusterID == cluster.id && reached.contains { !strangers.contains($0.endpoint) } ? strangers : []
+    let foreignProbes = probes.filter { $0.isGiven && !$0.members.isEmpty && !cluster.isListed(by: $0) }
+    let endpoints = Set(foreignProbes.map(\.endpoint))
+    guard clusterID == cluster.id, reached.contains(where: { !endpoints.contains($0.endpoint) }) else { return [] }
+    return endpoints
   }
 
-  /// The endpoints that are best to work with: those that serve or else those that answer, and given ones before others.
-  package func bestEndpoints(without strangers: Set<String>) -> [String] {
-    let answering = probes.filter { isOwnAnswer($0) && !$0.isLearner && !strangers.contains($0.endpoint) }
-    let serving = answering.filter { condition(of: $0) == .serving }
-    let best = serving.isEmpty ? answering : serving
-    return (best.contains(where: \.isGiven) ? best.filter(\.isGiven) : best).map(\.endpoint)
+  /// The endpoints that a session should use. Serving members are preferred, and among those the given endpoints.
+  package func bestEndpoints(without excluded: Set<String>) -> [String] {
+    let responding = probes.filter { isFromExpectedMember($0) && !$0.isLearner && !excluded.contains($0.endpoint) }
+    return responding.preferring { condition(of: $0) == .serving }.preferring(\.isGiven).map(\.endpoint)
   }
 }

@@ -1,69 +1,98 @@
 import EtcdAPI
 
-/// The connection between two members.
+/// The connection between two members, as the set of their IDs.
 typealias Link = Set<UInt64>
 
-// The links between voters. Followers send each other nothing while there is a leader, so a broken link between them harms
-// no client until they have to elect one.
+// The links between voters. Followers exchange no Raft messages while there is a leader, so a broken link between two
+// followers goes unnoticed by clients until the next election.
 extension Observation {
   /// The voters that take part in writes, as far as is known.
   var workingVoters: [Member] {
-    serving.isEmpty ? [] : members.filter { !$0.isLearner && works($0) }
+    if serving.isEmpty { return [] }
+    return members.filter { !$0.isLearner && works($0) }
   }
 
-  private var links: [Link] {
-    let ids = workingVoters.map(\.id)
-    return ids.indices.flatMap { one in ids[(one + 1)...].map { [ids[one], $0] } }
+  private var links: [Link] { workingVoters.map(\.id).combinations(of: 2).map { Link($0) } }
+
+  /// The links that at least one end reports as disconnected.
+  var closedLinks: [Link] { links.filter { connectionReports(on: $0).contains(false) } }
+
+  /// The links for which neither end has metrics. The fault lab has none, because it reports its own faults.
+  var uncheckedLinks: [Link] {
+    if isLab { return [] }
+    return links.filter { connectionReports(on: $0).isEmpty }
   }
 
-  /// The links for which one end reports no connection.
-  var closedLinks: [Link] { links.filter { reports(on: $0).contains(false) } }
-
-  /// The links of which neither end has shown its metrics. The lab tells its own faults.
-  var unseenLinks: [Link] { isLab ? [] : links.filter { reports(on: $0).isEmpty } }
-
-  /// All links that are known not to work, or that may be the one that a follower misses.
+  /// The closed links, and those that could be the reason why a follower is missing heartbeats.
   var brokenLinks: Set<Link> {
-    let deaf = Set(deafFollowers.compactMap(\.id))
-    let suspects = deaf.union(probes(.unreachable).compactMap(\.member?.id))
-    return Set(closedLinks + links.filter { $0.isSubset(of: suspects) && !$0.isDisjoint(with: deaf) })
+    let followers = Set(followersMissingHeartbeats.compactMap(\.id))
+    let possibleEnds = followers.union(probes(.unreachable).compactMap(\.member?.id))
+    let suspected = links.filter { $0.isSubset(of: possibleEnds) && !$0.isDisjoint(with: followers) }
+    return Set(closedLinks + suspected)
   }
 
-  private func reports(on link: Link) -> [Bool] {
+  /// For each end of the link that has metrics, whether it considers the other end connected.
+  private func connectionReports(on link: Link) -> [Bool] {
     link.compactMap { end in
-      // etch counts no peer before it has reached one, and neither does a member without peers of its own.
+      // The metric is missing if a member has no peers, or if it runs etch and hasn't reached a peer yet.
       guard let page = metrics(of: end), page[.activePeers] != nil else { return nil }
-      return page.sum(.activePeers, of: link.first { $0 != end } ?? end) > 0
+      let otherEnd = link.first { $0 != end } ?? end
+      return page.isConnected(to: otherEnd)
     }
   }
 
-  /// The followers that have missed the heartbeats of a peer. When a firewall drops packets, etcd 3.5 and later count the
-  /// peer as connected until TCP gives up.
-  var deafFollowers: [Probe] {
-    guard let study, study.leaders.count <= 1 else { return [] }
+  /// The followers that receive no heartbeats from one of their peers. When a firewall drops packets, etcd 3.5 and
+  /// later still report the peer as connected until TCP times out.
+  var followersMissingHeartbeats: [Probe] {
+    guard let window, !window.hasLeaderChange, !reached.contains(where: window.hasRestarted) else { return [] }
     let senders = members.filter { works($0) }.map(\.id)
-    if reached.contains(where: study.hasRestarted) { return [] }
     return serving.filter { probe in
-      guard probe.isLeader == false, !probe.isEtch, let growth = study.growth(of: probe) else { return false }
-      let peers = senders.filter { $0 != probe.id && probe.metrics?.sum(.activePeers, of: $0) ?? 0 > 0 }
+      guard probe.isLeader == false, !probe.isEtch, let metrics = probe.metrics, let growth = window.growth(of: probe)
+      else { return false }
+      let peers = senders.filter { $0 != probe.id && metrics.isConnected(to: $0) }
       return growth.missesHeartbeats(ofOneOf: peers)
     }
+  }
+
+  /// True if the leader received almost nothing from a follower, which normally responds to it ten times a second.
+  func isUnheardByLeader(_ probe: Probe) -> Bool {
+    guard let window, !window.hasLeaderChange, let leader, let member = probe.member, member.id != leader.id,
+      let growth = window.growth(of: leader), growth.seconds > Limits.trafficSecondsMin, growth[.bytesFromPeers] != nil
+    else { return false }
+    let received = growth.sum(.bytesFromPeers, of: member.id)
+    let sent = growth.sum(.bytesToPeers, of: member.id)
+    return received < sent / Limits.silentPeerRatio && received < Limits.idleLinkBytesPerSecond * growth.seconds
   }
 }
 
 extension MetricsPage {
+  /// etcd keeps two streams open to each peer, and sends a heartbeat on each three times in five seconds.
+  private static let streamsPerPeer = 2.0
   private static let heartbeatPeriod = 5.0 / 3
+  /// In seconds. A page is slightly older than the time at which it was received.
+  private static let timingMargin = 0.15
+  /// Stream heartbeats carry no sender, so etcd counts all their bytes under this ID.
+  private static let heartbeatSender: UInt64 = 0
 
-  /// etcd keeps two streams to each peer alive with heartbeats. It counts their bytes, but not by sender.
+  func isConnected(to peer: UInt64) -> Bool { sum(.activePeers, of: peer) > 0 }
+
   fileprivate func missesHeartbeats(ofOneOf peers: [UInt64]) -> Bool {
-    let each = 2 * ((seconds - 0.15) / Self.heartbeatPeriod).rounded(.down)
-    // A follower sends another one nothing else. That shows the size of a heartbeat, which differs between releases, and
-    // that the period is the usual one. Each stream may have had one more.
-    guard each >= 4, peers.count > 1, let sent = peers.map({ sum(.bytesToPeers, of: $0) }).min(),
-      let size = [each + 2, each + 1, each].map({ sent / $0 }).first(where: { $0 >= 1 && $0 == $0.rounded() })
-    else { return false }
-    let heard = sum(.bytesFromPeers, of: 0) / size
-    // A peer that is late by one heartbeat on both streams is not missed.
-    return heard < each * Double(peers.count) - 2
+    let periods = ((seconds - Self.timingMargin) / Self.heartbeatPeriod).rounded(.down)
+    let expectedPerPeer = Self.streamsPerPeer * periods
+    guard periods >= 2, peers.count > 1, let size = heartbeatSize(peers: peers, count: expectedPerPeer) else {
+      return false
+    }
+    let received = sum(.bytesFromPeers, of: Self.heartbeatSender) / size
+    // Allow one peer to be late by one heartbeat on each stream.
+    return received < expectedPerPeer * Double(peers.count) - Self.streamsPerPeer
+  }
+
+  /// Infers the size of a heartbeat, which differs between releases, from the bytes sent to another follower: those
+  /// are all heartbeats. Returns nil if they don't divide evenly, which means that the period isn't the default.
+  private func heartbeatSize(peers: [UInt64], count: Double) -> Double? {
+    guard let bytesSent = peers.map({ sum(.bytesToPeers, of: $0) }).min() else { return nil }
+    // Each of the two streams may have carried one extra heartbeat.
+    let possibleCounts = [count + 2, count + 1, count]
+    return possibleCounts.map { bytesSent / $0 }.first { $0 >= 1 && $0 == $0.rounded() }
   }
 }

@@ -1,9 +1,8 @@
 import Essentials
 import EtcdAPI
-import EtcdClient
 import Keyspace
 
-/// All that was seen of a cluster. It holds no judgement; see ``Diagnosis``.
+/// The facts that an ``Examiner`` collected about a cluster. ``Diagnosis`` evaluates them.
 package struct Observation: Sendable {
   /// The given endpoints, and then the other members.
   package var probes: [Probe]
@@ -12,146 +11,107 @@ package struct Observation: Sendable {
   package var clusterID: UInt64 = 0
   /// Nil if they are unknown.
   package var alarms: [AlarmMember]?
-  /// Only for an embedded cluster, whose members still name their leader for a moment after they have lost it.
+  /// Set only for an embedded cluster, whose members still report a leader for a moment after losing quorum.
   var labQuorum: LabQuorum?
-  /// Pages of members that have not answered otherwise, as a balancer returns them.
+  /// Metrics that a load balancer returned from members that were not reached otherwise.
   var otherMetrics: [MetricsPage] = []
-  /// True if a member that was given by another address also answers at its own.
-  var hasReachedOwnAddress = false
-  /// At a prompt, silence may be the end of a port forward. Scripts and monitors take it for a fault.
+  /// True if a member that was given by a different address also responds at its advertised URL.
+  var hasReachedAdvertisedURL = false
+  /// At a prompt, a lost connection may only mean that a port forward ended. For scripts and monitors, it is a failure.
   var isAtPrompt = false
   var ports: [MemberPort] = []
   var certificates: [Certificate] = []
-  /// Only after a look that took time.
-  var study: SamplingWindow?
-  /// Read only if space is short.
+  /// Nil unless the cluster was sampled over time.
+  var window: SamplingWindow?
+  /// Measured only if the database is short of space.
   package var contents: Contents?
   var time = Date()
 
-  package enum Condition: String, Sendable {
-    /// It answers, and so do a read and a write through it, if they were tried.
-    case serving
-    case leaderless
-    /// It has a leader, but a read or a write through it gets no answer.
-    case stalled
-    /// It answers, but not to this user.
-    case refusing
-    case down
-    /// It doesn't answer here, but its peers are connected to it.
-    case unreachable
-    /// It doesn't answer here, and nothing tells whether it runs.
-    case unknown
-    case unstarted
-    /// A member of another cluster has answered.
-    case foreign
+  var isLab: Bool { labQuorum != nil }
 
-    package var isAnswering: Bool { [.serving, .leaderless, .stalled, .refusing].contains(self) }
+  /// True if at least one advertised client URL works from this machine.
+  var canReachAdvertisedURLs: Bool {
+    hasReachedAdvertisedURL || probes.contains { isFromExpectedMember($0) && $0.isAdvertised }
   }
 
-  package func condition(of probe: Probe) -> Condition {
-    if isOwnAnswer(probe) {
-      if probe.lacksLeader { return .leaderless }
-      if case .failure(let error)? = probe.read { return error.isSilence ? .stalled : .refusing }
-      return probe.isWriteUnanswered || probe.failure?.isSilence == true ? .stalled : .serving
-    }
-    if isForeign(probe) {
-      // From here, `localhost` or a private address may lead to any other cluster.
-      if probe.isGiven { return .foreign }
-      return isConnected(probe.member) == true ? .unreachable : areAddressesUsable ? .foreign : .unknown
-    }
-    if probe.member?.name == "" { return .unstarted }
-    if probe.failure?.isRefusedAccess == true {
-      guard probe.isLearner, probe.metrics != nil else { return .refusing }
-      return probe.lacksLeader ? .leaderless : .serving
-    }
-    // A login needs a leader, and the metrics don't.
-    if probe.header == nil, probe.metrics != nil { return probe.lacksLeader ? .leaderless : .stalled }
-    if probe.isGiven || probe.failure?.isFrozenServer == true { return .down }
-    let isConnected = isConnected(probe.member)
-    if isConnected == true { return .unreachable }
-    // A member without a leader may itself be the one that is cut off.
-    let isMissed = isConnected == false && reached.contains { !$0.lacksLeader }
-    if isMissed { return .down }
-    let isAddressSilent = probe.header == nil && !probe.isInaccessible
-    return areAddressesUsable && isAddressSilent ? .down : .unknown
-  }
+  package var isBehindProxy: Bool { members.contains(where: \.isProxy) }
 
-  /// True if the addresses that members advertise can work from here.
-  var areAddressesUsable: Bool { hasReachedOwnAddress || probes.contains { isOwnAnswer($0) && $0.isAdvertised } }
+  /// One probe for each member of this cluster that responded.
+  package var reached: [Probe] { probes.filter(isFromExpectedMember).onePerMember }
 
-  /// etcd's gRPC proxy lists itself, without an ID, in place of the members.
-  package var isBehindProxy: Bool { members.contains { $0.id == 0 } }
+  /// The voters that are serving clients.
+  package var serving: [Probe] { reached.filter { !$0.isLearner && condition(of: $0) == .serving } }
 
-  /// One probe for each member of this cluster that has answered.
-  package var reached: [Probe] {
-    var seen: Set<UInt64> = []
-    return probes.filter { isOwnAnswer($0) && seen.insert($0.header!.memberID).inserted }
-  }
+  package var leader: Probe? { reached.filter { $0.isLeader == true && !$0.lacksLeader }.max(of: { $0.term ?? 0 }) }
 
-  package var leader: Probe? {
-    reached.filter { $0.isLeader == true && !$0.lacksLeader }.max { $0.term ?? 0 < $1.term ?? 0 }
-  }
+  /// The members that claim to be the leader and completed a linearizable read. There should be at most one.
+  var servingLeaders: [Probe] { reached.filter { $0.isLeader == true && $0.successfulRead != nil } }
 
-  /// Nil if it is unknown. A leader that hangs or is cut off doesn't learn of its successor.
+  /// Whether the member really is the leader; nil if that is unknown.
   package func isLeading(_ probe: Probe) -> Bool? {
-    probe.isLeader.map { $0 && (leader.map { $0.id == probe.id } ?? true || probe.lastRead != nil) }
+    guard probe.isLeader == true, let leader else { return probe.isLeader }
+    // A leader that hangs or is partitioned doesn't learn that it has been replaced.
+    return leader.id == probe.id || probe.successfulRead != nil
   }
 
-  /// One probe for each member whose metrics were read, even if it has answered nothing else.
-  var measured: [Probe] {
-    var seen: Set<UInt64?> = []
-    return (reached + probes(.stalled, .leaderless)).filter { $0.metrics != nil && seen.insert($0.id).inserted }
-  }
+  /// One probe for each member whose metrics were read, even if it responded to nothing else.
+  var probesWithMetrics: [Probe] { (reached + probes(.stalled, .leaderless)).filter { $0.metrics != nil }.onePerMember }
 
   /// The metrics of a member, wherever they came from.
   func metrics(of id: UInt64) -> MetricsPage? {
-    (measured.compactMap(\.metrics) + otherMetrics).first { $0.memberID == id }
-  }
-
-  func probes(_ conditions: Condition...) -> [Probe] { probes.filter { conditions.contains(condition(of: $0)) } }
-
-  /// The voters through which the cluster works.
-  package var serving: [Probe] { reached.filter { !$0.isLearner && condition(of: $0) == .serving } }
-
-  /// The best that any address of a member has shown.
-  package func condition(of member: Member) -> Condition {
-    let conditions = probes.filter { $0.member?.id == member.id }.map(condition(of:))
-    return conditions.first { $0 == .serving } ?? conditions.first(where: \.isAnswering) ?? conditions.first ?? .unknown
+    (probesWithMetrics.compactMap(\.metrics) + otherMetrics).first { $0.memberID == id }
   }
 
   package func name(of id: UInt64) -> String { members.first { $0.id == id }?.title ?? memberText(id) }
 
-  /// The number of log entries that a member has still to apply.
+  /// The highest Raft index that any member reported.
+  package var newestIndex: UInt64 { reached.compactMap(\.status?.raftIndex).max() ?? 0 }
+
+  /// The number of log entries that a member has yet to apply.
   package func lag(of probe: Probe) -> UInt64? {
-    guard isOwnAnswer(probe), let applied = probe.status?.raftAppliedIndex else { return nil }
-    return max(applied, reached.compactMap(\.status?.raftIndex).max() ?? 0) - applied
+    guard isFromExpectedMember(probe), let applied = probe.status?.raftAppliedIndex else { return nil }
+    return max(applied, newestIndex) - applied
   }
 
-  package func isRaised(_ alarm: AlarmType) -> Bool { alarms?.contains { $0.alarm == alarm } ?? false }
+  package func isRaised(_ alarm: AlarmType) -> Bool {
+    guard let alarms else { return false }
+    return alarms.contains { $0.alarm == alarm }
+  }
 
-  /// The members that the alarm CORRUPT names. Some releases name none.
+  /// The members that the CORRUPT alarm names. Some releases raise the alarm without naming a member.
   package var suspects: [Member] {
-    members.filter { member in alarms?.contains { $0.alarm == .corrupt && $0.memberID == member.id } ?? false }
+    guard let alarms else { return [] }
+    return members.filter { member in alarms.contains { $0.alarm == .corrupt && $0.memberID == member.id } }
   }
 
-  private func isForeign(_ probe: Probe) -> Bool {
-    probe.header.map { $0.clusterID != clusterID && $0.clusterID != 0 } ?? false
+  func isForeign(_ probe: Probe) -> Bool {
+    guard let header = probe.header else { return false }
+    return header.clusterID != clusterID && header.clusterID != 0
   }
 
-  /// Members that all advertise `localhost`, or one balancer, answer for each other.
-  func isOwnAnswer(_ probe: Probe) -> Bool {
+  /// True if the member that was addressed responded. A different one may respond if several members advertise
+  /// `localhost`, or the same load balancer.
+  func isFromExpectedMember(_ probe: Probe) -> Bool {
     guard let header = probe.header, !isForeign(probe) else { return false }
-    return probe.member.map { $0.id == header.memberID || $0.id == 0 } ?? true
+    guard let member = probe.member else { return true }
+    return member.id == header.memberID || member.isProxy
   }
 
-  /// True if the leader, or else any member, has a connection to this one; nil without metrics.
+  /// Whether the leader is connected to this member; nil without metrics. If the leader's metrics are missing, a
+  /// connection from any member counts.
   func isConnected(_ member: Member?) -> Bool? {
     let pages = reached.compactMap(\.metrics) + otherMetrics
     guard let member, !pages.isEmpty else { return nil }
-    let leaders = pages.filter { $0[.isLeader] == 1 }
-    return (leaders.isEmpty ? pages : leaders).contains { page in
-      page.memberID == member.id && page[.hasLeader] == 1
-        || page.sum(.activePeers, of: member.id) > 0
+    return pages.preferring { $0[.isLeader] == 1 }.contains { page in
+      if page.memberID == member.id, page[.hasLeader] == 1 { return true }
+      return page.isConnected(to: member.id)
     }
+  }
+}
+
+extension [Probe] {
+  fileprivate var onePerMember: [Probe] {
+    var ids: Set<UInt64?> = []
+    return filter { ids.insert($0.id).inserted }
   }
 }

@@ -1,54 +1,55 @@
 import EtcdAPI
 import Keyspace
 
-/// The answers of one address, or the reason why it gave none.
+/// The responses from one endpoint, or the reason why there were none.
 package struct Probe: Sendable {
-  /// A linearizable read, which a member can answer only together with a leader and a quorum.
+  /// A linearizable read, which succeeds only if the member has a leader with quorum.
   struct Read: Sendable {
-    var took: Duration
-    /// Nil if the user may not learn it.
+    var latency: Duration
+    /// Nil if etcd didn't reveal it.
     var revision: Int64?
   }
 
   package var endpoint: String
-  /// False for an address from the member list.
+  /// True if the user specified the endpoint; false if it comes from the member list.
   package var isGiven = true
-  /// The member that answered, or that should have.
+  /// The member that responded, or that was expected to.
   package var member: Member?
-  /// The IDs of whoever answered.
+  /// Identifies the server that actually responded.
   var header: ResponseHeader?
   package var status: StatusResponse?
   /// Why there is no status.
   package var failure: EtcdError?
-  /// The member list as it is known here. Only given endpoints are asked.
+  /// The member list that this endpoint returned, if it was asked for one.
   var members: [Member] = []
-  /// Nil if none was tried.
+  /// Nil if no read was tried.
   var read: Result<Read, EtcdError>?
-  /// The time of a request that goes through the log; nil if none was tried.
+  /// The latency of a request that goes through the Raft log; nil if none was tried.
   var write: Result<Duration, EtcdError>?
-  /// The quickest and the slowest of the calls. The first is left out unless it took longer than connecting explains.
-  var times: ClosedRange<Duration>?
-  /// The time of a slow answer that a second one has confirmed.
-  var slowAnswer: Duration?
-  /// False if the member has no address that may be called.
-  var wasAsked = true
+  /// From the fastest request to the slowest, not counting the estimated time for connecting.
+  var latencyRange: ClosedRange<Duration>?
+  /// The latency of a second write, if both that write and the probe itself were slow.
+  var confirmedSlowWrite: Duration?
+  /// False if the member has no address that may be contacted.
+  var wasContacted = true
   /// The newest revision that any member had returned before the read began.
   var revisionSeenBefore: Int64 = 0
-  /// The answer to a request for metrics at this address, whoever has given it; nil if there was no request.
-  var firstPage: Result<MetricsPage, EtcdError>?
+  /// The metrics that this endpoint returned, which may be a different member's; nil if they weren't requested.
+  var firstMetricsAttempt: Result<MetricsPage, EtcdError>?
   package var metrics: MetricsPage?
   package var metricsFailure: EtcdError?
   package var time = ContinuousClock.now
 
   package var name: String { member?.title ?? endpoint }
   /// `node-a at http://10.0.0.1:2379`
-  var place: String { name == endpoint ? name : "\(name) at \(endpoint)" }
+  var nameAndEndpoint: String { name == endpoint ? name : "\(name) at \(endpoint)" }
   var id: UInt64? { header?.memberID ?? metrics?.memberID }
-  var lastRead: Read? { try? read?.get() }
-  /// True if the write was neither done nor refused.
-  var isWriteUnanswered: Bool { if case .failure(let error)? = write { error.isSilence } else { false } }
-  /// True if it has only taken too long.
-  var mayAnswerLater: Bool { failure?.isFrozenServer == true }
+  var peerURLs: [String] { member?.peerUrls ?? [] }
+  var successfulRead: Read? { read?.value }
+  /// True if the write was neither completed nor rejected.
+  var isWriteUnanswered: Bool { write?.error?.isSilence == true }
+  /// True if the probe failed only because the server took too long.
+  var mayRespondLater: Bool { failure?.isFrozenServer == true }
 
   /// True if a server listens at this address, but this client can't or won't talk to it.
   var isInaccessible: Bool { [.certificate, .protocolMismatch, .unverified].contains(failure?.connectionProblem) }
@@ -57,55 +58,48 @@ package struct Probe: Sendable {
 
   package var isLearner: Bool { status?.isLearner ?? member?.isLearner ?? false }
   package var isLeader: Bool? {
-    status.map { $0.leader == $0.header.memberID } ?? metrics?[.isLeader].map { $0 == 1 }
+    if let status { return status.leader == status.header.memberID }
+    return metrics?[.isLeader].map { $0 == 1 }
   }
   package var term: UInt64? { status?.raftTerm ?? header?.raftTerm }
-  package var revision: Int64? { lastRead?.revision ?? status?.header.revision }
+  package var revision: Int64? { successfulRead?.revision ?? status?.header.revision }
   package var version: String? { status?.version ?? metrics?.version }
   package var size: Int64? { status?.dbSize ?? number(.size) }
   package var sizeInUse: Int64? { status?.dbSizeInUse ?? number(.sizeInUse) }
   /// Before etcd 3.6, only the metrics have it.
   package var quota: Int64? { [status?.dbSizeQuota, number(.quota)].compactMap(\.self).first { $0 > 0 } }
-  /// The share of the quota that the database takes.
-  package var fullness: Double? { size.flatMap { size in quota.map { Double(size) / Double($0) } } }
+  /// The fraction of the quota that the database uses.
+  package var fullness: Double? {
+    guard let size, let quota else { return nil }
+    return Double(size) / Double(quota)
+  }
 
   var lacksLeader: Bool {
-    if lastRead != nil { return false }
-    return status?.errors.contains(EtcdError.noLeader.message) ?? (metrics?[.hasLeader] == 0)
+    if successfulRead != nil { return false }
+    if let status { return status.errors.contains(EtcdError.noLeader.message) }
+    return metrics?[.hasLeader] == 0
   }
 
   package func number(_ metric: Metric) -> Int64? { metrics?[metric].map(Int64.init(figure:)) }
 
-  /// True for a member that etch serves. It reports the release of etcd that it follows.
-  var isEtch: Bool { metrics?.isEtch ?? false }
+  /// True if the member runs etch. Its ``version`` is then the etcd release that etch is compatible with.
+  var isEtch: Bool { metrics?.isEtch == true }
 
   /// True if the member itself advertises this address.
-  var isAdvertised: Bool { member?.hasAddress(endpoint) ?? false }
-}
+  var isAdvertised: Bool { member?.hasAddress(endpoint) == true }
 
-extension Member {
-  /// The name, or the ID of a member that hasn't told its name yet.
-  package var title: String { name.isEmpty ? memberText(id) : name }
+  /// When the member's process started, in seconds since 1970.
+  package var startTime: Double? { metrics?[.startTime] }
 
-  /// An embedded cluster's endpoints are its members' names.
-  package func hasAddress(_ endpoint: String) -> Bool {
-    let address = ClusterIdentity.address(endpoint)
-    return name == address || clientUrls.contains { ClusterIdentity.address($0) == address }
-  }
-}
-
-extension EtcdError {
-  /// `connection refused`, and not `cannot reach etcd`.
-  package var reason: String { cause ?? message }
-
-  /// etcd refuses some calls with other codes than gRPC's own for it.
-  package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
-
-  var shortReason: String { isDenial ? "not permitted to this user" : reason }
-
-  /// True if etcd has answered, but won't deal with this client.
-  package var isRefusedAccess: Bool {
-    isDenial || code == .unauthenticated
-      || self.is(.authFailed, .notSupportedForLearner)
+  /// Whether the member has restarted since an earlier probe; nil if the probes don't show that.
+  package func isRestarted(since earlier: Probe) -> Bool? {
+    if let version, let earlierVersion = earlier.version, version != earlierVersion { return true }
+    guard let startTime, let earlierStartTime = earlier.startTime else { return nil }
+    // A process that calls exec keeps its start time, but resets its counters.
+    if let reads = metrics?[.ranges], let earlierReads = earlier.metrics?[.ranges], reads < earlierReads { return true }
+    // The start time is derived from the boot time, which moves by a whole second when the clock is adjusted.
+    let shift = abs(startTime - earlierStartTime)
+    let roundingError = 0.005
+    return shift > roundingError && abs(shift - 1) > roundingError
   }
 }

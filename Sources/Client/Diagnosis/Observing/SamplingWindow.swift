@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 
-/// Observations that take seconds, or are too costly for a quick look. Members are known by their IDs.
+/// The measurements that take several seconds, or are too expensive for a quick check. Members are identified by ID.
 struct SamplingWindow: Sendable {
   struct Leadership: Sendable, Equatable {
     var member: UInt64
@@ -11,7 +11,7 @@ struct SamplingWindow: Sendable {
   struct Leases: Sendable {
     var count: Int
     var sampled = 0
-    /// Of those that were sampled.
+    /// How many of the sampled leases have no keys.
     var withoutKeys = 0
   }
 
@@ -28,54 +28,63 @@ struct SamplingWindow: Sendable {
   }
 
   var seconds: Double
-  /// True if it was asked to end before the typical time of a call can be known.
+  /// True if the requested duration is too short to measure typical latencies.
   var isBrief = false
-  /// The probes at its beginning.
-  var start: [Probe] = []
-  /// The members that were down at its beginning.
-  var refusedAtFirst: Set<UInt64> = []
+  var initialProbes: [Probe] = []
+  /// The members that were down when the window began.
+  var initiallyDown: Set<UInt64> = []
   /// By endpoint.
-  var waits: [String: Waits] = [:]
-  /// How late the calls began. This client's own machine delays their answers as much.
-  var lateness = Waits.Times()
-  /// The endpoints that have answered since the last look.
-  var answering: Set<String> = []
-  var longestAnswer = Duration.zero
-  /// The leaders, in order.
+  var latencies: [String: Waits] = [:]
+  /// How late the requests were sent. This machine is assumed to be equally late in handling the responses.
+  var schedulingDelay = Waits.Times()
+  /// The endpoints that have responded since the last observation.
+  var responsiveEndpoints: Set<String> = []
+  var slowestResponse = Duration.zero
+  /// In order of term.
   var leaders: [Leadership] = []
   var hashes: Hashes?
   var leases: Leases?
   var churn: Churn?
   var omissions: [Omission] = []
 
-  /// True if the times of calls tell nothing about single members or links.
-  var isClientBusy: Bool { lateness.typical ?? 0 > Limits.wait / 4 }
+  /// True if this machine is so overloaded that latencies say nothing about individual members or links.
+  var isClientBusy: Bool {
+    guard let delay = schedulingDelay.typical else { return false }
+    return delay > Limits.negligibleDelay
+  }
 
-  func start(of probe: Probe) -> Probe? { start.first { $0.id == probe.id } }
+  var hasLeaderChange: Bool { leaders.count > 1 }
 
-  /// True if the member has started since the study began.
+  func initialProbe(for probe: Probe) -> Probe? { initialProbes.first { $0.id == probe.id } }
+
+  /// True if the member has started since the window began.
   func hasRestarted(_ probe: Probe) -> Bool {
-    start(of: probe).flatMap(probe.isRestarted(since:)) ?? probe.id.map(refusedAtFirst.contains) ?? false
+    if let initial = initialProbe(for: probe), let isRestarted = probe.isRestarted(since: initial) {
+      return isRestarted
+    }
+    guard let id = probe.id else { return false }
+    return initiallyDown.contains(id)
   }
 
-  /// Even the briefest study has the times of its last look.
-  mutating func noteTimes(of probes: [Probe]) {
+  /// Records the latencies of an observation's own requests, so that even the shortest window has a sample.
+  mutating func recordLatencies(of probes: [Probe]) {
     for probe in probes {
-      guard let read = probe.lastRead?.took, let write = try? probe.write?.get() else { continue }
-      waits[probe.endpoint, default: Waits()].read.add([read])
-      waits[probe.endpoint, default: Waits()].write.add([write])
+      guard let read = probe.successfulRead?.latency, let write = probe.write?.value else { continue }
+      latencies[probe.endpoint, default: Waits()].read.add([read])
+      latencies[probe.endpoint, default: Waits()].write.add([write])
     }
   }
 
-  mutating func note(_ statuses: [StatusResponse]) {
-    for status in statuses.sorted(by: { $0.raftTerm < $1.raftTerm })
-    where status.leader != 0 && status.raftTerm > leaders.last?.term ?? 0 {
-      leaders.append(Leadership(member: status.leader, term: status.raftTerm))
+  mutating func recordLeaders(from statuses: [StatusResponse]) {
+    for status in statuses.sorted(by: { $0.raftTerm < $1.raftTerm }) where status.leader != 0 {
+      let lastTerm = leaders.last?.term ?? 0
+      if status.raftTerm > lastTerm { leaders.append(Leadership(member: status.leader, term: status.raftTerm)) }
     }
   }
 
-  /// The growth of a member's metrics; nil without them, or after a restart.
+  /// The growth of a member's metrics during the window; nil if it has no metrics, or has restarted.
   func growth(of probe: Probe) -> MetricsPage? {
-    start(of: probe)?.metrics.flatMap { probe.metrics?.growth(since: $0) }
+    guard let initial = initialProbe(for: probe)?.metrics else { return nil }
+    return probe.metrics?.growth(since: initial)
   }
 }

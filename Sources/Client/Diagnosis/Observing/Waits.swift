@@ -1,42 +1,61 @@
-/// The times that calls to one member have taken during a study.
+/// The latencies of the requests to one member during a sampling window.
 package struct Waits: Sendable {
+  /// The latencies of one kind of request, in seconds.
   package struct Times: Sendable {
-    /// A machine may stall for as long as a few calls take.
+    /// With fewer samples, a single stall of the machine could determine the median.
     private static let countForMedian = 8
+    private static let countForSteadiness = 3
+    /// Latencies are steady if their upper quartile is within this factor of the minimum, plus the margin.
+    private static let steadyFactor = 1.25
+    private static let steadyMargin = 0.03
 
-    /// In seconds, in rising order.
     private var sorted: [Double] = []
 
-    mutating func add(_ times: [Duration]) { sorted = (sorted + times.map { $0 / .seconds(1) }).sorted() }
+    mutating func add(_ latencies: [Duration]) {
+      sorted += latencies.map { $0 / .seconds(1) }
+      sorted.sort()
+    }
 
     var count: Int { sorted.count }
-    var quickest: Double? { sorted.first }
+    var minimum: Double? { sorted.first }
 
-    /// The median in seconds; of a few calls, the quickest.
-    package var typical: Double? { sorted.count >= Self.countForMedian ? sorted[sorted.count / 2] : quickest }
+    /// The median, or the minimum if there are only a few samples.
+    package var typical: Double? { count >= Self.countForMedian ? sorted[count / 2] : minimum }
 
-    /// How much longer the typical call took than the quickest.
-    var spread: Double { (typical ?? 0) - (quickest ?? 0) }
+    /// How much longer the typical request took than the fastest.
+    var jitter: Double {
+      guard let typical, let minimum else { return 0 }
+      return typical - minimum
+    }
 
-    /// True if most calls took about equally long, as they do over a distance, and don't in a queue.
+    /// True if most requests took about equally long. That points to network latency rather than to queueing.
     var areSteady: Bool {
-      guard let quickest, sorted.count >= 3 else { return false }
-      return sorted[(sorted.count - 1) * 3 / 4] <= quickest * 1.25 + 0.03
+      guard let minimum, count >= Self.countForSteadiness else { return false }
+      let upperQuartile = sorted[(count - 1) * 3 / 4]
+      return upperQuartile <= minimum * Self.steadyFactor + Self.steadyMargin
     }
   }
 
-  /// A call that the member answers from its memory.
-  var way = Times()
-  /// A linearizable read.
+  /// Requests that the member serves from memory, which measure the round trip from this client.
+  var network = Times()
+  /// Linearizable reads.
   package var read = Times()
-  /// A request that goes through the log.
+  /// Requests that go through the Raft log.
   package var write = Times()
 
-  /// The shortest time that a read has waited for other members. A busy machine only makes some reads slower.
-  var distance: Double? { read.quickest.map { max(0, $0 - (way.quickest ?? 0)) } }
+  /// The round trip between this client and the member; 0 if it wasn't measured.
+  var clientRoundTrip: Double { network.minimum ?? 0 }
+
+  /// How long a read waits for other members. It uses the fastest read, because load slows down only some reads.
+  var peerLatency: Double? { read.minimum.map { max(0, $0 - clientRoundTrip) } }
 }
 
 extension Observation {
-  /// Nil without a study, or if the member wasn't timed.
-  package func waits(at probe: Probe) -> Waits? { study?.waits[probe.endpoint] }
+  /// Nil if the member's latencies weren't sampled.
+  package func waits(at probe: Probe) -> Waits? { window?.latencies[probe.endpoint] }
+
+  func peerLatency(at probe: Probe) -> Double? { waits(at: probe)?.peerLatency }
+
+  /// The jitter of the requests that the member serves from memory; 0 if they weren't sampled.
+  func networkJitter(at probe: Probe) -> Double { waits(at: probe)?.network.jitter ?? 0 }
 }

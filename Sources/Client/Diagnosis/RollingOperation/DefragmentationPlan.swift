@@ -1,58 +1,69 @@
 import EtcdAPI
 
-/// The members to defragment, and what the operator should know beforehand.
+/// The members to defragment, and the warnings to show beforehand.
 package struct DefragmentationPlan: Sendable {
+  /// The first release of each series that can safely receive a snapshot during defragmentation.
+  private static let snapshotBugFixes = ["3.4.38", "3.5.23", "3.6.5"].map(Release.init)
+  /// The first release of each series that survives a failed defragmentation.
+  private static let panicFixes = ["3.4.35", "3.5.17"].map(Release.init)
+  /// A few writes can grow a database by this many bytes.
+  private static let negligibleSize: Int64 = 1 << 20
+
   /// The leader is last.
   package let members: [Member]
-  /// Members with a small file and no free pages, as after an interrupted run. etcd's figure for the free pages can be out of
-  /// date, so they are left alone only if ``isAsSmall(_:as:)`` a freshly defragmented one.
+  /// Members with a small file and no free pages, as after an interrupted run. etcd's count of free pages can be out of
+  /// date, so they are skipped only if they turn out to be as small as a freshly defragmented member.
   package let seemDone: [Member]
+  /// Members that can't be defragmented.
   package let leftOut: [Member]
   package let warnings: [String]
 
-  package init(_ seen: Observation) {
-    let largest = seen.serving.compactMap(\.size).max() ?? 0
-    let done = seen.serving.filter { probe in
+  package init(_ observation: Observation) {
+    let largest = observation.serving.compactMap(\.size).max() ?? 0
+    let compact = observation.serving.filter { probe in
       guard let size = probe.size, let used = probe.sizeInUse else { return false }
       return Self.isAsSmall(size, as: used) && !Self.isAsSmall(largest, as: size)
     }.compactMap(\.member)
-    let working = seen.serving.compactMap(\.member)
-    members = seen.inTurn(working.filter { !done.contains($0) })
-    seemDone = done
-    leftOut = seen.members.filter { !$0.name.isEmpty && !working.contains($0) }
-    warnings =
-      leftOut.map { member in
-        let isHidden = [.unreachable, .unknown].contains(seen.condition(of: member))
-        let reason =
-          member.isLearner
-          ? "etcd can't defragment a learner"
-          : isHidden
-            ? "it can't be reached from here; give its address with --endpoints" : "it \(seen.state(of: member))"
-        return "\(member.title) is left out: \(reason)"
-      } + Self.faultWarnings(seen.serving)
+    let serving = observation.serving.compactMap(\.member)
+    members = observation.inTurn(serving.filter { !compact.contains($0) })
+    seemDone = compact
+    leftOut = observation.members.filter { !$0.name.isEmpty && !serving.contains($0) }
+    let skipWarnings = leftOut.map { "\($0.title) is left out: \(Self.reasonForSkipping($0, observation))" }
+    warnings = skipWarnings + Self.snapshotBugWarnings(observation.serving)
   }
 
-  /// True unless a defragmentation could gain more than a tenth, and more than a few writes add.
-  package static func isAsSmall(_ size: Int64, as other: Int64) -> Bool { size - other <= max(other / 10, 1 << 20) }
+  /// True if `size` exceeds `other` by no more than a tenth, or by a negligible amount.
+  package static func isAsSmall(_ size: Int64, as other: Int64) -> Bool {
+    size - other <= max(other / 10, negligibleSize)
+  }
 
-  private static func faultWarnings(_ probes: [Probe]) -> [String] {
-    Dictionary(grouping: probes) { $0.version ?? "" }.sorted { $0.key < $1.key }.compactMap { version, probes in
-      guard let mended = mendedRelease(of: version, among: ["3.4.38", "3.5.23", "3.6.5"]) else { return nil }
-      return
-        "etcd \(version) (\(Rules.list(probes.map(\.name)))) can corrupt its data if it receives a snapshot while it "
-        + "defragments; \(mended) has mended that. Snapshots go to members that fall far behind, so choose a time with few writes"
+  private static func reasonForSkipping(_ member: Member, _ observation: Observation) -> String {
+    if member.isLearner { return "etcd can't defragment a learner" }
+    switch observation.condition(of: member) {
+    case .unreachable, .unknown: return "it can't be reached from here; give its address with --endpoints"
+    default: return "it \(observation.state(of: member))"
     }
   }
 
-  /// True for releases that panic at the next write after a defragmentation has failed.
-  package static func panicsAfterFailure(_ version: String) -> Bool {
-    mendedRelease(of: version, among: ["3.4.35", "3.5.17"]) != nil
+  private static func snapshotBugWarnings(_ probes: [Probe]) -> [String] {
+    Set(probes.compactMap(\.version)).sorted().compactMap { version in
+      guard let fix = missingFix(in: version, among: snapshotBugFixes) else { return nil }
+      let names = list(probes.filter { $0.version == version }.map(\.name))
+      return """
+        etcd \(version) (\(names)) can corrupt its data if it receives a snapshot while it defragments; \(fix) has \
+        mended that. Snapshots go to members that fall far behind, so choose a time with few writes
+        """
+    }
   }
 
-  /// - Parameter mended: the first releases without a fault.
-  /// - Returns: nil if this version doesn't have the fault.
-  private static func mendedRelease(of version: String, among mended: [String]) -> Release? {
+  /// True for releases that panic at the next write after a failed defragmentation.
+  package static func panicsAfterFailure(_ version: String) -> Bool {
+    missingFix(in: version, among: panicFixes) != nil
+  }
+
+  /// The release of the same series that fixes a bug; nil if this version doesn't have the bug.
+  private static func missingFix(in version: String, among fixes: [Release]) -> Release? {
     let release = Release(version)
-    return mended.map(Release.init).first { $0.minor == release.minor && release < $0 }
+    return fixes.first { $0.minor == release.minor && release < $0 }
   }
 }

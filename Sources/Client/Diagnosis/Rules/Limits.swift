@@ -1,53 +1,98 @@
-/// The figures from which something is a finding. The manual's page on incidents lists them.
+/// The thresholds of the rules. The manual's page on incidents lists the main ones.
 package enum Limits {
-  /// Entries. etcd refuses writes when it has this many to apply.
-  static let lag: UInt64 = 5000
-  /// Shares of the quota. etcd's own alert is at the second.
+  // MARK: Database size
+
+  /// The fraction of the quota at which a database gets a warning.
   package static let quotaWarning = 0.8
+  /// The fraction of the quota at which the cluster is degraded, as in etcd's own alert.
   package static let quotaFault = 0.95
+  /// Growth is ignored below this fraction of the quota, because a new database grows fast until its first compaction.
+  static let quotaForecast = 0.5
   /// Seconds until the quota is reached, as in etcd's alert.
   static let timeToQuota = 4.0 * 3600
-  /// From this size on, a file with more free than used space is worth defragmenting.
-  static let sparseSize: Int64 = 100 << 20
-  /// From this size on, history that is never compacted matters.
+  /// Quotas differ if the smallest is below this fraction of the largest.
+  static let similarQuotas = 0.9
+  /// Above this size, a file with more free space than data is worth defragmenting.
+  static let fragmentedSize: Int64 = 100 << 20
+  /// Above this size, history that is never compacted matters.
   static let historySize: Int64 = 64 << 20
   static let revisionsPerKey: Int64 = 10
 
-  /// Seconds that the typical call may wait beyond what distance explains. etcd logs a request that takes this long.
-  static let wait = 0.1
-  /// Seconds. A quick look has only two calls to judge by.
-  static let quickLookWait = 0.25
+  // MARK: Latency, in seconds
 
-  /// Seconds. A leader's heartbeats, ten a second, wait for its fsyncs.
+  /// How much longer the typical request may take than the network explains. etcd logs requests that take this long.
+  static let excessLatency = 0.1
+  /// Jitter and scheduling delays below this don't distort the measurements.
+  static let negligibleDelay = excessLatency / 4
+  /// Higher than ``excessLatency``, because `status` has only two requests to judge by.
+  static let singleRequestLatency = 0.25
+  /// The leader's heartbeat interval. Heartbeats wait for its fsyncs.
   static let fsync = 0.1
-  /// The limit that etcd's FAQ sets for a disk.
-  static let fsyncAdvised = 0.01
-  /// These three are from etcd's alerts. The first is for the 99th percentile.
+  /// The limit that etcd's FAQ recommends.
+  static let fsyncRecommended = 0.01
+  /// The limit for the 99th percentile, as in etcd's alert.
   static let fsyncTail = 0.5
+  /// For a backend commit, as in etcd's alert.
   static let commit = 0.25
+  /// Between two members, as in etcd's alert.
   static let roundTrip = 0.15
 
-  /// In 15 minutes, as in etcd's alert.
+  // MARK: Raft
+
+  /// etcd rejects writes when it has this many entries left to apply.
+  static let lag: UInt64 = 5000
+  /// Elections per ``electionPeriod`` seconds, as in etcd's alert.
   static let elections = 4.0
+  static let electionPeriod = 15.0 * 60
+  static let snapshotFailures = 3.0
+  static let snapshotFailuresWhileSampling = 2.0
+
+  // MARK: Traffic between members
+
+  /// Missing traffic means something only if it was measured for more than this many seconds.
+  static let trafficSecondsMin = 2.0
+  /// More bytes than this during sampling show that a link carries Raft messages.
+  static let activeLinkBytes = 500.0
+  /// Below this rate, a link carries at most the heartbeats of its streams.
+  static let idleLinkBytesPerSecond = 30.0
+  /// A member is responding to a peer if it sends one byte for every so many that it receives.
+  static let respondingPeerRatio = 3.0
+  /// A follower is silent if the leader receives less than one byte for every so many that it sends.
+  static let silentPeerRatio = 20.0
+
+  // MARK: Clients
+
+  /// Fewer failures, slow requests or logins than this are too few to calculate a rate from.
+  static let eventsMin = 10.0
   static let failedRequestShare = 0.05
   static let failedProposalsPerSecond = 5.0
   static let slowRequestShare = 0.01
-
-  /// Shares of the limit on open files. etcd logs the first.
+  /// Fractions of the limit on open files. etcd logs a warning at the first.
   static let openFilesWarning = 0.8
-  static let openFilesFault = 0.95
-  /// Bytes a second to the clients of one member, and in the average read.
+  static let openFilesCritical = 0.95
+  /// Bytes per second that one member sends to its clients.
   static let readRate = 10e6
+  /// Bytes in the average response.
   static let readSize = 1e6
-  /// At one member. Each takes about 70 ms of CPU.
+  static let largeReadsMin = 3.0
+  /// Per member. Each login takes about 70 ms of CPU.
   static let loginsPerSecond = 5.0
-  static let slowWatchers = 100.0
-  static let snapshotFailures = 3.0
-
+  /// The fraction of recent changes that makes a key hot, and the number of changes needed to judge that.
+  static let hotKeyShare = 0.5
+  static let hotKeyChangesMin = 20
   static let leases = 1000
+  /// The fraction of leases without keys that indicates a leak.
+  static let unusedLeaseShare = 0.75
+  static let slowWatchers = 100.0
   static let watchers = 5000.0
-  /// Tools that renew certificates commonly do so 30 days before their end.
+  static let newWatchersPerSecond = 10.0
+  /// A member with this many times the watchers of any other member probably has a client that leaks them.
+  static let watcherImbalance = 4.0
+
+  // MARK: Certificates
+
+  /// Automatic renewal commonly happens 30 days before expiry, so by now it has failed.
   static let certificateDays = 21.0
-  /// Of its lifetime, for a certificate that is too short-lived for that. Those are renewed with a third left.
+  /// The equivalent for a short-lived certificate, as a fraction of its lifetime. Those are renewed with a third left.
   static let certificateShare = 0.25
 }

@@ -1,57 +1,78 @@
 import EtcdAPI
 
-// The lines of remedies. Someone will paste them on production.
+// The commands that findings suggest. People will run them in production, so each is offered only when it is safe.
 extension Observation {
-  var isLab: Bool { labQuorum != nil }
-
-  /// A member as a word in a command.
+  /// The argument that identifies a member: its name if that is unique and needs no quoting, and otherwise its ID.
   package func word(for member: Member) -> String {
-    member.name.isPlainWord && members.count { $0.name == member.name } == 1 ? member.name : memberText(member.id)
+    let isUnique = members.count { $0.name == member.name } == 1
+    if isUnique, member.name.needsNoQuoting { return member.name }
+    return memberText(member.id)
   }
 
-  /// The line that repairs the fault lab; none for a real cluster.
-  var healing: [String] { isLab ? ["lab heal"] : [] }
+  /// Removes the faults that were injected in the lab; empty for a real cluster.
+  var labHealCommands: [String] { isLab ? ["lab heal"] : [] }
 
-  /// The line that gives a member a new folder; none unless all others work, and can do without it.
-  func replacement(of member: Member) -> [String] {
+  /// Runs a more thorough check; empty if this observation comes from that check.
+  var healthCommands: [String] { window == nil ? ["health"] : [] }
+
+  /// Empty unless every member can be reached, and can safely be taken down.
+  var defragmentationCommands: [String] {
+    guard members.allSatisfy({ condition(of: $0) == .serving }) else { return [] }
+    guard hasNoSpare || members.allSatisfy({ objection(toStopping: $0) == nil }) else { return [] }
+    return ["defrag --rolling"]
+  }
+
+  /// Empty unless all other members are healthy, connected to each other, and enough for quorum.
+  func replacementCommands(for member: Member) -> [String] {
     let others = members.filter { $0.id != member.id }
-    guard canSpare(member), others.allSatisfy({ works($0) }),
+    guard keepsQuorum(afterRemoving: member), others.allSatisfy(works),
       brokenLinks.allSatisfy({ $0.contains(member.id) })
     else { return [] }
     return ["member replace \(word(for: member))"]
   }
 
-  /// The line that makes the best connected of these the leader; none if there is no candidate that reaches all others.
-  func handover(to candidates: [Probe]) -> [String] {
-    let linked = candidates.filter { probe in !brokenLinks.contains { $0.contains(probe.id ?? 0) } }
-    let best = linked.min { waits(at: $0)?.distance ?? .infinity < waits(at: $1)?.distance ?? .infinity }
-    return best?.member.map { ["move-leader \(word(for: $0))"] } ?? []
+  /// Transfers leadership to the candidate with the lowest latency; empty if no candidate can reach all other voters.
+  func leadershipTransferCommands(to candidates: [Probe]) -> [String] {
+    func latency(_ probe: Probe) -> Double { peerLatency(at: probe) ?? .infinity }
+    let withBrokenLinks = Set<UInt64?>(brokenLinks.joined().map(Optional.some))
+    let connected = candidates.filter { !withBrokenLinks.contains($0.id) }
+    guard let member = connected.min(by: { latency($0) < latency($1) })?.member else { return [] }
+    return ["move-leader \(word(for: member))"]
   }
 
-  /// Adds working endpoints to the lines of a finding, unless the given ones will do. A prompt finds a member by itself.
-  func addressing(_ finding: Finding, among findings: [Finding]) -> Finding {
-    guard !isLab, !isAtPrompt, !finding.commands.isEmpty, finding.commands != ["health"] else { return finding }
-    let wrong = findings.filter { [.dataDiffers, .foreignCluster].contains($0.code) }.map(\.member)
-    let sound = probes.filter {
-      isOwnAnswer($0) && !$0.isLearner && condition(of: $0) == .serving && !wrong.contains($0.name)
-    }
-    // Without a quorum, only the member that has come furthest has all that is left.
-    let survivor = reached.filter { !$0.isLearner }.max { $0.status?.raftIndex ?? 0 < $1.status?.raftIndex ?? 0 }
-    let best = sound.contains(where: \.isGiven) ? sound.filter(\.isGiven) : sound
-    let endpoints = (best.isEmpty ? [survivor].compactMap(\.self) : best).map(\.endpoint)
-    let word = endpoints.joined(separator: ",")
-    // Members have chosen these words. An IPv6 address has brackets.
-    guard endpoints != probes.filter(\.isGiven).map(\.endpoint), word.filter({ $0 != "[" && $0 != "]" }).isPlainWord
-    else { return finding }
+  /// Directs a finding's commands to healthy endpoints, if those differ from the given ones.
+  func addingEndpoints(to finding: Finding, among findings: [Finding]) -> Finding {
+    // A prompt fails over by itself, and `health` has to check the unhealthy endpoints too.
+    guard !isLab, !isAtPrompt, !finding.commands.isEmpty, finding.commands != healthCommands else { return finding }
+    let endpoints = endpointsForRemedies(findings)
+    guard endpoints != probes.filter(\.isGiven).map(\.endpoint) else { return finding }
+    // Advertised URLs come from the servers, so don't suggest unusual ones. Brackets are normal in IPv6 addresses.
+    let argument = endpoints.joined(separator: ",")
+    guard argument.filter({ $0 != "[" && $0 != "]" }).needsNoQuoting else { return finding }
     var finding = finding
-    finding.commands = finding.commands.map { "\($0) --endpoints \(word.contains("[") ? "'\(word)'" : word)" }
+    let quoted = argument.contains("[") ? "'\(argument)'" : argument
+    finding.commands = finding.commands.map { "\($0) --endpoints \(quoted)" }
     return finding
+  }
+
+  private func endpointsForRemedies(_ findings: [Finding]) -> [String] {
+    let untrusted = findings.filter { [.dataDiffers, .foreignCluster].contains($0.code) }.map(\.member)
+    let healthy = probes(.serving).filter { isFromExpectedMember($0) && !$0.isLearner && !untrusted.contains($0.name) }
+    if !healthy.isEmpty { return healthy.preferring(\.isGiven).map(\.endpoint) }
+    // Without quorum, the member with the highest Raft index has the most complete data.
+    let survivors = reached.filter { !$0.isLearner }
+    guard let best = survivors.max(of: { $0.status?.raftIndex ?? 0 }) else { return [] }
+    return [best.endpoint]
   }
 }
 
-extension String {
-  /// True if any shell reads this as it stands.
-  var isPlainWord: Bool {
-    !isEmpty && first != "-" && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.,:/".contains($0)) }
+extension Finding {
+  /// Extends the remedy for a slow leader, if one of the candidates can take over.
+  mutating func suggestLeadershipTransfer(from leader: Probe, to candidates: [Probe], _ observation: Observation) {
+    let transfer = observation.leadershipTransferCommands(to: candidates)
+    if transfer.isEmpty { return }
+    commands = transfer
+    let effect = code == .slowLink ? "" : " and delays every write"
+    remedy?.append(". It is the leader\(effect), so let another member lead")
   }
 }

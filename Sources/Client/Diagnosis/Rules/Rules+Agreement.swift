@@ -1,89 +1,114 @@
 import EtcdAPI
 import Keyspace
 
-// Rules on whether the members are one cluster, with the same data.
+// Rules about whether the members form one cluster and have the same data.
 extension Rules {
-  static func identity(_ seen: Observation) -> [Finding] {
-    var findings = seen.probes(.foreign).map { probe in
-      let ids = "its cluster ID is \(memberText(probe.header?.clusterID ?? 0)), not \(memberText(seen.clusterID))"
-      guard let member = probe.member, seen.isConnected(member) != true else {
+  static func foreignClusters(_ observation: Observation) -> [Finding] {
+    observation.probes(.foreign).compactMap { probe in
+      guard let id = probe.header?.clusterID else { return nil }
+      let problem =
+        "belongs to another cluster: its cluster ID is \(memberText(id)), not \(memberText(observation.clusterID))"
+      guard let member = probe.member, observation.isConnected(member) != true else {
         return Finding(
-          .foreignCluster, .unhealthy, of: probe.name, "\(probe.endpoint) belongs to another cluster: \(ids)",
+          .foreignCluster, .unhealthy, of: probe.name, "\(probe.endpoint) \(problem)",
           remedy: "leave it out of the endpoints: clients that use both write to one or the other")
       }
-      return Finding(
-        .foreignCluster, .unhealthy, of: probe.name, "\(probe.place) belongs to another cluster: \(ids)",
-        remedy: "stop it and keep its folder: only it has what clients wrote there. Then replace it",
-        run: seen.isConnected(member) == false ? seen.replacement(of: member) : [])
+      var finding = Finding(
+        .foreignCluster, .unhealthy, of: probe.name, "\(probe.nameAndEndpoint) \(problem)",
+        remedy: "stop it and keep its folder: only it has what clients wrote there. Then replace it")
+      if observation.isConnected(member) == false { finding.commands = observation.replacementCommands(for: member) }
+      return finding
     }
-    let leaders = seen.servingLeaders
-    if leaders.count > 1 {
-      findings.append(
-        Finding(
-          .twoLeaders, .unhealthy, "\(list(leaders.map(\.place))) each lead and serve reads: the cluster has split",
-          remedy: "keep clients away from all but one side, and save a snapshot of each; see `help incidents`"))
-    }
-    return findings
   }
 
-  static func corruption(_ seen: Observation) -> [Finding] {
-    guard seen.isRaised(.corrupt) else { return [] }
-    let hashes = seen.study?.hashes?.byMember ?? [:]
-    if Set(hashes.values).count == 1, seen.members.allSatisfy({ hashes[$0.id] != nil || $0.isLearner }),
-      differingData(seen).isEmpty
-    {
+  static func splitBrain(_ observation: Observation) -> [Finding] {
+    let leaders = observation.servingLeaders.map(\.nameAndEndpoint)
+    guard leaders.count > 1 else { return [] }
+    return [
+      Finding(
+        .twoLeaders, .unhealthy, "\(list(leaders)) each lead and serve reads: the cluster has split",
+        remedy: "keep clients away from all but one side, and save a snapshot of each; see `help incidents`")
+    ]
+  }
+
+  static func corruption(_ observation: Observation) -> [Finding] {
+    guard observation.isRaised(.corrupt) else { return [] }
+    let isMismatchReported = !differingData(observation).isEmpty
+    if observation.doAllVoterHashesMatch, !isMismatchReported {
       return [
         Finding(
           .corruptAlarm, .unhealthy, "the alarm CORRUPT is still raised, although the hashes of all voters agree now",
           remedy: "if the member that differed has been replaced, allow requests again", run: ["alarm disarm"])
       ]
     }
-    let names = list(seen.suspects.map(\.title))
-    let text = "the members' data have differed (alarm CORRUPT\(names.isEmpty ? "" : " for \(names)"))"
-    var finding = Finding(.corruptAlarm, .unhealthy, of: seen.suspects.count == 1 ? names : nil, text)
-    if differingData(seen).isEmpty {
-      finding.remedy = Remedy.differingData(at: seen.reached.compactMap(\.revision).min())
-      finding.commands = seen.furtherLook
+    let names = observation.suspects.map(\.title)
+    var alarm = "alarm CORRUPT"
+    if !names.isEmpty { alarm += " for \(list(names))" }
+    var finding = Finding(.corruptAlarm, .unhealthy, of: names.only, "the members' data have differed (\(alarm))")
+    if !isMismatchReported {
+      finding.remedy = Remedy.differingData(at: observation.reached.compactMap(\.revision).min())
+      finding.commands = observation.healthCommands
     }
     return [finding]
   }
 
-  static func differingData(_ seen: Observation) -> [Finding] {
-    let readers = seen.reached.filter { $0.lastRead?.revision != nil }
-    let behind = readers.filter { $0.revision! < $0.revisionSeenBefore }
-    if !behind.isEmpty, seen.servingLeaders.count < 2 {
-      let revisions = list(readers.map { "\($0.name) \($0.revision!)" })
-      let sides = Dictionary(grouping: readers) { min($0.revision!, $0.revisionSeenBefore) }
-      return differing(Array(sides.values), "the revisions after the same writes are \(revisions)", seen)
-    }
-    guard let hashes = seen.study?.hashes, Set(hashes.byMember.values).count > 1 else { return [] }
-    let hashed = seen.reached.filter { hashes.byMember[$0.id!] != nil }
-    let values = list(hashed.map { "\($0.name) \(hashes.byMember[$0.id!]!)" })
-    let sides = Dictionary(grouping: hashed) { hashes.byMember[$0.id!] }
-    return differing(Array(sides.values), "the hashes at revision \(hashes.revision) are \(values)", seen)
+  /// A value that is equal on all members that have the same data.
+  private struct Fingerprint {
+    var probe: Probe
+    var value: Int64
   }
 
-  /// Only a majority of all voters shows who is wrong.
-  private static func differing(_ sides: [[Probe]], _ evidence: String, _ seen: Observation) -> [Finding] {
-    guard let majority = sides.first(where: { $0.count >= seen.voters?.quorum ?? .max }) else {
+  static func differingData(_ observation: Observation) -> [Finding] {
+    let revisions = observation.reached.compactMap { probe in
+      probe.successfulRead?.revision.map { Fingerprint(probe: probe, value: $0) }
+    }
+    if revisions.contains(where: { $0.value < $0.probe.revisionSeenBefore }), observation.servingLeaders.count < 2 {
+      // Members that are ahead only because of later writes still agree with each other.
+      let capped = revisions.map { Fingerprint(probe: $0.probe, value: min($0.value, $0.probe.revisionSeenBefore)) }
+      return mismatches(capped, evidence: "the revisions after the same writes are \(text(of: revisions))", observation)
+    }
+    guard let hashes = observation.window?.hashes, Set(hashes.byMember.values).count > 1 else { return [] }
+    let fingerprints = observation.reached.compactMap { probe -> Fingerprint? in
+      guard let id = probe.id, let hash = hashes.byMember[id] else { return nil }
+      return Fingerprint(probe: probe, value: Int64(hash))
+    }
+    let evidence = "the hashes at revision \(hashes.revision) are \(text(of: fingerprints))"
+    return mismatches(fingerprints, evidence: evidence, observation)
+  }
+
+  private static func text(of fingerprints: [Fingerprint]) -> String {
+    list(fingerprints.map { "\($0.probe.name) \($0.value)" })
+  }
+
+  /// A member is blamed only if a majority of all voters disagrees with it.
+  private static func mismatches(_ fingerprints: [Fingerprint], evidence: String, _ observation: Observation)
+    -> [Finding]
+  {
+    let groups = Dictionary(grouping: fingerprints, by: \.value)
+    guard let quorum = observation.voters?.quorum,
+      let majorityValue = groups.first(where: { $0.value.count >= quorum })?.key
+    else {
       return [
         Finding(
           .dataDiffers, .unhealthy, "the members' data differ, and no majority agrees: \(evidence)",
           remedy: "save a snapshot of each member, and restore the cluster from the right one: see `help incidents`")
       ]
     }
-    let others = seen.reached.filter { probe in
-      sides.joined().contains { $0.id == probe.id } && !majority.contains { $0.id == probe.id }
-    }
-    return others.map { probe in
-      Finding(
+    let minority = fingerprints.filter { $0.value != majorityValue }.map(\.probe)
+    return minority.enumerated().map { index, probe in
+      var finding = Finding(
         .dataDiffers, .unhealthy, of: probe.name, "\(probe.name) has other data than the majority: \(evidence)",
-        remedy: "replace it, and keep its folder, which may have what the others lack",
-        run: probe.id == others[0].id ? probe.member.map(seen.replacement(of:)) ?? [] : [])
+        remedy: "replace it, and keep its folder, which may have what the others lack")
+      // Members must be replaced one at a time.
+      if index == 0, let member = probe.member { finding.commands = observation.replacementCommands(for: member) }
+      return finding
     }
   }
 }
 
 extension Observation {
-  var servingLeaders: [Probe] { reached.filter { $0.isLeader == true && $0.lastRead != nil } }
+  fileprivate var doAllVoterHashesMatch: Bool {
+    guard let hashes = window?.hashes?.byMember else { return false }
+    return Set(hashes.values).count == 1 && members.allSatisfy { hashes[$0.id] != nil || $0.isLearner }
+  }
 }

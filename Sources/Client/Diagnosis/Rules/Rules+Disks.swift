@@ -1,73 +1,96 @@
 import EtcdAPI
 
-// Rules on disks. A single slow fsync is no finding: every machine stalls now and then.
+// Rules about disks. A single slow fsync isn't reported, since every machine stalls sometimes.
 extension Rules {
-  /// A member that waits for its disk still receives, but syncs nothing and answers no peer. One behind a broken link
-  /// receives nothing, or still answers.
-  static func hungDisks(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
-    seen.measured.filter { probe in
-      guard seen.condition(of: probe) == .stalled, probe.metrics?.times(.fsync) != nil,
-        let growth = study.growth(of: probe),
-        growth.seconds > 2, growth.times(.fsync) == nil
-      else { return false }
-      // A leader syncs a write before it needs anyone else.
-      if probe.isLeader == true, study.start(of: probe)?.isLeader == true, probe.isWriteUnanswered { return true }
-      return seen.members.contains { peer in
-        let received = growth.sum(.bytesFromPeers, of: peer.id)
-        return received > 500 && growth.sum(.bytesToPeers, of: peer.id) < received / 3
-      }
-    }.map { probe in
+  static func hungDisks(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    observation.probesWithMetrics.filter { hasHungDisk($0, observation, window) }.map { probe in
       Finding(
         .hungDisk, .degraded, of: probe.name,
-        "the disk of \(probe.name) seems to hang: no fsync has ended in \(span(study.seconds)), although writes wait",
+        """
+        the disk of \(probe.name) seems to hang: no fsync has ended in \(durationText(window.seconds)), although \
+        writes wait
+        """,
         .init(0, limit: 1, "fsyncs"),
         remedy:
           "see the kernel's log and the volume on its machine; a restart of etcd doesn't help while the disk hangs",
-        run: seen.healing)
+        run: observation.labHealCommands)
     }
   }
 
-  static func slowDisks(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
-    let slow = seen.measured.compactMap { probe in study.growth(of: probe).flatMap(slowness).map { (probe, $0) } }
-    return slow.map { probe, slowness in
-      let (what, seconds, limit, severity) = slowness
-      let sound = seen.serving.filter { other in
-        seen.waits(at: other)?.way.spread ?? 0 < Limits.wait && study.growth(of: other) != nil
-          && !slow.contains { $0.0.id == other.id && $0.1.severity > .note }
+  private static func hasHungDisk(_ probe: Probe, _ observation: Observation, _ window: SamplingWindow) -> Bool {
+    guard observation.condition(of: probe) == .stalled, let growth = window.growth(of: probe),
+      growth.seconds > Limits.trafficSecondsMin
+    else { return false }
+    let hasStoppedSyncing = probe.metrics?.times(.fsync) != nil && growth.times(.fsync) == nil
+    guard hasStoppedSyncing else { return false }
+    // A leader syncs a write to its own WAL without waiting for any other member.
+    let wasLeaderThroughout = probe.isLeader == true && window.initialProbe(for: probe)?.isLeader == true
+    if wasLeaderThroughout, probe.isWriteUnanswered { return true }
+    // A member that is waiting for its disk receives messages, but doesn't respond. With a broken link, it would either
+    // receive nothing or still respond.
+    return observation.members.contains { peer in
+      let received = growth.sum(.bytesFromPeers, of: peer.id)
+      let sent = growth.sum(.bytesToPeers, of: peer.id)
+      return received > Limits.activeLinkBytes && sent < received / Limits.respondingPeerRatio
+    }
+  }
+
+  static func slowDisks(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    let leaderCandidates = observation.serving.filter { probe in
+      guard let growth = window.growth(of: probe) else { return false }
+      if let slowness = DiskSlowness.worst(in: growth), slowness.severity > .note { return false }
+      return observation.networkJitter(at: probe) < Limits.excessLatency
+    }
+    return observation.probesWithMetrics.compactMap { probe in
+      guard let growth = window.growth(of: probe), let slowness = DiskSlowness.worst(in: growth) else { return nil }
+      var finding = Finding(
+        .slowDisk, slowness.severity, of: probe.name,
+        """
+        the disk of \(probe.name) is slow: \(slowness.phrase) \(millisecondsText(slowness.seconds)); the limit is \
+        \(millisecondsText(slowness.limit))
+        """,
+        .milliseconds(fromSeconds: slowness.seconds, limit: slowness.limit),
+        remedy: "give it a faster disk, or one that nothing else writes to")
+      guard slowness.severity == .degraded else { return finding }
+      finding.commands = observation.labHealCommands
+      if probe.id == observation.leader?.id {
+        finding.suggestLeadershipTransfer(from: probe, to: leaderCandidates, observation)
       }
-      let handover = severity == .degraded && probe.id == seen.leader?.id ? seen.handover(to: sound) : []
-      let remedy =
-        "give it a faster disk, or one that nothing else writes to"
-        + (handover.isEmpty ? "" : ". It is the leader and delays every write, so let another member lead")
-      return Finding(
-        .slowDisk, severity, of: probe.name,
-        "the disk of \(probe.name) is slow: \(what) \(milliseconds(seconds)); the limit is \(milliseconds(limit))",
-        .init(seconds * 1000, limit: limit * 1000, "ms"), remedy: remedy,
-        run: handover.isEmpty && severity == .degraded ? seen.healing : handover)
+      return finding
     }
-  }
-
-  private static func slowness(
-    of growth: MetricsPage
-  ) -> (what: String, seconds: Double, limit: Double, severity: Finding.Severity)? {
-    let fsyncs = growth.times(.fsync)
-    if let fsyncs, fsyncs.areMostly(above: Limits.fsync) {
-      return ("an fsync takes", fsyncs.mean, Limits.fsync, .degraded)
-    }
-    if let commits = growth.times(.commit), commits.areMostly(above: Limits.commit) {
-      return ("a commit of the database takes", commits.mean, Limits.commit, .degraded)
-    }
-    guard let fsyncs else { return nil }
-    let tail = fsyncs.share(above: Limits.fsyncTail)
-    if tail > 0.01, tail * fsyncs.count >= 3 {
-      return ("\(Int64(figure: tail * 100))% of its fsyncs take more than", 0.512, Limits.fsyncTail, .warning)
-    }
-    return fsyncs.areMostly(above: Limits.fsyncAdvised)
-      ? ("an fsync takes", fsyncs.mean, Limits.fsyncAdvised, .note) : nil
   }
 }
 
-extension MetricsPage.Times {
-  /// True if the mean is above a limit, and not because of a few outliers.
-  func areMostly(above limit: Double) -> Bool { count >= 2 && mean > limit && share(above: limit / 2) > 0.5 }
+/// A disk latency that is above one of the limits.
+private struct DiskSlowness {
+  /// The fraction of samples beyond the 99th percentile.
+  private static let tailShare = 0.01
+  private static let tailCountMin = 3.0
+  /// The first bucket boundary in etcd's histogram above ``Limits/fsyncTail``.
+  private static let tailBucket = 0.512
+
+  /// The words that precede the latency in the finding.
+  var phrase: String
+  var seconds: Double
+  var limit: Double
+  var severity: Finding.Severity
+
+  static func worst(in growth: MetricsPage) -> Self? {
+    let fsyncs = growth.times(.fsync)
+    if let fsyncs, fsyncs.isMostly(above: Limits.fsync) {
+      return Self(phrase: "an fsync takes", seconds: fsyncs.mean, limit: Limits.fsync, severity: .degraded)
+    }
+    if let commits = growth.times(.commit), commits.isMostly(above: Limits.commit) {
+      return Self(
+        phrase: "a commit of the database takes", seconds: commits.mean, limit: Limits.commit, severity: .degraded)
+    }
+    guard let fsyncs else { return nil }
+    let slowShare = fsyncs.share(above: Limits.fsyncTail)
+    if slowShare > tailShare, slowShare * fsyncs.count >= tailCountMin {
+      let phrase = "\(whole(slowShare * 100))% of its fsyncs take more than"
+      return Self(phrase: phrase, seconds: tailBucket, limit: Limits.fsyncTail, severity: .warning)
+    }
+    guard fsyncs.isMostly(above: Limits.fsyncRecommended) else { return nil }
+    return Self(phrase: "an fsync takes", seconds: fsyncs.mean, limit: Limits.fsyncRecommended, severity: .note)
+  }
 }

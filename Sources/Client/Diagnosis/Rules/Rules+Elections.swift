@@ -1,45 +1,70 @@
+// Rules about unplanned leader changes.
 extension Rules {
-  static func elections(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
-    let remedy =
-      "unless somebody has restarted members, see their logs: a leader is replaced when its disk, its links or its CPU "
-      + "hold up its heartbeats"
-    let counted = seen.reached.compactMap { study.growth(of: $0)?[.leaderChanges] }.min() ?? 0
-    let planned = seen.reached.compactMap { study.growth(of: $0)?.handovers }.reduce(0, +)
-    let recent = max(counted, Double(study.leaders.count - 1)) - planned
-    let deposed = study.leaders.dropLast().map { seen.name(of: $0.member) }
-    let losers = deposed.isEmpty ? "" : "; \(list(deposed)) lost the lead"
-    let member = deposed.max { one, other in deposed.count { $0 == one } < deposed.count { $0 == other } }
-    let limit = max(2, Limits.elections * study.seconds / 900)
-    if recent >= limit {
-      let text = "there were \(count(recent)) elections in \(span(study.seconds))\(losers)"
+  private static let electionRemedy = """
+    unless somebody has restarted members, see their logs: a leader is replaced when its disk, its links or its CPU \
+    hold up its heartbeats
+    """
+  /// Members that start within this many seconds of each other are considered to have started together.
+  private static let simultaneousStart = 1.5
+
+  static func elections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    let formerLeaders = window.leaders.dropLast().map { observation.name(of: $0.member) }
+    let mostAffected = formerLeaders.max(of: { name in formerLeaders.count { $0 == name } })
+    let suffix = formerLeaders.isEmpty ? "" : "; \(list(formerLeaders)) lost the lead"
+    let count = electionCount(during: window, observation)
+    // A single election never makes a cluster degraded, however short the window.
+    let limit = max(2, Limits.elections * window.seconds / Limits.electionPeriod)
+    if count >= limit {
       return [
-        Finding(.elections, .degraded, of: member, text, .init(recent, limit: limit, "elections"), remedy: remedy)
+        Finding(
+          .elections, .degraded, of: mostAffected,
+          "there were \(whole(count)) elections in \(durationText(window.seconds))\(suffix)",
+          .init(count, limit: limit, "elections"), remedy: electionRemedy)
       ]
     }
-    // The counter has no dates, so it tells something only if it is high for the member's age.
-    for probe in seen.reached {
-      guard let all = probe.metrics?[.leaderChanges], let start = probe.metrics?[.startTime] else { continue }
-      // A leader that is stopped hands over, and forgets the handovers that it has made.
-      let restarts = seen.reached.count { $0.metrics?[.startTime] ?? 0 > start + 1.5 }
-      let handovers = seen.members.compactMap { seen.metrics(of: $0.id)?.handovers }.reduce(0, +)
-      let changes = all - 1 - Double(restarts) - handovers
-      let age = seen.time.timeIntervalSince1970 - start
-      let limit = Limits.elections * max(1, age / 900)
-      guard changes >= limit else { continue }
-      let text = "\(probe.name) has seen \(count(changes)) elections since its start \(span(age)) ago\(losers)"
-      let figure = Finding.Measure(changes, limit: limit, "elections")
-      // Only the member that has handed over the lead counts that.
-      guard seen.members.allSatisfy({ $0.isLearner || seen.metrics(of: $0.id) != nil }) else {
-        let doubt = "; some may be handovers by members whose metrics can't be read"
-        return [Finding(.elections, .note, of: member, text + doubt, figure)]
+    for probe in observation.reached {
+      guard let (measure, uptime) = excessiveElections(sinceStartOf: probe, observation) else { continue }
+      let text =
+        "\(probe.name) has seen \(whole(measure.figure)) elections since its start \(durationText(uptime)) ago\(suffix)"
+      // A leadership transfer shows up only in the metrics of the member that made it.
+      guard observation.members.allSatisfy({ $0.isLearner || observation.metrics(of: $0.id) != nil }) else {
+        let caveat = "; some may be handovers by members whose metrics can't be read"
+        return [Finding(.elections, .note, of: mostAffected, text + caveat, measure)]
       }
-      return [Finding(.elections, .warning, of: member, text, figure, remedy: remedy)]
+      return [Finding(.elections, .warning, of: mostAffected, text, measure, remedy: electionRemedy)]
     }
-    return recent > 0 ? [Finding(.elections, .note, of: member, "there was an election just now\(losers)")] : []
+    guard count > 0 else { return [] }
+    return [Finding(.elections, .note, of: mostAffected, "there was an election just now\(suffix)")]
+  }
+
+  private static func electionCount(during window: SamplingWindow, _ observation: Observation) -> Double {
+    let growths = observation.reached.compactMap(window.growth(of:))
+    let reported = growths.compactMap { $0[.leaderChanges] }.min() ?? 0
+    let observed = Double(window.leaders.count - 1)
+    let transfers = growths.map(\.leadershipTransfers).reduce(0, +)
+    return max(reported, observed) - transfers
+  }
+
+  /// The counter doesn't say when the elections happened, so it matters only if it is high for the member's uptime.
+  private static func excessiveElections(sinceStartOf probe: Probe, _ observation: Observation) -> (
+    measure: Finding.Measure, uptime: Double
+  )? {
+    guard let leaderChanges = probe.metrics?[.leaderChanges], let startTime = probe.startTime else { return nil }
+    let initialElection = 1.0
+    // A leader transfers leadership when it shuts down, and loses its own count of transfers.
+    let restarts = observation.reached.compactMap(\.startTime).count { $0 > startTime + simultaneousStart }
+    let transfers = observation.members.compactMap { observation.metrics(of: $0.id)?.leadershipTransfers }.reduce(0, +)
+    let unplanned = leaderChanges - initialElection - Double(restarts) - transfers
+    let uptime = observation.time.timeIntervalSince1970 - startTime
+    let limit = Limits.elections * max(1, uptime / Limits.electionPeriod)
+    guard unplanned >= limit else { return nil }
+    return (Finding.Measure(unplanned, limit: limit, "elections"), uptime)
   }
 }
 
 extension MetricsPage {
-  /// The times that somebody has moved the lead away from this member.
-  fileprivate var handovers: Double { sum(.requests) { $0["grpc_method"] == "MoveLeader" && $0["grpc_code"] == "OK" } }
+  /// How often a client has transferred leadership away from this member.
+  fileprivate var leadershipTransfers: Double {
+    sum(.requests) { $0["grpc_method"] == "MoveLeader" && $0["grpc_code"] == "OK" }
+  }
 }

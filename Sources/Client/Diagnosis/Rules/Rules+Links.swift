@@ -1,52 +1,67 @@
 import EtcdAPI
 
-// Rules on the links between members.
+// Rules about the network between members.
 extension Rules {
-  static func brokenLinks(_ seen: Observation) -> [Finding] {
-    var (findings, links) = ([Finding](), seen.closedLinks)
+  /// The number of etcd's own round-trip measurements that are needed to call a link slow.
+  private static let roundTripSamplesMin = 6.0
+
+  static func closedLinks(_ observation: Observation) -> [Finding] {
+    var findings: [Finding] = []
+    var links = observation.closedLinks
+    func linkCount(_ member: Member) -> Int { links.count { $0.contains(member.id) } }
     // A member with several broken links is more likely to be the cause than its peers.
-    while let member = seen.members.max(by: { one, other in
-      links.count { $0.contains(one.id) } < links.count { $0.contains(other.id) }
-    }), !links.isEmpty {
-      let peers = seen.members.filter { $0.id != member.id && links.contains([$0.id, member.id]) }
+    while !links.isEmpty, let member = observation.members.max(of: linkCount) {
+      let peers = observation.members.filter { $0.id != member.id && links.contains([$0.id, member.id]) }
       links.removeAll { $0.contains(member.id) }
-      let urls = list(((peers.count == 1 ? peers : []) + [member]).flatMap(\.peerUrls))
+      let names = peers.map(\.title)
+      var urls = member.peerUrls
+      // With a single broken link, either end may be at fault.
+      if let peer = peers.only { urls = peer.peerUrls + urls }
       findings.append(
         Finding(
           .linkDown, .degraded, of: member.title,
-          "\(member.title) and \(list(peers.map(\.title))) can't connect to each other, at least in one direction",
-          remedy: "check firewalls and peer certificates, and that \(urls) can be reached from the other side"))
-    }
-    let deaf = seen.deafFollowers
-    let hidden = seen.probes(.unreachable).map(\.name)
-    if deaf.count > 1 {
-      findings.append(
-        Finding(
-          .linkDown, .degraded,
-          "nothing passes between \(list(deaf.map(\.name))), although they count as connected; they need that link to "
-            + "elect a leader",
-          remedy: "check firewalls and routes between \(list(deaf.flatMap { $0.member?.peerUrls ?? [] }))"))
-    } else if let probe = deaf.first, !hidden.isEmpty {
-      findings.append(
-        Finding(
-          .memberStalled, .degraded,
-          "\(probe.name) hears nothing from one of \(list(hidden)), although they count as connected",
-          remedy:
-            "the cause is unknown: that member may be frozen, or the link may drop packets. Give their addresses with "
-            + "--endpoints"))
+          "\(member.title) and \(list(names)) can't connect to each other, at least in one direction",
+          remedy: "check firewalls and peer certificates, and that \(list(urls)) can be reached from the other side"))
     }
     return findings
   }
 
-  /// A firewall may keep this client from all peer ports, but hardly from one.
-  static func peerPorts(_ seen: Observation) -> [Finding] {
-    let ports = seen.ports.filter { $0.use == .peer }
-    guard ports.count(where: \.isOpen) * 2 > ports.count else { return [] }
+  static func missedHeartbeats(_ observation: Observation) -> [Finding] {
+    let followers = observation.followersMissingHeartbeats
+    if followers.count > 1 {
+      let names = list(followers.map(\.name))
+      return [
+        Finding(
+          .linkDown, .degraded,
+          "nothing passes between \(names), although they count as connected; they need that link to elect a leader",
+          remedy: "check firewalls and routes between \(list(followers.flatMap(\.peerURLs)))")
+      ]
+    }
+    let unreachable = observation.probes(.unreachable).map(\.name)
+    guard let follower = followers.first, !unreachable.isEmpty else { return [] }
+    let names = list(unreachable)
+    return [
+      Finding(
+        .memberStalled, .degraded,
+        "\(follower.name) hears nothing from one of \(names), although they count as connected",
+        remedy: """
+          the cause is unknown: that member may be frozen, or the link may drop packets. Give their addresses with \
+          --endpoints
+          """)
+    ]
+  }
+
+  static func peerPorts(_ observation: Observation) -> [Finding] {
+    let ports = observation.ports.filter { $0.use == .peer }
+    // Unless most peer ports are open, a firewall is probably blocking only this client.
+    guard ports.count(where: \.isOpen) > ports.count / 2 else { return [] }
     return ports.compactMap { port in
-      guard case .refused = port.state, let member = seen.members.first(where: { $0.title == port.member }),
-        seen.condition(of: member).isAnswering || seen.works(member),
-        seen.probe(of: member).flatMap({ seen.study?.hasRestarted($0) }) != true
+      guard case .refused = port.state, let member = observation.members.first(where: { $0.title == port.member }),
+        observation.condition(of: member).isRunning
       else { return nil }
+      if let window = observation.window, let probe = observation.probe(of: member), window.hasRestarted(probe) {
+        return nil
+      }
       return Finding(
         .peerPortClosed, .degraded, of: port.member,
         "\(port.member) runs, but nothing listens at its peer URL \(port.url), so its peers can't connect to it anew",
@@ -54,80 +69,98 @@ extension Rules {
     }
   }
 
-  /// The member sends, and the leader receives nothing of it.
-  static func oneWayLinks(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
-    guard let leader = seen.leader, let leaderID = leader.id else { return [] }
-    return seen.probes(.stalled).filter(seen.isUnheardByLeader).compactMap { probe in
-      guard let growth = study.growth(of: probe),
-        growth.sum(.bytesToPeers, of: leaderID) > max(500, growth.sum(.bytesFromPeers, of: leaderID) / 3)
-          || growth.times(.fsync) != nil
-      else { return nil }
+  /// Finds followers whose messages don't reach the leader.
+  static func oneWayLinks(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    guard let leader = observation.leader, let leaderID = leader.id else { return [] }
+    return observation.probes(.stalled).filter(observation.isUnheardByLeader).compactMap { probe in
+      guard let growth = window.growth(of: probe) else { return nil }
+      let sent = growth.sum(.bytesToPeers, of: leaderID)
+      let received = growth.sum(.bytesFromPeers, of: leaderID)
+      let isSending = sent > max(Limits.activeLinkBytes, received / Limits.respondingPeerRatio)
+      let isSyncing = growth.times(.fsync) != nil
+      guard isSending || isSyncing else { return nil }
       return Finding(
         .oneWayLink, .degraded, of: probe.name,
-        "\(probe.name) sends to the leader \(leader.name), but nothing of it has arrived in \(span(study.seconds))",
+        """
+        \(probe.name) sends to the leader \(leader.name), but nothing of it has arrived in \
+        \(durationText(window.seconds))
+        """,
         .init(0, limit: 1, "bytes"),
-        remedy: "check firewalls, routes and the MTU from \(list(probe.member?.peerUrls ?? [])) to "
-          + list(leader.member?.peerUrls ?? []))
+        remedy: "check firewalls, routes and the MTU from \(list(probe.peerURLs)) to \(list(leader.peerURLs))")
     }
   }
 
-  /// A read waits for a round trip from the leader to a quorum, and at a follower also for one to the leader. A busy member
-  /// on the way makes it wait too, but unevenly.
-  static func slowLinks(_ seen: Observation, _ causes: [Finding]) -> [Finding] {
-    guard let study = seen.study, !study.isClientBusy, study.leaders.count <= 1,
-      seen.leader.map(causes.explainWaiting) != true
-    else {
-      return []
-    }
-    func distance(_ probe: Probe) -> Double? { seen.waits(at: probe)?.distance }
-    func isSteady(_ probe: Probe) -> Bool { seen.waits(at: probe)?.write.areSteady ?? false }
-    func finding(_ name: String, _ peers: String, _ seconds: Double, run commands: [String] = []) -> Finding {
-      Finding(
-        .slowLink, .degraded, of: name,
-        "the link between \(name) and \(peers) is slow: a round trip takes \(milliseconds(seconds)); "
-          + "the limit is \(milliseconds(Limits.roundTrip))",
-        .init(seconds * 1000, limit: Limits.roundTrip * 1000, "ms"),
-        remedy: "check the network between them"
-          + (commands.isEmpty ? "" : ". It is the leader, so let another member lead"),
-        run: commands.isEmpty ? seen.healing : commands)
-    }
-    let base = seen.leader.flatMap(distance) ?? seen.serving.compactMap(distance).min() ?? 0
-    if let leader = seen.leader, base > Limits.roundTrip {
-      guard isSteady(leader), !seen.reached.contains(where: causes.explainWaiting) else { return [] }
-      let others = seen.workingVoters.filter { $0.id != leader.id }
-      // Another leader gains nothing if it needs this one for its quorum.
-      let isNeeded = others.count < seen.voters?.quorum ?? 0
-      let handover = isNeeded ? [] : seen.handover(to: seen.serving.filter { $0.id != leader.id })
-      return [finding(leader.name, list(others.map(\.title)), base, run: handover)]
-    }
-    let measured = seen.serving.filter(isSteady).compactMap { probe -> Finding? in
-      guard let seconds = distance(probe) else { return nil }
-      if let leader = seen.leader {
-        return seconds - base > Limits.roundTrip ? finding(probe.name, leader.name, seconds - base) : nil
+  /// A read waits for a round trip from the leader to a quorum. On a follower, it also waits for a round trip to the
+  /// leader. A busy member delays reads too, but unevenly, so only steady latencies are blamed on a link.
+  static func slowLinks(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    guard let window = observation.window, !window.isClientBusy, !window.hasLeaderChange,
+      !causes.explainDelaysAtLeader(observation)
+    else { return [] }
+    let baseline = observation.quorumLatency
+    if let leader = observation.leader, baseline > Limits.roundTrip {
+      guard observation.hasSteadyLatency(leader), !observation.reached.contains(where: causes.explainDelays) else {
+        return []
       }
-      guard seconds > 2 * Limits.roundTrip, let leader = probe.status?.leader else { return nil }
-      return finding(probe.name, "the leader \(seen.name(of: leader)), or between that and its followers,", seconds)
+      return [slowLink(ofLeader: leader, seconds: baseline, observation)]
     }
-    // etcd times its links only twice a minute, so these figures cover all the time since its start.
-    let reported = seen.probes(.unreachable).compactMap { probe -> Finding? in
-      guard let member = probe.member, let witness = seen.leader ?? seen.serving.first,
-        let times = witness.metrics?.times(.roundTrip, where: { $0["To"] == memberText(member.id) }),
-        times.count >= 6, times.areMostly(above: Limits.roundTrip)
-      else { return nil }
-      return finding(probe.name, witness.name, times.mean)
-    }
+    let steady = observation.serving.filter(observation.hasSteadyLatency)
+    let measured = steady.compactMap { slowLink(ofFollower: $0, baseline: baseline, observation) }
+    let reported = observation.probes(.unreachable).compactMap { slowLink(ofUnreachable: $0, observation) }
     return measured + reported
+  }
+
+  private static func slowLink(ofLeader leader: Probe, seconds: Double, _ observation: Observation) -> Finding {
+    let followers = observation.workingVoters.filter { $0.id != leader.id }
+    let names = list(followers.map(\.title))
+    var finding = slowLink(between: leader.name, and: names, seconds: seconds, observation)
+    // A different leader would be no faster if it needed this member for quorum.
+    if let voters = observation.voters, followers.count < voters.quorum { return finding }
+    finding.suggestLeadershipTransfer(from: leader, to: observation.serving.filter { $0.id != leader.id }, observation)
+    return finding
+  }
+
+  private static func slowLink(ofFollower probe: Probe, baseline: Double, _ observation: Observation) -> Finding? {
+    guard let latency = observation.peerLatency(at: probe) else { return nil }
+    if let leader = observation.leader {
+      let roundTrip = latency - baseline
+      guard roundTrip > Limits.roundTrip else { return nil }
+      return slowLink(between: probe.name, and: leader.name, seconds: roundTrip, observation)
+    }
+    // Without measurements from the leader, the two round trips can't be told apart.
+    guard latency > 2 * Limits.roundTrip, let leaderID = probe.status?.leader else { return nil }
+    let peers = "the leader \(observation.name(of: leaderID)), or between that and its followers,"
+    return slowLink(between: probe.name, and: peers, seconds: latency, observation)
+  }
+
+  /// etcd measures its links only twice a minute, so this uses all measurements since the reporting member started.
+  private static func slowLink(ofUnreachable probe: Probe, _ observation: Observation) -> Finding? {
+    guard let member = probe.member, let reporter = observation.leader ?? observation.serving.first,
+      let roundTrips = reporter.metrics?.times(.roundTrip, where: { $0["To"] == memberText(member.id) }),
+      roundTrips.count >= roundTripSamplesMin, roundTrips.isMostly(above: Limits.roundTrip)
+    else { return nil }
+    return slowLink(between: probe.name, and: reporter.name, seconds: roundTrips.mean, observation)
+  }
+
+  private static func slowLink(between name: String, and peers: String, seconds: Double, _ observation: Observation)
+    -> Finding
+  {
+    Finding(
+      .slowLink, .degraded, of: name,
+      """
+      the link between \(name) and \(peers) is slow: a round trip takes \(millisecondsText(seconds)); the limit is \
+      \(millisecondsText(Limits.roundTrip))
+      """,
+      .milliseconds(fromSeconds: seconds, limit: Limits.roundTrip), remedy: "check the network between them",
+      run: observation.labHealCommands)
   }
 }
 
 extension Observation {
-  /// True if the leader has received nothing but the heartbeats of the link. A follower answers the leader's own ten times
-  /// a second.
-  func isUnheardByLeader(_ probe: Probe) -> Bool {
-    guard let study, study.leaders.count <= 1, let leader, let member = probe.member, member.id != leader.id,
-      let growth = study.growth(of: leader), growth.seconds > 2, growth[.bytesFromPeers] != nil
-    else { return false }
-    return growth.sum(.bytesFromPeers, of: member.id) < growth.sum(.bytesToPeers, of: member.id) / 20
-      && growth.sum(.bytesFromPeers, of: member.id) < 30 * growth.seconds
+  /// The round trip from the leader to a quorum. If the leader wasn't sampled, the fastest member gives an upper bound.
+  fileprivate var quorumLatency: Double {
+    if let leader, let latency = peerLatency(at: leader) { return latency }
+    return serving.compactMap(peerLatency(at:)).min() ?? 0
   }
+
+  fileprivate func hasSteadyLatency(_ probe: Probe) -> Bool { waits(at: probe)?.write.areSteady == true }
 }

@@ -1,80 +1,119 @@
 import EtcdAPI
 
-// Rules on members that run, but are busy or starved.
+// Rules about members that are running, but are busy, unstable or short of resources.
 extension Rules {
-  static func defragmentations(_ seen: Observation) -> [Finding] {
-    seen.measured.filter { $0.metrics?[.defragmentations] ?? 0 > 0 && seen.condition(of: $0) != .serving }.map {
+  static func defragmentations(_ observation: Observation) -> [Finding] {
+    observation.defragmentingMembers.map { name in
       Finding(
-        .defragmenting, .degraded, of: $0.name, "\($0.name) is defragmenting, and serves no clients meanwhile",
+        .defragmenting, .degraded, of: name, "\(name) is defragmenting, and serves no clients meanwhile",
         remedy: "wait, and don't restart it or defragment another member; if it takes many minutes, see its disk")
     }
   }
 
-  /// A member that needs a snapshot answers nothing until it has one, so only the leader can tell.
-  static func snapshots(_ seen: Observation) -> [Finding] {
-    guard let leader = seen.leader, let page = leader.metrics else { return [] }
-    let growth = seen.study?.growth(of: leader)
-    return seen.members.filter { seen.condition(of: $0) != .serving }.compactMap { member in
-      let failures = page.sum(.snapshotFailures, of: member.id)
-      let isRefused = seen.probes.contains {
-        $0.member == member && $0.failure?.connectionProblem == .refused
+  /// A member that needs a snapshot doesn't respond until it has one, so this relies on the leader's metrics.
+  static func snapshots(_ observation: Observation) -> [Finding] {
+    guard let leader = observation.leader, let metrics = leader.metrics else { return [] }
+    func areSnapshotsFailing(to member: Member) -> Bool {
+      if let growth = observation.window?.growth(of: leader) {
+        return growth.sum(.snapshotFailures, of: member.id) >= Limits.snapshotFailuresWhileSampling
       }
-      // The counters have no dates: a member that has had a snapshot since, or is down now, has another trouble.
-      let fails =
-        growth.map { $0.sum(.snapshotFailures, of: member.id) >= 2 }
-        ?? (failures >= Limits.snapshotFailures && page.sum(.snapshotsSent, of: member.id) == 0 && !isRefused)
-      if fails {
+      // The failures may be old. A member that did receive a snapshot, or that is stopped, has a different problem.
+      let isStopped = observation.probes.contains { $0.member == member && $0.failure?.connectionProblem == .refused }
+      guard !isStopped, metrics.sum(.snapshotsSent, of: member.id) == 0 else { return false }
+      return metrics.sum(.snapshotFailures, of: member.id) >= Limits.snapshotFailures
+    }
+    return observation.members.filter { observation.condition(of: $0) != .serving }.compactMap { member in
+      if areSnapshotsFailing(to: member) {
+        let failures = metrics.sum(.snapshotFailures, of: member.id)
         return Finding(
           .snapshotsFail, .degraded, of: member.title,
-          "\(member.title) needs a snapshot, and the leader \(leader.name) has failed \(count(failures)) times to send it",
+          """
+          \(member.title) needs a snapshot, and the leader \(leader.name) has failed \(whole(failures)) times to send \
+          it
+          """,
           .init(failures, limit: Limits.snapshotFailures, "failures"),
-          remedy:
-            "see the logs of both: look for a full disk at \(member.title), and for something between them that ends "
-            + "long requests")
+          remedy: """
+            see the logs of both: look for a full disk at \(member.title), and for something between them that ends \
+            long requests
+            """)
       }
-      guard page.sum(.snapshotsUnderWay, of: member.id) > 0 else { return nil }
+      guard metrics.sum(.snapshotsInFlight, of: member.id) > 0 else { return nil }
+      let transfer = "\(member.title) is receiving a snapshot from \(leader.name)"
       return Finding(
-        .receivingSnapshot, .degraded, of: member.title,
-        "\(member.title) is receiving a snapshot from \(leader.name), and serves no clients until it has it",
+        .receivingSnapshot, .degraded, of: member.title, "\(transfer), and serves no clients until it has it",
         remedy: "wait, and don't restart either of them: the transfer would begin again")
     }
   }
 
-  /// A disk or a link between members doesn't delay an answer from memory, and the way from here would delay all members'.
-  static func pauses(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
-    func spread(_ probe: Probe) -> Double? {
-      seen.waits(at: probe).flatMap { $0.way.typical == nil ? nil : $0.way.spread }
+  /// Finds members that are slow to respond even from memory. Disks and peer links don't delay such responses, and this
+  /// client's own network would delay those of all members.
+  static func pauses(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    let steady = observation.serving.filter { probe in
+      guard let samples = observation.waits(at: probe)?.network, samples.count > 0 else { return false }
+      return samples.jitter < Limits.negligibleDelay
     }
-    let steady = seen.serving.filter { spread($0) ?? .infinity < Limits.wait / 4 }
-    // If most pause, they share a machine with this client, or the way from here.
-    guard !study.isClientBusy, steady.count >= max(1, seen.reached.count { spread($0) ?? 0 > Limits.wait }) else {
-      return []
-    }
-    return seen.reached.compactMap { probe in
-      guard let seconds = spread(probe), seconds > Limits.wait else { return nil }
-      let handover = probe.id == seen.leader?.id ? seen.handover(to: steady) : []
-      return Finding(
+    let pausing = observation.reached.filter { observation.networkJitter(at: $0) > Limits.excessLatency }
+    // If most members seem to pause, the cause is probably this client's machine or network.
+    guard !window.isClientBusy, steady.count >= pausing.count else { return [] }
+    let steadyNames = list(steady.map(\.name))
+    return pausing.map { probe in
+      let delay = observation.networkJitter(at: probe)
+      var finding = Finding(
         .memberPauses, .degraded, of: probe.name,
-        "\(probe.name) keeps pausing: a request that needs neither disk nor peers waits \(milliseconds(seconds)) there, "
-          + "and not at \(list(steady.map(\.name)))",
-        .init(seconds * 1000, limit: Limits.wait * 1000, "ms"),
-        remedy: "look on its machine for a CPU limit, a lack of CPU or memory, and lost packets"
-          + (handover.isEmpty ? "" : ". It is the leader and delays every write, so let another member lead"),
-        run: handover)
+        """
+        \(probe.name) keeps pausing: a request that needs neither disk nor peers waits \(millisecondsText(delay)) \
+        there, and not at \(steadyNames)
+        """,
+        .milliseconds(fromSeconds: delay, limit: Limits.excessLatency),
+        remedy: "look on its machine for a CPU limit, a lack of CPU or memory, and lost packets")
+      if probe.id == observation.leader?.id { finding.suggestLeadershipTransfer(from: probe, to: steady, observation) }
+      return finding
     }
   }
 
-  static func descriptors(_ seen: Observation) -> [Finding] {
-    seen.measured.compactMap { probe in
-      guard let open = probe.metrics?[.openFiles], let most = probe.metrics?[.openFilesMax], most > 0,
-        open >= most * Limits.openFilesWarning
+  static func descriptors(_ observation: Observation) -> [Finding] {
+    observation.probesWithMetrics.compactMap { probe in
+      guard let open = probe.metrics?[.openFiles], let limit = probe.metrics?[.openFilesMax], limit > 0,
+        open >= limit * Limits.openFilesWarning
       else { return nil }
+      let severity: Finding.Severity = open >= limit * Limits.openFilesCritical ? .degraded : .warning
+      let usage = "\(probe.name) uses \(whole(open)) of its \(whole(limit)) file descriptors"
       return Finding(
-        .descriptors, open >= most * Limits.openFilesFault ? .degraded : .warning, of: probe.name,
-        "\(probe.name) uses \(count(open)) of its \(count(most)) file descriptors; without any, it takes no connections, "
-          + "and may end",
-        .init(open / most * 100, limit: Limits.openFilesWarning * 100, "percent"),
+        .descriptors, severity, of: probe.name, "\(usage); without any, it takes no connections, and may end",
+        .percent(fromFraction: open / limit, limit: Limits.openFilesWarning),
         remedy: "look for a client that doesn't close its connections (`ss -tn` on its machine), or raise its limit")
     }
+  }
+
+  /// A member in a crash loop may happen to be up when it is probed.
+  static func restarts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    observation.reached.filter(window.hasRestarted).map { probe in
+      Finding(
+        .memberRestarted, .degraded, of: probe.name,
+        "\(probe.name) has started within the last \(durationText(window.seconds))",
+        remedy: "unless somebody has restarted it, see its log and the system's for why it ended")
+    }
+  }
+
+  static func lag(_ observation: Observation) -> [Finding] {
+    observation.reached.compactMap { probe in
+      guard let lag = observation.lag(of: probe), lag > Limits.lag, !probe.lacksLeader else { return nil }
+      // The statuses aren't taken at the same instant. A fast linearizable read proves that the member is keeping up.
+      if let read = probe.successfulRead, read.latency < .seconds(1) { return nil }
+      return Finding(
+        .memberBehind, .degraded, of: probe.name, "\(probe.name) is \(lag) entries behind",
+        .init(Double(lag), limit: Double(Limits.lag), "entries"),
+        remedy: "see whether it catches up; its log tells what holds it up")
+    }
+  }
+}
+
+extension Observation {
+  /// The names of the members that are unavailable because they are defragmenting.
+  var defragmentingMembers: [String] {
+    probesWithMetrics.filter { probe in
+      guard let count = probe.metrics?[.defragmentations] else { return false }
+      return count > 0 && condition(of: probe) != .serving
+    }.map(\.name)
   }
 }

@@ -1,72 +1,85 @@
-// Rules on the programs that the members run.
+// Rules about the releases that the members run.
 extension Rules {
+  /// The notable releases of one minor version.
   private struct Series {
-    /// The oldest that etcd recommends for production.
-    var sound: Release
-    /// The last to mend wrong data or wrong answers.
-    var mended: Release
-    /// The newest that etch knows.
+    /// The oldest release that etcd recommends for production.
+    var oldestRecommended: Release
+    /// The last release that fixed incorrect data or responses.
+    var lastDataFix: Release
+    /// The newest release that etch knows of.
     var newest: Release
   }
 
-  private static let series = [
-    ("3.4.22", "3.4.22", "3.4.44"), ("3.5.6", "3.5.28", "3.5.33"), ("3.6.0", "3.6.9", "3.6.14"),
+  private static let knownSeries = [
+    Series(oldestRecommended: Release("3.4.22"), lastDataFix: Release("3.4.22"), newest: Release("3.4.44")),
+    Series(oldestRecommended: Release("3.5.6"), lastDataFix: Release("3.5.28"), newest: Release("3.5.33")),
+    Series(oldestRecommended: Release("3.6.0"), lastDataFix: Release("3.6.9"), newest: Release("3.6.14")),
   ]
-  .map { Series(sound: Release($0), mended: Release($1), newest: Release($2)) }
 
-  static func faultyReleases(_ seen: Observation, _: SamplingWindow) -> [Finding] {
-    seen.etcdReleases.compactMap { release, probes in
-      guard let series = series.first(where: { release.minor == $0.sound.minor || release < $0.sound }),
-        release < series.mended
-      else { return nil }
-      let isUnsound = release < series.sound
-      let faults =
-        isUnsound
-        ? "in which a crash can lose writes or leave members with different data"
-        : "which lacks corrections of rare faults in the data or the answers"
+  static func faultyReleases(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    observation.etcdReleases.compactMap { release, probes in
+      // A release that is older than every known series is judged by the oldest series.
+      let series = knownSeries.first { release.minor == $0.newest.minor || release < $0.oldestRecommended }
+      guard let series, release < series.lastDataFix else { return nil }
+      var severity = Finding.Severity.note
+      var risk = "which lacks corrections of rare faults in the data or the answers"
+      if release < series.oldestRecommended {
+        severity = .warning
+        risk = "in which a crash can lose writes or leave members with different data"
+      }
       return Finding(
-        .faultyRelease, isUnsound ? .warning : .note, of: probes.count == 1 ? probes[0].name : nil,
-        "\(running(release.description, probes)), \(faults)",
+        .faultyRelease, severity, of: probes.only?.name, "\(running(release.description, probes)), \(risk)",
         remedy: "upgrade to \(series.newest) or later, with `member restart`")
     }
   }
 
-  static func mixedReleases(_ seen: Observation, _: SamplingWindow) -> [Finding] {
-    let (releases, ours) = (seen.etcdReleases, seen.reached.filter(\.isEtch))
+  static func mixedReleases(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    let releases = observation.etcdReleases
     guard let newest = releases.last?.release else { return [] }
-    func finding(_ severity: Finding.Severity, _ probes: [Probe], _ text: String, _ remedy: String?) -> Finding {
-      Finding(.mixedVersions, severity, of: probes.count == 1 ? probes[0].name : nil, text, remedy: remedy)
+    if let downgrade = observation.reached.compactMap(\.status?.downgradeInfo).first(where: \.enabled) {
+      return unfinishedDowngrade(to: Release(downgrade.targetVersion), observation)
     }
-    if let target = seen.reached.compactMap(\.status?.downgradeInfo).first(where: \.enabled).map({
-      Release($0.targetVersion)
-    }) {
-      if !ours.isEmpty {
-        let text = "a downgrade to \(target.minor) is enabled, but \(running("etch", ours)), which takes no part in one"
-        return [finding(.warning, ours, text, "`downgrade cancel`, or move every member to etcd first")]
-      }
-      return releases.filter { $0.release.minor != target.minor }.map { release, probes in
-        finding(
-          .warning, probes, "a downgrade to \(target.minor) is enabled, and \(running(release.description, probes))",
-          "finish it with `member restart`, or end it with `downgrade cancel`")
-      }
+    var findings = releases.dropLast().map { release, probes in
+      Finding(
+        .mixedVersions, .warning, of: probes.only?.name, "\(running(release.description, probes)), beside \(newest)",
+        remedy: "bring all members to one release, with `member restart`")
     }
-    let older = releases.dropLast().map { release, probes in
-      finding(
-        .warning, probes, "\(running(release.description, probes)), beside \(newest)",
-        "bring all members to one release, with `member restart`")
+    let etchMembers = observation.reached.filter(\.isEtch)
+    if !etchMembers.isEmpty {
+      let text = "\(running("etch", etchMembers)), beside etcd \(newest)"
+      findings.append(Finding(.mixedVersions, .note, of: etchMembers.only?.name, text))
     }
-    return older + (ours.isEmpty ? [] : [finding(.note, ours, "\(running("etch", ours)), beside etcd \(newest)", nil)])
+    return findings
+  }
+
+  private static func unfinishedDowngrade(to target: Release, _ observation: Observation) -> [Finding] {
+    let downgrade = "a downgrade to \(target.minor) is enabled"
+    let etchMembers = observation.reached.filter(\.isEtch)
+    if !etchMembers.isEmpty {
+      return [
+        Finding(
+          .mixedVersions, .warning, of: etchMembers.only?.name,
+          "\(downgrade), but \(running("etch", etchMembers)), which takes no part in one",
+          remedy: "`downgrade cancel`, or move every member to etcd first")
+      ]
+    }
+    return observation.etcdReleases.filter { $0.release.minor != target.minor }.map { release, probes in
+      Finding(
+        .mixedVersions, .warning, of: probes.only?.name, "\(downgrade), and \(running(release.description, probes))",
+        remedy: "finish it with `member restart`, or end it with `downgrade cancel`")
+    }
   }
 
   private static func running(_ program: String, _ probes: [Probe]) -> String {
-    "\(list(probes.map(\.name))) \(probes.count == 1 ? "runs" : "run") \(program)"
+    let verb = probes.count == 1 ? "runs" : "run"
+    return "\(list(probes.map(\.name))) \(verb) \(program)"
   }
 }
 
 extension Observation {
-  /// The members that run etcd, by release, the oldest first.
+  /// The members that run etcd, grouped by release, oldest first.
   fileprivate var etcdReleases: [(release: Release, probes: [Probe])] {
-    Dictionary(grouping: reached.filter { !$0.isEtch }) { Release($0.version ?? "") }
-      .filter(\.key.isComplete).sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    let groups = Dictionary(grouping: reached.filter { !$0.isEtch }) { Release($0.version ?? "") }
+    return groups.filter(\.key.isComplete).sorted { $0.key < $1.key }.map { (release: $0.key, probes: $0.value) }
   }
 }

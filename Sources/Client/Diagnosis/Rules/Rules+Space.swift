@@ -2,156 +2,146 @@ import Essentials
 import EtcdAPI
 import GoText
 
-// Rules on the size of the databases.
+// Rules about the size of the databases.
 extension Rules {
-  static func fullDatabase(_ seen: Observation) -> [Finding] {
-    guard seen.isRaised(.nospace) else { return [] }
-    var finding = Finding(
-      .noSpaceAlarm, .unhealthy, of: seen.fullest?.name,
-      "a database is full (alarm NOSPACE), so nothing can be written",
-      seen.fullest?.share)
-    guard SpaceRepair.needsOnlyDisarming(seen), let share = seen.fullest?.fullness else {
-      return [makingRoom(finding, seen)]
+  /// The suggested compaction keeps a tenth of the history, but no more than this.
+  private static let keptRevisionsMax: Int64 = 10_000
+  /// If current keys use this fraction of the quota, the remedy says that compaction won't free their space.
+  private static let notableKeysShare = 0.5
+
+  static func fullDatabase(_ observation: Observation) -> [Finding] {
+    guard observation.isRaised(.nospace) else { return [] }
+    let fullest = observation.fullest
+    if SpaceRepair.needsOnlyDisarming(observation), let usage = fullest?.fullness {
+      let percent = whole((usage * 100).rounded(.up))
+      return [
+        Finding(
+          .noSpaceAlarm, .unhealthy, of: fullest?.name,
+          """
+          the alarm NOSPACE is still raised, so nothing can be written, although no database takes more than \
+          \(percent)% of its quota
+          """,
+          fullest?.quotaMeasure, remedy: "disarm it; the history stays", run: [SpaceRepair.command])
+      ]
     }
-    finding.text =
-      "the alarm NOSPACE is still raised, so nothing can be written, although no database takes more than "
-      + "\(count((share * 100).rounded(.up)))% of its quota"
-    (finding.remedy, finding.commands) = ("disarm it; the history stays", ["fix nospace"])
-    return [finding]
+    let finding = Finding(
+      .noSpaceAlarm, .unhealthy, of: fullest?.name, "a database is full (alarm NOSPACE), so nothing can be written",
+      fullest?.quotaMeasure)
+    return [addingSpaceRemedy(to: finding, observation)]
   }
 
-  /// The member with the smallest quota stops the writes of all.
-  static func quotas(_ seen: Observation, _: SamplingWindow) -> [Finding] {
-    let known = seen.reached.filter { $0.quota != nil }
-    guard let least = known.min(by: { $0.quota! < $1.quota! }), let most = known.compactMap(\.quota).max(),
-      Double(least.quota!) < Double(most) * 0.9
+  static func differingQuotas(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    let quotas = observation.reached.compactMap(\.quota)
+    guard let smallest = quotas.min(), let largest = quotas.max(),
+      Double(smallest) < Double(largest) * Limits.similarQuotas,
+      let probe = observation.reached.first(where: { $0.quota == smallest })
     else { return [] }
     return [
       Finding(
-        .quotasDiffer, .warning, of: least.name,
-        "the quota of \(least.name) is \(sizeText(least.quota!)), beside \(sizeText(most)); the smallest counts for all",
+        .quotasDiffer, .warning, of: probe.name,
+        "the quota of \(probe.name) is \(sizeText(smallest)), beside \(sizeText(largest)); the smallest counts for all",
         remedy: "give all members the same --quota-backend-bytes")
     ]
   }
 
-  static func quota(_ seen: Observation) -> [Finding] {
-    guard !seen.isRaised(.nospace), let probe = seen.fullest, let fullness = probe.fullness else { return [] }
-    let left = seen.secondsToQuota(of: probe)
-    // A young database grows fast until its first compaction.
-    guard fullness >= Limits.quotaWarning || fullness >= 0.5 && left ?? .infinity < Limits.timeToQuota else {
+  static func quotaUsage(_ observation: Observation) -> [Finding] {
+    guard !observation.isRaised(.nospace), let probe = observation.fullest, let usage = probe.fullness else {
       return []
     }
-    let others = seen.reached.filter { $0.id != probe.id && $0.fullness ?? 0 >= Limits.quotaWarning }
-    var text = "the database of \(probe.name) has reached \(Int64(figure: fullness * 100))% of its quota"
-    if !others.isEmpty { text += " (\(list(others.map { "\($0.name) \(Int64(figure: $0.fullness! * 100))%" })))" }
-    if let left { text += ", and at this rate is full in \(span(left))" }
-    guard fullness >= Limits.quotaWarning else {
-      return [
-        Finding(
-          .quota, .warning, of: probe.name, text, .init(left ?? 0, limit: Limits.timeToQuota, "seconds"),
-          remedy: "find the writer, compact more often, or raise --quota-backend-bytes", run: ["hotkeys"])
-      ]
+    var text = "the database of \(probe.name) has reached \(whole(usage * 100))% of its quota"
+    let others = observation.reached.compactMap { other -> String? in
+      guard other.id != probe.id, let usage = other.fullness, usage >= Limits.quotaWarning else { return nil }
+      return "\(other.name) \(whole(usage * 100))%"
     }
-    let severity: Finding.Severity = fullness >= Limits.quotaFault ? .degraded : .warning
-    return [makingRoom(Finding(.quota, severity, of: probe.name, text, probe.share), seen)]
+    if !others.isEmpty { text += " (\(list(others)))" }
+    let secondsLeft = observation.secondsToQuota(of: probe)
+    if let secondsLeft { text += ", and at this rate is full in \(durationText(secondsLeft))" }
+    if usage >= Limits.quotaWarning {
+      let severity: Finding.Severity = usage >= Limits.quotaFault ? .degraded : .warning
+      return [addingSpaceRemedy(to: Finding(.quota, severity, of: probe.name, text, probe.quotaMeasure), observation)]
+    }
+    guard usage >= Limits.quotaForecast, let secondsLeft, secondsLeft < Limits.timeToQuota else { return [] }
+    return [
+      Finding(
+        .quota, .warning, of: probe.name, text, .init(secondsLeft, limit: Limits.timeToQuota, "seconds"),
+        remedy: "find the writer, compact more often, or raise --quota-backend-bytes", run: ["hotkeys"])
+    ]
   }
 
-  private static func makingRoom(_ finding: Finding, _ seen: Observation) -> Finding {
+  private static func addingSpaceRemedy(to finding: Finding, _ observation: Observation) -> Finding {
     var finding = finding
-    let keysShare = Double(seen.contents?.bytes ?? 0) / Double(seen.fullest?.quota ?? .max)
-    if keysShare >= Limits.quotaWarning {
-      finding.remedy = SpaceRepair.keysRemedy(seen.contents)
+    var remedy: String
+    let unreachable = observation.probes(.unreachable, .unknown).map(\.name)
+    if observation.keysShareOfQuota >= Limits.quotaWarning {
+      remedy = SpaceRepair.keysRemedy(observation.contents)
       finding.commands = ["du"]
-    } else if let learner = SpaceRepair.fullLearners(seen).first {
-      finding.remedy = SpaceRepair.learnerRemedy(learner, seen)
-      finding.commands = ["member remove \(seen.word(for: learner))", "fix nospace"]
-    } else if case let hidden = seen.probes(.unreachable, .unknown).map(\.name), !hidden.isEmpty {
-      finding.remedy =
-        "`fix nospace` makes room, but has to reach \(list(hidden)) too: give an endpoint for each member"
+    } else if let learner = SpaceRepair.fullLearners(observation).first {
+      remedy = SpaceRepair.learnerRemedy(learner, observation)
+      finding.commands = ["member remove \(observation.word(for: learner))", SpaceRepair.command]
+    } else if !unreachable.isEmpty {
+      remedy = "`fix nospace` makes room, but has to reach \(list(unreachable)) too: give an endpoint for each member"
     } else {
-      let keys = keysShare >= 0.5 ? seen.contents?.largest.map { ". Much is taken by keys, which stay: \($0)" } : nil
-      finding.remedy = "drop the history, and give its space back" + (keys ?? "")
-      finding.commands = ["fix nospace"]
+      remedy = "drop the history, and give its space back"
+      if observation.keysShareOfQuota >= notableKeysShare, let largest = observation.contents?.largest {
+        remedy += ". Much is taken by keys, which stay: \(largest)"
+      }
+      finding.commands = [SpaceRepair.command]
     }
+    finding.remedy = remedy
     return finding
   }
 
-  static func fragmentation(_ seen: Observation) -> [Finding] {
-    let sparse = seen.reached.filter { probe in
-      guard let size = probe.size, let used = probe.sizeInUse else { return false }
-      return size > Limits.sparseSize && used > 0 && used < size / 2
+  static func fragmentation(_ observation: Observation) -> [Finding] {
+    // The finding about the quota already suggests defragmenting.
+    if observation.isShortOfSpace { return [] }
+    let fragmented = observation.reached.compactMap { probe -> (probe: Probe, size: Int64, used: Int64)? in
+      guard let size = probe.size, let used = probe.sizeInUse else { return nil }
+      guard size > Limits.fragmentedSize, used > 0, used < size / 2 else { return nil }
+      return (probe, size, used)
     }
-    guard let worst = sparse.max(by: { $0.size! - $0.sizeInUse! < $1.size! - $1.sizeInUse! }), !seen.isShortOfSpace
-    else { return [] }
-    let others = sparse.filter { $0.id != worst.id }.map(\.name)
-    return [
-      Finding(
-        .fragmentation, .warning, of: worst.name,
-        "\(sizeText(worst.size! - worst.sizeInUse!)) of the \(sizeText(worst.size!)) in the database of \(worst.name) are free"
-          + (others.isEmpty ? "" : "; so is most of it at \(list(others))"),
-        .init(100 - Double(worst.sizeInUse!) / Double(worst.size!) * 100, limit: 50, "percent"),
-        remedy: seen.defragmentation.isEmpty
-          ? "once all members work and can be reached, `defrag --rolling` gives them back to the disk"
-          : "give them back to the disk. Each member in turn pauses, and needs \(sizeText(worst.sizeInUse!)) of free disk",
-        run: seen.defragmentation)
-    ]
+    guard let (probe, size, used) = fragmented.max(of: { $0.size - $0.used }) else { return [] }
+    var text = "\(sizeText(size - used)) of the \(sizeText(size)) in the database of \(probe.name) are free"
+    let others = fragmented.filter { $0.probe.id != probe.id }.map(\.probe.name)
+    if !others.isEmpty { text += "; so is most of it at \(list(others))" }
+    let percentFree = 100 - Double(used) / Double(size) * 100
+    var finding = Finding(.fragmentation, .warning, of: probe.name, text, .init(percentFree, limit: 50, "percent"))
+    finding.commands = observation.defragmentationCommands
+    if finding.commands.isEmpty {
+      finding.remedy = "once all members work and can be reached, `defrag --rolling` gives them back to the disk"
+    } else {
+      finding.remedy =
+        "give them back to the disk. Each member in turn pauses, and needs \(sizeText(used)) of free disk"
+    }
+    return [finding]
   }
 
-  static func history(_ seen: Observation, _ study: SamplingWindow) -> [Finding] {
-    guard let (probe, revisions) = seen.uncompactedRevisions, let revision = probe.revision, let used = probe.sizeInUse
+  static func history(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    guard let (probe, revisions) = observation.uncompactedRevisions, let revision = probe.revision,
+      let used = probe.sizeInUse,
+      let keyCount = probe.number(.keys), let compactedRevision = probe.number(.compactedRevision)
     else { return [] }
-    let keys = probe.number(.keys) ?? 0
-    let live = seen.contents.flatMap { $0.isComplete ? " with \(sizeText($0.bytes))" : nil } ?? ""
-    let kept = min(revisions / 10, 10_000)
-    let when = probe.number(.compactedRevision) ?? 0 > 0 ? "has not been compacted for a day" : "was never compacted"
+    var keys = keyCount == 1 ? "1 key" : "\(keyCount) keys"
+    if let contents = observation.contents, contents.isComplete { keys += " with \(sizeText(contents.bytes))" }
+    let problem = compactedRevision > 0 ? "has not been compacted for a day" : "was never compacted"
+    let revisionsPerKey = Double(revisions) / Double(max(1, keyCount))
+    let kept = min(revisions / 10, keptRevisionsMax)
+    let compaction = "compaction \(revision - kept) --physical \(SpaceRepair.timeoutFlag)"
     return [
       Finding(
         .uncompactedHistory, .warning,
-        "the history \(when): \(revisions) revisions take \(sizeText(used)), for \(keys) \(keys == 1 ? "key" : "keys")\(live)",
-        .init(Double(revisions) / Double(max(1, keys)), limit: Double(Limits.revisionsPerKey), "revisions per key"),
+        "the history \(problem): \(revisions) revisions take \(sizeText(used)), for \(keys)",
+        .init(revisionsPerKey, limit: Double(Limits.revisionsPerKey), "revisions per key"),
         remedy:
           "start the members with --auto-compaction-retention. For now, delete all but the last \(kept) revisions",
-        run: ["compaction \(revision - kept) --physical \(SpaceRepair.timeoutFlag)"] + seen.defragmentation)
+        run: [compaction] + observation.defragmentationCommands)
     ]
-  }
-}
-
-extension Observation {
-  package var fullest: Probe? { reached.filter { $0.fullness != nil }.max { $0.fullness! < $1.fullness! } }
-
-  package var isShortOfSpace: Bool { isRaised(.nospace) || fullest?.fullness ?? 0 >= Limits.quotaWarning }
-
-  /// The revisions that a member keeps, if they are many and nothing compacts them.
-  var uncompactedRevisions: (probe: Probe, count: Int64)? {
-    guard let probe = serving.first(where: { $0.metrics != nil }), let compacted = probe.number(.compactedRevision),
-      let revision = probe.revision, let keys = probe.number(.keys), probe.sizeInUse ?? 0 > Limits.historySize
-    else { return nil }
-    let last = [probe.metrics?[.compactionTime], probe.metrics?[.startTime]].compactMap(\.self).max()
-    let isNeglected = compacted <= 0 || last.map { $0 > 0 && time.timeIntervalSince1970 - $0 > 86400 } == true
-    let count = revision - max(0, compacted)
-    return isNeglected && count > keys * Limits.revisionsPerKey ? (probe, count) : nil
-  }
-
-  fileprivate func secondsToQuota(of probe: Probe) -> Double? {
-    guard let study, let before = study.start(of: probe)?.size, let size = probe.size, let quota = probe.quota,
-      size > before, quota > size
-    else { return nil }
-    return Double(quota - size) / Double(size - before) * study.seconds
-  }
-
-  /// The line that defragments one member after another; none unless that is safe and reaches all of them.
-  fileprivate var defragmentation: [String] {
-    let works = members.allSatisfy {
-      condition(of: $0) == .serving && (hasNoSpare || objection(toStopping: $0) == nil)
-    }
-    return works ? ["defrag --rolling"] : []
   }
 }
 
 extension Probe {
-  fileprivate var share: Finding.Measure? {
-    fullness.map {
-      .init($0 * 100, limit: ($0 >= Limits.quotaFault ? Limits.quotaFault : Limits.quotaWarning) * 100, "percent")
-    }
+  fileprivate var quotaMeasure: Finding.Measure? {
+    guard let fullness else { return nil }
+    let limit = fullness >= Limits.quotaFault ? Limits.quotaFault : Limits.quotaWarning
+    return .percent(fromFraction: fullness, limit: limit)
   }
 }

@@ -1,149 +1,191 @@
 import EtcdAPI
 
-// Rules on what clients get. They name no cause: where no other rule has found one, they say what was ruled out.
+// Rules about what clients experience. If no other rule has found the cause, they say what has been ruled out.
 extension Rules {
-  static func quorum(_ seen: Observation, _ causes: [Finding]) -> [Finding] {
-    if let quorum = seen.labQuorum, !quorum.isReached {
+  static func quorum(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    if let quorum = observation.labQuorum, !quorum.isReached {
       let text = "there is no quorum, so nothing can be written: \(quorum)"
       return [Finding(.noQuorum, .unhealthy, text, remedy: "see `lab status`")]
     }
-    let waiting = seen.probes(.leaderless, .stalled)
-    guard seen.serving.isEmpty, !waiting.isEmpty else { return [] }
-    let text =
-      waiting.contains(where: \.lacksLeader)
-      ? "there is no leader, so nothing can be written" : "no request is completed in time"
-    guard let voters = seen.voters, voters.areTooFew else {
-      let isOnlyView = seen.voters.map { $0.count > waiting.count } ?? true
-      let isExplained = waiting.contains { causes.explainWaiting(at: $0) }
-      let mayOthersWork = seen.isAtPrompt && seen.voters.map { $0.unknown >= $0.quorum } ?? true
-      return [
-        Finding(
-          .noLeader, mayOthersWork ? .unknown : .unhealthy,
-          isOnlyView ? text + " through \(list(waiting.map(\.name)))" : text,
-          remedy: isExplained
-            ? nil
-            : waiting.contains(where: \.lacksLeader)
-              ? "see whether the members run, and reach each other at their peer URLs"
-              : unknownCause(at: waiting, seen),
-          run: seen.isLab ? seen.healing : isExplained ? [] : seen.furtherLook)
-      ]
+    let blocked = observation.probes(.leaderless, .stalled)
+    guard observation.serving.isEmpty, !blocked.isEmpty else { return [] }
+    let lacksLeader = blocked.contains(where: \.lacksLeader)
+    var text = lacksLeader ? "there is no leader, so nothing can be written" : "no request is completed in time"
+    var areAllVotersBlocked = false
+    var mayOthersHaveQuorum = true
+    if let voters = observation.voters {
+      if voters.areTooFew { return [lostQuorum(text, voters)] }
+      areAllVotersBlocked = blocked.count >= voters.count
+      mayOthersHaveQuorum = voters.unknown >= voters.quorum
     }
-    return [
-      Finding(
-        .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
-        remedy: "start \(voters.quorum - voters.up) more: \(voters.shortage). If they are gone for good, save what is "
-          + "left before any restart, and follow \"Most members are gone for good\" in `help incidents`",
-        run: ["snapshot save survivor.db"])
-    ]
+    if !areAllVotersBlocked { text += " through \(list(blocked.map(\.name)))" }
+    var finding = Finding(.noLeader, .unhealthy, text, run: observation.labHealCommands)
+    if observation.isAtPrompt, mayOthersHaveQuorum { finding.severity = .unknown }
+    if blocked.contains(where: causes.explainDelays) { return [finding] }
+    if lacksLeader {
+      finding.remedy = "see whether the members run, and reach each other at their peer URLs"
+    } else {
+      finding.remedy = adviceForUnknownCause(at: blocked, observation)
+    }
+    finding.commands = observation.commandsForUnknownCause
+    return [finding]
   }
 
-  static func stalls(_ seen: Observation, _ causes: [Finding]) -> [Finding] {
-    guard !seen.serving.isEmpty else { return [] }
-    let stalled = seen.probes(.stalled).map { probe in
-      let call = probe.read == nil ? "a request" : probe.lastRead == nil ? "a read" : "a write"
-      let waitsForLeader = seen.leader.map { causes.explainWaiting(at: $0) } ?? false
-      return Finding(
-        .memberStalled, .degraded, of: probe.name, "\(probe.name) runs, but \(call) through it gets no answer in time",
-        remedy: waitsForLeader ? nil : unknownCause(at: [probe], seen),
-        run: seen.isLab ? seen.healing : waitsForLeader ? [] : seen.furtherLook)
+  private static func lostQuorum(_ text: String, _ voters: Voters) -> Finding {
+    let missing = voters.quorum - voters.up
+    return Finding(
+      .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
+      remedy: """
+        start \(missing) more: \(voters.shortage). If they are gone for good, save what is left before any restart, \
+        and follow \"Most members are gone for good\" in `help incidents`
+        """,
+      run: ["snapshot save survivor.db"])
+  }
+
+  static func stalls(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    guard !observation.serving.isEmpty else { return [] }
+    let stalled = observation.probes(.stalled).map { probe in
+      let request =
+        switch probe.read {
+        case nil: "a request"
+        case .failure: "a read"
+        case .success: "a write"
+        }
+      var finding = Finding(
+        .memberStalled, .degraded, of: probe.name,
+        "\(probe.name) runs, but \(request) through it gets no answer in time",
+        run: observation.labHealCommands)
+      if causes.explainDelaysAtLeader(observation) { return finding }
+      finding.remedy = adviceForUnknownCause(at: [probe], observation)
+      finding.commands = observation.commandsForUnknownCause
+      return finding
     }
-    let unheard = seen.probes(.unreachable).filter(seen.isUnheardByLeader).map { probe in
+    let silent = observation.probes(.unreachable).filter(observation.isUnheardByLeader).map { probe in
       Finding(
         .memberStalled, .degraded, of: probe.name, "\(probe.name) is connected, but nothing from it reaches the leader",
-        remedy: "the cause is unknown: it may be frozen, its disk may hang, or the link may drop packets. "
-          + "Give an address for it with --endpoints")
+        remedy: """
+          the cause is unknown: it may be frozen, its disk may hang, or the link may drop packets. Give an address for \
+          it with --endpoints
+          """)
     }
-    return stalled + unheard
+    return stalled + silent
   }
 
-  static func slowAnswers(_ seen: Observation, _ causes: [Finding]) -> [Finding] {
-    guard let study = seen.study else {
-      let slow = seen.serving.filter { $0.slowAnswer != nil }
-      guard let longest = slow.compactMap(\.slowAnswer).max() else { return [] }
-      let text = "a write through \(list(slow.map(\.name))) has taken \(milliseconds(longest / .seconds(1)))"
-      return [slowness(.warning, at: slow, text, longest / .seconds(1), Limits.quickLookWait, seen)]
-    }
-    if study.isBrief { return [] }
-    // Calls wait during an election.
-    if study.leaders.count > 1, causes.contains(where: { $0.code == .elections && $0.severity >= .degraded }) {
+  static func slowResponses(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    guard let window = observation.window else { return slowWrites(observation) }
+    if window.isBrief { return [] }
+    // Requests wait during an election.
+    if window.hasLeaderChange, causes.contains(where: { $0.code == .elections && $0.severity >= .degraded }) {
       return []
     }
-    let slow = seen.serving.filter { seen.excessWait(at: $0) > Limits.wait }
-    // All wait for the leader, and the leader for a quorum.
-    let delaysAll = seen.reached.contains { probe in
-      causes.explainWaiting(at: probe)
-        && (seen.leader.map { $0.id == probe.id || slow.map(\.id).contains($0.id) } ?? false)
-    }
-    let unexplained = slow.filter { !causes.explainWaiting(at: $0) }
-    guard !delaysAll, let worst = unexplained.max(by: { seen.excessWait(at: $0) < seen.excessWait(at: $1) }),
-      let waits = seen.waits(at: worst)
+    // Every member waits for the leader, and the leader waits for a quorum of members.
+    if causes.explainDelaysAtLeader(observation) { return [] }
+    let slow = observation.serving.filter { observation.excessLatency(at: $0) > Limits.excessLatency }
+    let isLeaderSlow = slow.contains { $0.id == observation.leader?.id }
+    if isLeaderSlow, observation.reached.contains(where: causes.explainDelays) { return [] }
+
+    let unexplained = slow.filter { !causes.explainDelays(at: $0) }
+    guard let worst = unexplained.max(of: observation.excessLatency(at:)), let latencies = observation.waits(at: worst)
     else { return [] }
-    let times = [("a write", waits.write), ("a read", waits.read)].compactMap { call, times in
-      times.typical.map { "\(call) takes \(milliseconds($0))" }
-    }
-    let text = "clients of \(list(unexplained.map(\.name))) wait: \(times.joined(separator: ", and "))"
-    return [slowness(.degraded, at: unexplained, text, seen.excessWait(at: worst), Limits.wait, seen)]
-  }
-
-  private static func slowness(
-    _ severity: Finding.Severity, at probes: [Probe], _ text: String, _ seconds: Double, _ limit: Double,
-    _ seen: Observation
-  ) -> Finding {
-    Finding(
-      .slowAnswers, severity, of: probes.count == 1 ? probes[0].name : nil, text,
-      .init(seconds * 1000, limit: limit * 1000, "ms"), remedy: unknownCause(at: probes, seen),
-      run: seen.isLab ? seen.healing : seen.furtherLook)
-  }
-
-  /// Says what the study has ruled out, and what it could not see.
-  private static func unknownCause(at probes: [Probe], _ seen: Observation) -> String {
-    guard let study = seen.study else { return "`health` looks for the cause" }
-    let quickDisks = seen.measured.filter { study.growth(of: $0)?.times(.fsync)?.mean ?? .infinity < Limits.fsync / 2 }
-    let near = probes.filter { seen.waits(at: $0)?.distance ?? .infinity < Limits.roundTrip / 2 }
-    let uneven = probes.filter { seen.waits(at: $0)?.way.spread ?? 0 > Limits.wait }
-    let unseen = seen.members.filter { !$0.isLearner && seen.metrics(of: $0.id) == nil }
-    let facts = [
-      (quickDisks.map(\.name), "The log is synced quickly at ", ""), (near.map(\.name), "The leader is near to ", ""),
-      (
-        uneven.map(\.name), "Even requests that need neither disk nor peers wait at ",
-        ": see its CPU, and the way there"
-      ),
-      (unseen.map(\.title), "No metrics came from ", ""),
+    var measurements: [String] = []
+    if let write = latencies.write.typical { measurements.append("a write takes \(millisecondsText(write))") }
+    if let read = latencies.read.typical { measurements.append("a read takes \(millisecondsText(read))") }
+    let names = unexplained.map(\.name)
+    return [
+      Finding(
+        .slowAnswers, .degraded, of: names.only,
+        "clients of \(list(names)) wait: \(measurements.joined(separator: ", and "))",
+        .milliseconds(fromSeconds: observation.excessLatency(at: worst), limit: Limits.excessLatency),
+        remedy: adviceForUnknownCause(at: unexplained, observation), run: observation.commandsForUnknownCause)
     ]
-    let sentences = facts.filter { !$0.0.isEmpty }.map { $0.1 + list($0.0) + $0.2 }
-    return
-      (["the cause is unknown"] + sentences + (study.isClientBusy ? ["This machine is overloaded, too"] : []) + [
-        "The members' logs may tell"
-      ]).joined(separator: ". ")
+  }
+
+  /// Without a sampling window there are too few requests for more than a warning.
+  private static func slowWrites(_ observation: Observation) -> [Finding] {
+    let slow = observation.serving.filter { $0.confirmedSlowWrite != nil }
+    guard let slowest = slow.compactMap(\.confirmedSlowWrite).max() else { return [] }
+    let seconds = slowest / .seconds(1)
+    let names = slow.map(\.name)
+    return [
+      Finding(
+        .slowAnswers, .warning, of: names.only, "a write through \(list(names)) has taken \(millisecondsText(seconds))",
+        .milliseconds(fromSeconds: seconds, limit: Limits.singleRequestLatency),
+        remedy: adviceForUnknownCause(at: slow, observation), run: observation.commandsForUnknownCause)
+    ]
+  }
+
+  /// Says what the measurements have ruled out, and what could not be measured.
+  private static func adviceForUnknownCause(at probes: [Probe], _ observation: Observation) -> String {
+    guard let window = observation.window else { return "`health` looks for the cause" }
+    // A cause is ruled out only if its measurement is below half of the limit.
+    let fastDisks = observation.probesWithMetrics.filter { probe in
+      guard let fsyncs = window.growth(of: probe)?.times(.fsync) else { return false }
+      return fsyncs.mean < Limits.fsync / 2
+    }.map(\.name)
+    let fastLinks = probes.filter { probe in
+      guard let latency = observation.peerLatency(at: probe) else { return false }
+      return latency < Limits.roundTrip / 2
+    }.map(\.name)
+    let jittery = probes.filter { observation.networkJitter(at: $0) > Limits.excessLatency }.map(\.name)
+    let unmeasured = observation.members.filter { !$0.isLearner && observation.metrics(of: $0.id) == nil }.map(\.title)
+
+    var sentences = ["the cause is unknown"]
+    if !fastDisks.isEmpty { sentences.append("The log is synced quickly at \(list(fastDisks))") }
+    if !fastLinks.isEmpty { sentences.append("The leader is near to \(list(fastLinks))") }
+    if !jittery.isEmpty {
+      sentences.append(
+        "Even requests that need neither disk nor peers wait at \(list(jittery)): see its CPU, and the way there")
+    }
+    if !unmeasured.isEmpty { sentences.append("No metrics came from \(list(unmeasured))") }
+    if window.isClientBusy { sentences.append("This machine is overloaded, too") }
+    sentences.append("The members' logs may tell")
+    return sentences.joined(separator: ". ")
   }
 }
 
 extension [Finding] {
-  /// True if one of these is a reason why calls to the member take long.
-  func explainWaiting(at probe: Probe) -> Bool {
+  /// True if one of these findings explains why requests to the member are slow.
+  func explainDelays(at probe: Probe) -> Bool {
     let causes: Set<Finding.Code> = [
       .hungDisk, .slowDisk, .defragmenting, .memberPauses, .memberRestarted, .receivingSnapshot, .oneWayLink, .slowLink,
     ]
     return contains { $0.member == probe.name && $0.severity >= .degraded && causes.contains($0.code) }
   }
+
+  func explainDelaysAtLeader(_ observation: Observation) -> Bool {
+    guard let leader = observation.leader else { return false }
+    return explainDelays(at: leader)
+  }
 }
 
 extension Observation {
-  /// The line that looks closer; none if this was the closer look.
-  var furtherLook: [String] { study == nil ? ["health"] : [] }
+  fileprivate var commandsForUnknownCause: [String] { isLab ? labHealCommands : healthCommands }
 
-  /// The seconds that the typical call waits, beyond the way from here and the distance between the members.
-  fileprivate func excessWait(at probe: Probe) -> Double {
-    guard let waits = waits(at: probe),
-      let typical = [waits.read.typical, waits.write.typical].compactMap(\.self).max()
+  /// How many seconds longer the typical request takes than the network and this client's own delays explain.
+  fileprivate func excessLatency(at probe: Probe) -> Double {
+    guard let latencies = waits(at: probe),
+      let typical = [latencies.read.typical, latencies.write.typical].compactMap(\.self).max()
     else { return 0 }
-    // If the way to every member is uneven, the trouble is here.
-    let spreads = serving.compactMap { self.waits(at: $0)?.way.spread }
-    let way = (waits.way.quickest ?? 0) + (spreads.count > 1 ? spreads.min() ?? 0 : 0)
-    // A read at a follower crosses two links. Only the leader's own times show how long the second takes.
-    let second = leader.flatMap { $0.id == probe.id ? 0 : self.waits(at: $0)?.distance }
-    let distance = min(waits.distance ?? 0, second.map { Limits.roundTrip + min($0, Limits.roundTrip) } ?? Limits.wait)
-    // This client wakes up to send, to receive, and to read the clock.
-    return typical - way - distance - 3 * (study?.lateness.typical ?? 0)
+    var excess = typical - (latencies.clientRoundTrip + sharedJitter)
+    if let peerLatency = latencies.peerLatency { excess -= min(peerLatency, acceptablePeerLatency(at: probe)) }
+    // This client has to be scheduled to send, to receive, and to read the clock.
+    let wakeupsPerRequest = 3.0
+    if let delay = window?.schedulingDelay.typical { excess -= wakeupsPerRequest * delay }
+    return excess
+  }
+
+  /// The jitter that all members show, which must therefore come from this client's network.
+  private var sharedJitter: Double {
+    let jitters = serving.compactMap { waits(at: $0)?.network.jitter }
+    guard jitters.count > 1, let smallest = jitters.min() else { return 0 }
+    return smallest
+  }
+
+  /// A read on a follower takes two round trips. Only the leader's own latency shows how long the second one takes.
+  private func acceptablePeerLatency(at probe: Probe) -> Double {
+    guard let leader else { return Limits.excessLatency }
+    if leader.id == probe.id { return Limits.roundTrip }
+    guard let leaderLatency = peerLatency(at: leader) else { return Limits.excessLatency }
+    return Limits.roundTrip + min(leaderLatency, Limits.roundTrip)
   }
 }

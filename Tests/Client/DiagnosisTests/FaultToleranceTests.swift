@@ -4,8 +4,8 @@ import Testing
 
 @testable import Diagnosis
 
-@Suite("How many members may fail")
-struct SpareTests {
+@Suite("Fault tolerance")
+struct FaultToleranceTests {
   /// Members a, b, …, of which these pairs have lost each other.
   private func scene(of count: Int, cut: [Set<String>] = []) -> Scene {
     let names = ["a", "b", "c", "d", "e"].prefix(count)
@@ -16,7 +16,7 @@ struct SpareTests {
     return scene
   }
 
-  @Test("Followers that have lost each other leave no spare, and keep the leader from being stopped")
+  @Test("Followers that have lost each other leave no fault tolerance, and keep the leader from being stopped")
   func closedLink() {
     let scene = scene(of: 3, cut: [["b", "c"]])
     #expect(scene.findings == ["link-down b"] && scene.diagnosis.spareText == "no more members may fail")
@@ -47,50 +47,52 @@ struct SpareTests {
     #expect(scene(heard: 10).findings == [] && scene(heard: 10).diagnosis.spareMembers == 1)
   }
 
-  @Test("Links that can't be seen are not promised")
+  @Test("Fault tolerance is conditional on links that could not be checked")
   func unseen() {
     var scene = scene(of: 3)
-    for name in ["b", "c"] { scene.silence(name, isGiven: false) }
+    for name in ["b", "c"] { scene.stop(name, isGiven: false) }
     #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.spareMembers == nil)
     #expect(
       scene.diagnosis.spareText == "1 more member may fail only if b, c reach each other, which can't be seen from here"
     )
   }
 
-  @Test("Links that would not come back leave no spare, and only the member at fault may be stopped")
+  @Test("Links that could not reconnect leave no fault tolerance, and only the member at fault may be stopped")
   func reconnection() {
-    let sound = scene(of: 3).with { scene in
+    let healthy = scene(of: 3).with { scene in
       scene.ports = ["a", "b", "c"].map {
         MemberPort(url: "http://\($0):2380", use: .peer, member: $0, state: .open(nil))
       }
-      scene.certificates = ["a", "b", "c"].map { Certificate(use: .peer, member: $0, subject: $0, end: .distantFuture) }
+      scene.certificates = ["a", "b", "c"].map {
+        Certificate(use: .peer, member: $0, subject: $0, notAfter: .distantFuture)
+      }
     }
-    #expect(sound.diagnosis.spareText == "1 more member may fail")
-    let faults: [(code: String, spoil: (inout Scene) -> Void)] = [
-      ("certificate-expired", { $0.certificates[2].end = .now - 60 }),
-      ("certificate-unfit", { $0.certificates[2].start = .now + 3600 }),
+    #expect(healthy.diagnosis.spareText == "1 more member may fail")
+    let faults: [(code: String, inject: (inout Scene) -> Void)] = [
+      ("certificate-expired", { $0.certificates[2].notAfter = .now - 60 }),
+      ("certificate-unfit", { $0.certificates[2].notBefore = .now + 3600 }),
       ("certificate-unfit", { $0.certificates[2].missingHost = "c" }),
       ("certificate-unfit", { $0.certificates[2].missingUsage = .serverAuth }),
       ("certificate-unfit", { $0.ports[2].state = .failsHandshake }),
       ("peer-port-closed", { $0.ports[2].state = .refused }),
     ]
-    for (code, spoil) in faults {
-      let scene = sound.with(spoil)
+    for (code, inject) in faults {
+      let scene = healthy.with(inject)
       #expect(
         scene.findings == ["\(code) c"] && scene.diagnosis.spareMembers == 0
           && scene.diagnosis.restartWarnings.count == 1)
       #expect(scene.members.map { scene.observation.objection(toStopping: $0) != nil } == [true, true, false])
     }
-    let firewalled = sound.with { scene in for index in 1...2 { scene.ports[index].state = .refused } }
+    let firewalled = healthy.with { scene in for index in 1...2 { scene.ports[index].state = .refused } }
     #expect(firewalled.findings == [])
-    let doubtful = sound.with { $0.certificates[2].isFromOwnAuthority = true }
+    let doubtful = healthy.with { $0.certificates[2].isTrustedByClient = true }
     #expect(doubtful.findings == ["other-authority c"] && doubtful.diagnosis.severity == .note)
   }
 
   @Test("A member that has just restarted is not counted on")
   func restart() {
     var scene = scene(of: 3).with { $0.grow("a", Scene.connections(to: ["b", "c"])) }
-    scene.study?.refusedAtFirst = [0xc]
+    scene.window?.initiallyDown = [0xc]
     #expect(scene.findings == ["member-restarted c"] && scene.diagnosis.spareMembers == 0)
   }
 }

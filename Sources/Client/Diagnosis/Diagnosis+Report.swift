@@ -1,0 +1,68 @@
+extension Diagnosis {
+  /// Says how many more failures the cluster can tolerate; nil if it is unhealthy, or if a voter's state is unknown.
+  package var spareText: String? {
+    guard verdict != .unhealthy, let bestCase = observation.faultTolerance(assumingUncheckedLinksWork: true) else {
+      return nil
+    }
+    let tolerance =
+      switch bestCase {
+      case 0: "no more members may fail"
+      case 1: "1 more member may fail"
+      default: "\(bestCase) more members may fail"
+      }
+    if spareMembers != nil { return tolerance }
+    let names = Set(observation.uncheckedLinks.joined()).map(observation.name(of:)).sorted()
+    return "\(tolerance) only if \(list(names)) reach each other, which can't be seen from here"
+  }
+
+  package var text: String { text(withEndpoints: false) }
+
+  /// The verdict, each finding with its remedy, and the checks that could not be run.
+  ///
+  /// If `withEndpoints` is true, a finding about a member includes its endpoint, to match a table that has no names.
+  package func text(withEndpoints: Bool) -> String {
+    var lines = [headline]
+    var remaining = findings[...]
+    while let finding = remaining.popFirst() {
+      let similar = remaining.prefix(while: finding.canBeGrouped(with:))
+      remaining = remaining.dropFirst(similar.count)
+      var text = finding.text
+      if !similar.isEmpty, let groupText = finding.groupText {
+        let names = ([finding] + similar).compactMap(\.member)
+        text = groupText.beforeNames + list(names) + groupText.afterNames
+      } else if withEndpoints, let probe = observation.probes.first(where: { $0.name == finding.member }),
+        !text.contains(probe.endpoint)
+      {
+        text += " (\(probe.nameAndEndpoint))"
+      }
+      if finding.severity <= .warning { text = "\(finding.severity): \(text)" }
+      lines.append("  \(text)")
+      lines += finding.advice.map { "    \($0)" }
+    }
+    lines += omissions.sentences.map { "  \($0)" }
+    return lines.joined(separator: "\n")
+  }
+
+  private var headline: String {
+    // Scripts compare this line of `status`, so only `health` adds the number of warnings.
+    guard verdict == .healthy, observation.window != nil else { return verdict.sentence }
+    switch findings.count(where: { $0.severity == .warning }) {
+    case 0: return verdict.sentence
+    case 1: return "\(verdict.sentence), with a warning"
+    case let count: return "\(verdict.sentence), with \(count) warnings"
+    }
+  }
+}
+
+extension Finding {
+  /// The lines that a report prints below the finding's text.
+  package var advice: [String] {
+    let commandLines = commands.map { "run: \($0)" }
+    guard let remedy else { return commandLines }
+    return ["remedy: \(remedy)"] + commandLines
+  }
+
+  fileprivate func canBeGrouped(with other: Finding) -> Bool {
+    groupText != nil && groupText == other.groupText && remedy == other.remedy && commands == other.commands
+  }
+}

@@ -1,0 +1,156 @@
+import Essentials
+import EtcdAPI
+import GoText
+import Keyspace
+
+// The checks that read the members' data. They are expensive, so they run once, at the end of a sampling window.
+extension Examiner {
+  /// Larger databases aren't hashed, because a member has to read its whole database for that.
+  private static let hashedBytesMax: Int64 = 512 << 20
+  private static let hashTimeout = Duration.seconds(30)
+  /// A compaction can invalidate an attempt to hash or to replay the history.
+  private static let hashAttempts = 6
+  private static let replayAttempts = 3
+  private static let leasesSampled = 20
+  private static let replayedRevisionsMin: Int64 = 20
+  private static let replayedRevisionsMax: Int64 = 1000
+  private static let replayedBytesMax: Int64 = 8 << 20
+  /// Above this write rate, it is worth looking for a hot key.
+  private static let busyWritesPerSecond = 10.0
+
+  /// Runs the checks in sequence. If the task is cancelled, the remaining checks are recorded as omissions.
+  func withDataChecks(_ observation: Observation, _ window: SamplingWindow) async -> Observation {
+    var observation = observation
+    var window = window
+    await runDataChecks(&observation, &window)
+    observation.window = window
+    return observation
+  }
+
+  private func runDataChecks(_ observation: inout Observation, _ window: inout SamplingWindow) async {
+    let voters = observation.serving
+    guard let source = voters.first else {
+      window.omissions += [.hashes, .leases].map { Omission($0, "no member serves reads") }
+      return
+    }
+    var failedChecks: [Omission] = []
+    func attempt<Value>(_ check: Omission.Check, _ body: () async throws -> Value?) async -> Value? {
+      do {
+        return try await body()
+      } catch {
+        failedChecks.append(Omission(check, Self.omissionReason(for: error)))
+        return nil
+      }
+    }
+    window.leases = await attempt(.leases) { try await leases(at: source.endpoint) }
+    if voters.count > 1 {
+      window.hashes = await attempt(.hashes) {
+        try await CommandTimeout.$current.withValue(Self.hashTimeout) { try await hashes(of: voters) }
+      }
+    } else if observation.voters?.count != 1 {
+      window.omissions.append(Omission(.hashes, "only one voter can be asked"))
+    }
+    let hasSpaceProblem = observation.isShortOfSpace || observation.uncompactedRevisions != nil
+    if hasSpaceProblem { observation.contents = await attempt(.contents) { try await Contents(of: etcd) } }
+    if observation.contents?.isComplete == false {
+      let limit = sizeText(Contents.bytesMax)
+      window.omissions.append(Omission(.contents, "there are more than \(limit) of keys; `du` reads them all"))
+    }
+    if hasSpaceProblem || Self.isBusy(source, during: window) {
+      window.churn = await attempt(.churn) { try await churn(at: source) }
+    }
+    window.omissions += failedChecks
+  }
+
+  private static func omissionReason(for error: any Error) -> String {
+    if Task.isCancelled { return "the time was over; `health 30s` has more" }
+    if let error = error as? EtcdError { return error.shortReason }
+    return "\(error)"
+  }
+
+  private static func isBusy(_ probe: Probe, during window: SamplingWindow) -> Bool {
+    guard let first = window.initialProbe(for: probe)?.revision, let last = probe.revision else { return false }
+    return Double(last - first) > busyWritesPerSecond * window.seconds
+  }
+
+  /// Hashes are comparable only if they cover the same revisions. A mismatch counts once it has been seen twice.
+  private func hashes(of voters: [Probe]) async throws(EtcdError) -> SamplingWindow.Hashes {
+    // Revision 0 asks each member to hash up to its current revision.
+    var revision = voters.compactMap(\.revision).min() ?? 0
+    if let size = voters.compactMap(\.sizeInUse).max(), size > Self.hashedBytesMax {
+      throw EtcdError(
+        .resourceExhausted,
+        "each member would read \(sizeText(size)); `endpoint hashkv --cluster --rev \(revision)` does that")
+    }
+    var hasSeenMismatch = false
+    for _ in 0..<Self.hashAttempts {
+      var responses: [HashKVResponse] = []
+      do throws(EtcdError) {
+        for voter in voters {
+          responses.append(try await etcd.hashKV(.with { $0.revision = revision }, at: voter.endpoint))
+        }
+      } catch {
+        guard error.is(.compacted) else { throw error }
+        // etcd rejects the revision of the last compaction, even if that is the current revision.
+        let current = try await read(at: voters[0].endpoint).get().revision ?? 0
+        revision = current == revision ? 0 : current
+        continue
+      }
+      let lastRevisions = responses.map { revision == 0 ? $0.header.revision : revision }
+      let coverSameRevisions = Set(lastRevisions).count == 1 && Set(responses.map(\.compactRevision)).count == 1
+      let byMember = Dictionary(responses.map { ($0.header.memberID, $0.hash) }) { first, _ in first }
+      if coverSameRevisions, byMember.count == voters.count {
+        if hasSeenMismatch || Set(byMember.values).count == 1 {
+          return SamplingWindow.Hashes(revision: lastRevisions[0], byMember: byMember)
+        }
+        hasSeenMismatch = true
+      }
+      let revisions = await askAll(voters) { try? await read(at: $0.endpoint).get().revision }
+      revision = revisions.compactMap(\.self).min() ?? 0
+    }
+    throw EtcdError(.aborted, "compactions came between the members' answers")
+  }
+
+  private func leases(at endpoint: String) async throws(EtcdError) -> SamplingWindow.Leases {
+    let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: endpoint).leases
+    var leases = SamplingWindow.Leases(count: all.count)
+    guard all.count > Limits.leases else { return leases }
+    let sample = stride(from: 0, to: all.count, by: all.count / Self.leasesSampled).map { all[$0].id }
+    let responses = await askAll(sample) { id in
+      var request = LeaseTimeToLiveRequest()
+      request.id = id
+      request.keys = true
+      return try? await etcd.call(RPCs.leaseTimeToLive, request, at: endpoint)
+    }
+    leases.sampled = sample.count
+    // A lease that expired in the meantime has a negative TTL.
+    leases.withoutKeys = responses.compactMap(\.self).count { $0.ttl >= 0 && $0.keys.isEmpty }
+    return leases
+  }
+
+  /// Replays the most recent revisions to find the key that changes most often.
+  private func churn(at probe: Probe) async throws -> SamplingWindow.Churn? {
+    guard let last = probe.revision else { return nil }
+    let sizeInUse = probe.sizeInUse ?? 0
+    var compacted = max(1, probe.number(.compactedRevision) ?? 1)
+    for _ in 0..<Self.replayAttempts {
+      let bytesPerRevision = max(1, sizeInUse / max(1, last - compacted))
+      let affordableCount = Self.replayedBytesMax / bytesPerRevision
+      let count = min(Self.replayedRevisionsMax, max(Self.replayedRevisionsMin, affordableCount))
+      let first = max(compacted, last - count) + 1
+      if first > last { return nil }
+      var changes: [Data: Int] = [:]
+      let end = try await Replay(range: .all, etcd: etcd, known: last, last: last).run(from: first) {
+        changes[$0.kv.key, default: 0] += 1
+      }
+      if case .compacted(let revision) = end {
+        compacted = revision
+        continue
+      }
+      return changes.max { $0.value < $1.value }.map {
+        SamplingWindow.Churn(key: $0.key, changes: $0.value, allChanges: changes.values.reduce(0, +))
+      }
+    }
+    throw EtcdError.compacted
+  }
+}

@@ -1,0 +1,66 @@
+import EtcdAPI
+import Keyspace
+
+extension Examiner {
+  private static let metricsAttemptsMax = 7
+
+  /// Fetches metrics, and assigns each page to the member whose ID it contains.
+  func addMetrics(to observation: inout Observation) async {
+    let indices = observation.probes.indices.filter { index in
+      let probe = observation.probes[index]
+      if probe.header == nil { return probe.failure?.mayServeMetrics == true }
+      return observation.isFromExpectedMember(probe)
+    }
+    let probes = indices.map { observation.probes[$0] }
+    async let pending = askAll(metricsURLs) { await metrics(at: $0) }
+    let fromEndpoints = await askAll(probes) { await metricsAttempts(at: $0) }
+    let fromMetricsURLs = await pending
+    let pages = (fromEndpoints.flatMap(\.self) + fromMetricsURLs).compactMap(\.value)
+    for (index, attempts) in zip(indices, fromEndpoints) {
+      var probe = observation.probes[index]
+      if let id = probe.member?.id ?? probe.header?.memberID {
+        probe.metrics = pages.first { $0.memberID == id }
+      } else {
+        probe.metrics = (attempts + fromMetricsURLs).compactMap(\.value).first { $0.memberID != nil }
+      }
+      if probe.metrics == nil {
+        let failure = (fromMetricsURLs + attempts).compactMap(\.error).first
+        probe.metricsFailure = failure ?? EtcdError(.notFound, "those that could be read are another's")
+      }
+      observation.probes[index] = probe
+    }
+    let assignedIDs = observation.probes.compactMap(\.metrics?.memberID)
+    let unassignedIDs = Set(observation.members.map(\.id)).subtracting(assignedIDs)
+    observation.otherMetrics = pages.filter { $0.memberID.map(unassignedIDs.contains) == true }
+  }
+
+  /// A load balancer sends each connection to a different member, so this retries until the right member responds.
+  private func metricsAttempts(at probe: Probe) async -> [Result<MetricsPage, EtcdError>] {
+    var attempts: [Result<MetricsPage, EtcdError>]
+    if let first = probe.firstMetricsAttempt {
+      attempts = [first]
+    } else {
+      attempts = [await metrics(at: probe.endpoint)]
+    }
+    guard let expectedID = probe.header?.memberID else { return attempts }
+    while let id = attempts.last?.value?.memberID, id != expectedID, attempts.count < Self.metricsAttemptsMax {
+      attempts.append(await metrics(at: probe.endpoint))
+    }
+    return attempts
+  }
+
+  func metrics(at url: String) async -> Result<MetricsPage, EtcdError> {
+    guard let source = etcd.unwrapped as? any MetricsSource else {
+      return .failure(EtcdError(.unimplemented, "it has none"))
+    }
+    return await withTimeLimit { () async throws(EtcdError) in MetricsPage(try await source.metrics(at: url)) }
+  }
+}
+
+extension EtcdError {
+  /// True if a server responded, or at least accepted the request.
+  fileprivate var mayServeMetrics: Bool {
+    isRefusedAccess || code == .deadlineExceeded || connectionProblem == .unresponsive
+      || message.hasPrefix("etcdserver:")
+  }
+}

@@ -1,0 +1,70 @@
+import Essentials
+import EtcdAPI
+import EtcdClient
+import Keyspace
+import TransportSecurity
+
+extension Examiner {
+  /// Opens a new connection to every peer port, and to every client port that uses TLS. Existing connections survive
+  /// an expired certificate or a changed address, so only a new one shows what would happen after a restart.
+  func checkPorts(of observation: Observation, within timeout: Duration) async -> [MemberPort] {
+    guard let remote else { return [] }
+    // An address that leads to a different server says nothing about the member.
+    let probes = observation.probes.filter { $0.header == nil || observation.isFromExpectedMember($0) }
+    var ports: [MemberPort] = []
+    for probe in probes where probe.member?.name != "" && probe.wasContacted && remote.usesTLS(at: probe.endpoint) {
+      ports.append(MemberPort(url: probe.endpoint, use: .server, member: probe.name))
+    }
+    for member in observation.members where probes.contains(where: { $0.member?.id == member.id }) {
+      guard let url = member.peerUrls.first, remote.usesTLS(at: url) || observation.members.count > 1 else { continue }
+      ports.append(MemberPort(url: url, use: .peer, member: member.title))
+    }
+    return await askAll(ports) { port in
+      var port = port
+      port.state = await remote.state(ofPort: port.url, within: timeout)
+      return port
+    }
+  }
+
+  /// Retries the ports that refused a connection, because their members may have started since.
+  func retryingRefused(_ ports: [MemberPort], within timeout: Duration) async -> [MemberPort] {
+    guard let remote else { return ports }
+    return await askAll(ports) { port in
+      guard case .refused = port.state else { return port }
+      var retried = port
+      retried.state = await remote.state(ofPort: port.url, within: timeout)
+      // A distant host may need longer than this timeout to refuse again.
+      if case .silent = retried.state { return port }
+      return retried
+    }
+  }
+
+  /// Adds the ports and their certificates, along with this client's own certificate and CAs.
+  func add(_ ports: [MemberPort], to observation: inout Observation) {
+    observation.ports = ports
+    // Read the clock after the handshakes, or a certificate that was just renewed would seem not to be valid yet.
+    observation.time = .now
+    guard let remote, ports.contains(where: { remote.usesTLS(at: $0.url) }) else { return }
+    let ownChain = remote.ownChain
+    observation.certificates = ports.flatMap { Certificate.all(at: $0, in: observation) }
+    if let ownChain {
+      observation.certificates.append(Certificate(ownChain.leaf, use: .client))
+      observation.certificates += ownChain.intermediates.map { Certificate(issuer: $0, use: .client, member: nil) }
+    }
+    // A bundle may keep CAs that are no longer in use.
+    let anchors = (ports.map(\.chain) + [ownChain]).compactMap { $0?.anchor }
+    var used = remote.authorities.filter(anchors.contains)
+    if used.isEmpty, let latest = remote.authorities.max(by: { $0.notAfter < $1.notAfter }) { used = [latest] }
+    observation.certificates += used.map { Certificate($0, use: .authority) }
+  }
+
+  /// The TLS ports whose certificates could not be read.
+  func uncheckedPorts(of observation: Observation) -> [Omission] {
+    observation.ports.filter { remote?.usesTLS(at: $0.url) == true }.compactMap { port in
+      switch port.state {
+      case .open, .failsHandshake: nil
+      case .refused, .silent: Omission(.certificates, of: port.member, "no TLS handshake at the \(port.use) port")
+      }
+    }
+  }
+}

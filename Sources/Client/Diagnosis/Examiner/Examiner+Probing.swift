@@ -1,0 +1,121 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+
+// The requests that are sent to a single endpoint.
+extension Examiner {
+  /// The round trips that a first request may spend on connecting: TCP, TLS, HTTP/2 and authentication.
+  private static let connectionRoundTrips = 5
+
+  /// Probes an endpoint, and fetches its member list and metrics in parallel.
+  ///
+  /// - Parameter member: the member that advertises the endpoint; nil for an endpoint that the user gave.
+  func probe(_ endpoint: String, as member: Member?, _ depth: Depth, readsMetrics: Bool) async -> Probe {
+    async let page = readsMetrics ? metrics(at: endpoint) : nil
+    // A member whose database is locked can't report its status, but can still list the members.
+    async let list = member == nil ? memberList(at: endpoint) : nil
+    var probe = await probe(endpoint, as: member, depth)
+    // A learner rejects that request with a code that makes the client keep retrying, so don't wait for it.
+    if !probe.isLearner, let list = await list { probe.record(list) }
+    probe.firstMetricsAttempt = await page
+    return probe
+  }
+
+  /// Requests the status, and then tries a read and a write if the depth includes them.
+  func probe(_ endpoint: String, as member: Member?, _ depth: Depth) async -> Probe {
+    var probe = Probe(endpoint: endpoint, isGiven: member == nil, member: member)
+    let start = probe.time
+    switch await status(at: endpoint) {
+    case .success(let status):
+      probe.status = status
+      probe.header = status.header
+    case .failure(let error):
+      probe.failure = error
+      if case .otherCluster(let id) = error.connectionProblem { probe.header = .with { $0.clusterID = id } }
+      if error.code != .permissionDenied { return probe }
+    }
+    probe.time = .now
+    // A learner rejects the remaining requests.
+    if probe.isLearner { return probe }
+    let shouldRead = depth != .load && !probe.lacksLeader
+    // Embedded nodes have no disk that could hang, so their Raft index is left unchanged except during sampling.
+    let isSampling = timeLimit != nil
+    let shouldWrite = shouldRead && depth != .routine && (remote != nil || isSampling)
+    let needsHeader = probe.header == nil && !probe.isGiven
+    async let list = needsHeader ? memberList(at: endpoint) : nil
+    async let writeResult = shouldWrite ? write(at: endpoint) : nil
+    if shouldRead { probe.read = await read(at: endpoint) }
+    probe.write = await writeResult
+    if let list = await list { probe.record(list) }
+    if let read = probe.successfulRead?.latency, let write = probe.write?.value {
+      let status = probe.time - start
+      let connectionTime = min(read, write) * Self.connectionRoundTrips
+      probe.latencyRange = min(status, read, write)...max(status - connectionTime, read, write)
+    }
+    return probe
+  }
+
+  private func status(at endpoint: String) async -> Result<StatusResponse, EtcdError> {
+    await withTimeLimit { () async throws(EtcdError) in try await etcd.status(StatusRequest(), at: endpoint) }
+  }
+
+  private func memberList(at endpoint: String) async -> MemberListResponse? {
+    await withTimeLimit { () async throws(EtcdError) in
+      try await etcd.call(RPCs.memberList, MemberListRequest(), at: endpoint)
+    }.value
+  }
+
+  func read(at endpoint: String) async -> Result<Probe.Read, EtcdError> {
+    let start = ContinuousClock.now
+    var request = RangeRequest()
+    request.key = Data("health".utf8)
+    request.countOnly = true
+    let result = await withTimeLimit { () async throws(EtcdError) in try await etcd.range(request, at: endpoint) }
+    let latency = ContinuousClock.now - start
+    switch result {
+    case .success(let response): return .success(Probe.Read(latency: latency, revision: response.header.revision))
+    case .failure(let error):
+      // etcd contacts the leader before it checks alarms or permissions, so these errors still prove quorum.
+      if error.code == .dataLoss { return .success(Probe.Read(latency: latency, revision: nil)) }
+      guard error.code == .permissionDenied || error.is(.userEmpty) else { return .failure(error) }
+      // Any user may send an empty transaction, which returns the revision.
+      let transaction = await withTimeLimit { () async throws(EtcdError) in
+        try await etcd.call(RPCs.txn, TxnRequest(), at: endpoint)
+      }
+      return .success(Probe.Read(latency: latency, revision: transaction.value?.header.revision))
+    }
+  }
+
+  func write(at endpoint: String) async -> Result<Duration, EtcdError> {
+    let start = ContinuousClock.now
+    return await alarms(at: endpoint).map { _ in .now - start }
+  }
+
+  func alarms(at endpoint: String) async -> Result<[AlarmMember], EtcdError> {
+    await withTimeLimit { () async throws(EtcdError) in
+      try await etcd.call(RPCs.alarm, .with { $0.action = .get }, at: endpoint).alarms
+    }
+  }
+
+  /// Sends another write if a probe was slow. One slow response proves nothing, since every machine stalls sometimes.
+  func confirmingSlowness(of probe: Probe) async -> Probe {
+    guard let range = probe.latencyRange else { return probe }
+    let threshold = Duration.seconds(Limits.singleRequestLatency)
+    let isUneven = range.upperBound - range.lowerBound > .seconds(Limits.excessLatency)
+    guard isUneven || range.lowerBound > threshold else { return probe }
+    // A throttled member is still awake just after it has responded.
+    try? await Task.sleep(for: .milliseconds(50))
+    guard let latency = await write(at: probe.endpoint).value else { return probe }
+    let networkAllowance = min(range.lowerBound, threshold)
+    var probe = probe
+    if latency > threshold + networkAllowance { probe.confirmedSlowWrite = latency }
+    return probe
+  }
+}
+
+extension Probe {
+  fileprivate mutating func record(_ list: MemberListResponse) {
+    members = list.members
+    if header == nil { header = list.header }
+  }
+}

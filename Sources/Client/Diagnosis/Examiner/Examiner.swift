@@ -1,0 +1,275 @@
+import Essentials
+import EtcdAPI
+import EtcdClient
+import Keyspace
+
+/// Collects observations of a cluster. It changes no keys, and leaves their evaluation to ``Diagnosis``.
+///
+///     given endpoints   status, member list, a read, a write    finds the cluster and its members
+///     other members     status, a read, a write                 at their advertised client URLs
+///     all, in parallel  metrics                                 for the quota and the peer connections
+///
+/// The "write" lists the alarms, because that request goes through the Raft log just as a put does.
+package struct Examiner: Sendable {
+  /// Which requests an observation sends.
+  package enum Depth: Sendable {
+    /// No reads or writes, which would show up in the members' own load metrics.
+    case load
+    /// Nothing that goes through the Raft log. Suitable for continuous polling.
+    case routine
+    case full
+    /// Like `full`, but leaves the follow-up requests that confirm a problem to a later observation.
+    case preliminary
+  }
+
+  /// An election takes a second or two.
+  private static let settlingTime = Duration.milliseconds(2500)
+  static let settlingPollInterval = Duration.milliseconds(300)
+  /// A request gets this much time even after the deadline.
+  private static let timeoutMin = Duration.milliseconds(200)
+
+  let etcd: any Etcd
+  let lab: (any Lab)?
+  private let logsIn: Bool
+  let metricsURLs: [String]
+  private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
+
+  /// - Parameters:
+  ///   - logsIn: whether the client has a user and a password.
+  ///   - metricsURLs: where members serve their metrics, if not at their client URLs; in any order.
+  package init(_ etcd: any Etcd, lab: (any Lab)? = nil, logsIn: Bool = false, metricsURLs: [String] = []) {
+    self.etcd = etcd
+    self.lab = lab
+    self.logsIn = logsIn
+    self.metricsURLs = metricsURLs
+  }
+
+  var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
+
+  /// Returns an examiner whose requests end after the timeout or at the deadline, whichever comes first.
+  func limited(to timeout: Duration, until deadline: ContinuousClock.Instant) -> Examiner {
+    var examiner = self
+    examiner.timeLimit = (perRequest: timeout, deadline: deadline)
+    return examiner
+  }
+
+  func withTimeLimit<Response>(_ call: () async throws(EtcdError) -> Response) async -> Result<Response, EtcdError> {
+    guard let timeLimit else { return await outcome(of: call) }
+    let timeout = max(Self.timeoutMin, min(timeLimit.perRequest, timeLimit.deadline - .now))
+    return await CommandTimeout.$current.withValue(timeout) { await outcome(of: call) }
+  }
+
+  /// Observes the cluster, waits briefly for any election to finish, confirms slow responses, and checks the ports.
+  package func examine() async -> Observation {
+    let deadline = ContinuousClock.now + Self.settlingTime
+    var observation = await look()
+    // A leadership transfer between two responses looks like two leaders.
+    if observation.servingLeaders.count > 1 { observation = await look() }
+    while observation.mayBeSettling, .now < deadline {
+      guard (try? await Task.sleep(for: Self.settlingPollInterval)) != nil else { break }
+      observation = await look()
+    }
+    let settled = observation
+    async let ports = checkPorts(of: settled, within: Self.portTimeout(for: settled))
+    observation.probes = await askAll(observation.probes) { await confirmingSlowness(of: $0) }
+    add(await ports, to: &observation)
+    return observation
+  }
+
+  /// Firewalls often drop connections from clients to peer ports. That must not delay the check of a healthy cluster.
+  private static func portTimeout(for observation: Observation) -> Duration {
+    if observation.mayHaveCertificateProblem { return .seconds(5) }
+    let roundTrip = observation.reached.compactMap(\.latencyRange?.lowerBound).max() ?? .zero
+    let handshakeRoundTrips = 4
+    return .milliseconds(400) + roundTrip * handshakeRoundTrips
+  }
+
+  /// Probes every member once.
+  ///
+  /// - Parameter earlier: a recent observation. Its unreachable members aren't tried again. Unless the caller is
+  ///   measuring load, its metrics are reused as long as nothing else has changed.
+  package func look(_ depth: Depth = .full, after earlier: Observation? = nil) async -> Observation {
+    // All endpoints share one auth token. This request finds a member that can issue it.
+    if logsIn, earlier == nil, givenEndpoints.count > 1 {
+      _ = await withTimeLimit { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()) }
+    }
+    let readsMetrics = earlier == nil || depth == .load
+    let given = await askAll(givenEndpoints) { await probe($0, as: nil, depth, readsMetrics: readsMetrics) }
+    let unreachable = earlier?.probes(.unreachable, .unknown) ?? []
+    var observation = await discoverCluster(from: given, depth, reusing: unreachable, readsMetrics: readsMetrics)
+    if let earlier, !readsMetrics, earlier.probes.map(\.summary) == observation.probes.map(\.summary) {
+      for (index, probe) in earlier.probes.enumerated() { observation.probes[index].metrics = probe.metrics }
+      observation.otherMetrics = earlier.otherMetrics
+      observation.hasReachedAdvertisedURL = earlier.hasReachedAdvertisedURL
+    } else {
+      await addMetrics(to: &observation)
+      if depth != .preliminary { await tryAdvertisedURLs(in: &observation) }
+    }
+    return await completed(observation, depth)
+  }
+
+  /// Probes all members of an earlier observation in parallel.
+  ///
+  /// - Parameter responsiveEndpoints: those that have responded since. Endpoints that never responded are skipped.
+  func refresh(_ earlier: Observation, responsiveEndpoints: Set<String>) async -> Observation {
+    let probes = await askAll(earlier.probes) { old in
+      let hasResponded = old.header != nil || old.metrics != nil || responsiveEndpoints.contains(old.endpoint)
+      guard hasResponded, old.wasContacted else { return old }
+      var probe = await probe(old.endpoint, as: old.isGiven ? nil : old.member, .full, readsMetrics: true)
+      if probe.members.isEmpty, probe.header?.clusterID == old.header?.clusterID { probe.members = old.members }
+      return probe
+    }
+    var observation = await discoverCluster(from: probes.filter(\.isGiven), .full, reusing: probes, readsMetrics: true)
+    await addMetrics(to: &observation)
+    await tryAdvertisedURLs(in: &observation)
+    return await completed(observation, .full)
+  }
+
+  private var givenEndpoints: [String] { remote?.givenEndpoints ?? etcd.endpoints }
+
+  /// Identifies the cluster of the given endpoints, and probes its other members unless a probe can be reused.
+  private func discoverCluster(
+    from given: [Probe], _ depth: Depth, reusing reusable: [Probe], readsMetrics: Bool
+  ) async -> Observation {
+    let remembered = rememberedCluster(unlessListedBy: given)
+    var observation: Observation
+    if let remembered {
+      observation = Observation(given: given, members: remembered.members, of: remembered.id)
+    } else {
+      observation = Observation(given: given)
+    }
+    observation.isAtPrompt = remote?.roster != nil
+    let others = observation.members.filter { member in !observation.probes.contains { $0.member?.id == member.id } }
+    observation.probes += await askAll(others) { member in
+      var urls = member.clientUrls
+      // Without a given endpoint to compare with, another cluster with the same IDs could be mistaken for this one.
+      if let remembered { urls = urls.filter { remembered.trusts($0) } }
+      let old = reusable.first { !$0.isGiven && $0.member == member && urls.contains($0.endpoint) }
+      if let old, remembered == nil || timeLimit != nil { return old }
+      let probes = await askAll(urls) { await probe($0, as: member, depth, readsMetrics: readsMetrics) }
+      if let match = probes.first(where: { $0.header?.memberID == member.id }) { return match }
+      return probes.first ?? Probe(skipping: member)
+    }
+    return observation
+  }
+
+  /// The cluster that the prompt was connected to, if no given endpoint leads to it any more.
+  private func rememberedCluster(unlessListedBy given: [Probe]) -> KnownCluster? {
+    guard let cluster = remote?.roster?.cluster, !given.contains(where: cluster.isListed(by:)) else { return nil }
+    return cluster
+  }
+
+  private var hasTimeLeft: Bool {
+    guard let timeLimit else { return true }
+    return timeLimit.deadline > .now
+  }
+
+  private func completed(_ observation: Observation, _ depth: Depth) async -> Observation {
+    var observation = observation
+    if depth != .preliminary, hasTimeLeft { await compareRevisions(in: &observation) }
+    observation.alarms = await alarms(of: observation, depth)
+    observation.labQuorum = lab?.quorum
+    return observation
+  }
+
+  /// Revisions may differ just because of concurrent writes. A second read rules that out: a linearizable read must
+  /// return at least the revision that any member returned earlier.
+  private func compareRevisions(in observation: inout Observation) async {
+    let revisions = observation.reached.compactMap(\.successfulRead?.revision)
+    guard let newest = revisions.max(), newest != revisions.min() else { return }
+    observation.probes = await askAll(observation.probes) { [observation] probe in
+      guard observation.isFromExpectedMember(probe), probe.successfulRead != nil else { return probe }
+      let secondRead = await read(at: probe.endpoint)
+      // The first read proved that the member is serving, even if the second runs out of time.
+      guard case .success = secondRead else { return probe }
+      var probe = probe
+      probe.read = secondRead
+      probe.revisionSeenBefore = newest
+      return probe
+    }
+  }
+
+  /// Tries the advertised URLs of a member that is known to be running. If they fail too, then a failure to reach the
+  /// other members doesn't show that they are down.
+  private func tryAdvertisedURLs(in observation: inout Observation) async {
+    guard !observation.probes(.unknown).isEmpty, let member = observation.reached.first?.member else { return }
+    let probes = await askAll(member.clientUrls) { await probe($0, as: member, .load) }
+    observation.hasReachedAdvertisedURL = probes.contains(where: observation.isFromExpectedMember)
+  }
+
+  private func alarms(of observation: Observation, _ depth: Depth) async -> [AlarmMember]? {
+    // Prefer serving members, because a partitioned member reports outdated alarms.
+    var statuses = observation.serving.compactMap(\.status)
+    if statuses.isEmpty { statuses = observation.reached.compactMap(\.status) }
+    if statuses.isEmpty {
+      guard depth == .full, let endpoint = observation.serving.first?.endpoint else { return nil }
+      return await alarms(at: endpoint).value
+    }
+    return Set(statuses.flatMap(\.errors)).sorted().compactMap(AlarmMember.init(text:))
+  }
+}
+
+extension Observation {
+  /// Picks the cluster that most endpoints belong to, and matches the endpoints with its members.
+  init(given probes: [Probe]) {
+    func rank(_ probe: Probe) -> (endpoints: Int, reads: Int, members: Int) {
+      let endpoints = probes.count { $0.header?.clusterID == probe.header?.clusterID }
+      let reads = probe.successfulRead == nil ? 0 : 1
+      return (endpoints, reads, probe.members.count)
+    }
+    let responding = probes.filter { $0.header != nil }
+    if let best = responding.max(by: { rank($0) < rank($1) }), let header = best.header {
+      self.init(given: probes, members: best.members, of: header.clusterID)
+    } else {
+      self.init(given: probes, members: [], of: 0)
+    }
+  }
+
+  fileprivate init(given probes: [Probe], members: [Member], of clusterID: UInt64) {
+    self.init(probes: probes, members: members, clusterID: clusterID)
+    for (index, probe) in probes.enumerated() {
+      self.probes[index].member = members.first { member in
+        if let header = probe.header, header.clusterID == clusterID, !member.isProxy {
+          return header.memberID == member.id
+        }
+        return member.hasAddress(probe.endpoint)
+      }
+    }
+  }
+
+  /// True during an election, and while a member that has just started connects to its peers.
+  var mayBeSettling: Bool {
+    if voters?.areTooFew == true || labQuorum?.isReached == false { return false }
+    return !probes(.leaderless, .stalled).isEmpty || !closedLinks.isEmpty
+  }
+
+  fileprivate var mayHaveCertificateProblem: Bool {
+    !probes(.down, .leaderless, .stalled).isEmpty || !closedLinks.isEmpty
+      || probes.contains { $0.failure?.connectionProblem?.involvesCertificate == true }
+  }
+}
+
+extension Probe {
+  /// The parts of a probe whose change makes earlier metrics out of date.
+  fileprivate struct Summary: Equatable {
+    var endpoint: String
+    var memberID: UInt64?
+    var term: UInt64?
+    var servesReads: Bool
+    var failure: String?
+  }
+
+  fileprivate var summary: Summary {
+    Summary(
+      endpoint: endpoint, memberID: header?.memberID, term: term, servesReads: successfulRead != nil,
+      failure: failure?.reason)
+  }
+
+  /// A placeholder for a member that has no address that may be contacted.
+  fileprivate init(skipping member: Member) {
+    let reason = member.clientUrls.isEmpty ? "it has no client URL" : "this address is not known to lead to it"
+    self.init(
+      endpoint: (member.clientUrls + member.peerUrls).first ?? "", isGiven: false, member: member,
+      failure: EtcdError(.unavailable, reason), wasContacted: false)
+  }
+}

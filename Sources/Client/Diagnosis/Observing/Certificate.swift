@@ -1,0 +1,63 @@
+import Essentials
+import EtcdAPI
+import TransportSecurity
+
+/// A certificate that the cluster or this client depends on.
+struct Certificate: Sendable {
+  enum Use: String { case server, peer, client, authority }
+
+  var use: Use
+  /// Nil for this client's own files.
+  var member: String?
+  var subject: String
+  var issuer = ""
+  /// True if its chain leads to a CA that this client trusts. This distinguishes two CAs with the same name.
+  var isTrustedByClient = false
+  var notBefore = Date.distantPast
+  var notAfter: Date
+  /// The host of the member's peer URL, if the certificate isn't valid for that host.
+  var missingHost: String?
+  var missingUsage: CertificateUsage?
+  /// True for a CA in the chain of a server, peer or client certificate.
+  var isIssuer = false
+}
+
+extension Certificate {
+  init(_ certificate: ParsedCertificate, use: Use) {
+    self.init(
+      use: use, subject: certificate.subject, issuer: certificate.issuer, notBefore: certificate.notBefore,
+      notAfter: certificate.notAfter)
+  }
+
+  init(issuer: ParsedCertificate, use: Use, member: String?) {
+    self.init(issuer, use: use)
+    self.member = member
+    isIssuer = true
+  }
+
+  /// The certificate that a port presents, and the CAs whose expiry would invalidate it.
+  static func all(at port: MemberPort, in observation: Observation) -> [Certificate] {
+    guard let chain = port.chain else { return [] }
+    var issuers = chain.intermediates
+    // A CA from --cacert is reported once for all ports. After it expires, it also keeps each member from rejoining.
+    // If no member was reached, however, it may be only this client's copy that is out of date.
+    if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < observation.time, !observation.reached.isEmpty,
+      anchor != chain.leaf
+    {
+      issuers.append(anchor)
+    }
+    return [Certificate(leafOf: chain, at: port)]
+      + issuers.map { Certificate(issuer: $0, use: port.use, member: port.member) }
+  }
+
+  private init(leafOf chain: CertificateChain, at port: MemberPort) {
+    let certificate = chain.leaf
+    self.init(certificate, use: port.use)
+    member = port.member
+    isTrustedByClient = chain.anchor != nil
+    // With --peer-auto-tls, members sign their own certificates and don't verify each other's.
+    guard use == .peer, !certificate.isSelfIssued else { return }
+    if let host = try? EtcdURL(port.url).host, !certificate.names(host) { missingHost = host }
+    missingUsage = [.serverAuth, .clientAuth].first { !certificate.allows($0) }
+  }
+}

@@ -1,0 +1,46 @@
+import EtcdAPI
+import Keyspace
+
+extension Member {
+  /// The member's name, or its ID if it has never started and so has no name yet.
+  package var title: String { name.isEmpty ? memberText(id) : name }
+
+  /// etcd's gRPC proxy lists itself, without an ID, instead of the real members.
+  var isProxy: Bool { id == 0 }
+
+  /// An embedded cluster's endpoints are its members' names.
+  package func hasAddress(_ endpoint: String) -> Bool {
+    let address = ClusterIdentity.address(endpoint)
+    return name == address || clientUrls.contains { ClusterIdentity.address($0) == address }
+  }
+}
+
+extension AlarmMember {
+  /// Parses an entry of a status response's errors, such as `memberID:7 alarm:NOSPACE `.
+  init?(text: String) {
+    self.init()
+    if text.contains("alarm:NOSPACE") {
+      alarm = .nospace
+    } else if text.contains("alarm:CORRUPT") {
+      alarm = .corrupt
+    } else {
+      return nil
+    }
+    if let id = UInt64(text.filter(\.isNumber)) { memberID = id }
+  }
+}
+
+extension EtcdError {
+  /// The most specific description: `connection refused` rather than `cannot reach etcd`.
+  package var reason: String { cause ?? message }
+
+  /// Matches etcd's messages, because etcd doesn't always use gRPC's code for a denied permission.
+  package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
+
+  var shortReason: String { isDenial ? "not permitted to this user" : reason }
+
+  /// True if etcd responded, but won't serve this client.
+  package var isRefusedAccess: Bool {
+    isDenial || code == .unauthenticated || self.is(.authFailed, .notSupportedForLearner)
+  }
+}

@@ -1,0 +1,102 @@
+import EtcdAPI
+import EtcdClient
+import Keyspace
+
+// Classifies members by what their probes and their peers' metrics show.
+extension Observation {
+  /// Programs depend on these names.
+  package enum Condition: String, Sendable {
+    /// The member responds, and completed a read and a write if they were tried.
+    case serving
+    case leaderless
+    /// The member has a leader, but a read or a write timed out.
+    case stalled
+    /// The member responds, but denies this user access.
+    case refusing
+    case down
+    /// This client can't reach the member, but its peers are connected to it.
+    case unreachable
+    /// This client can't reach the member, and nothing shows whether it is running.
+    case unknown
+    case unstarted
+    /// A member of a different cluster responded.
+    case foreign
+
+    package var isAnswering: Bool { [.serving, .leaderless, .stalled, .refusing].contains(self) }
+    var isRunning: Bool { isAnswering || self == .unreachable }
+  }
+
+  package func condition(of probe: Probe) -> Condition {
+    if isFromExpectedMember(probe) { return condition(ofResponding: probe) }
+    if isForeign(probe) { return condition(ofForeign: probe) }
+    if probe.member?.name == "" { return .unstarted }
+    if probe.failure?.isRefusedAccess == true {
+      guard probe.isLearner, probe.metrics != nil else { return .refusing }
+      return probe.lacksLeader ? .leaderless : .serving
+    }
+    // Authentication needs a leader, but fetching metrics doesn't.
+    if probe.header == nil, probe.metrics != nil { return probe.lacksLeader ? .leaderless : .stalled }
+    return condition(ofUnresponsive: probe)
+  }
+
+  private func condition(ofResponding probe: Probe) -> Condition {
+    if probe.lacksLeader { return .leaderless }
+    if let error = probe.read?.error { return error.isSilence ? .stalled : .refusing }
+    if probe.isWriteUnanswered || probe.failure?.isSilence == true { return .stalled }
+    return .serving
+  }
+
+  private func condition(ofForeign probe: Probe) -> Condition {
+    if probe.isGiven { return .foreign }
+    // From this machine, an advertised `localhost` or private address may lead to an unrelated cluster.
+    if isConnected(probe.member) == true { return .unreachable }
+    return canReachAdvertisedURLs ? .foreign : .unknown
+  }
+
+  private func condition(ofUnresponsive probe: Probe) -> Condition {
+    if probe.isGiven || probe.mayRespondLater { return .down }
+    if let isConnected = isConnected(probe.member) {
+      if isConnected { return .unreachable }
+      // Believe the peers only if they have a leader. Otherwise, they may be the ones that are partitioned.
+      if reached.contains(where: { !$0.lacksLeader }) { return .down }
+    }
+    if canReachAdvertisedURLs, probe.header == nil, !probe.isInaccessible { return .down }
+    return .unknown
+  }
+
+  /// The best condition among all of the member's addresses.
+  package func condition(of member: Member) -> Condition {
+    let conditions = probes.filter { $0.member?.id == member.id }.map(condition(of:))
+    if conditions.contains(.serving) { return .serving }
+    return conditions.preferring(\.isAnswering).first ?? .unknown
+  }
+
+  func probes(_ conditions: Condition...) -> [Probe] { probes.filter { conditions.contains(condition(of: $0)) } }
+
+  var isAnyMemberResponding: Bool { probes.contains { condition(of: $0).isAnswering } }
+
+  /// The member's best probe; nil if it didn't respond.
+  package func probe(of member: Member) -> Probe? {
+    let responding = probes.filter { $0.member?.id == member.id && condition(of: $0).isAnswering }
+    return responding.preferring { condition(of: $0) == .serving }.first
+  }
+
+  /// True if the member is serving, or if this client can't reach it but its peers can.
+  package func works(_ member: Member) -> Bool { [.serving, .unreachable].contains(condition(of: member)) }
+
+  /// The rest of a sentence that begins with the member's name. Scripts see this text in the steps of a dry run.
+  package func state(of member: Member) -> String {
+    switch condition(of: member) {
+    case .down, .unknown: "does not answer"
+    case .unstarted: "has not been started"
+    case .foreign: "does not answer: another cluster has its address"
+    case .unreachable: "is up, but not reachable from here"
+    case .leaderless: "is up, but knows no leader"
+    case .stalled: "is up, but can't serve reads"
+    case .refusing: "is up"
+    case .serving where alarms?.isEmpty == false: "is up, with an alarm"
+    case .serving where leader?.id == member.id: "is up and healthy, and is the leader"
+    case .serving: "is up and healthy"
+    }
+  }
+}

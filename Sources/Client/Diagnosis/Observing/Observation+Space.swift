@@ -1,0 +1,48 @@
+import Essentials
+
+extension Observation {
+  /// The member that uses the largest fraction of its quota.
+  package var fullest: Probe? {
+    guard let highest = reached.compactMap(\.fullness).max() else { return nil }
+    return reached.first { $0.fullness == highest }
+  }
+
+  package var isShortOfSpace: Bool {
+    isRaised(.nospace) || reached.compactMap(\.fullness).contains { $0 >= Limits.quotaWarning }
+  }
+
+  /// The fraction of the quota that current keys and values use; 0 if they weren't measured.
+  var keysShareOfQuota: Double {
+    guard let contents, let quota = fullest?.quota else { return 0 }
+    return Double(contents.bytes) / Double(quota)
+  }
+
+  /// The number of revisions that a member keeps, if there are many and nothing seems to compact them.
+  var uncompactedRevisions: (probe: Probe, count: Int64)? {
+    guard let probe = serving.first(where: { $0.metrics != nil }), let compacted = probe.number(.compactedRevision),
+      let revision = probe.revision, let keys = probe.number(.keys), let used = probe.sizeInUse,
+      used > Limits.historySize
+    else { return nil }
+    let wasNeverCompacted = compacted <= 0
+    guard wasNeverCompacted || isCompactionOverdue(at: probe) else { return nil }
+    let count = revision - max(0, compacted)
+    guard count > keys * Limits.revisionsPerKey else { return nil }
+    return (probe, count)
+  }
+
+  private func isCompactionOverdue(at probe: Probe) -> Bool {
+    // A member forgets the time of its last compaction when it restarts.
+    let times = [probe.metrics?[.compactionTime], probe.startTime].compactMap(\.self)
+    guard let latest = times.max(), latest > 0 else { return false }
+    return time.timeIntervalSince1970 - latest > secondsPerDay
+  }
+
+  /// Extrapolates the database's growth during the sampling window; nil if it didn't grow, or is already full.
+  func secondsToQuota(of probe: Probe) -> Double? {
+    guard let window, let initialSize = window.initialProbe(for: probe)?.size, let size = probe.size,
+      let quota = probe.quota,
+      size > initialSize, quota > size
+    else { return nil }
+    return Double(quota - size) / Double(size - initialSize) * window.seconds
+  }
+}

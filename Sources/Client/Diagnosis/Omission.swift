@@ -1,0 +1,47 @@
+/// A check that could not be run.
+package struct Omission: Sendable, Equatable {
+  /// Programs depend on these names.
+  package enum Check: String, Sendable {
+    case member, status, alarms, quota, metrics, certificates, hashes, leases, contents, churn
+  }
+
+  package var check: Check
+  package var member: String?
+  package var reason: String
+
+  init(_ check: Check, of member: String? = nil, _ reason: String) {
+    self.check = check
+    self.member = member
+    self.reason = reason
+  }
+}
+
+extension [Omission] {
+  /// One `not checked:` line for each combination of check and reason, naming the members that it applies to.
+  package var sentences: [String] {
+    var sentences: [String] = []
+    var remaining = self
+    while let first = remaining.first {
+      func isSimilar(_ other: Omission) -> Bool { other.check == first.check && other.reason == first.reason }
+      let members = remaining.filter(isSimilar).compactMap(\.member)
+      remaining.removeAll(where: isSimilar)
+      sentences.append("not checked: \(first.check.title(for: members)): \(first.reason)")
+    }
+    return sentences
+  }
+}
+
+extension Omission.Check {
+  fileprivate func title(for members: [String]) -> String {
+    let subject: String
+    switch self {
+    case .member: return list(members)
+    case .metrics: subject = "disk, links, requests, history and watchers"
+    case .contents: subject = "what fills the store"
+    case .churn: subject = "which keys change most"
+    default: subject = "the \(rawValue)"
+    }
+    if members.isEmpty { return subject }
+    return "\(subject) of \(list(members))"
+  }
+}

@@ -1,0 +1,71 @@
+import Essentials
+import EtcdAPI
+
+// The decisions of a rolling operation: which member is next, who takes over leadership, and when a member is back.
+extension Observation {
+  /// A member connects to its peers before it has caught up, so that is enough only if its client URL can't be checked.
+  package func isBack(_ member: Member) -> Bool {
+    switch condition(of: member) {
+    case .serving: true
+    case .unreachable: !canReachAdvertisedURLs
+    default: false
+    }
+  }
+
+  package func leads(_ member: Member) -> Bool { leader?.member?.id == member.id }
+
+  /// True if the cluster is so small that it loses quorum whenever a voter is down.
+  package var hasNoSpare: Bool { voterCount <= 2 }
+
+  /// Members that are already unavailable come first, because taking them down does no harm. The leader comes last, so
+  /// that leadership is transferred only once.
+  package func inTurn(_ members: [Member]) -> [Member] {
+    let unavailable = members.filter { !works($0) }
+    let followers = members.filter { works($0) && !leads($0) }
+    let leaders = members.filter { works($0) && leads($0) }
+    return unavailable + followers + leaders
+  }
+
+  /// Why a member must not be restarted or defragmented now; nil if that is safe.
+  ///
+  /// - Parameter acceptsPause: true if the user was warned that the cluster will be unavailable in the meantime.
+  package func obstacle(toTurnOf member: Member, acceptsPause: Bool) -> String? {
+    guard let voters, !serving.isEmpty else {
+      if condition(of: member) == .down { return nil }
+      // A surviving member can still provide a snapshot, but responds to nothing if it is restarted without quorum.
+      return "the cluster has no quorum, so \(member.title) would not come back"
+    }
+    if acceptsPause { return nil }
+    // A member that seems stalled or down may still be casting the deciding vote, unless the others have quorum.
+    if !works(member), voters.haveWorkingQuorum { return nil }
+    return objection(toStopping: member)
+  }
+
+  /// The best voter to take over leadership from this one; nil if there is none.
+  ///
+  /// - Parameter preferred: the members that the operation has already processed.
+  package func heir(of member: Member, preferring preferred: Set<UInt64>) -> Member? {
+    func brokenLinkCount(_ candidate: Member) -> Int {
+      brokenLinks.count { $0.contains(candidate.id) && !$0.contains(member.id) }
+    }
+    let voters = members.filter { $0.id != member.id && !$0.isLearner && works($0) }
+    let intact = voters.preferring { !suspects.contains($0) }
+    let fewestBrokenLinks = intact.map(brokenLinkCount).min()
+    let bestConnected = intact.filter { brokenLinkCount($0) == fewestBrokenLinks }
+    let candidates = bestConnected.preferring { preferred.contains($0.id) }
+    return candidates.max(of: { probe(of: $0)?.status?.raftAppliedIndex ?? 0 })
+  }
+
+  /// Describes each unavailable voter by its name and state; nil if there is none.
+  package func absences(except member: UInt64? = nil) -> String? {
+    let unavailable = members.filter { !$0.isLearner && $0.id != member && !works($0) }
+    if unavailable.isEmpty { return nil }
+    return list(unavailable.map { "\($0.title) \(state(of: $0))" })
+  }
+
+  /// `up for 3 days`; nil without metrics.
+  package func uptime(of member: Member) -> String? {
+    guard let startTime = probe(of: member)?.startTime else { return nil }
+    return "up for \(durationText(time.timeIntervalSince1970 - startTime))"
+  }
+}

@@ -1,0 +1,116 @@
+import Essentials
+import EtcdAPI
+
+// Rules about the validity periods of certificates.
+extension Rules {
+  static func certificateValidity(_ observation: Observation) -> [Finding] {
+    observation.certificates.compactMap { certificate in
+      if certificate.notBefore > observation.time, certificate.member != nil {
+        return notYetValid(certificate, observation)
+      }
+      let secondsLeft = certificate.notAfter.timeIntervalSince(observation.time)
+      guard secondsLeft / secondsPerDay < certificate.warningDays else { return nil }
+      if secondsLeft < 0 { return expired(certificate, secondsLeft: secondsLeft, observation) }
+      return expiring(certificate, secondsLeft: secondsLeft)
+    }
+  }
+
+  private static func notYetValid(_ certificate: Certificate, _ observation: Observation) -> Finding {
+    let problem = "\(certificate.title) is valid only from \(certificate.notBefore.formatted(.iso8601))"
+    return Finding(
+      .certificateUnfit, severity(ofInvalid: certificate, observation), of: certificate.member,
+      "\(problem); until then, \(certificate.use.impact)",
+      remedy:
+        "compare the clocks of this machine and of the one that has issued it; then wait, or \(certificate.renewal)")
+  }
+
+  private static func expired(_ certificate: Certificate, secondsLeft: Double, _ observation: Observation) -> Finding {
+    let predicate = "expired on \(certificate.expiryDate), so \(certificate.use.impact)"
+    var finding = Finding(
+      .certificateExpired, severity(ofInvalid: certificate, observation), of: certificate.member,
+      "\(certificate.title) \(predicate)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
+      remedy: certificate.expiryRemedy)
+    finding.groupText = certificate.groupText(predicate)
+    return finding
+  }
+
+  private static func expiring(_ certificate: Certificate, secondsLeft: Double) -> Finding {
+    let when = "in \(durationText(secondsLeft)), on \(certificate.expiryDate); then \(certificate.use.impact)"
+    var finding = Finding(
+      .certificateEnding, .warning, of: certificate.member, "\(certificate.title) ends \(when)",
+      .init(secondsLeft / secondsPerDay, limit: certificate.warningDays, "days"), remedy: certificate.expiryRemedy)
+    let verb = certificate.isIssuer ? "ends" : "end"
+    finding.groupText = certificate.groupText("\(verb) \(when)")
+    return finding
+  }
+
+  private static func severity(ofInvalid certificate: Certificate, _ observation: Observation) -> Finding.Severity {
+    if !observation.reached.isEmpty { return .degraded }
+    // This client's own files say nothing about the cluster.
+    return certificate.member == nil ? .unknown : .unhealthy
+  }
+}
+
+extension Certificate.Use {
+  /// What goes wrong if a certificate with this use is invalid.
+  var impact: String {
+    switch self {
+    case .server: "clients can't connect"
+    case .peer: "a link between members that breaks stays broken"
+    case .client: "it can't connect"
+    case .authority: "nothing that it has signed is trusted"
+    }
+  }
+}
+
+extension Certificate {
+  /// How many days before its expiry a warning is due.
+  fileprivate var warningDays: Double {
+    // Short-lived certificates are renewed automatically, but a CA bundle isn't.
+    if use == .authority { return Limits.certificateDays }
+    let lifetimeDays = notAfter.timeIntervalSince(notBefore) / secondsPerDay
+    return min(Limits.certificateDays, lifetimeDays * Limits.certificateShare)
+  }
+
+  fileprivate var expiryDate: String { notAfter.formatted(.iso8601.year().month().day()) }
+
+  var title: String {
+    if use == .authority { return "the authority '\(subject)'" }
+    switch (member, isIssuer) {
+    case (nil, true): return "the CA '\(subject)' in this client's certificate chain"
+    case (nil, false): return "this client's certificate '\(subject)'"
+    case (let member?, true): return titleBeforeMembers + member
+    case (let member?, false): return "the \(use) certificate '\(subject)' of \(member)"
+    }
+  }
+
+  private var titleBeforeMembers: String {
+    if isIssuer { return "the CA '\(subject)' in the \(use) certificate chain of " }
+    return "the \(use) certificates of "
+  }
+
+  fileprivate func groupText(_ predicate: String) -> Finding.GroupText? {
+    guard member != nil else { return nil }
+    return Finding.GroupText(beforeNames: titleBeforeMembers, afterNames: " \(predicate)")
+  }
+
+  fileprivate var expiryRemedy: String {
+    // etcd reads its own certificates for each handshake, but its CA bundle only at startup.
+    guard member != nil, !isIssuer else { return renewal }
+    return "\(renewal); no restart is needed"
+  }
+
+  fileprivate var renewal: String {
+    let flags: String
+    switch use {
+    case .server: flags = "--cert-file and --key-file"
+    case .peer: flags = "--peer-cert-file and --peer-key-file"
+    case .client: flags = "--cert and --key"
+    case .authority:
+      return
+        "update the file of --cacert; if the members use the same certificate, renew it there too, and restart them"
+    }
+    if isIssuer { return "renew that CA, and put the new chain in the files of \(flags)" }
+    return "replace the files of \(flags)"
+  }
+}

@@ -1,0 +1,38 @@
+import EtcdAPI
+
+// Rules about the number of voters and learners.
+extension Rules {
+  static func membership(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    guard let voters = observation.voters, !observation.serving.isEmpty else { return [] }
+    let isEven = voters.count.isMultiple(of: 2)
+    let learners = observation.members.filter(observation.isReadyForPromotion)
+    let isMemberJoining = observation.members.contains(where: \.name.isEmpty)
+    if isEven, learners.isEmpty, !isMemberJoining {
+      return [
+        Finding(
+          .evenVoters, .warning, "\(voters.count) voters bear no more failures than \(voters.count - 1) would",
+          remedy: "add a member with `member add NAME URL --wait`")
+      ]
+    }
+    return learners.enumerated().map { index, learner in
+      let text = "\(learner.title) is still a learner: it has no vote, and is no help when a member fails"
+      // Suggest a promotion only if it makes the number of voters odd.
+      if isEven, index == 0 {
+        return Finding(
+          .idleLearner, .warning, of: learner.title, text, remedy: "give it a vote",
+          run: ["member promote \(observation.word(for: learner))"])
+      }
+      return Finding(
+        .idleLearner, .note, of: learner.title, text,
+        remedy: "promote it in place of a voter, or together with another one; remove it if nobody needs it")
+    }
+  }
+}
+
+extension Observation {
+  fileprivate func isReadyForPromotion(_ member: Member) -> Bool {
+    guard member.isLearner, works(member) else { return false }
+    guard let probe = reached.first(where: { $0.id == member.id }), let lag = lag(of: probe) else { return true }
+    return lag <= Limits.lag
+  }
+}
