@@ -7,7 +7,7 @@ import ServerProcess
 import ShellCore
 
 extension LocalNodes {
-  /// Starts nodes in this process, and restores data folders.
+  /// Starts nodes in this process, and restores data directories.
   static let embedded = LocalNodes { start, urls in
     switch start {
     case .cluster(let count, let folder): return try await .cluster(of: count, in: folder, listeningAt: urls)
@@ -28,7 +28,7 @@ extension LocalNodes {
     try V2Content(ofFolder: folder, walDirectory: walDirectory)
   }
 
-  /// Refuses the folder `member` of a data folder. A new node in it would make the keys seem lost.
+  /// Refuses the directory `member` of a data directory. A new node in it would make the keys seem lost.
   private static func checkDepth(of folder: String) throws(EtcdError) {
     let names = (try? PosixDisk().list(folder)) ?? []
     guard names.contains("snap"), names.contains("wal"), !names.contains("member") else { return }

@@ -7,7 +7,7 @@ import ShellCore
 extension LocalNodes.Node {
   /// Starts several nodes in this process, with ports for other clients if there are URLs.
   ///
-  /// - Parameter count: the size of a new cluster; nil if the folder already contains one.
+  /// - Parameter count: the size of a new cluster; nil if the directory already contains one.
   static func cluster(of count: Int?, in folder: String?, listeningAt urls: [String]) async throws -> LocalNodes.Node {
     var configuration = EmbeddedCluster.Configuration(nodeCount: count ?? 1, folder: folder)
     let free = FreePorts()

@@ -23,7 +23,7 @@ final class Authenticator: Sendable {
 
   let user: RemoteEtcd.User?
   private let userIsIgnored: @Sendable () -> Void
-  private let demandsLeader: @Sendable () -> Bool
+  private let requiresLeader: @Sendable () -> Bool
   /// The metadata of calls without a user.
   private let fixed: Metadata
   private let state = Mutex(State())
@@ -31,14 +31,14 @@ final class Authenticator: Sendable {
   /// - Parameters:
   ///   - token: one that was issued elsewhere; used if there is no user.
   ///   - userIsIgnored: called if authentication is disabled.
-  ///   - demandsLeader: whether a member without a leader has to refuse at once, because there are others to ask.
+  ///   - requiresLeader: whether a member without a leader has to refuse at once, because there are others to ask.
   init(
     _ user: RemoteEtcd.User?, token: String? = nil, userIsIgnored: @escaping @Sendable () -> Void,
-    demandsLeader: @escaping @Sendable () -> Bool
+    requiresLeader: @escaping @Sendable () -> Bool
   ) {
     self.user = user
     self.userIsIgnored = userIsIgnored
-    self.demandsLeader = demandsLeader
+    self.requiresLeader = requiresLeader
     fixed = token.map { [("token", $0)] } ?? []
   }
 
@@ -95,7 +95,8 @@ final class Authenticator: Sendable {
     let answer: ByteBuffer
     do throws(GRPCStatus) {
       answer = try await live.connection.unary(
-        path: RPCs.authenticate.path, metadata: demandsLeader() ? RemoteEtcd.leaderDemand : [], message: message,
+        path: RPCs.authenticate.path, metadata: requiresLeader() ? RemoteEtcd.requireLeaderMetadata : [],
+        message: message,
         timeout: timeout)
     } catch {
       throw EtcdError(

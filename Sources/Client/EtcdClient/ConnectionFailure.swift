@@ -45,7 +45,7 @@ struct ConnectionFailure: Error, Equatable, Sendable {
 }
 
 extension EtcdError {
-  /// True if there is a way to the server, but it doesn't answer.
+  /// True if the server is reachable but doesn't respond.
   package var isFrozenServer: Bool {
     code == .deadlineExceeded || connectionProblem == .unresponsive || connectionProblem == .handshakeTimeout
   }
@@ -99,7 +99,7 @@ extension ConnectionFailure {
         cause: "it closed the connection immediately",
         remedy: "if this is a forwarded port, check that etcd runs behind it; otherwise \(Remedy.clientURL)")
     case .notHTTP2(let firstBytes):
-      let text = String(decoding: firstBytes.readableBytesView.prefix { $0 != 0x0d && $0 != 0x0a }, as: UTF8.self)
+      let text = String(decoding: firstBytes.readableBytesView.prefix { !"\r\n".utf8.contains($0) }, as: UTF8.self)
       self.init(
         cause: text.hasPrefix("HTTP/1")
           ? "it uses HTTP/1 instead of gRPC ('\(text)'): a peer or metrics port, or another service"
@@ -154,7 +154,7 @@ extension ConnectionFailure {
       return
     }
     let changed =
-      tls.problemOfChangedFiles.map { "; its files have changed since, but \($0.message): \($0.cause ?? "")" } ?? ""
+      tls.reloadError.map { "; its files have changed since, but \($0.message): \($0.cause ?? "")" } ?? ""
     let refused = "the server refused the client certificate '\(own.subject)'"
     switch tls.refusalOfOwnCertificate {
     case nil:

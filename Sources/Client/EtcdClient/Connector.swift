@@ -23,12 +23,12 @@ final class Connector: Sendable {
     let continuation: CheckedContinuation<Result<Live, EtcdError>, Never>
     let waitPolicy: WaitPolicy
     var timer: Scheduled<Void>?
-    /// Reports that it has waited long.
+    /// Reports a long wait to the observer.
     var report: Scheduled<Void>?
   }
 
   private struct State {
-    /// The given endpoints, and then all that have ever been stand-ins: the balancer knows them by their positions.
+    /// The given endpoints, then every failover endpoint seen so far. The balancer refers to them by index.
     var endpoints: [Endpoint]
     var balancer: EndpointBalancer
     var live: Live?
@@ -37,7 +37,7 @@ final class Connector: Sendable {
     var failures: [Int: ConnectionFailure] = [:]
     var waiters: [UInt64: Waiter] = [:]
     var nextWaiter: UInt64 = 0
-    var alarm: Scheduled<Void>?
+    var retryTimer: Scheduled<Void>?
     var hasConnected = false
     var hasReportedWait = false
     /// Since when a proxy has had no member for the watches.
@@ -69,7 +69,7 @@ final class Connector: Sendable {
     state = Mutex(State(endpoints: given, balancer: EndpointBalancer(count: given.count)))
   }
 
-  /// All that may be used now.
+  /// The endpoints that may be used now.
   var endpoints: [Endpoint] { given + (failoverEndpoints?.endpoints ?? []) }
 
   var hasOthers: Bool { given.count > 1 || failoverEndpoints?.endpoints.isEmpty == false }
@@ -144,7 +144,7 @@ final class Connector: Sendable {
         state.attempts = [:]
         state.waiters = [:]
         state.isClosed = true
-        state.alarm?.cancel()
+        state.retryTimer?.cancel()
       }
       return (state.live, state.attempts, state.waiters)
     }
@@ -155,8 +155,8 @@ final class Connector: Sendable {
 
   // MARK: Behind a proxy
 
-  /// Notes that a proxy has no member. Its connection stays open, so no call waits for one; but a long outage is reported
-  /// like a long wait.
+  /// Notes that a proxy has no member. Its connection stays open, so no call waits for one; but a long outage is
+  /// reported like a long wait.
   func noteOutage(_ error: EtcdError) {
     guard let waitObserver else { return }
     let isDue = state.withLock { state in
@@ -205,7 +205,7 @@ final class Connector: Sendable {
         waiter.report = dialer.loop.scheduleTask(in: TimeAmount(waitObserver.patience)) { self.reportWait(of: id) }
       }
       state.waiters[id] = waiter
-      return state.balancer.begin(at: now, ignoringRest: waiter.waitPolicy == .oneRound)
+      return state.balancer.begin(at: now, ignoringBackoff: waiter.waitPolicy == .oneRound)
     }
     perform(steps)
     // If the task was cancelled before the waiter was added, its cancellation handler didn't find it.
@@ -251,9 +251,9 @@ final class Connector: Sendable {
   private func wake(at time: ContinuousClock.Instant) {
     let delay = TimeAmount(max(.zero, time - .now))
     state.withLock { state in
-      state.alarm?.cancel()
+      state.retryTimer?.cancel()
       guard !state.isClosed else { return }
-      state.alarm = dialer.loop.scheduleTask(in: delay) { [weak self] in
+      state.retryTimer = dialer.loop.scheduleTask(in: delay) { [weak self] in
         guard let self else { return }
         self.perform(
           self.state.withLock { state in
@@ -287,8 +287,8 @@ final class Connector: Sendable {
   }
 
   /// The endpoint has accepted a connection. If it doesn't respond in a caller's time, that is the reason.
-  private func dialled(_ index: Int, _ silence: ConnectionFailure) {
-    state.withLock { if $0.live == nil { $0.failures[index] = silence } }
+  private func dialled(_ index: Int, _ timeoutFailure: ConnectionFailure) {
+    state.withLock { if $0.live == nil { $0.failures[index] = timeoutFailure } }
   }
 
   private func connected(_ live: Live) {
@@ -305,7 +305,7 @@ final class Connector: Sendable {
       state.lastEndpoint = live.endpoint
       state.hasConnected = true
       state.attempts[live.index] = nil
-      state.alarm?.cancel()
+      state.retryTimer?.cancel()
       return (Array(state.waiters.values), Array(state.attempts.values), state.hasReportedWait)
     }
     guard let won else { return live.connection.close(graceful: true) }
@@ -329,7 +329,7 @@ final class Connector: Sendable {
       let oneRoundWaiters = state.waiters.filter { $0.value.waitPolicy == .oneRound }
       for id in oneRoundWaiters.keys { state.waiters[id] = nil }
       if state.waiters.isEmpty {
-        state.alarm?.cancel()
+        state.retryTimer?.cancel()
         state.balancer.pause()
       }
       return (oneRoundWaiters.values, state.failures)
@@ -340,7 +340,8 @@ final class Connector: Sendable {
   }
 
   private func combined(_ failures: [Int: ConnectionFailure]) -> EtcdError {
-    let (tried, usable) = (state.withLock { $0.endpoints }, endpoints)
+    let tried = state.withLock { $0.endpoints }
+    let usable = endpoints
     return ConnectionFailure.combined(
       tried.indices.filter { usable.contains(tried[$0]) }.map { (tried[$0], failures[$0] ?? .silent) })
   }

@@ -12,10 +12,10 @@ struct Dialer: Sendable {
   let tls: TLSSetup
 
   /// For TLS and the server's first response, as in gRPC's own clients. Callers wait no longer than for their command.
-  private static let greetingTimeout = Duration.seconds(20)
+  private static let handshakeTimeout = Duration.seconds(20)
 
-  /// - Parameter whenDialled: called when the endpoint has accepted a TCP connection, with the reason of a failure if it
-  ///   doesn't respond over it.
+  /// - Parameter whenDialled: called when the endpoint has accepted a TCP connection, with the reason of a failure if
+  ///   it doesn't respond over it.
   func connect(
     to endpoint: Endpoint, whenDialled: @escaping @Sendable (ConnectionFailure) -> Void = { _ in }
   ) async throws(ConnectionFailure) -> GRPCConnection {
@@ -27,7 +27,7 @@ struct Dialer: Sendable {
     }
     do throws(GRPCConnectionError) {
       return try await GRPCConnection.connect(
-        to: target, on: loop, dialTimeout: timeout, timeout: max(timeout, Self.greetingTimeout), keepAlive: keepAlive
+        to: target, on: loop, dialTimeout: timeout, timeout: max(timeout, Self.handshakeTimeout), keepAlive: keepAlive
       ) {
         whenDialled(ConnectionFailure(.timedOut(isConnected: true), endpoint, tls))
       }

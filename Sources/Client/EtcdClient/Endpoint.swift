@@ -36,7 +36,11 @@ struct Endpoint: Sendable, Hashable {
       // gRPC has no use for a path, and etcdctl ignores it, too.
       let authority = scheme == nil ? rest : rest.prefix { $0 != "/" }
       address = try Endpoint.hostAndPort(authority, of: text)
-      security = scheme == nil ? .asConfigured : scheme == "https" ? .tls : .plaintext
+      switch scheme {
+      case nil: security = .asConfigured
+      case "https": security = .tls
+      default: security = .plaintext
+      }
     case let scheme?:
       throw Endpoint.invalid(text, "its scheme '\(scheme)' is not http, https, unix or unixs")
     }

@@ -26,7 +26,7 @@ struct EndpointBalancer: Sendable {
   private enum State: Sendable {
     case idle
     case connecting
-    case resting(until: Instant)
+    case backingOff(until: Instant)
   }
 
   private enum Phase: Sendable {
@@ -60,12 +60,12 @@ struct EndpointBalancer: Sendable {
 
   /// Starts a round, unless there is a connection or a round is in progress.
   ///
-  /// - Parameter ignoringRest: whether to include endpoints that failed just now. Used for a user's command, which
+  /// - Parameter ignoringBackoff: whether to include endpoints that failed just now. Used for a user's command, which
   ///   isn't repeated automatically.
-  mutating func begin(at now: Instant, ignoringRest: Bool = false) -> [Step] {
+  mutating func begin(at now: Instant, ignoringBackoff: Bool = false) -> [Step] {
     guard case .idle = phase else { return [] }
     phase = .racing
-    if ignoringRest {
+    if ignoringBackoff {
       for index in states.indices { states[index] = .idle }
     }
     return beginRound(at: now)
@@ -83,7 +83,7 @@ struct EndpointBalancer: Sendable {
   }
 
   mutating func failed(_ endpoint: Int, at now: Instant) -> [Step] {
-    rest(endpoint, at: now)
+    backOff(endpoint, at: now)
     guard case .racing = phase else { return [] }
     if let next = tryNext(at: now) { return next }
     return isConnecting ? [.wake(at: soonest())] : endRound(at: now)
@@ -95,18 +95,18 @@ struct EndpointBalancer: Sendable {
     if let next = tryNext(at: now) { return next }
     guard isConnecting else { return beginRound(at: now) }
     // A silent endpoint takes long to fail. Meanwhile, try those again that have failed.
-    queue = states.indices.filter { if case .resting(let until) = states[$0] { until <= now } else { false } }
+    queue = states.indices.filter { if case .backingOff(let until) = states[$0] { until <= now } else { false } }
     if let next = tryNext(at: now) { return next }
-    return isResting ? [.wake(at: soonest())] : []
+    return isBackingOff ? [.wake(at: soonest())] : []
   }
 
   private var isConnecting: Bool { states.contains { if case .connecting = $0 { true } else { false } } }
-  private var isResting: Bool { states.contains { if case .resting = $0 { true } else { false } } }
+  private var isBackingOff: Bool { states.contains { if case .backingOff = $0 { true } else { false } } }
 
   /// The current connection broke, or its server is unavailable. Another endpoint will be tried first.
   mutating func left(_ endpoint: Int, at now: Instant) {
     guard case .using(endpoint) = phase else { return }
-    rest(endpoint, at: now)
+    backOff(endpoint, at: now)
     phase = .idle
     first = (endpoint + 1) % states.count
   }
@@ -116,16 +116,16 @@ struct EndpointBalancer: Sendable {
     if case .racing = phase { phase = .idle }
   }
 
-  private mutating func rest(_ endpoint: Int, at now: Instant) {
+  private mutating func backOff(_ endpoint: Int, at now: Instant) {
     let wait = Self.backoff * (1 << min(failures[endpoint], Self.backoffDoublingsMax))
     failures[endpoint] += 1
-    states[endpoint] = .resting(until: now + wait)
+    states[endpoint] = .backingOff(until: now + wait)
   }
 
   private mutating func beginRound(at now: Instant) -> [Step] {
     let order = states.indices.map { (first + $0) % states.count }
     let ready = order.filter { isReady($0, at: now) }
-    // If all of them are resting, there is nothing to do but wait.
+    // If all of them are backing off, there is nothing to do but wait.
     guard !ready.isEmpty else { return [.wake(at: soonest())] }
     queue = ready
     return tryNext(at: now) ?? []
@@ -144,11 +144,11 @@ struct EndpointBalancer: Sendable {
   }
 
   private func isReady(_ endpoint: Int, at now: Instant) -> Bool {
-    if case .resting(let until) = states[endpoint] { return until <= now }
+    if case .backingOff(let until) = states[endpoint] { return until <= now }
     return true
   }
 
   private func soonest() -> Instant {
-    states.compactMap { if case .resting(let until) = $0 { until } else { nil } }.min()!
+    states.compactMap { if case .backingOff(let until) = $0 { until } else { nil } }.min()!
   }
 }

@@ -183,8 +183,8 @@ extension EtcdError {
 }
 
 extension GRPCStatus {
-  /// True if the call was cut off. A proxy that loses its member resets the call, or ends it without a status. So does a
-  /// server with TLS that shuts down.
+  /// True if the call was cut off. A proxy that loses its member resets the call, or ends it without a status. So does
+  /// a server with TLS that shuts down.
   var isBroken: Bool {
     switch origin {
     case .local(.connectionClosed, _): true

@@ -23,7 +23,7 @@ struct FailoverEndpoints: Sendable {
     roster.learn(list.members, from: list.header, at: given.contains(endpoint) ? endpoint : nil)
   }
 
-  /// Connects to a given endpoint or a stand-in, unless the roster has ruled it out.
+  /// Connects to a given endpoint or a failover endpoint, unless the roster has ruled it out.
   func connect(
     to endpoint: Endpoint, progress: @escaping MemberDialer.Progress
   ) async throws(ConnectionFailure) -> GRPCConnection {
@@ -39,7 +39,7 @@ struct FailoverEndpoints: Sendable {
   func prove() async {
     guard let clusterID = roster.cluster?.id else { return }
     await withDiscardingTaskGroup { group in
-      for endpoint in usable(roster.takeUnproven()) {
+      for endpoint in usable(roster.takeUnverified()) {
         group.addTask {
           if await dialer.trusts(endpoint) { roster.trust(endpoint.text, in: clusterID) }
         }

@@ -12,15 +12,18 @@ struct FieldHead {
   init?(_ wire: UnsafeRawBufferPointer) {
     var rest = wire[...]
     guard let tag = rest.popVarint() else { return nil }
+    let wireType = tag & 7
     let length: UInt64? =
-      switch tag & 7 {
-      case 0: rest.popVarint().map { _ in 0 }
-      case 1: 8
-      case 2: rest.popVarint()
-      case 5: 4
+      switch wireType {
+      case 0: rest.popVarint().map { _ in 0 }  // varint
+      case 1: 8  // fixed64
+      case 2: rest.popVarint()  // length-delimited
+      case 5: 4  // fixed32
       default: nil
       }
     guard let length, length <= Int32.max else { return nil }
-    (self.tag, contentOffset, size) = (tag, rest.startIndex, rest.startIndex + Int(length))
+    self.tag = tag
+    contentOffset = rest.startIndex
+    size = rest.startIndex + Int(length)
   }
 }

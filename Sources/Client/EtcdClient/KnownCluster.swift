@@ -1,12 +1,12 @@
 import EtcdAPI
 
-/// The members of a cluster as it last listed them, and which of their addresses are trusted to receive credentials and to
-/// stand in for the given endpoints.
+/// The members of a cluster as it last listed them, and which of their addresses are trusted to receive credentials and
+/// to serve as failover endpoints.
 ///
 /// IDs alone are no proof, because clusters that were started with the same flags share them. Behind a port forward,
 /// `localhost` or a private address may lead to such a twin. So an address is trusted only after one of these:
 ///
-///     a given endpoint is advertised by its own member     the advertised addresses mean here what they mean there
+///     a given endpoint is advertised by its own member     so advertised addresses are valid from this machine
 ///     its server was in step with a trusted one            the same term, revision and Raft index at the same time
 package struct KnownCluster: Sendable {
   package let id: UInt64
@@ -53,8 +53,8 @@ package struct KnownCluster: Sendable {
     header.clusterID == id && members.contains { $0.id == header.memberID }
   }
 
-  /// True if a server with this header and member list belongs here. A founder that is started again without its data has
-  /// the same IDs, but lists only itself.
+  /// True if a server with this header and member list belongs here. An initial member that is started again without
+  /// its data has the same IDs, but lists only itself.
   package func isListed(_ list: [Member], by header: ResponseHeader) -> Bool {
     let others = members.filter { $0.id != header.memberID }
     return header.clusterID == id && !list.isEmpty

@@ -5,12 +5,12 @@ import Synchronization
 
 /// Opens every connection that carries calls, and verifies the server at each address that the user didn't give.
 ///
-/// An address that a member advertises may lead anywhere from here, as `localhost` does. So before a new connection to it
-/// is used:
+/// An address that a member advertises may lead anywhere from here, as `localhost` does. So before a new connection to
+/// it is used:
 ///
 /// - Its server must show the IDs of the cluster and of one of its members.
-/// - If the client has a password or token, the address must be trusted (see ``KnownCluster``), and must use TLS if a given
-///   endpoint does.
+/// - If the client has a password or token, the address must be trusted (see ``KnownCluster``), and must use TLS if a
+///   given endpoint does.
 final class MemberDialer: Sendable {
   /// A cluster as one trusted server has listed it.
   private struct Listing {
@@ -108,7 +108,7 @@ final class MemberDialer: Sendable {
     _ server: ServerIdentity, among candidates: [Listing], needsTrust: Bool, progress: Progress
   ) async throws(ConnectionFailure) {
     let (memberID, matches) = try await identify(server, among: candidates)
-    // All single members with default flags have the same IDs and advertise localhost. A true member is always in step
+    // All single members with default flags have the same IDs and advertise localhost. A true member is always in sync
     // with itself, so this is checked without credentials too.
     let claimsToBeSource = matches.contains { $0.source != nil && $0.cluster.source?.id == memberID }
     guard needsTrust || claimsToBeSource else { return }
@@ -144,12 +144,12 @@ final class MemberDialer: Sendable {
   /// Tells a member from a server of another cluster with the same IDs, and remembers a success.
   private func prove(_ server: ServerIdentity, against listing: Listing) async -> Bool {
     guard let source = listing.source else { return false }
-    var isProven = await server.isInStep(with: source)
-    // A member that is behind or cut off is never in step. But if the source answers at its own advertised address, the
+    var isProven = await server.isInSync(with: source)
+    // A member that is behind or cut off is never in sync. But if the source answers at its own advertised address, the
     // advertised addresses mean here what they mean in the cluster.
     for url in listing.cluster.source?.clientUrls ?? [] where !isProven && url != server.endpoint.text {
       guard let own = try? Endpoint(url) else { continue }
-      isProven = await examine(own) { await $0.isInStep(with: source) }
+      isProven = await examine(own) { await $0.isInSync(with: source) }
     }
     guard isProven else { return false }
     listings.withLock { listings in

@@ -1,18 +1,18 @@
 import EtcdAPI
 import Synchronization
 
-/// Lets clients outlive their endpoints: it keeps the members that they have learnt of. All clients with the same endpoints
+/// Keeps the members that clients have discovered, so that they can fail over. All clients with the same endpoints
 /// and TLS settings may share one.
 package final class MemberRoster: Sendable, Equatable {
   private struct State {
     var cluster: KnownCluster?
     var strangers: Set<String> = []
-    var nextProof = ContinuousClock.now
-    var proofPause = Duration.zero
+    var nextVerification = ContinuousClock.now
+    var verificationBackoff = Duration.zero
   }
 
-  /// Behind a port forward, no proof ever succeeds.
-  private static let proofPauseMax = Duration.seconds(60)
+  /// Behind a port forward, verification never succeeds.
+  private static let verificationBackoffMax = Duration.seconds(60)
 
   private let state = Mutex(State())
 
@@ -33,17 +33,20 @@ package final class MemberRoster: Sendable, Equatable {
     state.withLock { state in
       var cluster = KnownCluster(id: header.clusterID, continuing: state.cluster)
       cluster.learn(members, from: header.memberID, at: given)
-      if cluster.candidates != state.cluster?.candidates { (state.nextProof, state.proofPause) = (.now, .zero) }
+      if cluster.candidates != state.cluster?.candidates {
+        state.nextVerification = .now
+        state.verificationBackoff = .zero
+      }
       state.cluster = cluster
     }
   }
 
-  /// The addresses whose proof is due. Those that fail are due again after ever longer pauses.
-  func takeUnproven() -> [String] {
+  /// The addresses that are due for verification. Failed ones are retried with exponential backoff.
+  func takeUnverified() -> [String] {
     state.withLock { state in
-      guard let cluster = state.cluster, state.nextProof <= .now else { return [] }
-      state.nextProof = .now + state.proofPause
-      state.proofPause = min(state.proofPause * 2 + .seconds(1), Self.proofPauseMax)
+      guard let cluster = state.cluster, state.nextVerification <= .now else { return [] }
+      state.nextVerification = .now + state.verificationBackoff
+      state.verificationBackoff = min(state.verificationBackoff * 2 + .seconds(1), Self.verificationBackoffMax)
       return cluster.candidates.filter { !cluster.trusts($0) }
     }
   }

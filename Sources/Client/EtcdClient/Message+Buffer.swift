@@ -25,17 +25,19 @@ extension EtcdError {
 }
 
 extension TxnResponse {
+  /// Field 3, length-delimited.
   private static let responsesTag: UInt64 = 3 << 3 | 2
 
   /// The answers to the puts of a transaction have the same bytes. This decodes only the first of them, which saves
   /// a sixth of the instructions of an import.
   fileprivate init(_ buffer: ByteBuffer) throws {
     self.init()
-    var (rest, previous) = (buffer, ByteBuffer())
+    var rest = buffer
+    var previous = ByteBuffer()
     while rest.readableBytes > 0 {
       guard let head = rest.withUnsafeReadableBytes(FieldHead.init), let field = rest.readSlice(length: head.size)
       else {
-        // SwiftProtobuf names the fault.
+        // SwiftProtobuf reports what is malformed.
         try merge(serializedBytes: BufferBytes(rest))
         return
       }

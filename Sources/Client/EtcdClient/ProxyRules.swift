@@ -64,7 +64,8 @@ struct ProxyRules: Sendable {
     }
     if let address = NetworkAddress.bytes(ofIP: host) { return address == NetworkAddress.bytes(ofIP: name) }
     if name.hasPrefix("*.") { name.removeFirst() }
-    return name.hasPrefix(".") ? host.hasSuffix(name) : !name.isEmpty && (host == name || host.hasSuffix(".\(name)"))
+    if name.hasPrefix(".") { return host.hasSuffix(name) }
+    return !name.isEmpty && (host == name || host.hasSuffix(".\(name)"))
   }
 
   /// True if a host is an address of a network such as `10.0.0.0/8`.

@@ -3,10 +3,12 @@ import GRPCWire
 import NIOCore
 import SwiftProtobuf
 
-/// Decodes the answer to a read from fragments that may end anywhere, so that a large one is never in memory as a whole.
+/// Decodes the answer to a read from fragments that may end anywhere, so that a large one is never in memory as a
+/// whole.
 ///
 /// Any run of a protobuf message's fields is a message itself, and messages in a row are one message.
 struct RangeDecoder {
+  /// Field 1, length-delimited.
   private static let rangeResponseTag: UInt64 = 1 << 3 | 2
 
   /// True for `RangeStream`, each of whose messages has a `RangeResponse` in a field.
@@ -16,7 +18,10 @@ struct RangeDecoder {
   private var remaining: Int
   private var response = RangeResponse()
 
-  init(isNested: Bool) { (self.isNested, remaining) = (isNested, isNested ? 0 : .max) }
+  init(isNested: Bool) {
+    self.isNested = isNested
+    remaining = isNested ? 0 : .max
+  }
 
   /// Returns the keys that this fragment completes.
   mutating func decode(_ fragment: ByteBuffer) throws -> [KeyValue] {

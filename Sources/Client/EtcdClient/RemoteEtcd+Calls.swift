@@ -11,7 +11,7 @@ extension RemoteEtcd {
     let single = try endpoint.map(connector(at:))
     let message = request.encoded()
     let size = request.responseSize
-    let answer = try await attempt(rpc.method, at: single, needsLeader: !request.isAnsweredAlone) {
+    let answer = try await attempt(rpc.method, at: single, needsLeader: !request.isServedLocally) {
       (live, metadata, left) async throws(GRPCStatus) -> ByteBuffer in
       try await live.connection.unary(
         path: rpc.path, metadata: metadata, message: message, timeout: left, expecting: size)
@@ -24,9 +24,9 @@ extension RemoteEtcd {
     return response
   }
 
-  /// With this, a member without a leader refuses a call before it runs it. Otherwise the call waits there for a leader,
-  /// for longer than any command, although other members may have one.
-  static let leaderDemand: Authenticator.Metadata = [("hasleader", "true")]
+  /// With this, a member without a leader refuses a call before it runs it. Otherwise the call waits there for a
+  /// leader, for longer than any command, although other members may have one.
+  static let requireLeaderMetadata: Authenticator.Metadata = [("hasleader", "true")]
 
   /// One attempt of a call, with the metadata to send and the time left.
   typealias Attempt<Result> = (
@@ -43,7 +43,7 @@ extension RemoteEtcd {
     if let single, memberDialer.needsMemberList(for: single.given[0]) { _ = try await memberList(MemberListRequest()) }
     let connector = single ?? self.connector
     let hasOthers = connector.hasOthers
-    let demandsLeader = hasOthers && needsLeader()
+    let requiresLeader = hasOthers && needsLeader()
     let timeout = commandTimeout
     let deadline = ContinuousClock.now + timeout
     var attempts = 0
@@ -60,7 +60,8 @@ extension RemoteEtcd {
           live = try await connection(of: connector, isSingle: single != nil, until: deadline)
         } catch {
           guard error.code == .unavailable else { throw error }
-          throw refusal.map { EtcdError($0.status, $0.facts) } ?? loginFailure ?? error
+          if let refusal { throw EtcdError(refusal.status, refusal.facts) }
+          throw loginFailure ?? error
         }
       }
       if authenticator.metadata == nil {
@@ -81,7 +82,8 @@ extension RemoteEtcd {
           CallReport(method: method.path, endpoint: live.endpoint.text, took: .now - start, failure: failure))
       }
       do throws(GRPCStatus) {
-        let result = try await body(live, demandsLeader ? metadata + Self.leaderDemand : metadata, deadline - .now)
+        let result = try await body(
+          live, requiresLeader ? metadata + Self.requireLeaderMetadata : metadata, deadline - .now)
         report(nil)
         return (result, live)
       } catch {
@@ -89,19 +91,19 @@ extension RemoteEtcd {
         attempts += 1
         let facts = CallFacts(
           method: method, endpoint: live.endpoint.text, user: authenticator.user?.name, commandTimeout: timeout)
-        let lacksLeader = demandsLeader && error.origin == .peer && error.message == EtcdError.noLeader.message
+        let lacksLeader = requiresLeader && error.origin == .peer && error.message == EtcdError.noLeader.message
         let decision = method.retryPolicy.decide(
           code: error.isBroken ? .unavailable : EtcdError.Code(rawValue: error.code.rawValue) ?? .unknown,
           message: error.message,
           isUnsent: lacksLeader || error.isSafeToRetry && error.code == .unavailable,
           hasUser: authenticator.user != nil, hasRenewedToken: hasRenewedToken, hasOthers: hasOthers)
         // An election can take longer than the permitted number of attempts.
-        let isTimeOver = deadline <= .now || attempts >= RetryPolicy.attemptsMax && !lacksLeader
+        let isExhausted = deadline <= .now || attempts >= RetryPolicy.attemptsMax && !lacksLeader
         switch decision {
-        case .againWithNewToken where !isTimeOver:
+        case .againWithNewToken where !isExhausted:
           try await logIn(after: generation, over: live, of: connector, until: deadline)
           hasRenewedToken = true
-        case .again where !isTimeOver:
+        case .again where !isExhausted:
           connector.leave(live)
           if attempts % connector.endpoints.count == 0 { try await pause(until: deadline) }
         default:
@@ -112,7 +114,7 @@ extension RemoteEtcd {
     }
   }
 
-  /// Requests a token. A member that a call has only named gets no password, because the token is valid there too.
+  /// Requests a token. The password goes only to a trusted endpoint, because the token is valid on every member.
   private func logIn(
     after generation: Int, over live: Connector.Live, of owner: Connector, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {
@@ -130,8 +132,13 @@ extension RemoteEtcd {
   private func connection(
     of connector: Connector, isSingle: Bool, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) -> Connector.Live {
-    let waits = configuration.waitsForFirstServer && !hasConnected.load(ordering: .relaxed)
-    let live = try await connector.connection(until: deadline, waits ? .untilDeadline : isSingle ? .oneRound : nil)
+    var waitPolicy: Connector.WaitPolicy?
+    if configuration.waitsForFirstServer, !hasConnected.load(ordering: .relaxed) {
+      waitPolicy = .untilDeadline
+    } else if isSingle {
+      waitPolicy = .oneRound
+    }
+    let live = try await connector.connection(until: deadline, waitPolicy)
     hasConnected.store(true, ordering: .relaxed)
     return live
   }
@@ -166,7 +173,9 @@ extension RemoteEtcd {
     }
   }
 
-  private static let questionTimeout = Duration.milliseconds(500)
+  private static let statusTimeout = Duration.milliseconds(500)
+  /// Up to this many bytes may be a ping or a proxy's acknowledgement rather than part of a response.
+  private static let idleTrafficBytesMax = 1024
 
   /// Finds out why a connected member didn't respond in time, from its status.
   ///
@@ -176,7 +185,7 @@ extension RemoteEtcd {
     do throws(GRPCStatus) {
       let answer = try await live.connection.unary(
         path: RPCs.status.path, metadata: authenticator.metadata?.fields ?? [], message: ByteBuffer(),
-        timeout: Self.questionTimeout)
+        timeout: Self.statusTimeout)
       guard let status = try? StatusResponse.decoded(from: answer, of: live.endpoint) else {
         return ("the server responds, but not like etcd", false)
       }
@@ -185,11 +194,11 @@ extension RemoteEtcd {
         : ("the member is up and has a leader, but didn't complete the request in time", false)
     } catch {
       if error.origin == .peer { return ("the member is up, but didn't complete the request in time", false) }
-      // A few bytes may be a ping, or a proxy's acknowledgement.
+      let isReceiving = await live.connection.receivedBytes - before > Self.idleTrafficBytesMax
       let cause =
-        await live.connection.receivedBytes - before > 1024
+        isReceiving
         ? "data is still arriving: the link may be too slow for this much"
-        : "the server is connected but doesn't respond: it may be frozen, overloaded or disconnected"
+        : ConnectionFailure.unresponsive.cause
       return (cause, !Task.isCancelled)
     }
   }
@@ -202,7 +211,7 @@ extension Message {
   }
 
   /// True if a member answers this request from its own data, which needs no leader.
-  fileprivate var isAnsweredAlone: Bool {
+  fileprivate var isServedLocally: Bool {
     switch self {
     case let request as RangeRequest: request.serializable
     case let request as MemberListRequest: !request.linearizable

@@ -22,7 +22,8 @@ extension RemoteEtcd {
 
   /// Connects to a client or peer port, and sends no request.
   package func state(ofPort url: String, within limit: Duration) async -> PortState {
-    let (usesTLS, timeout) = (usesTLS(at: url), min(limit, dialer.timeout))
+    let usesTLS = usesTLS(at: url)
+    let timeout = min(limit, dialer.timeout)
     guard let target = try? dialer.tls.probe(of: Endpoint(url), usingTLS: usesTLS) else { return .silent }
     do throws(GRPCConnectionError) {
       try await GRPCConnection.connect(to: target, on: dialer.loop, timeout: timeout).close(graceful: false)

@@ -13,7 +13,7 @@ extension RemoteEtcd {
     /// connections with more than one PING every 5 s.
     public var keepAliveInterval: Duration = .seconds(10)
     public var keepAliveTimeout: Duration = .seconds(6)
-    /// How often a watch asks how far the server has come. Its position must stay ahead of automatic compaction.
+    /// How often a watch requests a progress notification. Its position must stay ahead of automatic compaction.
     public var watchProgressInterval: Duration = .seconds(60)
     public var tls: TLS?
     public var user: User?
@@ -26,7 +26,7 @@ extension RemoteEtcd {
     public var waitObserver: WaitObserver?
     /// Lets the first call wait until a server has started. Otherwise it fails once all endpoints have failed.
     public var waitsForFirstServer = false
-    /// Lets other members of the cluster stand in when the endpoints fail.
+    /// Lets the client fail over to other members of the cluster.
     package var roster: MemberRoster?
 
     public init(endpoints: [String] = ["127.0.0.1:2379"]) { self.endpoints = endpoints }
@@ -34,7 +34,7 @@ extension RemoteEtcd {
 
   /// The TLS settings for `https` endpoints and, by default, for those without a scheme.
   public struct TLS: Sendable {
-    /// A PEM file with the trusted authorities (`--cacert`); nil for those of the system.
+    /// A PEM file with the trusted CAs (`--cacert`); nil for those of the system.
     public var caFile: String?
     /// The PEM files with this client's certificate chain and its key (`--cert`, `--key`).
     public var certificateFile: String?
@@ -57,7 +57,8 @@ extension RemoteEtcd {
     public var report: @Sendable (EtcdError?) -> Void
 
     public init(patience: Duration = .seconds(10), report: @escaping @Sendable (EtcdError?) -> Void) {
-      (self.patience, self.report) = (patience, report)
+      self.patience = patience
+      self.report = report
     }
   }
 

@@ -19,8 +19,8 @@ extension RemoteEtcd {
     await connector.failoverEndpoints?.prove()
   }
 
-  /// Moves to the first of these endpoints that may be used, unless one of them is in use. Open calls end where they are.
-  /// Watches move too: on a frozen member, they would wait until the connection is given up.
+  /// Moves to the first of these endpoints that may be used, unless one of them is in use. Open calls end where they
+  /// are. Watches move too: on a frozen member, they would wait until the connection is given up.
   package func use(oneOf texts: [String]) async {
     let usable = connector.endpoints
     let wanted = texts.compactMap { try? Endpoint($0) }.filter(usable.contains)

@@ -76,7 +76,12 @@ extension RemoteEtcd {
         do {
           guard let fragment else { return try decoder.withLock { try $0.take()?.finish() } }
           guard let keys = try decoder.withLock({ try $0?.decode(fragment) }) else { return nil }
-          if !keys.isEmpty { return .with { ($0.kvs, $0.more) = (keys, true) } }
+          if !keys.isEmpty {
+            return .with {
+              $0.kvs = keys
+              $0.more = true
+            }
+          }
         } catch {
           throw .undecodable(error, from: endpoint)
         }

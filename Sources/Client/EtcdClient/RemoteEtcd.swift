@@ -11,9 +11,9 @@ import Synchronization
 /// It connects at the first call, and uses one connection for all calls, to the first endpoint that responds. If it
 /// breaks, or its member is unavailable, another endpoint takes over (``EndpointBalancer``). Failed calls are repeated
 /// according to ``RetryPolicy``. Before the first connection, a call fails as soon as all endpoints have failed, unless
-/// the configuration demands to wait; later it waits for one to return, within its time limit.
+/// the configuration says to wait; later it waits for one to return, within its time limit.
 public final class RemoteEtcd: Etcd {
-  /// The given endpoints, or the member that stands in for them.
+  /// The given endpoints, or the member to which the client has failed over.
   public var endpoints: [String] { failover.map { [$0] } ?? givenEndpoints }
   let configuration: Configuration
   let authenticator: Authenticator
@@ -24,7 +24,7 @@ public final class RemoteEtcd: Etcd {
   /// Kept only with a roster.
   let openWatches = Mutex<[ResumingWatch.Reference]>([])
   /// Connections for calls to a specific endpoint; nil after ``close()``.
-  private let singles = Mutex<[String: Connector]?>([:])
+  private let endpointConnectors = Mutex<[String: Connector]?>([:])
 
   /// - Throws: if an endpoint, certificate or key is invalid. This makes no connection.
   public convenience init(_ configuration: Configuration) throws(EtcdError) {
@@ -42,9 +42,10 @@ public final class RemoteEtcd: Etcd {
       if !parsed.contains(endpoint) { parsed.append(endpoint) }
     }
     self.configuration = configuration
-    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket. Most of
-    // them end the process if they can't be opened.
-    if (0..<12).contains(sysconf(Int32(_SC_OPEN_MAX))) {
+    // Three descriptors each for the standard streams, Dispatch and the event loop, two for signals, and a socket. Most
+    // of them end the process if they can't be opened.
+    let descriptorsNeeded = 12
+    if (0..<descriptorsNeeded).contains(sysconf(Int32(_SC_OPEN_MAX))) {
       throw EtcdError(.resourceExhausted, "too many open files", remedy: "raise the limit with `ulimit -n 1024`")
     }
     let tls = try TLSSetup(configuration.tls, for: parsed)
@@ -65,7 +66,7 @@ public final class RemoteEtcd: Etcd {
     self.connector = connector
     authenticator = Authenticator(
       configuration.user, token: configuration.token, userIsIgnored: configuration.userIsIgnored,
-      demandsLeader: { connector.hasOthers })
+      requiresLeader: { connector.hasOthers })
   }
 
   deinit { closeAll() }
@@ -86,7 +87,7 @@ public final class RemoteEtcd: Etcd {
 
   private func closeAll() {
     connector.close()
-    for single in (singles.withLock { $0.take() } ?? [:]).values { single.close() }
+    for single in (endpointConnectors.withLock { $0.take() } ?? [:]).values { single.close() }
   }
 
   /// The connector for a single endpoint.
@@ -94,13 +95,13 @@ public final class RemoteEtcd: Etcd {
   /// - Throws: if `text` isn't a valid endpoint, or the client is closed.
   func connector(at text: String) throws(EtcdError) -> Connector {
     let endpoint = try Endpoint(text)
-    let single = singles.withLock { singles -> Connector? in
-      if let single = singles?[text] { return single }
+    let single = endpointConnectors.withLock { endpointConnectors -> Connector? in
+      if let single = endpointConnectors?[text] { return single }
       let made =
         connector.given == [endpoint] && roster == nil
         ? connector : Connector([endpoint], dialer: memberDialer, waitObserver: configuration.waitObserver)
-      singles?[text] = made
-      return singles?[text]
+      endpointConnectors?[text] = made
+      return endpointConnectors?[text]
     }
     guard let single else { throw .closedLocally }
     return single

@@ -25,9 +25,9 @@ final class ResumingWatch: Sendable {
     var hasRenewedToken = false
     var wantsProgress = false
     /// Whether the stream's server is known to take progress requests; see ``ResumingWatch/watchID``.
-    var takesProgressRequests = false
+    var supportsProgressRequests = false
     /// Keeps the position up to date while there are no events.
-    var following: Task<Void, Never>?
+    var progressPoller: Task<Void, Never>?
     var isOver = false
   }
 
@@ -44,9 +44,9 @@ final class ResumingWatch: Sendable {
   }
 
   deinit {
-    let (stream, following) = state.withLock { ($0.stream, $0.following) }
+    let (stream, progressPoller) = state.withLock { ($0.stream, $0.progressPoller) }
     stream?.cancel()
-    following?.cancel()
+    progressPoller?.cancel()
   }
 
   /// Opens a watch and waits until the server has created it.
@@ -71,7 +71,7 @@ final class ResumingWatch: Sendable {
       switch watch.state.withLock({ $0.position.received(response) }) {
       case .deliver(let response), .last(let response):
         watch.state.withLock { $0.pending = response }
-        watch.beginFollowing()
+        watch.startPollingProgress()
         if etcd.roster != nil {
           etcd.openWatches.withLock { $0 = $0.filter { $0.watch != nil } + [Reference(watch: watch)] }
         }
@@ -138,36 +138,37 @@ final class ResumingWatch: Sendable {
     // Otherwise the request is sent when the watch is next created at a server that takes it.
     guard
       let stream = state.withLock({ state -> GRPCStream? in
-        state.wantsProgress = state.stream == nil || !state.takesProgressRequests
+        state.wantsProgress = state.stream == nil || !state.supportsProgressRequests
         state.position.willAskForCaller()
         return state.wantsProgress ? nil : state.stream
       })
     else { return }
-    // Cancelling a send ends the stream, so the send runs in its own task, which the caller can't cancel. If it fails, the
-    // stream is broken, and next() opens another.
+    // Cancelling a send ends the stream, so the send runs in its own task, which the caller can't cancel. If it fails,
+    // the stream is broken, and next() opens another.
     await Task { try? await stream.send(Self.progressRequest) }.value
   }
 
-  /// Asks at intervals how far the server has come. Servers report it by themselves only every ten minutes, and a
+  /// Requests progress notifications periodically. Servers send them unasked only every ten minutes, and a
   /// cluster may compact its history more often. A lost connection would then end a watch without events.
-  private func beginFollowing() {
+  private func startPollingProgress() {
     let interval = etcd.configuration.watchProgressInterval
     let task = Task { [weak self] in
       while (try? await Task.sleep(for: interval)) != nil {
         guard let self else { return }
         let stream = state.withLock { state in
-          state.stream != nil && state.takesProgressRequests && state.position.willAskForItself() ? state.stream : nil
+          let shouldAsk = state.stream != nil && state.supportsProgressRequests && state.position.willAskForItself()
+          return shouldAsk ? state.stream : nil
         }
         try? await stream?.send(Self.progressRequest)
       }
     }
-    state.withLock { $0.following = task }
+    state.withLock { $0.progressPoller = task }
   }
 
   // MARK: Streams
 
-  /// Tells members from etcd's gRPC proxy. A member gives a watch the ID that its client asks for, while the proxy counts
-  /// from 0. The proxy answers no progress request: it logs an error, and up to 3.4.18 it crashes.
+  /// Tells members from etcd's gRPC proxy. A member gives a watch the ID that its client asks for, while the proxy
+  /// counts from 0. The proxy answers no progress request: it logs an error, and up to 3.4.18 it crashes.
   private static let watchID: Int64 = 1
 
   private static let progressRequest: ByteBuffer = {
@@ -180,11 +181,11 @@ final class ResumingWatch: Sendable {
     over live: Connector.Live, _ metadata: Authenticator.Metadata
   ) async throws(GRPCStatus) -> GRPCStream {
     let stream = try await live.connection.open(
-      path: RPCs.watch.path, metadata: metadata + RemoteEtcd.leaderDemand)
+      path: RPCs.watch.path, metadata: metadata + RemoteEtcd.requireLeaderMetadata)
     var request = WatchRequest()
     request.createRequest = state.withLock { state in
       state.position.reconnected()
-      state.takesProgressRequests = false
+      state.supportsProgressRequests = false
       return state.position.request
     }
     request.createRequest.watchID = Self.watchID
@@ -201,7 +202,7 @@ final class ResumingWatch: Sendable {
     response.watchID = callersID
     guard response.created else { return response }
     let wantsProgress = state.withLock { state in
-      state.takesProgressRequests = true
+      state.supportsProgressRequests = true
       return state.wantsProgress
     }
     if wantsProgress { try await requestProgress() }
@@ -225,13 +226,13 @@ final class ResumingWatch: Sendable {
   }
 
   private func finish() {
-    let (stream, reopening, following) = state.withLock { state in
+    let (stream, reopening, progressPoller) = state.withLock { state in
       state.isOver = true
-      return (state.stream.take(), state.reopening.take(), state.following.take())
+      return (state.stream.take(), state.reopening.take(), state.progressPoller.take())
     }
     stream?.cancel()
     reopening?.cancel()
-    following?.cancel()
+    progressPoller?.cancel()
   }
 
   /// Waits for a message; nil if the stream is broken and another must be opened.

@@ -12,7 +12,7 @@ import SwiftProtobuf
 ///     watch         refused without a login, but the refusal has a header; a learner doesn't accept the stream
 ///     metrics       the only source for a learner that requires a login, and they have only the member ID
 struct ServerIdentity {
-  /// How far a server has come in its cluster's history.
+  /// A server's position in its cluster's history.
   private struct Position {
     var header: ResponseHeader
     /// The Raft index; nil if the server shows it only after a login.
@@ -48,9 +48,9 @@ struct ServerIdentity {
     return members.first { $0.id == process.memberID }
   }
 
-  /// Whether this server belongs to the same cluster as a trusted one, and not only to one with the same IDs: it must be at
-  /// the same position at the same time.
-  func isInStep(with trusted: ServerIdentity) async -> Bool {
+  /// Whether this server belongs to the same cluster as a trusted one, and not only to one with the same IDs: it must
+  /// be at the same position at the same time.
+  func isInSync(with trusted: ServerIdentity) async -> Bool {
     guard let before = try? await trusted.position() else { return false }
     var positions: [Position] = []
     for _ in 0..<Self.comparisonsMax {

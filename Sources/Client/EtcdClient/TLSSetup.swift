@@ -44,7 +44,7 @@ final class TLSSetup: Sendable {
   var warnings: [String] { state.withLock { $0.contents?.authorities?.warnings ?? [] } }
   var authorities: [ParsedCertificate] { state.withLock { $0.contents?.authorities?.given ?? [] } }
 
-  /// Why a server that trusts the same authorities as this client would refuse its certificate; nil if it wouldn't.
+  /// Why a server that trusts the same CAs as this client would refuse its certificate; nil if it wouldn't.
   var refusalOfOwnCertificate: CertificateRefusal? {
     guard let contents = state.withLock({ $0.contents }) else { return nil }
     let trusted = contents.authorities ?? TrustedCAs(systemOr: "--cacert")
@@ -58,7 +58,7 @@ final class TLSSetup: Sendable {
   }
 
   /// Why the files can't be used since they were changed; nil if they can.
-  var problemOfChangedFiles: EtcdError? { state.withLock { $0.problem } }
+  var reloadError: EtcdError? { state.withLock { $0.problem } }
 
   func isUsed(for endpoint: Endpoint) -> Bool {
     switch endpoint.security {
@@ -78,7 +78,7 @@ final class TLSSetup: Sendable {
 
   /// Returns the address to connect to, with its TLS context if it uses TLS.
   ///
-  /// - Throws: if the options' files can't be used, there are no authorities to trust, or the proxy is invalid.
+  /// - Throws: if the options' files can't be used, there are no CAs to trust, or the proxy is invalid.
   func target(for endpoint: Endpoint, over http: HTTPVersion = .two) throws(EtcdError) -> GRPCTarget {
     var target = try plainTarget(for: endpoint)
     guard isUsed(for: endpoint) else { return target }
@@ -102,8 +102,8 @@ final class TLSSetup: Sendable {
     let certificates: [ParsedCertificate]
   }
 
-  /// Like ``target(for:over:)``, but only to find out whether a server uses TLS, and with which certificate. The handshake
-  /// ends when the server has shown it.
+  /// Like ``target(for:over:)``, but only to find out whether a server uses TLS, and with which certificate. The
+  /// handshake ends when the server has shown it.
   func probe(of endpoint: Endpoint, usingTLS: Bool) throws(EtcdError) -> GRPCTarget {
     var target = try plainTarget(for: endpoint)
     if usingTLS {
@@ -155,8 +155,8 @@ final class TLSSetup: Sendable {
 
   // MARK: Files
 
-  /// The contents of the files. If they have changed and can't be used, the contents before that stay in use: someone may
-  /// be replacing them, one after the other.
+  /// The contents of the files. If they have changed and can't be used, the contents before that stay in use: someone
+  /// may be replacing them, one after the other.
   private func current() throws(EtcdError) -> Contents {
     let files = [options?.caFile, options?.certificateFile, options?.keyFile]
     let stamps = files.map { $0.flatMap(FileStamp.init) }
@@ -167,7 +167,8 @@ final class TLSSetup: Sendable {
         state = State(contents: contents, stamps: stamps)
         return .success(contents)
       } catch {
-        (state.stamps, state.problem) = (stamps, error)
+        state.stamps = stamps
+        state.problem = error
         return state.contents.map { .success($0) } ?? .failure(error)
       }
     }
@@ -177,8 +178,8 @@ final class TLSSetup: Sendable {
   private static func read(_ options: RemoteEtcd.TLS) throws(EtcdError) -> Contents {
     var configuration = plainConfiguration()
     var ownChain: [NIOSSLCertificate] = []
-    let needsAuthorities = options.caFile != nil || !options.skipsVerification
-    let authorities = needsAuthorities ? try TrustedCAs.read(options.caFile, from: "--cacert") : nil
+    let needsCAs = options.caFile != nil || !options.skipsVerification
+    let authorities = needsCAs ? try TrustedCAs.read(options.caFile, from: "--cacert") : nil
     switch (options.certificateFile, options.keyFile) {
     case (let certificateFile?, let keyFile?):
       ownChain = try PEMFile.read(certificateFile, from: "--cert") { contents throws(PEMFile.Problem) in

@@ -1,6 +1,6 @@
 import EtcdAPI
 
-/// Asks all questions at once, and returns the answers in the order of the questions.
+/// Runs `ask` for all elements concurrently, and returns the results in the same order.
 package func askAll<Question: Sendable, Answer: Sendable>(
   _ questions: [Question], _ ask: @escaping @Sendable (Question) async -> Answer
 ) async -> [Answer] {
@@ -12,7 +12,7 @@ package func askAll<Question: Sendable, Answer: Sendable>(
   }
 }
 
-/// Like ``askAll(_:_:)``, but throws the error of the first question that has no answer.
+/// Like ``askAll(_:_:)``, but throws the error of the first element that fails.
 package func askAll<Question: Sendable, Answer: Sendable>(
   orFail questions: [Question], _ ask: @escaping @Sendable (Question) async throws(EtcdError) -> Answer
 ) async throws(EtcdError) -> [Answer] {

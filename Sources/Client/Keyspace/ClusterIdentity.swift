@@ -1,7 +1,7 @@
 import EtcdAPI
 
-/// The marks by which a cluster is known again. Neither is proof alone: clusters with default flags share their ID, and a
-/// forwarded port may lead elsewhere tomorrow.
+/// The ID and the addresses by which a cluster is recognized. Neither is proof alone: clusters with default flags share
+/// their ID, and a forwarded port may lead elsewhere tomorrow.
 package struct ClusterIdentity: Sendable {
   private var id: UInt64?
   /// The addresses at which it was reached.

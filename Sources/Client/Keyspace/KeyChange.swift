@@ -29,19 +29,22 @@ extension KeyChange {
 
   package var operation: RequestOp {
     guard let new else { return .with { $0.requestDeleteRange = .with { $0.key = key } } }
-    var (operation, put) = (RequestOp(), PutRequest())
-    (put.key, put.value, put.lease) = (key, new.value, new.lease)
+    var operation = RequestOp()
+    var put = PutRequest()
+    put.key = key
+    put.value = new.value
+    put.lease = new.lease
     operation.request = .requestPut(put)
     return operation
   }
 }
 
 extension KeyValue {
-  package func hasSameContent(as other: KeyValue) -> Bool { lease == other.lease && value == other.value }
-
   package init(_ key: Data, _ value: Data, lease: Int64 = 0) {
     self.init()
-    (self.key, self.value, self.lease) = (key, value, lease)
+    self.key = key
+    self.value = value
+    self.lease = lease
   }
 }
 

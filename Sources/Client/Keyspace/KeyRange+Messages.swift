@@ -11,7 +11,10 @@ package protocol RangeMessage {
 extension RangeMessage {
   package var range: KeyRange {
     get { KeyRange(key: key, end: rangeEnd) }
-    set { (key, rangeEnd) = (newValue.key, newValue.end) }
+    set {
+      key = newValue.key
+      rangeEnd = newValue.end
+    }
   }
 
   package init(_ range: KeyRange, _ configure: (inout Self) -> Void = { _ in }) {

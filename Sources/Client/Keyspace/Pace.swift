@@ -1,16 +1,18 @@
 import EtcdAPI
 
-/// The number of bytes to have under way at once. It follows the link, so that a call takes less than a second.
+/// The number of bytes to have in progress at once. It adapts to the link's speed, so that a call takes less than a
+/// second.
 struct Pace: Sendable {
   static let bounds = (16 << 10)...(4 << 20)
-  private static let aim = Duration.milliseconds(700)
+  private static let targetDuration = Duration.milliseconds(700)
+  private static let growthFactorMax = 4.0
 
   private(set) var bytes = 256 << 10
 
   mutating func learn(that size: Int, took time: Duration) {
     // The time of a small call is that of the round trip, and says nothing about the link's rate.
     guard size >= bytes / 2 else { return }
-    let fitting = Double(size) * min(4, Self.aim / max(time, .microseconds(1)))
+    let fitting = Double(size) * min(Self.growthFactorMax, Self.targetDuration / max(time, .microseconds(1)))
     bytes = min(max(Int(fitting), Self.bounds.lowerBound), Self.bounds.upperBound)
   }
 }

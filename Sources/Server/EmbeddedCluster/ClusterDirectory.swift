@@ -1,7 +1,7 @@
 import DiskIO
 import EtcdAPI
 
-/// The folder of an embedded cluster, with a data folder for each node:
+/// The directory of an embedded cluster, with a data directory for each node:
 ///
 ///     demo/nodes              node-1 node-2 node-3          the nodes to start, one name per line
 ///     demo/node-1/member/…    as etcd's data folders are
@@ -30,7 +30,7 @@ struct ClusterDirectory: Sendable {
     } catch { throw EtcdError("cannot write the cluster's folder", error) }
   }
 
-  /// Whether the folder belongs to a single node.
+  /// Whether the directory belongs to a single node.
   func holdsSingleNode() throws(EtcdError) -> Bool {
     do throws(DiskError) { return try disk.exists("\(path)/member") } catch {
       throw EtcdError("cannot read the folder", error)

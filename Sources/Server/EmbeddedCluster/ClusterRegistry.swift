@@ -85,7 +85,7 @@ final class ClusterRegistry: Sendable {
   }
 
   /// Removes the slot of a node that was removed from the cluster, and has stopped. A new member may take its name at once, so
-  /// the folder goes first, and a second call does nothing.
+  /// the directory goes first, and a second call does nothing.
   func remove(_ name: String, member id: UInt64?) {
     removal.withLock { _ in
       guard read({ $0.slots.contains { $0.name == name && $0.memberID == id } }) else { return }

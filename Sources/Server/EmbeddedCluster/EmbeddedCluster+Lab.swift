@@ -184,7 +184,7 @@ extension Faults {
     }
   }
 
-  /// The commands that create these faults in a sound cluster.
+  /// The commands that create these faults in a healthy cluster.
   var actions: [LabAction] {
     let isBefore = { (one: LabNetwork.Route, other: LabNetwork.Route) in (one.from, one.to) < (other.from, other.to) }
     return (partition.isEmpty ? [] : [.partition(partition)])

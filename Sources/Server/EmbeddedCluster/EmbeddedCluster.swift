@@ -9,7 +9,8 @@ import Synchronization
 ///     shell --put-----------> node-2, which leads ==> node-1 … node-5
 ///           --lab partition ------------------------^
 ///
-/// The nodes share one disk and have a folder each. The disk is real, or in memory for as long as this object exists.
+/// The nodes share one disk and have a directory each. The disk is real, or in memory for as long as this object
+/// exists.
 public final class EmbeddedCluster: Sendable {
   public struct Configuration: Sendable {
     /// The number of nodes in a new cluster, named `node-1` and so on. An existing cluster keeps its nodes.
@@ -51,12 +52,12 @@ public final class EmbeddedCluster: Sendable {
     }
   }
 
-  /// Whether a folder holds a cluster.
+  /// Whether a directory holds a cluster.
   public static func isCluster(at folder: String) throws(EtcdError) -> Bool {
     try ClusterDirectory(path: folder, disk: PosixDisk()).names() != nil
   }
 
-  /// Creates a cluster, or starts the nodes of the one in the folder.
+  /// Creates a cluster, or starts the nodes of the one in the directory.
   public static func boot(_ configuration: Configuration) async throws(EtcdError) -> EmbeddedCluster {
     let folder =
       configuration.folder.map { ClusterDirectory(path: $0, disk: PosixDisk(keepingOwnerOf: $0)) }

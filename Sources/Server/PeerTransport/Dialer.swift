@@ -15,7 +15,7 @@ struct Dialer {
   /// The time to connect, as in etcd with its standard election timeout.
   private static let timeout = TimeAmount.seconds(2)
 
-  /// For a member without certificates of its own. The system's authorities are read only once.
+  /// For a member without certificates of its own. The system's CAs are read only once.
   private static let plainContext = Result { try NIOSSLContext(configuration: .client()) }
   private static let systemVerifier = CertificateVerifier(
     of: "the peer", for: .serverAuth, trusting: TrustedCAs(systemOr: "--peer-trusted-ca-file"))

@@ -26,7 +26,7 @@ public final class PeerNetwork: Sendable {
     /// Certificates for `https` URLs, made for ``TLSSettings/Ports/peers``. Without them, this member can't listen
     /// there, and shows no certificate when it connects.
     public var tls: TLSSettings?
-    /// The folder for snapshots in transit, which are files without names; nil to keep them in memory.
+    /// The directory for snapshots in transit, which are files without names; nil to keep them in memory.
     public var snapshotDirectory: String?
     /// Whether other processes may listen on the same ports: etcd's `--socket-reuse-port`.
     public var sharesPorts = false

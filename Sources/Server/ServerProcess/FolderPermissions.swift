@@ -1,7 +1,7 @@
 import Logging
 import Platform
 
-/// Warns, like etcd, if other users can enter an existing data folder. New folders are private.
+/// Warns, like etcd, if other users can enter an existing data directory. New directories are private.
 func checkPermissions(of folder: String, _ logger: Logger) {
   var information = stat()
   guard stat(folder, &information) == 0, information.st_mode & 0o077 != 0 else { return }

@@ -77,8 +77,8 @@ struct RunningServer {
     }
   }
 
-  /// Refuses to start a known member with an empty folder: it would have forgotten its votes, and could vote twice in a
-  /// term.
+  /// Refuses to start a known member with an empty directory: it would have forgotten its votes, and could vote twice
+  /// in a term.
   private static func checkNewness(of member: Member?) throws(EtcdError) {
     guard let member, !member.clientUrls.isEmpty else { return }
     throw EtcdError.refusal(

@@ -13,7 +13,7 @@ public struct ServeCommand: Sendable {
   }
 
   let name: Name
-  /// etch's own version, not that of the etcd it stands in for.
+  /// etch's own version, not that of the etcd it is compatible with.
   let version: String
   /// The whole command line, for the log.
   let commandLine: [String]
@@ -188,7 +188,7 @@ public struct ServeCommand: Sendable {
     """
   }
 
-  /// Logs why the server can't start or go on.
+  /// Logs why the server can't start or continue.
   ///
   /// - Returns: the exit status.
   static func report(

@@ -9,8 +9,8 @@ extension ServerSettings {
     case existing([InitialMember])
   }
 
-  /// Reads `--initial-cluster` and `--initial-cluster-state`. Needed only for a new data folder; an existing one contains
-  /// the cluster's members.
+  /// Reads `--initial-cluster` and `--initial-cluster-state`. Needed only for a new data directory; an existing one
+  /// contains the cluster's members.
   func bootstrap() throws(EtcdError) -> Bootstrap {
     let cluster: InitialCluster
     do throws(EtcdError) { cluster = try InitialCluster(initialCluster) } catch {

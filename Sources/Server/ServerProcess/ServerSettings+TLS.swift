@@ -57,7 +57,7 @@ extension ServerSettings {
     return settings
   }
 
-  /// The settings for `--auto-tls` and `--peer-auto-tls`. The certificates are in the same folders as etcd's.
+  /// The settings for `--auto-tls` and `--peer-auto-tls`. The certificates are in the same directories as etcd's.
   private func generated(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings {
     let (ports, prefix) = (flags.ports, flags.prefix)
     // etcd silently ignores these flags, and so serves clients that it should refuse.

@@ -1,6 +1,6 @@
 import DiskIO
 
-/// Reads the sound leaves of a damaged backend file. A page that the device can't read counts as damaged.
+/// Reads the intact leaves of a damaged backend file. A page that the device can't read counts as damaged.
 ///
 ///     root ── branch ── leaf  leaf  ####  leaf        a damaged leaf is a gap in its bucket
 ///          └─ ######    leaf  leaf                    leaves without their branch are strays, as are those that were freed

@@ -5,7 +5,7 @@ import DiskIO
 public enum SnapshotDigest: Sendable {
   case right
   case wrong
-  /// As in a file from a data folder, or one that was cut short.
+  /// As in a file from a data directory, or one that was cut short.
   case missing
 
   public static let size = SHA256.byteCount

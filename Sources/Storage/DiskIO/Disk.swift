@@ -11,22 +11,22 @@ import Platform
 public protocol Disk: Sendable {
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile
 
-  /// Creates a folder and its parents, readable only by the owner. Does nothing if it exists.
+  /// Creates a directory and its parents, readable only by the owner. Does nothing if it exists.
   func createDirectory(_ path: String) throws(DiskError)
 
-  /// The names in a folder, sorted by their bytes, without `.` and `..`.
+  /// The names in a directory, sorted by their bytes, without `.` and `..`.
   func list(_ path: String) throws(DiskError) -> [String]
 
-  /// Whether a file or folder exists.
+  /// Whether a file or directory exists.
   func exists(_ path: String) throws(DiskError) -> Bool
 
-  /// Renames a file or folder atomically, replacing an existing file.
+  /// Renames a file or directory atomically, replacing an existing file.
   func rename(_ path: String, to newPath: String) throws(DiskError)
 
-  /// Removes a file or an empty folder.
+  /// Removes a file or an empty directory.
   func remove(_ path: String) throws(DiskError)
 
-  /// Makes creations, renames and removals in this folder durable.
+  /// Makes creations, renames and removals in this directory durable.
   func syncDirectory(_ path: String) throws(DiskError)
 }
 
@@ -119,7 +119,7 @@ extension Disk {
     try syncDirectory(Self.folder(of: path))
   }
 
-  /// The parent folder of a path; `.` for a bare name.
+  /// The parent directory of a path; `.` for a bare name.
   public static func folder(of path: String) -> String {
     guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return "." }
     return slash == path.startIndex ? "/" : String(path[..<slash])

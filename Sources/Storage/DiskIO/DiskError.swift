@@ -13,7 +13,7 @@ public struct DiskError: Error, Sendable, Equatable {
     case full
     /// The user lacks the permission, or the file system is read-only.
     case notPermitted
-    /// The file or folder doesn't exist.
+    /// The file or directory doesn't exist.
     case missing
     /// Another process holds the file's lock.
     case locked(processID: Int?)

@@ -2,13 +2,13 @@ import Platform
 
 /// The file systems of this machine.
 public struct PosixDisk: Disk {
-  /// The owner of new files and folders; nil for the user of this process.
+  /// The owner of new files and directories; nil for the user of this process.
   private var owner: (user: uid_t, group: gid_t)?
 
   public init() {}
 
-  /// A disk for work in a data folder. What root creates there belongs to the folder's owner, whose server could not
-  /// start again otherwise.
+  /// A disk for work in a data directory. What root creates there belongs to the directory's owner, whose server could
+  /// not start again otherwise.
   public init(keepingOwnerOf folder: String) {
     var information = stat()
     guard geteuid() == 0, stat("\(folder)/member", &information) == 0 || stat(folder, &information) == 0,
@@ -52,7 +52,7 @@ public struct PosixDisk: Disk {
     let number = errno
     switch number {
     case EEXIST:
-      // A file with that name is not a folder.
+      // A file with that name is not a directory.
       guard isDirectory(path) else { throw DiskError(.createDirectory, path, errno: ENOTDIR) }
     case ENOENT where PosixDisk.folder(of: path) != path:
       try createDirectory(PosixDisk.folder(of: path))

@@ -11,7 +11,7 @@ extension LogReader {
     case tornEnd
   }
 
-  /// Calls `body` for each record and each place of damage, in order, and goes on behind damage.
+  /// Calls `body` for each record and each place of damage, in order, and continues after damage.
   ///
   /// - Parameter index: the last entry that the caller doesn't need. Older segments are skipped.
   public static func forEachFind<Failure: Error>(

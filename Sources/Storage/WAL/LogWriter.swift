@@ -1,7 +1,7 @@
 import DiskIO
 import Platform
 
-/// The open write-ahead log. Appends batches of records to a chain of segments in one folder.
+/// The open write-ahead log. Appends batches of records to a chain of segments in one directory.
 ///
 ///     …1-0000.wal            …2-00c8.wal            …3-0190.wal   <- the tail, preallocated to 64 MB
 ///     [checksum][metadata][state] [batch][batch]…   [checksum][metadata][state] [batch] 0000000000
@@ -52,7 +52,7 @@ public final class LogWriter {
     self.state = state
   }
 
-  /// Whether the folder contains a log.
+  /// Whether the directory contains a log.
   public static func exists(_ folder: String, on disk: any Disk) throws(LogError) -> Bool {
     try logErrors { () throws(DiskError) in
       guard try disk.exists(folder) else { return false }
@@ -70,7 +70,7 @@ public final class LogWriter {
     }
   }
 
-  /// The folder's segments, oldest first; throws if there is a gap.
+  /// The directory's segments, oldest first; throws if there is a gap.
   static func segments(in folder: String, on disk: any Disk) throws(LogError) -> [Segment] {
     let names = try logErrors { () throws(DiskError) in try disk.list(folder) }
     let segments = names.compactMap { Segment(fileName: $0) }
@@ -81,8 +81,8 @@ public final class LogWriter {
     return segments
   }
 
-  /// Creates a log. After a crash, its first segment exists with its contents or not at all. The folder may exist already:
-  /// a mount point can be neither created nor renamed.
+  /// Creates a log. After a crash, its first segment exists with its contents or not at all. The directory may exist
+  /// already: a mount point can be neither created nor renamed.
   /// - Parameter records: the first batch, which must include the metadata.
   public static func create(
     _ folder: String, on disk: any Disk, _ records: [LogRecord], segmentSize: Int = LogWriter.segmentSize

@@ -1,5 +1,5 @@
 extension Etcd {
-  /// Makes a member the leader. Only the current leader can hand over, so another member's refusal sends the request there.
+  /// Makes a member the leader. Only the current leader can transfer leadership, so another member's refusal sends the request there.
   public func transferLeadership(to member: UInt64) async throws(EtcdError) -> MoveLeaderResponse {
     let request = MoveLeaderRequest.with { $0.targetID = member }
     do throws(EtcdError) {

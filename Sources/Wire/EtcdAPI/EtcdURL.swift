@@ -1,7 +1,7 @@
 import GoText
 
 /// A URL as used by etcd's flags and members: `http://10.0.0.1:2379`, `https://[::1]:2379`, `unix://localhost:2379` (a
-/// socket file with that name in the current folder) and `unix:///run/etcd.sock`, supported since etcd 3.6.
+/// socket file with that name in the current directory) and `unix:///run/etcd.sock`, supported since etcd 3.6.
 public struct EtcdURL: Sendable, Hashable, Comparable {
   public enum Scheme: String, Sendable {
     case http, https, unix, unixs

@@ -23,7 +23,7 @@ public struct InitialCluster: Sendable {
     var urls: [String: [Substring]] = [:]
     for entry in text.split(separator: ",") {
       let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-      // A value over several lines of a configuration file has blanks after its commas.
+      // A value over several lines of a configuration file has spaces after its commas.
       urls[String(parts[0].trimmingWhitespace()), default: []].append(parts.count == 2 ? parts[1] : "")
     }
     var initialMembers: [InitialMember] = []

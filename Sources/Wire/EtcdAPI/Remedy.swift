@@ -10,7 +10,7 @@ public enum Remedy {
     "nothing in the folder was changed; \(replaceMember). Restore a snapshot only if the whole cluster is lost, and "
     + "then on all members: see `help clusters`. To get the keys out of this folder, see `help recovery`"
 
-  /// Under writes, the hashes of sound members differ unless all are taken at one revision.
+  /// Under writes, the hashes of consistent members differ unless all are taken at one revision.
   /// - Parameter revision: one that all members have, if it is known.
   public static func differingData(at revision: Int64? = nil) -> String {
     "compare the members at one revision: `endpoint hashkv --cluster --rev \(revision.map(String.init) ?? "REVISION")`; "

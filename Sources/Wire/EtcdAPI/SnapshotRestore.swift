@@ -1,10 +1,10 @@
-/// The settings for turning a snapshot into the data folder of a new cluster's member, like etcd's `snapshot restore`.
-/// Every member restores the same file under its own name.
+/// The settings for turning a snapshot into the data directory of a new cluster's member, like etcd's `snapshot
+/// restore`. Every member restores the same file under its own name.
 public struct SnapshotRestore: Sendable {
   /// The backend file. Anything after its last page is ignored, such as a snapshot's SHA-256.
   public var snapshot: String
   public var folder: String
-  /// The folder for the write-ahead log.
+  /// The directory for the write-ahead log.
   public var walDirectory: String
   /// The name of this member, which must be one of the initial members.
   public var name: String

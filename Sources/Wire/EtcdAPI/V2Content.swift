@@ -1,4 +1,4 @@
-/// Where a data folder has keys that clients wrote to etcd's v2 store. Releases from 3.6 on refuse such a folder.
+/// Where a data directory has keys that clients wrote to etcd's v2 store. Releases from 3.6 on refuse such a directory.
 public struct V2Content: OptionSet, Sendable {
   public let rawValue: Int
 

@@ -7,7 +7,7 @@ import Synchronization
 
 /// The TLS of a server's ports, whose files each new connection checks for changes.
 ///
-/// The own certificates, the authorities and the revocations are read separately, so that a renewal that is half done doesn't
+/// The own certificates, the CAs and the revocations are read separately, so that a renewal that is half done doesn't
 /// hold back a revocation.
 public final class ReloadingTLS: Sendable {
   private let settings: TLSSettings

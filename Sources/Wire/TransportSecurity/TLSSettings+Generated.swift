@@ -8,7 +8,7 @@ extension TLSSettings {
   /// because clients may have been configured to trust it.
   ///
   /// - Parameters:
-  ///   - folder: the folder for the certificate and its key.
+  ///   - folder: the directory for the certificate and its key.
   ///   - hosts: the DNS names and addresses for which the certificate is valid.
   ///   - years: the number of years for which the certificate is valid.
   public static func generated(

@@ -11,13 +11,13 @@ public struct TLSSettings: Sendable {
 
   /// Decides which flags error messages name, too.
   public var ports: Ports
-  /// The server's certificate and the chain to its authority, in PEM.
+  /// The server's certificate and the chain to its CA, in PEM.
   public var certificateFile: String
   public var keyFile: String
-  /// The authorities that may sign clients' certificates, in PEM. As in etcd, setting this makes a client certificate
+  /// The CAs that may sign clients' certificates, in PEM. As in etcd, setting this makes a client certificate
   /// mandatory.
   public var trustedCAFile: String?
-  /// Whether clients need a certificate. Without ``trustedCAFile``, the system's authorities may sign it.
+  /// Whether clients need a certificate. Without ``trustedCAFile``, the system's CAs may sign it.
   public var requiresClientCertificate = false
   /// The list of revoked client certificates, in PEM or DER.
   public var revocationFile: String?
@@ -28,7 +28,7 @@ public struct TLSSettings: Sendable {
   /// Whether a peer's certificate must be valid for the address from which the peer connects.
   public var checksPeerAddresses: Bool
   /// Whether to verify the certificates of the members that this one connects to. Generated certificates have no common
-  /// authority, so they can't be verified.
+  /// CA, so they can't be verified.
   public var verifiesServers = true
   /// Another certificate for connections that this member opens; nil to use the server's.
   public var clientPair: (certificateFile: String, keyFile: String)?

@@ -83,13 +83,13 @@ struct EndpointBalancerTests {
   }
 
   @Test("A user's command doesn't wait for an endpoint's pause")
-  func ignoringRest() {
+  func ignoringBackoff() {
     var balancer = EndpointBalancer(count: 2)
     _ = balancer.begin(at: at(0))
     _ = balancer.failed(0, at: at(0))
     _ = balancer.failed(1, at: at(0))
     balancer.pause()
-    #expect(balancer.begin(at: at(1), ignoringRest: true) == [.connect(0), .wake(at: at(251))])
+    #expect(balancer.begin(at: at(1), ignoringBackoff: true) == [.connect(0), .wake(at: at(251))])
   }
 
   @Test("A paused round continues when a connection is needed again")

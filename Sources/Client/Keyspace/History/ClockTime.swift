@@ -18,10 +18,15 @@ package struct ClockTime: Sendable, Comparable {
   /// The last time at which clocks showed this.
   package static func last(hour: Int, minute: Int, second: Int, before now: ClockTime = .now) -> ClockTime {
     var parts = now.parts
-    (parts.tm_hour, parts.tm_min, parts.tm_sec, parts.tm_isdst) = (Int32(hour), Int32(minute), Int32(second), -1)
+    parts.tm_hour = Int32(hour)
+    parts.tm_min = Int32(minute)
+    parts.tm_sec = Int32(second)
+    parts.tm_isdst = -1
     let today = ClockTime(seconds: mktime(&parts))
     if today <= now { return today }
-    (parts.tm_mday, parts.tm_hour, parts.tm_isdst) = (now.parts.tm_mday - 1, Int32(hour), -1)
+    parts.tm_mday = now.parts.tm_mday - 1
+    parts.tm_hour = Int32(hour)
+    parts.tm_isdst = -1
     return ClockTime(seconds: mktime(&parts))
   }
 
@@ -36,7 +41,8 @@ package struct ClockTime: Sendable, Comparable {
 extension ClockTime: CustomStringConvertible {
   /// `15:24:07`, or `12-21 15:24:07` if it was on another day.
   package var description: String {
-    let (parts, today) = (parts, Self.now.parts)
+    let parts = parts
+    let today = Self.now.parts
     func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
     let time = [parts.tm_hour, parts.tm_min, parts.tm_sec].map(two).joined(separator: ":")
     if (parts.tm_year, parts.tm_yday) == (today.tm_year, today.tm_yday) { return time }

@@ -7,7 +7,8 @@ extension Etcd {
   package func lastChange(
     in range: KeyRange, from first: Int64, through last: Int64
   ) async throws -> (revision: Int64, isPartial: Bool) {
-    var (start, found) = (first, Int64(0))
+    var start = first
+    var found = Int64(0)
     while start <= last {
       let end = try await Replay(range: range, etcd: self, known: 0, last: last).run(from: start) {
         found = $0.revision

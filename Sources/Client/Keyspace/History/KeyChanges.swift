@@ -47,7 +47,8 @@ package struct KeyChanges {
     while true {
       var changes: [KeyChange] = []
       while changes.count < batch.count {
-        let (before, after) = (try await old.first(), try await new.first())
+        let before = try await old.first()
+        let after = try await new.first()
         guard let key = Data.first(of: before?.key, after?.key) else { break }
         if before?.key == key { old.page.removeFirst() }
         if after?.key == key { new.page.removeFirst() }
@@ -63,7 +64,8 @@ package struct KeyChanges {
 
   /// Reads the values, and drops changes that cancelled each other out.
   private mutating func withValues(_ changes: [KeyChange]) async throws(EtcdError) -> [KeyChange] {
-    let (etcd, revisions) = (etcd, revisions)
+    let etcd = etcd
+    let revisions = revisions
     let sides = [
       (changes.compactMap(\.old?.key), revisions.old), (changes.compactMap(\.new?.key), revisions.new),
     ]

@@ -39,7 +39,11 @@ package struct KeyHistory {
 
   /// - Parameter show: called with each change, the oldest first.
   package func read(_ show: (Entry) async throws -> Void) async throws -> Extent {
-    let now = try await etcd.range(RangeRequest(range, at: last) { ($0.limit, $0.keysOnly) = (1, true) })
+    let now = try await etcd.range(
+      RangeRequest(range, at: last) {
+        $0.limit = 1
+        $0.keysOnly = true
+      })
     var extent = Extent(last: last == 0 ? now.header.revision : last)
     let known = now.kvs.first?.modRevision ?? 0
     let replay = Replay(

@@ -7,8 +7,8 @@ import EtcdAPI
 /// - the answer to a progress request, from etcd 3.4.31 and 3.5.13 on; before, it could overtake the events
 /// - from older releases, a response with fewer revisions than etcd sends at once
 ///
-/// For each response, etcd reads all revisions from the watch's position to the newest, and writes wait meanwhile. One such
-/// pass serves all watches. So after the first response, a long history is read in slices, with a watch for each:
+/// For each response, etcd reads all revisions from the watch's position to the newest, and writes wait meanwhile. One
+/// such pass serves all watches. So after the first response, a long history is read in slices, with a watch for each:
 ///
 ///     pass 1    [ 1000 ]
 ///     pass 2            [ 1000 ][ 1000 ][ 1000 ] … [ 1000 ]
@@ -27,6 +27,13 @@ package struct Replay: Sendable {
   private static let watchID: Int64 = 7
   /// etcd sends past events at this interval.
   private static let tick = Duration.milliseconds(100)
+  /// How often to check whether a server without reliable progress notifications has finished.
+  private static let ticksPerProbe = 4
+  /// How long a proxy must be silent before the replay ends unconfirmed.
+  private static let ticksUntilProxyIsDone = 16
+  private static let ticksPerLivenessCheck = 50
+  /// The approximate size of an event without its key and value, in bytes.
+  private static let eventOverhead = 32
 
   /// The responses of one pass wait in memory for their turn.
   private static let slicesMax = (count: 32, bytes: 64 << 20)
@@ -41,7 +48,7 @@ package struct Replay: Sendable {
       guard let newest = events.last?.kv.modRevision else { return nil }
       revisions = min(seen + 1, newest)...newest
       isFull = Set(events.lazy.map(\.kv.modRevision)).count >= batchSize
-      size = events.reduce(0) { $0 + $1.kv.key.count + $1.kv.value.count + 32 }
+      size = events.reduce(0) { $0 + $1.kv.key.count + $1.kv.value.count + eventOverhead }
     }
 
     /// The revisions in a slice. It leaves a margin, because a slice that needs a second response costs another pass.
@@ -60,14 +67,18 @@ package struct Replay: Sendable {
   let last: Int64
 
   package init(range: KeyRange, etcd: any Etcd, known: Int64, last: Int64) {
-    (self.range, self.etcd, self.known, self.last) = (range, etcd, known, last)
+    self.range = range
+    self.etcd = etcd
+    self.known = known
+    self.last = last
   }
 
   package func run(from first: Int64, _ show: (KeyHistory.Entry) async throws -> Void) async throws -> End {
     // A store begins empty at revision 1.
     if last <= 1 { return .complete }
     let server = known == last ? Server() : try await Server(of: etcd)
-    var (start, previous) = (first, Batch?.none)
+    var start = first
+    var previous: Batch?
     while true {
       let progress: Progress
       if let previous, sliceCount(after: previous) > 1 {
@@ -77,7 +88,9 @@ package struct Replay: Sendable {
       }
       switch progress {
       case .ended(let end): return end
-      case .paused(let batch): (start, previous) = (batch.revisions.upperBound + 1, batch)
+      case .paused(let batch):
+        start = batch.revisions.upperBound + 1
+        previous = batch
       }
     }
   }
@@ -125,7 +138,8 @@ package struct Replay: Sendable {
       stream.cancel()
     }
     return try await withTaskCancellationHandler {
-      var (seen, isProxied) = (first - 1, false)
+      var seen = first - 1
+      var isProxied = false
       while let response = try await stream.responses.next() {
         waiting?.cancel()
         if response.canceled {
@@ -173,19 +187,23 @@ package struct Replay: Sendable {
       // etcd drops the request of a watch that is still behind.
       if mayEnd, confirms { try await stream.requestProgress() }
       try await Task.sleep(for: Self.tick)
-      if mayEnd, !confirms, ticks % 4 == 0 {
+      if mayEnd, !confirms, ticks.isMultiple(of: Self.ticksPerProbe) {
         // etcd opens no watch while it reads history. The progress answer then queues behind what it has read.
         try await etcd.watch(.with { $0.key = range.key }).cancel()
         try await Task.sleep(for: Self.tick)
-        if !isProxied { try await stream.requestProgress() } else if ticks >= 16 { return stream.cancel() }
+        if !isProxied {
+          try await stream.requestProgress()
+        } else if ticks >= Self.ticksUntilProxyIsDone {
+          return stream.cancel()
+        }
       }
-      if ticks % 50 == 0 {
+      if ticks.isMultiple(of: Self.ticksPerLivenessCheck) {
         _ = try await CommandTimeout.$current.withValue(.seconds(30)) { try await etcd.currentRevision() }
       }
     }
   }
 
-  /// The signs of an end that the server gives.
+  /// How the server signals the end of the history.
   private struct Server {
     var reportsProgress = false
     var sendsFullBatches = false
@@ -203,7 +221,8 @@ package struct Replay: Sendable {
         return
       }
       let numbers = version.split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
-      reportsProgress = !numbers.lexicographicallyPrecedes(numbers.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13])
+      let firstReliableRelease = numbers.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13]
+      reportsProgress = !numbers.lexicographicallyPrecedes(firstReliableRelease)
       // etch's own members end a batch by its size.
       sendsFullBatches = version != EtcdRelease.version
     }

@@ -9,45 +9,45 @@
 ///     revision 5      unknown, like everything before the first note
 package struct RevisionTimes: Sendable {
   /// A revision that was the newest from `first` until `last`, at least.
-  private struct Sighting {
+  private struct Sample {
     var revision: Int64
     var first: ClockTime
     var last: ClockTime
   }
 
   /// A day with a new revision every second.
-  private static let sightingsMax = 86_400
-  /// A longer time without news makes a time uncertain.
+  private static let samplesMax = 86_400
+  /// If samples are more than this many seconds apart, a revision's time is uncertain.
   private static let gapMax = 5
 
   /// In order.
-  private var sightings: [Sighting] = []
+  private var samples: [Sample] = []
 
   package init() {}
 
   /// - Parameter revision: the newest at this time, on the member that is the furthest.
   package mutating func note(_ revision: Int64, at time: ClockTime) {
-    if let last = sightings.last {
+    if let last = samples.last {
       // A member that is behind has answered, or the clock was set back.
       if revision < last.revision || time < last.last { return }
-      if revision == last.revision { return sightings[sightings.count - 1].last = time }
-      if sightings.count == Self.sightingsMax { sightings.removeFirst(Self.sightingsMax / 10) }
+      if revision == last.revision { return samples[samples.count - 1].last = time }
+      if samples.count == Self.samplesMax { samples.removeFirst(Self.samplesMax / 10) }
     }
-    sightings.append(Sighting(revision: revision, first: time, last: time))
+    samples.append(Sample(revision: revision, first: time, last: time))
   }
 
   /// True if the time of some revision is known.
-  package var hasTimes: Bool { sightings.count > 1 }
+  package var hasTimes: Bool { samples.count > 1 }
 
   /// The time since which revisions have been noted.
-  package var start: ClockTime? { sightings.first?.first }
+  package var start: ClockTime? { samples.first?.first }
 
   /// The newest revision at a time, as far as it is known.
   ///
   /// - Returns: nil if the time is before ``start``. `lastSeen` is set if nothing was heard around that time.
   package func revision(at time: ClockTime) -> (revision: Int64, lastSeen: ClockTime?)? {
-    guard let index = sightings.lastIndex(where: { $0.first <= time }) else { return nil }
-    let found = sightings[index]
+    guard let index = samples.lastIndex(where: { $0.first <= time }) else { return nil }
+    let found = samples[index]
     return (found.revision, time - found.last > Self.gapMax ? found.last : nil)
   }
 
@@ -62,12 +62,13 @@ package struct RevisionTimes: Sendable {
     guard let (before, next) = span(of: revision), next - before <= Self.gapMax else { return nil }
     let seconds = max(0, now - next)
     let units = [(86_400, "d"), (3600, "h"), (60, "m")]
-    return units.first { seconds >= $0.0 }.map { "\(seconds / $0.0)\($0.1)" } ?? "\(seconds)s"
+    for (length, suffix) in units where seconds >= length { return "\(seconds / length)\(suffix)" }
+    return "\(seconds)s"
   }
 
   /// The last time before a revision, and the first at or after it.
   private func span(of revision: Int64) -> (before: ClockTime, next: ClockTime)? {
-    guard let index = sightings.firstIndex(where: { $0.revision >= revision }), index > 0 else { return nil }
-    return (sightings[index - 1].last, sightings[index].first)
+    guard let index = samples.firstIndex(where: { $0.revision >= revision }), index > 0 else { return nil }
+    return (samples[index - 1].last, samples[index].first)
   }
 }

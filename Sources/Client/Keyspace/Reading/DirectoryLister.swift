@@ -9,10 +9,10 @@ import EtcdAPI
 ///     read 2    [/d0 /e) [/e /f) [/f /g) … [/z /{) [/{ …     the first keys of each gap: /e/1, /k, /x/1
 ///
 /// A small level is read in one request. In a large one, the keys after a directory are split into gaps: one for each
-/// letter or digit that may follow at the position where the directory's name differs from the previous entry, or in the
-/// number at its end. Many gaps are read at once, so that the cost depends on the number of entries, not on the keys
-/// below them: twenty directories take four or five round trips. (etcd counts all keys of each range that it reads; small
-/// gaps keep that short as well, and in a long run of plain keys ``PageRanges`` does.)
+/// letter or digit that may follow at the position where the directory's name differs from the previous entry, or in
+/// the number at its end. Many gaps are read at once, so that the cost depends on the number of entries, not on the
+/// keys below them: twenty directories take four or five round trips. (etcd counts all keys of each range that it
+/// reads; small gaps keep that short as well, and in a long run of plain keys ``PageRanges`` does.)
 package struct DirectoryLister {
   /// The knowledge about a part of the level.
   private enum Part {
@@ -31,7 +31,9 @@ package struct DirectoryLister {
 
     init(from: Data, end: Data, limit: Int64, previous: Data? = nil) {
       ranges = PageRanges(KeyRange(key: from, end: end))
-      (self.end, self.limit, self.previous) = (end, limit, previous)
+      self.end = end
+      self.limit = limit
+      self.previous = previous
     }
   }
 
@@ -80,17 +82,17 @@ package struct DirectoryLister {
         position += 1
         return entry
       }
-      try await look()
+      try await readFirstGaps()
     }
     return nil
   }
 
-  /// Reads once, and returns the entries found, in key order. Later reads may find others between them. Don't combine it
-  /// with ``next()``.
+  /// Reads once, and returns the entries found, in key order. Later reads may find others between them. Don't combine
+  /// it with ``next()``.
   package mutating func read() async throws(EtcdError) -> [Data] {
     parts.removeAll { if case .entry = $0 { true } else { false } }
     position = 0
-    if !parts.isEmpty { try await look() }
+    if !parts.isEmpty { try await readFirstGaps() }
     return parts.compactMap { if case .entry(let entry) = $0 { entry } else { nil } }
   }
 
@@ -100,8 +102,7 @@ package struct DirectoryLister {
     return nil
   }
 
-  /// Reads the first gaps.
-  private mutating func look() async throws(EtcdError) {
+  private mutating func readFirstGaps() async throws(EtcdError) {
     var gaps: [Gap] = []
     for case .gap(let gap) in parts[position...] where gaps.count < Self.gapsMax { gaps.append(gap) }
     var found = try await read(gaps)[...]
@@ -152,14 +153,15 @@ package struct DirectoryLister {
     let (entry, isDirectory) = DirectoryPath.entry(of: last, below: prefix)
     guard isDirectory else {
       // Keys without anything below them tend to come in runs, which longer reads list fastest.
-      (gap.limit, gap.previous) = (min(gap.limit * 10, limitMax), entry)
+      gap.limit = min(gap.limit * 10, limitMax)
+      gap.previous = entry
       return known + [.gap(gap)]
     }
     return known + rest(of: gap, after: entry, previous: entries.dropLast().last ?? gap.previous).map(Part.gap)
   }
 
-  /// Splits the keys after a directory by the letter or digit at which its name differs from the previous entry, and by the
-  /// digits at its end: directories are often numbered.
+  /// Splits the keys after a directory by the letter or digit at which its name differs from the previous entry, and by
+  /// the digits at its end: directories are often numbered.
   private func rest(of gap: Gap, after entry: Data, previous: Data?) -> [Gap] {
     var rest: [Gap] = []
     var from = KeyRange.end(ofPrefix: entry)

@@ -9,10 +9,15 @@ package struct EntryUsage: Sendable, Equatable {
   package var keyBytes = 0
   package var valueBytes = 0
 
-  package init(name: Data, count: Int = 0) { (self.name, self.count) = (name, count) }
+  package init(name: Data, count: Int = 0) {
+    self.name = name
+    self.count = count
+  }
 
   package mutating func add(_ other: EntryUsage) {
-    (count, keyBytes, valueBytes) = (count + other.count, keyBytes + other.keyBytes, valueBytes + other.valueBytes)
+    count = count + other.count
+    keyBytes = keyBytes + other.keyBytes
+    valueBytes = valueBytes + other.valueBytes
   }
 }
 

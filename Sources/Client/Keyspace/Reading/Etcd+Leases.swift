@@ -6,13 +6,17 @@ extension Etcd {
     try await leases(try await leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
   }
 
-  /// These leases with their keys, except those that have ended meanwhile.
+  /// These leases with their keys, except those that have expired meanwhile.
   package func leases(_ ids: [Int64]) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
     var leases: [LeaseTimeToLiveResponse] = []
     // Limits the number of requests that the server gets at once.
     for some in ids.chunks(of: 64) {
       let found = try await askAll(orFail: some) { id async throws(EtcdError) in
-        try await leaseTimeToLive(.with { ($0.id, $0.keys) = (id, true) })
+        try await leaseTimeToLive(
+          .with {
+            $0.id = id
+            $0.keys = true
+          })
       }
       leases += found.filter { $0.ttl >= 0 }
     }

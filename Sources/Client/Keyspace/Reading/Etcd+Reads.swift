@@ -73,14 +73,17 @@ extension Etcd {
       request.countOnly = true
       let count = try await range(request).count
       if count <= keys.count { return (count == 0 ? [] : [whole], true) }
-      (request.countOnly, request.keysOnly, request.limit) = (false, true, Int64(2 * keys.count))
+      request.countOnly = false
+      request.keysOnly = true
+      request.limit = Int64(2 * keys.count)
       span = try await range(request)
     } catch {
       // A user may be allowed to read these keys, but not those between them.
       guard error.code == .permissionDenied else { throw error }
       return (singles, false)
     }
-    let (wanted, found) = (Set(keys), span.kvs.map(\.key))
+    let wanted = Set(keys)
+    let found = span.kvs.map(\.key)
     let runs = found.split { !wanted.contains($0) }.map { KeyRange(key: $0.first!, end: $0.last! + [0]) }
     guard span.more, let last = found.last else { return (runs, true) }
     return (runs + keys.filter { last.lexicographicallyPrecedes($0) }.map { KeyRange(key: $0) }, true)
@@ -89,7 +92,12 @@ extension Etcd {
   /// The newest revision of the store.
   package func currentRevision() async throws(EtcdError) -> Int64 {
     do throws(EtcdError) {
-      return try await range(.with { ($0.key, $0.countOnly) = (Data([0]), true) }).header.revision
+      return try await range(
+        .with {
+          $0.key = Data([0])
+          $0.countOnly = true
+        }
+      ).header.revision
     } catch {
       guard error.code == .permissionDenied else { throw error }
       // Every user may send an empty transaction. It is only the second choice, because a member that is behind answers

@@ -3,9 +3,9 @@ import EtcdAPI
 
 /// Finds the stored pairs of very many keys, in any order, with few round trips.
 ///
-/// The caller announces a group of keys, and then asks for them a page at a time. One scan from the group's lowest key to
-/// its highest answers for all of them. It jumps over a long run of other keys. If the span still holds too much else, the
-/// scan stops, and the keys after it are read by their names.
+/// The caller announces a group of keys, and then asks for them a page at a time. One scan from the group's lowest key
+/// to its highest answers for all of them. It jumps over a long run of other keys. If the span still holds too much
+/// else, the scan stops, and the keys after it are read by their names.
 package struct KeyLookup {
   /// Fewer keys take two round trips by their names.
   private static let groupMin = 256
@@ -13,6 +13,8 @@ package struct KeyLookup {
   private static let bytesPerKey = 1024
   /// More than one value, since a jump costs a few round trips.
   private static let bytesBeforeJump = 1536 << 10
+  /// The approximate size of a pair without its key and value, in bytes.
+  private static let pairOverhead = 64
 
   private let etcd: any Etcd
   private let revision: Int64
@@ -26,12 +28,16 @@ package struct KeyLookup {
   ///   - revision: 0 for the newest.
   ///   - keepsRevision: scans for all groups at the revision of the first, and so not through what the caller writes.
   package init(on etcd: any Etcd, at revision: Int64, keepsRevision: Bool) {
-    (self.etcd, self.revision, self.keepsRevision, scannedRevision) = (etcd, revision, keepsRevision, revision)
+    self.etcd = etcd
+    self.revision = revision
+    self.keepsRevision = keepsRevision
+    scannedRevision = revision
   }
 
   /// Replaces the group.
   package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
-    (found, lastKnown) = ([:], Data())
+    found = [:]
+    lastKnown = Data()
     guard etcd.remoteReader != nil else { return }
     do throws(EtcdError) {
       var rest = keys
@@ -58,15 +64,21 @@ package struct KeyLookup {
     else { return [] }
     var scan = KeyScan(KeyRange(key: lowest, end: highest + [0]), on: etcd, at: scannedRevision)
     defer { if keepsRevision { scannedRevision = scan.revision } }
-    var (wanted, count, bytes) = (Set<Data>(), 0, 0)
+    var wanted = Set<Data>()
+    var count = 0
+    var bytes = 0
     var gap = (start: lowest, bytesBefore: 0)
     while let page = try await scan.next() {
       if wanted.isEmpty { wanted = Set(keys) }
       for kv in page {
-        bytes += kv.key.count + kv.value.count + 64
-        if wanted.contains(kv.key) { (found[kv.key], gap) = (kv, (kv.key, bytes)) }
+        bytes += kv.key.count + kv.value.count + Self.pairOverhead
+        if wanted.contains(kv.key) {
+          found[kv.key] = kv
+          gap = (kv.key, bytes)
+        }
       }
-      (lastKnown, count) = (page[page.count - 1].key, count + page.count)
+      lastKnown = page[page.count - 1].key
+      count = count + page.count
       if count < scan.count, bytes / count * scan.count > keys.count * Self.bytesPerKey { return [] }
       guard bytes - gap.bytesBefore > Self.bytesBeforeJump else { continue }
       // Among keys that don't exist yet, a jump wouldn't lead far.

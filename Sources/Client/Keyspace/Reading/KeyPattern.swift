@@ -50,7 +50,7 @@ package struct KeyPattern: Sendable {
     segments = parts.first == .byte(DirectoryPath.separator) ? nil : slashes + 1
   }
 
-  /// A pattern that matches from the first byte, even if that is no slash.
+  /// A pattern that matches from the first byte, even if that is not a slash.
   init(wholeKey text: [UInt8]) {
     self.init(text)
     segments = nil

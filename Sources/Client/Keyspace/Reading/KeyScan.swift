@@ -1,16 +1,18 @@
 import Essentials
 import EtcdAPI
 
-/// Reads every key of a range in order, one page at a time, all at the same revision. It returns all of them, or throws.
+/// Reads every key of a range in order, one page at a time, all at the same revision. It returns all of them, or
+/// throws.
 ///
-/// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends. A page with far larger
-/// values than expected is refused by its length, and asked for again, to be taken in parts as it arrives.
+/// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends. A page with far
+/// larger values than expected is refused by its length, and asked for again, to be taken in parts as it arrives.
 ///
-/// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest, or else
-/// several pages are requested at once. If any of this fails, the scan goes on after its last key with one small page at a
-/// time. So only that way has to deal with errors.
+/// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest, or
+/// else several pages are requested at once. If any of this fails, the scan continues after its last key with one small
+/// page at a time. So only that way has to deal with errors.
 ///
-/// If the revision is compacted meanwhile, a later one takes its place, provided that the unread keys are the same there.
+/// If the revision is compacted meanwhile, a later one takes its place, provided that the unread keys are the same
+/// there.
 package struct KeyScan {
   /// The bytes of values to print at a time. Their text can be several times as large, and is copied on its way out.
   package static let printedBytes = 1 << 20
@@ -68,8 +70,8 @@ package struct KeyScan {
   /// - Parameters:
   ///   - revision: 0 for the newest.
   ///   - firstLimit: the size of the first page, if the caller expects that many keys.
-  ///   - afterCompaction: lets a scan of the newest revision go on at a later one if its own is compacted, and is called
-  ///     then.
+  ///   - afterCompaction: lets a scan of the newest revision continue at a later one if its own is compacted, and is
+  ///     called then.
   package init(
     _ range: KeyRange, on etcd: any Etcd, at revision: Int64 = 0, keysOnly: Bool = false, firstLimit: Int? = nil,
     afterCompaction: (@Sendable () -> Void)? = nil
@@ -191,7 +193,8 @@ package struct KeyScan {
     }
   }
 
-  /// The newest revision, if no unread key was written or deleted up to it. etcd counts the keys before it filters them.
+  /// The newest revision, if no unread key was written or deleted up to it. etcd counts the keys before it filters
+  /// them.
   private func revisionWithSameRest() async -> Int64? {
     let question = RangeRequest(ranges.rest) { ($0.minModRevision, $0.keysOnly, $0.limit) = (revision + 1, true, 1) }
     guard header != nil, etcd.remoteReader != nil, let written = try? await etcd.range(question),

@@ -27,7 +27,11 @@ package struct KeySelection: Sendable {
   }
 
   /// Every key that begins with these bytes.
-  package init(prefix: Data) { (patterns, literals, prefixes) = ([], [], [prefix]) }
+  package init(prefix: Data) {
+    patterns = []
+    literals = []
+    prefixes = [prefix]
+  }
 
   /// False for every key, and for a prefix.
   package var hasNames: Bool { !patterns.isEmpty }

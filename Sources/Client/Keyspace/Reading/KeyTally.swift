@@ -1,6 +1,7 @@
 import Essentials
 
-/// Describes any number of keys in a few lines, so that strays stand out: by the entries of the directory that they share.
+/// Describes any number of keys in a few lines, so that strays stand out: by the entries of the directory that they
+/// share.
 ///
 ///     /app/1 … /app/900   /app2/y   /apple/a   /apple/b         /app/ 900    /app2/y    /apple/ 2
 package struct KeyTally: Sendable {

@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// Chooses the range to ask for each page of a scan. etcd counts all keys in the range of a call, whatever its limit. So the
-/// range should end soon after the page, at a place that is guessed from the keys so far:
+/// Chooses the range to ask for each page of a scan. etcd counts all keys in the range of a call, whatever its limit.
+/// So the range should end soon after the page, at a place that is guessed from the keys so far:
 ///
 ///     keys read          next end   why
 ///     /a/130 … /a/149    /a/16      the byte after /a/1 grew by 1 in this page, so allow it to grow by 1 again
@@ -11,8 +11,8 @@ import EtcdAPI
 ///     none               /a/2       the guess was empty, so take the rest of /a/1
 ///     none               /a/3       earlier keys differed after /a/, so step that byte
 ///
-/// A step counts in the bytes that keys have at its position, and carries like a number: /a/29 is followed by /a/30. So while
-/// guesses find keys, the ranges of later pages can be named before the earlier ones have been read.
+/// A step counts in the bytes that keys have at its position, and carries like a number: /a/29 is followed by /a/30. So
+/// while guesses find keys, the ranges of later pages can be named before the earlier ones have been read.
 ///
 /// A wrong guess only costs a call. Together, the ranges always cover the whole one.
 struct PageRanges {

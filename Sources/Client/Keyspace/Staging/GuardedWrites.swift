@@ -18,6 +18,8 @@ package struct GuardedWrites: Sendable {
 
   /// More than any server takes: etcd warns of a `--max-request-bytes` above this.
   private static let bytesMax = 10 << 20
+  /// The approximate encoded size of a condition without its key, in bytes.
+  private static let conditionOverhead = 8
 
   private let operations: [RequestOp]
   private var conditions: [Compare] = []
@@ -29,7 +31,8 @@ package struct GuardedWrites: Sendable {
   package var conditionCount: Int { conditions.count }
 
   init(of overlay: inout Overlay, rights: Rights) async throws(EtcdError) {
-    (start, mayNest) = (overlay.start, !rights.isUnknown)
+    start = overlay.start
+    mayNest = !rights.isUnknown
     // A deleted key has been read, so its old side is known.
     operations = overlay.changes.filter { $0.old != nil || $0.new != nil }.map(\.operation)
     let ranges = Self.merged(overlay.reads)
@@ -40,11 +43,16 @@ package struct GuardedWrites: Sendable {
         conditions.append(KeyChange(key: range.key, old: overlay.storedPair(of: range.key)).condition)
         continue
       }
-      conditions.append(Compare(range) { [start] in ($0.target, $0.result, $0.modRevision) = (.mod, .less, start + 1) })
+      conditions.append(
+        Compare(range) { [start] in
+          $0.target = .mod
+          $0.result = .less
+          $0.modRevision = start + 1
+        })
       var scan = KeyScan(range, on: overlay.base, at: start, keysOnly: true)
       while size <= Self.bytesMax, let page = try await scan.next() {
         conditions += page.map { KeyChange(key: $0.key, old: $0).condition }
-        size += page.reduce(0) { $0 + $1.key.count + 8 }
+        size += page.reduce(0) { $0 + $1.key.count + Self.conditionOverhead }
       }
     }
     if size > Self.bytesMax {
@@ -84,10 +92,12 @@ package struct GuardedWrites: Sendable {
       case .failure(let error) where error.is(.futureRevision):
         throw .conflict(await changedKey(on: etcd))
       case .failure(let error) where error.is(.tooManyOps):
+        // The server doesn't report its limit, so retry with narrower nested transactions.
         limit = min(limit, max(conditions.count, operations.count)) * 3 / 4
         guard mayNest, limit > 0 else { throw .tooLarge(error) }
-      case .failure(let error):
-        throw error.isTooLarge ? .tooLarge(error) : error.isRefusal ? .refused(error) : .unknown(error)
+      case .failure(let error) where error.isTooLarge: throw .tooLarge(error)
+      case .failure(let error) where error.isRefusal: throw .refused(error)
+      case .failure(let error): throw .unknown(error)
       }
     }
   }
@@ -98,7 +108,11 @@ package struct GuardedWrites: Sendable {
       if let unmet = some.first(where: { !$0.holds(for: now[$0.key]) }) { return unmet.key }
     }
     for range in conditions.map(\.range) where !range.isSingleKey {
-      let read = RangeRequest(range) { ($0.minModRevision, $0.keysOnly, $0.limit) = (start + 1, true, 1) }
+      let read = RangeRequest(range) {
+        $0.minModRevision = start + 1
+        $0.keysOnly = true
+        $0.limit = 1
+      }
       if let key = try? await etcd.range(read).kvs.first?.key { return key }
     }
     return nil

@@ -15,7 +15,8 @@ struct OverlaidRead: Sendable {
   func run() async throws(EtcdError) -> RangeResponse {
     var read = request
     // A member that is behind may not have the revision yet.
-    (read.revision, read.serializable) = (baseRevision, false)
+    read.revision = baseRevision
+    read.serializable = false
     let isOverlaid = !own.isEmpty || !hidden.isEmpty
     if isOverlaid {
       read.limit = request.limit > 0 ? request.limit + Int64(hidden.count) : 0
@@ -31,7 +32,10 @@ struct OverlaidRead: Sendable {
     response.count += Int64(own.count - hidden.count)
     if request.countOnly { return response }
     var kvs = (response.kvs.filter { !hidden.contains($0.key) } + own.filter(isWithinBounds)).sorted(by: precedes)
-    if request.limit > 0, kvs.count > request.limit { (kvs, response.more) = (Array(kvs[..<Int(request.limit)]), true) }
+    if request.limit > 0, kvs.count > request.limit {
+      kvs = Array(kvs[..<Int(request.limit)])
+      response.more = true
+    }
     if fetchesValuesLater {
       let ownKeys = Set(own.map(\.key))
       let stored = try await base.pairs(of: kvs.map(\.key).filter { !ownKeys.contains($0) }, at: baseRevision)

@@ -51,7 +51,8 @@ struct Overlay: Sendable {
   private func pair(of key: Data, at revision: Int64 = .max) -> KeyValue? {
     guard let write = writes[key]?.last(where: { $0.revision <= revision }) else { return storedPair(of: key) }
     guard !write.isDetached, var kv = write.kv, let old = storedPair(of: key) else { return write.kv }
-    (kv.createRevision, kv.version) = (old.createRevision, old.version + kv.version)
+    kv.createRevision = old.createRevision
+    kv.version = old.version + kv.version
     return kv
   }
 
@@ -67,7 +68,12 @@ struct Overlay: Sendable {
       var scan = KeyScan(range, on: base, at: start)
       while let page = try await scan.next() {
         for kv in page {
-          if writes[kv.key] == nil { all.append(kv.key); stored[kv.key] = kv } else { found[kv.key] = kv }
+          if writes[kv.key] == nil {
+            all.append(kv.key)
+            stored[kv.key] = kv
+          } else {
+            found[kv.key] = kv
+          }
         }
       }
       for key in own { stored[key] = .some(found[key]) }
@@ -76,7 +82,7 @@ struct Overlay: Sendable {
     return all.sorted { $0.lexicographicallyPrecedes($1) }.compactMap { pair(of: $0) }
   }
 
-  /// Takes what a read needs from the overlay. The rest can then be fetched while other calls go on.
+  /// Takes what a read needs from the overlay. The rest can then be fetched while other calls continue.
   mutating func prepare(_ request: RangeRequest) async throws(EtcdError) -> OverlaidRead {
     if request.key.isEmpty { throw .emptyKey }
     if request.revision > header.revision { throw .futureRevision }
@@ -104,7 +110,8 @@ struct Overlay: Sendable {
     var response = TxnResponse.with { $0.succeeded = true }
     for compare in request.compare {
       let found = try await pairs(in: compare.range)
-      if !(found.isEmpty ? compare.holds(for: nil) : found.allSatisfy(compare.holds)) { response.succeeded = false }
+      let holds = found.isEmpty ? compare.holds(for: nil) : found.allSatisfy(compare.holds)
+      if !holds { response.succeeded = false }
     }
     let operations = response.succeeded ? request.success : request.failure
     try await load(operations.map(\.requestDeleteRange).filter { !$0.key.isEmpty && $0.rangeEnd.isEmpty }.map(\.key))
@@ -112,7 +119,7 @@ struct Overlay: Sendable {
     do throws(EtcdError) {
       for operation in operations { response.responses.append(try await run(operation, &written)) }
     } catch {
-      for key in written { takeBack(key) }
+      for key in written { undoLastWrite(key) }
       throw error
     }
     if !written.isEmpty { header.revision += 1 }
@@ -132,25 +139,28 @@ struct Overlay: Sendable {
       let needsOld = request.ignoreValue || request.ignoreLease
       let old = needsOld || request.prevKv ? try await pairs(in: KeyRange(key: request.key)).first : nil
       if needsOld, old == nil { throw .keyNotFound }
-      if request.lease != 0, try await leases.life(of: request.lease, on: base) == nil { throw .leaseNotFound }
+      if request.lease != 0, try await leases.ttl(of: request.lease, on: base) == nil { throw .leaseNotFound }
       let value = request.ignoreValue ? old?.value : request.value
-      write(
-        KeyValue(request.key, value ?? Data(), lease: request.ignoreLease ? old?.lease ?? 0 : request.lease),
-        to: request.key)
+      let lease = request.ignoreLease ? old?.lease : request.lease
+      write(KeyValue(request.key, value ?? Data(), lease: lease ?? 0), to: request.key)
       written.append(request.key)
       result.responsePut = .with { if request.prevKv, let old { $0.prevKv = old } }
     case .requestDeleteRange(let request):
       let old = try await pairs(in: request.range)
       for kv in old { write(nil, to: kv.key) }
       written += old.map(\.key)
-      result.responseDeleteRange = .with { ($0.deleted, $0.prevKvs) = (Int64(old.count), request.prevKv ? old : []) }
+      result.responseDeleteRange = .with {
+        $0.deleted = Int64(old.count)
+        $0.prevKvs = request.prevKv ? old : []
+      }
     case .requestTxn, nil: throw EtcdError(.unimplemented, "nested transactions cannot be held back")
     }
     return result
   }
 
   private mutating func write(_ kv: KeyValue?, to key: Data) {
-    let (last, revision) = (writes[key]?.last, header.revision + 1)
+    let last = writes[key]?.last
+    let revision = header.revision + 1
     if last == nil { keys.insert(key) }
     var write = Write(revision: revision, kv: kv, isDetached: kv == nil || last?.isDetached == true)
     write.kv?.createRevision = last?.kv?.createRevision ?? revision
@@ -159,7 +169,7 @@ struct Overlay: Sendable {
     writes[key, default: []].append(write)
   }
 
-  private mutating func takeBack(_ key: Data) {
+  private mutating func undoLastWrite(_ key: Data) {
     writes[key]?.removeLast()
     guard writes[key]?.isEmpty == true else { return }
     writes[key] = nil
@@ -168,7 +178,8 @@ struct Overlay: Sendable {
 
   /// etcd's checks of a branch, whether or not it runs.
   private static func validate(_ operations: [RequestOp]) throws(EtcdError) {
-    var (puts, deletions) = (Set<Data>(), [KeyRange]())
+    var puts = Set<Data>()
+    var deletions = [KeyRange]()
     for operation in operations {
       if operation.writtenRange?.key.isEmpty == true { throw .emptyKey }
       switch operation.request {
@@ -181,8 +192,9 @@ struct Overlay: Sendable {
       default: break
       }
     }
-    for range in deletions where range.isSingleKey ? puts.contains(range.key) : puts.contains(where: range.contains) {
-      throw .duplicateKey
+    for range in deletions {
+      let overlapsPut = range.isSingleKey ? puts.contains(range.key) : puts.contains(where: range.contains)
+      if overlapsPut { throw .duplicateKey }
     }
   }
 
@@ -190,7 +202,12 @@ struct Overlay: Sendable {
 
   /// The present keys of a lease.
   mutating func keys(of lease: Int64) async throws(EtcdError) -> [Data] {
-    let attached = try await base.leaseTimeToLive(.with { ($0.id, $0.keys) = (lease, true) }).keys
+    let attached = try await base.leaseTimeToLive(
+      .with {
+        $0.id = lease
+        $0.keys = true
+      }
+    ).keys
     return attached.filter { writes[$0] == nil } + keys.all.filter { writes[$0]?.last?.kv?.lease == lease }
   }
 }

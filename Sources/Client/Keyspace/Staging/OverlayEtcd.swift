@@ -131,8 +131,8 @@ package final class OverlayEtcd: EtcdWrapper {
     }
   }
 
-  /// The keys that the writes would change, and the revisions before and after them. Keys that are rewritten with the same
-  /// value and lease are only counted.
+  /// The keys that the writes would change, and the revisions before and after them. Keys that are rewritten with the
+  /// same value and lease are only counted.
   package func differences() async throws(EtcdError)
     -> (changes: [KeyChange], rewrittenCount: Int, revisions: (old: Int64, new: Int64))
   {

@@ -3,8 +3,8 @@ import EtcdAPI
 
 /// The keys that a client may read and write, as far as it can find out.
 ///
-/// Older releases of etcd check less in a transaction than in a single request: nothing in a nested one before 3.5.28, and
-/// neither the lease nor `prev_kv` of a put before 3.5.30. They would apply what the other members refuse.
+/// Older releases of etcd check less in a transaction than in a single request: nothing in a nested one before 3.5.28,
+/// and neither the lease nor `prev_kv` of a put before 3.5.30. They would apply what the other members refuse.
 enum Rights: Sendable {
   case all
   case ranges(user: String, readable: [KeyRange], writable: [KeyRange])
@@ -45,7 +45,12 @@ enum Rights: Sendable {
     guard case .ranges(let user, let readable, let writable) = self else { return }
     for lease in Set(operations.compactMap(\.put?.lease)) where lease != 0 {
       do throws(EtcdError) {
-        let keys = try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (lease, true) }).keys
+        let keys = try await etcd.leaseTimeToLive(
+          .with {
+            $0.id = lease
+            $0.keys = true
+          }
+        ).keys
         if keys.allSatisfy({ writable.cover(KeyRange(key: $0)) }) { continue }
       } catch {
         guard error.code == .permissionDenied else { throw error }

@@ -17,7 +17,8 @@ struct SortedKeys: Sendable {
       let some = runs[run][offset...].prefix(while: range.contains)
       found += some
       if some.endIndex < runs[run].count { break }
-      (run, offset) = (run + 1, 0)
+      run = run + 1
+      offset = 0
     }
     return found
   }
@@ -42,7 +43,8 @@ struct SortedKeys: Sendable {
   /// The position of a key, or where it belongs.
   private func position(of key: Data) -> (run: Int, offset: Int) {
     func count(below end: Int, _ element: (Int) -> Data) -> Int {
-      var (low, high) = (0, end)
+      var low = 0
+      var high = end
       while low < high {
         let middle = (low + high) / 2
         if element(middle).lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }

@@ -7,13 +7,22 @@ package struct Fence: Sendable {
   package let key: Data
   package let createRevision: Int64
 
-  package init(_ kv: KeyValue) { (key, createRevision) = (kv.key, kv.createRevision) }
+  package init(_ kv: KeyValue) {
+    key = kv.key
+    createRevision = kv.createRevision
+  }
 
-  var condition: Compare { .with { ($0.key, $0.target, $0.createRevision) = (key, .create, createRevision) } }
+  var condition: Compare {
+    .with {
+      $0.key = key
+      $0.target = .create
+      $0.createRevision = createRevision
+    }
+  }
 }
 
-/// Writes keys only while locks are held. A client learns too late that its lease has ended if it was suspended or cut off,
-/// so the server checks it, in one transaction with the write. Other changes are made right after a check.
+/// Writes keys only while locks are held. A client learns too late that its lease has expired if it was suspended or
+/// cut off, so the server checks it, in one transaction with the write. Other changes are made right after a check.
 package struct FencedEtcd: EtcdWrapper {
   package static let refusal = EtcdError(.failedPrecondition, "a lock has been lost")
 
@@ -30,7 +39,11 @@ package struct FencedEtcd: EtcdWrapper {
   /// Throws if a lock has been lost.
   package func check() async throws(EtcdError) {
     for fence in fences {
-      let found = try await base.range(.with { ($0.key, $0.keysOnly) = (fence.key, true) })
+      let found = try await base.range(
+        .with {
+          $0.key = fence.key
+          $0.keysOnly = true
+        })
       if found.kvs.first?.createRevision == fence.createRevision { continue }
       didLose(fence)
       throw Self.refusal

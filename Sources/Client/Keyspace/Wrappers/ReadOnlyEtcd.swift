@@ -1,8 +1,8 @@
 import EtcdAPI
 import SwiftProtobuf
 
-/// Refuses every call that could change the cluster. It backs the command table: a command that writes although the table
-/// says otherwise, or in a dry run, fails here.
+/// Refuses every call that could change the cluster. It backs the command table: a command that writes although the
+/// table says otherwise, or in a dry run, fails here.
 package struct ReadOnlyEtcd: EtcdWrapper {
   package let base: any Etcd
 

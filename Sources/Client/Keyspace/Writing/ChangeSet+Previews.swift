@@ -18,7 +18,11 @@ extension ChangeSet {
 
   package static func revoking(_ lease: Int64, on etcd: any Etcd) -> ChangeSet {
     ChangeSet { take in
-      let found = try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (lease, true) })
+      let found = try await etcd.leaseTimeToLive(
+        .with {
+          $0.id = lease
+          $0.keys = true
+        })
       if found.grantedTtl <= 0 { throw EtcdError.leaseNotFound }
       let keys = found.keys.sorted { $0.lexicographicallyPrecedes($1) }
       for some in keys.chunks(of: 1000) {

@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// The writes that a command has in mind. The same set is shown by a dry run, counted for a question, and written by
-/// ``ChangeWriter``. Its steps are computed as they are needed, so it can have any size.
+/// The writes that a command plans to make. The same set is shown by a dry run, counted for a confirmation prompt, and
+/// written by ``ChangeWriter``. Its steps are computed as they are needed, so it can have any size.
 package struct ChangeSet: Sendable {
   /// Changes that happen together or not at all, such as the two halves of a move.
   package struct Step: Sendable {
@@ -131,8 +131,8 @@ package struct ChangeSet: Sendable {
 extension ChangeSet.Step {
   /// The step's share of a request in bytes, roughly.
   package var size: Int {
-    changes.reduce(0) { $0 + $1.key.count + ($1.new?.value.count ?? 0) + 16 }
-      + conditions.reduce(0) { $0 + $1.key.count + 16 }
+    changes.reduce(0) { $0 + $1.key.count + ($1.new?.value.count ?? 0) + TransactionLimits.operationOverhead }
+      + conditions.reduce(0) { $0 + $1.key.count + TransactionLimits.operationOverhead }
   }
 
   /// The step's share of `--max-txn-ops`, which limits operations and conditions each.

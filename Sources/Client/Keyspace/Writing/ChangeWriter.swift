@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// Writes the steps of a change set: in one transaction if they fit, otherwise in batches that shrink to the limits of the
-/// server, a proxy and the link. Keeps an account that is true after any failure.
+/// Writes the steps of a change set: in one transaction if they fit, otherwise in batches that shrink to the limits of
+/// the server, a proxy and the link. Its counts stay accurate after any failure.
 package struct ChangeWriter: Sendable {
   /// A condition didn't hold.
   package struct Conflict: Error {
@@ -85,7 +85,8 @@ package struct ChangeWriter: Sendable {
   /// Writes all steps that were added.
   package mutating func flush() async throws {
     let whole = pending
-    (pending, pendingKeys) = (Batch(), KeySet())
+    pending = Batch()
+    pendingKeys = KeySet()
     var rest = whole.steps[...]
     if !rest.isEmpty, whole.size <= limits.bytes, whole.operationCount <= limits.operations {
       rest = try await send([whole])[...]
@@ -145,7 +146,8 @@ package struct ChangeWriter: Sendable {
 
   private mutating func note(_ batch: Batch, writtenAt revision: Int64) {
     writtenCount += batch.steps.count
-    revisions = min(revisions?.lowerBound ?? revision, revision)...max(revisions?.upperBound ?? revision, revision)
+    let known = revisions ?? revision...revision
+    revisions = min(known.lowerBound, revision)...max(known.upperBound, revision)
     didWrite(batch.steps, revision)
   }
 }

@@ -2,7 +2,7 @@ import Essentials
 import EtcdAPI
 import Synchronization
 
-/// The commands of a session that have changed the cluster, and that `undo` hasn't taken back.
+/// The commands of a session that have changed the cluster, and that have not been undone.
 package final class Journal: Sendable {
   /// At least this many commands are remembered.
   package static let depth = 1000
@@ -34,7 +34,8 @@ package final class Journal: Sendable {
     state.withLock { state in
       let writes = state.writes.suffix(state.lastCount(wholeLine: wholeLine))
       guard var joined = writes.last, writes.count > 1 else { return writes.last }
-      (joined.commits, joined.isJoined) = (writes.flatMap(\.commits), true)
+      joined.commits = writes.flatMap(\.commits)
+      joined.isJoined = true
       joined.obstacle = writes.compactMap(\.obstacle).first
       return joined
     }
@@ -47,7 +48,7 @@ package final class Journal: Sendable {
   package func add(_ write: RecordedWrite) {
     state.withLock { state in
       if state.writes.count >= 2 * Self.depth, write.line == nil || write.line != state.writes.last?.line {
-        // Half a line must not be taken for the whole.
+        // Keep all of a line's writes, so that `undo` never reverts only some of them.
         let line = state.writes[state.writes.count - Self.depth].line
         let start = line.flatMap { line in state.writes.firstIndex { $0.line == line } }
         state.writes.removeFirst(start ?? state.writes.count - Self.depth)

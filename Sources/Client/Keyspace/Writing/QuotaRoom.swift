@@ -3,13 +3,14 @@ import GoText
 
 /// The space that is left below a cluster's quota.
 ///
-/// etcd judges a transaction by its ``PutRequest/quotaCost``, which is many times what small keys take. If the cost doesn't
-/// fit, etcd raises NOSPACE, and refuses the puts of all clients. So a large transaction is measured before it is sent.
+/// etcd judges a transaction by its ``PutRequest/quotaCost``, which is many times what small keys take. If the cost
+/// doesn't fit, etcd raises NOSPACE, and refuses the puts of all clients. So a large transaction is measured before it
+/// is sent.
 struct QuotaRoom: Sendable {
   /// Up to this cost, the database would be full anyway, and asking isn't worth a round trip.
   private static let smallCost: Int64 = 64 << 10
 
-  /// The cost that may be sent before asking again; nil until the first question.
+  /// The cost that may be sent before asking again; nil until the first query.
   private var allowance: Int64?
   private var quota: Int64?
 
@@ -17,7 +18,7 @@ struct QuotaRoom: Sendable {
   static func check(_ operations: [RequestOp], on etcd: any Etcd) async throws(EtcdError) {
     var room = QuotaRoom()
     let cost = operations.reduce(0) { $0 + $1.quotaCost }
-    guard cost > smallCost, let left = await room.ask(etcd), cost >= left else { return }
+    guard cost > smallCost, let left = await room.remainingBytes(on: etcd), cost >= left else { return }
     throw .noSpace.explained(
       cause: "etcd counts \(sizeText(cost)) for these writes, and has room for \(sizeText(left)) below its quota",
       remedy: left == 0 ? Remedy.noSpace : "write fewer keys at once, or raise --quota-backend-bytes")
@@ -27,10 +28,10 @@ struct QuotaRoom: Sendable {
   mutating func take(from operations: ArraySlice<RequestOp>, on etcd: any Etcd) async -> Int {
     let costs = operations.map(\.quotaCost)
     // Deletions work during NOSPACE, unless they go with a put.
-    let unasked = costs.contains(0) ? 0 : Self.smallCost
-    if costs.count > 1, costs.reduce(0, +) > allowance ?? unasked {
+    let initialAllowance = costs.contains(0) ? 0 : Self.smallCost
+    if costs.count > 1, costs.reduce(0, +) > allowance ?? initialAllowance {
       // Half, because the size that etcd reports lags behind its writes.
-      allowance = await ask(etcd).map { $0 / 2 } ?? .max
+      allowance = await remainingBytes(on: etcd).map { $0 / 2 } ?? .max
     }
     guard var left = allowance else { return costs.count }
     let fitting = costs.prefix { cost in
@@ -42,7 +43,7 @@ struct QuotaRoom: Sendable {
   }
 
   /// The bytes that are left; 0 during the alarm. Nil if there is no quota, or the server doesn't tell.
-  private mutating func ask(_ etcd: any Etcd) async -> Int64? {
+  private mutating func remainingBytes(on etcd: any Etcd) async -> Int64? {
     let status = try? await etcd.call(RPCs.status, StatusRequest())
     if status?.errors.contains(where: { $0.contains("NOSPACE") }) == true { return 0 }
     if let status, status.dbSizeQuota != 0 { quota = status.dbSizeQuota }

@@ -1,14 +1,14 @@
 import Essentials
 import EtcdAPI
 
-/// Computes the changes that take a command back: each key as it was just before the command wrote it.
+/// Computes the changes that undo a command: each key as it was just before the command wrote it.
 package struct Reversal: Sendable {
   /// A key that can't be restored without harm.
   package struct Refusal: Error {
     package enum Reason {
       /// The key is no longer as the command left it.
       case changed, deleted, expired
-      /// Its old lease has ended. Without one, a lock or a registration would stay for ever.
+      /// Its old lease has expired or was revoked. Without one, a lock or a registration would stay for ever.
       case leaseEnded
     }
 
@@ -60,7 +60,8 @@ package struct Reversal: Sendable {
     }
   }
 
-  /// Visits the newest writes first. Of one revision, deleted keys come first: half a move back must not lose a key.
+  /// Visits the newest writes first. Of one revision, deleted keys come first: a partly undone move must not lose a
+  /// key.
   private func eachKey(_ visit: (Written) async throws -> Void) async throws {
     for some in commits.chunks(of: Self.commitsMax) {
       let named = try await askAll(orFail: some) { commit async throws(EtcdError) -> [Written] in
@@ -97,14 +98,16 @@ package struct Reversal: Sendable {
 
   private func step(for written: Written, _ leases: inout LeaseCache) async throws -> ChangeSet.Step {
     let key = written.key
-    var (before, revision) = (written.before, written.revision)
+    var before = written.before
+    var revision = written.revision
     // The key may have been written more than once.
     while let own = before?.modRevision ?? lastDeletion(of: key, before: revision), revisions.contains(own) {
-      (before, revision) = (try await etcd.pairs(of: [key], at: own - 1)[key], own)
+      before = try await etcd.pairs(of: [key], at: own - 1)[key]
+      revision = own
     }
     let change = KeyChange(key: key, old: written.now, new: before)
     let isUntouched = written.now.map(journal.origin) == (written.isPut ? written.revision : nil)
-    // Keys that came and went within one line leave nothing to take back.
+    // Keys that came and went within one line leave nothing to undo.
     if change.isNone, !isUntouched || before == nil { return ChangeSet.Step() }
     if isUntouched, try await leases.contains(before?.lease ?? 0) { return .guarded(change) }
     if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }

@@ -2,6 +2,9 @@ import EtcdAPI
 
 /// The largest transaction that a server and its proxies take, as far as their refusals have shown.
 struct TransactionLimits: Sendable {
+  /// The approximate encoded size of an operation or a condition without its key and value, in bytes.
+  static let operationOverhead = 16
+
   /// The server's `--max-txn-ops`.
   var operations = ChangeWriter.defaultOperationsMax
   /// Well below the 1.5 MiB that etcd allows by default.

@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// A transaction's changes at one revision, and a request that makes exactly these changes or none. The transaction must
-/// compare only single keys, and contain no nested one.
+/// A transaction's changes at one revision, and a request that makes exactly these changes or none. The transaction
+/// must compare only single keys, and contain no nested one.
 package struct TransactionPreview: Sendable {
   package let changes: ChangeSet
   /// True if the comparisons hold.
@@ -19,7 +19,8 @@ package struct TransactionPreview: Sendable {
     let compared = try await etcd.pairs(of: request.compare.map(\.key), at: revision)
     holds = request.compare.allSatisfy { $0.holds(for: compared[$0.key]) }
     operations = holds ? request.success : request.failure
-    var (puts, ranges) = ([PutRequest](), [KeyRange]())
+    var puts = [PutRequest]()
+    var ranges = [KeyRange]()
     for operation in operations {
       switch operation.request {
       case .requestPut(let put): puts.append(put)
@@ -37,15 +38,24 @@ package struct TransactionPreview: Sendable {
       try await ChangeSet.deleting(ranges, on: etcd, at: revision).walk(take)
     }
     keys = request.compare.map { KeyChange(key: $0.key, old: compared[$0.key]) } + written
-    (self.etcd, self.revision, deleted) = (etcd, revision, ranges)
+    self.etcd = etcd
+    self.revision = revision
+    deleted = ranges
   }
 
   /// Succeeds only if no key that it compares, puts or deletes has been added or changed since the preview.
   package var guarded: TxnRequest {
     let unchanged = deleted.map { range in
-      Compare(range) { ($0.target, $0.result, $0.modRevision) = (.mod, .less, revision + 1) }
+      Compare(range) {
+        $0.target = .mod
+        $0.result = .less
+        $0.modRevision = revision + 1
+      }
     }
-    return .with { ($0.compare, $0.success) = (keys.map(\.condition) + unchanged, operations) }
+    return .with {
+      $0.compare = keys.map(\.condition) + unchanged
+      $0.success = operations
+    }
   }
 
   /// A key that keeps ``guarded`` from succeeding; nil if there is none.
@@ -53,7 +63,11 @@ package struct TransactionPreview: Sendable {
     let now = try await etcd.pairs(of: keys.map(\.key))
     if let changed = keys.first(where: { $0.old?.modRevision != now[$0.key]?.modRevision }) { return changed.key }
     let requests = deleted.map { range in
-      RangeRequest(range) { ($0.minModRevision, $0.limit, $0.keysOnly) = (revision + 1, 1, true) }
+      RangeRequest(range) {
+        $0.minModRevision = revision + 1
+        $0.limit = 1
+        $0.keysOnly = true
+      }
     }
     return try await etcd.ranges(requests).compactMap(\.kvs.first).first?.key
   }

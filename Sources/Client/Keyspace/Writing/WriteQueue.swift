@@ -1,8 +1,9 @@
 import Essentials
 import EtcdAPI
 
-/// Sends puts and deletions of single keys together, and in order. One transaction is under way at a time, so that no write
-/// is made after one that has failed. A transaction that is refused is halved until the write that causes it goes alone.
+/// Sends puts and deletions of single keys together, and in order. One transaction is in progress at a time, so that no
+/// write is made after one that has failed. A transaction that is refused is halved until the write that causes it goes
+/// alone.
 package struct WriteQueue: Sendable {
   /// A larger transaction would keep the server's other clients waiting.
   private static let countMax = 2048
@@ -13,9 +14,9 @@ package struct WriteQueue: Sendable {
   private var limits = TransactionLimits()
   /// The number of writes to try next.
   private var window = countMax
-  /// Whether the client may write all keys. Asked again for each filling, as a script can change its user or the roles.
+  /// Whether the client may write all keys. Asked again for each batch, as a script can change its user or the roles.
   private var hasAllRights: Bool?
-  /// The leases with which the server has accepted a put of this filling.
+  /// The leases with which the server has accepted a put of this batch.
   private var permittedLeases: Set<Int64> = []
   private var pace = Pace()
   private var room = QuotaRoom()
@@ -30,7 +31,13 @@ package struct WriteQueue: Sendable {
   }
 
   package mutating func add(_ operation: RequestOp) {
-    if operations.isEmpty { (operations, keys, size, hasAllRights, permittedLeases) = ([], [], 0, nil, []) }
+    if operations.isEmpty {
+      operations = []
+      keys = []
+      size = 0
+      hasAllRights = nil
+      permittedLeases = []
+    }
     operations.append(operation)
     keys.insert(operation.key)
     size += operation.size
@@ -42,7 +49,9 @@ package struct WriteQueue: Sendable {
   package mutating func sendNext(on etcd: any Etcd) async -> (count: Int, result: Result<[ResponseOp], EtcdError>) {
     while true {
       let some = Array(operations.prefix(await nextCount(on: etcd)))
-      let (start, limit, size) = (ContinuousClock.now, limits.operations, some.reduce(0) { $0 + $1.size })
+      let start = ContinuousClock.now
+      let limit = limits.operations
+      let size = some.reduce(0) { $0 + $1.size }
       let result = await uncancelledOutcome { () async throws(EtcdError) in try await Self.send(some, limit, etcd) }
       switch result {
       case .failure(let error) where some.count > 1 && error.isRefusal:
@@ -73,7 +82,8 @@ package struct WriteQueue: Sendable {
       hasAllRights = (try? await Rights(of: nil, on: etcd))?.isUnknown == false
     }
     // Two levels of nesting hold this many.
-    let most = min(window, hasAllRights == true ? max(limit, (limit / 2 - 2) * (limit / 2)) : count)
+    let nestedCapacity = max(limit, (limit / 2 - 2) * (limit / 2))
+    let most = min(window, hasAllRights == true ? nestedCapacity : count)
     return await room.take(from: operations.prefix(most), on: etcd)
   }
 
@@ -97,7 +107,8 @@ extension RequestOp {
   fileprivate var key: Data { writtenRange?.key ?? Data() }
 
   fileprivate var size: Int {
-    if let put { put.key.count + put.value.count + 16 } else { key.count + 16 }
+    let content = if let put { put.key.count + put.value.count } else { key.count }
+    return content + TransactionLimits.operationOverhead
   }
 }
 

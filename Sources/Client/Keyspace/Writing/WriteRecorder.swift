@@ -49,7 +49,7 @@ package struct RecordedWrite: Sendable {
   package var isJoined = false
   package var commits: [Commit] = []
   package var obstacle: Obstacle?
-  /// True if the user has stopped the command while a write was under way.
+  /// True if the user has stopped the command while a write was in progress.
   package var isInterrupted = false
 }
 
@@ -59,7 +59,7 @@ package final class WriteRecorder: EtcdWrapper {
   private let isReversible: Bool
   private let record: Mutex<RecordedWrite>
 
-  /// - Parameter isReversible: true if restoring the keys takes the command back.
+  /// - Parameter isReversible: true if restoring the keys undoes the command.
   package init(_ base: any Etcd, title: String, isReversible: Bool) {
     self.base = base
     self.isReversible = isReversible

@@ -68,7 +68,7 @@ extension EtcdNode {
       if replicator == nil, let expiry = stateMachine.expiryToSchedule() { scheduleExpiry(at: expiry) }
       let response = respond(grant.timeToLive)
       if grant.remaining == 0 { return then(.success(response)) }
-      // Otherwise the next leader would go on with the time that the lease had left at its last checkpoint.
+      // Otherwise the next leader would continue with the time that the lease had left at its last checkpoint.
       var checkpoint = LeaseCheckpoint()
       checkpoint.id = id
       var request = LeaseCheckpointRequest()

@@ -9,7 +9,7 @@ extension Backup {
     notes += salvaged.notes
   }
 
-  /// Takes the first of these that it can: a sound database, a log that has everything, the database's sound pages.
+  /// Takes the first of these that it can: an intact database, a log that has everything, the database's intact pages.
   mutating func salvage(_ folder: MemberDirectory) throws(EtcdError) {
     let file = try folder.backendFile()
     guard folder.hasLog else {

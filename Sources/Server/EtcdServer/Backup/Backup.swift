@@ -3,13 +3,13 @@ import DiskIO
 import EtcdAPI
 import EtcdState
 
-/// The data in a snapshot, a backend file or a member's folder. Reading it takes no lock, and writes nothing.
+/// The data in a snapshot, a backend file or a member's directory. Reading it takes no lock, and writes nothing.
 public struct Backup: Sendable {
   var state = ClusterState()
-  /// Sentences on the data that was read, and on any that may be missing. Empty for a sound snapshot.
+  /// Sentences on the data that was read, and on any that may be missing. Empty for an intact snapshot.
   public internal(set) var notes: [String] = []
 
-  /// - Parameter salvages: whether to read what is sound in spite of damage.
+  /// - Parameter salvages: whether to read what is intact in spite of damage.
   /// - Throws: an error with the code `dataLoss` for damage.
   public init(_ path: String, on disk: any Disk = PosixDisk(), salvages: Bool = false) throws(EtcdError) {
     let folder = try MemberDirectory(path, on: disk)
@@ -31,7 +31,7 @@ public struct Backup: Sendable {
     }
   }
 
-  /// Creates the data folder of a new cluster with one member.
+  /// Creates the data directory of a new cluster with one member.
   public func restore(into folder: String, on disk: any Disk) throws(EtcdError) {
     let (memory, name) = (MemoryDisk(), "the copy")
     let file = try diskCall("cannot restore \(name)") { () throws(DiskError) in try memory.open(name, .create) }

@@ -4,7 +4,7 @@ import WAL
 
 /// The files of a member, for reading only.
 struct MemberDirectory {
-  /// As the user has named it: the data folder, or `member` in it.
+  /// As the user has named it: the data directory, or `member` in it.
   let path: String
   let disk: any Disk
   let hasLog: Bool
@@ -16,7 +16,7 @@ struct MemberDirectory {
     "\(walDirectory) has no log, so the latest writes may be missing; if it is elsewhere, see `help recovery`"
   }
 
-  /// Nil if the path names no folder.
+  /// Nil if the path names no directory.
   init?(_ path: String, on disk: any Disk) throws(EtcdError) {
     // Opening it as a file reports any other reason.
     guard let names = try? disk.list(path) else { return nil }
@@ -72,7 +72,7 @@ struct MemberDirectory {
     return (history, isTorn)
   }
 
-  /// Empty for a folder that doesn't exist.
+  /// Empty for a directory that doesn't exist.
   private static func names(in folder: String, on disk: any Disk) throws(EtcdError) -> [String] {
     try diskCall(Backup.failure(folder)) { () throws(DiskError) in try disk.exists(folder) ? disk.list(folder) : [] }
   }

@@ -3,7 +3,7 @@ import DiskIO
 import EtcdAPI
 import MVCC
 
-/// The contents of the sound pages of a damaged backend file.
+/// The contents of the intact pages of a damaged backend file.
 ///
 /// Records are stored by revision and never change. So a gap in the tree is a range of revisions, and any stray leaf with
 /// records of that range can fill it.
@@ -57,7 +57,7 @@ struct SalvagedCheckpoint {
   }
 }
 
-/// Passes on the sound pairs of each bucket, and notes which buckets have others.
+/// Passes on the intact pairs of each bucket, and notes which buckets have others.
 private final class SalvagedBuckets: BucketReader {
   private var pages: BoltSalvage
   private(set) var damaged: Set<Checkpoint.Bucket> = []

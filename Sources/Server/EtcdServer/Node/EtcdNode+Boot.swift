@@ -54,7 +54,7 @@ extension EtcdNode {
       in: environment)
   }
 
-  /// Begins to take part in the cluster. An existing folder is unchanged until then, but for `--force-new-cluster`.
+  /// Begins to take part in the cluster. An existing directory is unchanged until then, but for `--force-new-cluster`.
   public func start() throws(EtcdError) {
     try checkReachability()
     if let replicator { try replicator.start(with: links) }

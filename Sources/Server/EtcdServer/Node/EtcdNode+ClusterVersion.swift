@@ -26,7 +26,7 @@ extension EtcdNode {
     let (others, current) = (membership.members.map(\.id).filter { $0 != memberID }, membership.clusterVersion)
     let own = MinorVersion(NodeConfiguration.clusterVersion)!
     guard let links, !others.isEmpty else {
-      // A sole member doesn't raise an existing version: etcd 3.4 can then still open a folder that it wrote.
+      // A sole member doesn't raise an existing version: etcd 3.4 can then still open a directory that it wrote.
       if current.isEmpty { setClusterVersion(own, over: current) }
       if links != nil { askForVersions(after: Self.versionInterval, awaitingAllUntil: deadline) }
       return

@@ -147,6 +147,6 @@ extension EtcdNode {
 }
 
 extension EtcdError {
-  /// The answer at the peer port while a member reads its data folder.
+  /// The answer at the peer port while a member reads its data directory.
   public static let memberStarting = EtcdError(.unavailable, "etcdserver: the member is starting, or has stopped")
 }

@@ -5,7 +5,7 @@ import Replication
 
 /// Derives the member and its cluster from the configuration.
 extension NodeConfiguration {
-  /// The IDs of the member and the cluster by etcd's rule, for a folder that has none yet.
+  /// The IDs of the member and the cluster by etcd's rule, for a directory that has none yet.
   ///
   /// - Throws: the cluster to join doesn't have this member.
   var identity: LogMetadata {

@@ -6,7 +6,7 @@ public struct NodeConfiguration: Sendable {
   public enum Durability: Sendable {
     /// All data is lost when the process ends.
     case inMemory
-    /// Acknowledged writes are synced to this folder.
+    /// Acknowledged writes are synced to this directory.
     case folder(String)
   }
 
@@ -20,14 +20,14 @@ public struct NodeConfiguration: Sendable {
   public var maxLearners = 1
   /// Whether to refuse membership changes that would cost the quorum: etcd's `--strict-reconfig-check`.
   public var checksReconfiguration = true
-  /// The log's folder; nil for `member/wal` in the data folder.
+  /// The log's directory; nil for `member/wal` in the data directory.
   public var walFolder: String?
   /// Whether to publish the name and client URLs at every start, as etcd does. Otherwise only a new member publishes
   /// them.
   public var publishesAttributes = false
   /// Whether to remove all other members from the cluster: etcd's `--force-new-cluster`.
   public var forcesNewCluster = false
-  /// Whether keys in etcd's v2 store may be lost. Otherwise the node refuses a folder or a cluster that has any.
+  /// Whether keys in etcd's v2 store may be lost. Otherwise the node refuses a directory or a cluster that has any.
   public var dropsV2Keys = false
 
   // MARK: Timing

@@ -41,7 +41,7 @@ public struct SnapshotMessage: Sendable {
   var hasV2Keys = false
   /// True if it came in a file that is as this member would write it. etcd's files are not.
   public internal(set) var isFileExact = false
-  /// That file, if it is in the node's folder and durable. It saves writing the checkpoint again.
+  /// That file, if it is in the node's directory and durable. It saves writing the checkpoint again.
   public var syncedFile: TemporaryFile?
 
   public init(message: RaftMessage, checkpoint: Checkpoint) {

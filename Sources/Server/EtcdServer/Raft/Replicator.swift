@@ -93,7 +93,7 @@ final class Replicator: Sendable {
     var notify: @Sendable (Notice) -> Void = { _ in }
     /// Received snapshots, until one of them is installed.
     var received: [SnapshotMessage] = []
-    /// The effect at which an event loop has stopped, for the deciding thread to go on with.
+    /// The effect at which an event loop has stopped, for the deciding thread to continue with.
     var postponed: Replica<Proposal, Reader>.Effect?
     /// A commit index that can wait for the next write.
     var unwritten: RaftHardState?

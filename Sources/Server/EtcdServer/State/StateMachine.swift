@@ -389,7 +389,7 @@ extension StateMachine {
 
   func keep(_ hash: CompactionHash) { core.withLock { $0.keep(hash) } }
 
-  /// Goes on removing compacted revisions, after a restart.
+  /// Resumes removing compacted revisions, after a restart.
   func resumeSweep() { if core.withLock({ $0.beginSweep() }) { sweep() } }
 
   func sweepStep() -> SweepStep { core.withLock { $0.sweepStep() } }

@@ -154,7 +154,7 @@ final class CheckpointWriter: Sendable {
       let isNewest = try placed.withLock { placed in
         if placed > checkpoint.position.index { return false }
         try disk.rename(temporary, to: path)
-        // This syncs the folder, and so makes both renames durable.
+        // This syncs the directory, and so makes both renames durable.
         let markerBegun = runtime.now
         try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
         metrics.markerSync.observe(runtime.now - markerBegun)

@@ -13,15 +13,15 @@ extension FolderStorage {
   /// out.
   static let emptySnapshotRecord = LogRecord(.snapshot, [0x08, 0, 0x10, 0])
 
-  /// Opens or creates a data folder, and recovers its content.
+  /// Opens or creates a data directory, and recovers its content.
   ///
-  /// An existing folder is only read. A torn write at the end of its log was never acknowledged, and is cut off by
+  /// An existing directory is only read. A torn write at the end of its log was never acknowledged, and is cut off by
   /// ``beginWriting(_:)``. Any other damage, or files that don't belong together, are refused.
   ///
   /// - Parameters:
-  ///   - walFolder: the log's folder, if it isn't in the data folder.
-  ///   - identity: the member and cluster that a new folder belongs to.
-  ///   - dropsV2Keys: whether to accept a folder with keys in etcd's v2 store, which are then lost.
+  ///   - walFolder: the log's directory, if it isn't in the data directory.
+  ///   - identity: the member and cluster that a new directory belongs to.
+  ///   - dropsV2Keys: whether to accept a directory with keys in etcd's v2 store, which are then lost.
   ///   - checkpointEntryCount: the number of entries after which a checkpoint is due, however small they are; nil for
   ///     no limit.
   ///   - logger: receives a line for each checkpoint.
@@ -109,7 +109,7 @@ extension FolderStorage {
     return (storage, recovered)
   }
 
-  /// Whether the folder holds a node's data.
+  /// Whether the directory holds a node's data.
   public static func isInitialized(
     _ folder: String, walFolder: String? = nil, on disk: any Disk = PosixDisk()
   ) throws(EtcdError) -> Bool {
@@ -118,7 +118,7 @@ extension FolderStorage {
 
   static func openingFailure(_ folder: String) -> String { "cannot open the data folder \(folder)" }
 
-  /// Prevents a second process from opening the folder. etcd fails on the log's own lock.
+  /// Prevents a second process from opening the directory. etcd fails on the log's own lock.
   static func lock(_ folder: String, on disk: any Disk) throws(DiskError) -> any DiskFile {
     try disk.createDirectory(PosixDisk.folder(of: lockPath(folder)))
     let lock = try disk.open(lockPath(folder), .openOrCreate)
@@ -130,7 +130,7 @@ extension FolderStorage {
     try logCall(message) { () throws(LogError) in try LogWriter.exists(folder, on: disk) }
   }
 
-  /// Refuses a folder that was put together from the data of different members.
+  /// Refuses a directory that was put together from the data of different members.
   private static func checkBelonging(
     _ membership: Membership, to identity: LogMetadata,
     _ message: String
@@ -185,7 +185,7 @@ extension FolderStorage {
   private static func createLog(
     _ walDirectory: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int
   ) throws(EtcdError) -> LogWriter {
-    // A new folder had no lock yet when it was found empty.
+    // A new directory had no lock yet when it was found empty.
     if try holdsLog(walDirectory, message, on: disk) {
       throw EtcdError(.failedPrecondition, message, cause: "another process has just created it", remedy: "try again")
     }

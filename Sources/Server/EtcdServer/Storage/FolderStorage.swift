@@ -6,7 +6,7 @@ import Logging
 import ProtobufWire
 import WAL
 
-/// A node's data folder, with etcd's layout:
+/// A node's data directory, with etcd's layout:
 ///
 ///     member/wal/*.wal            the log
 ///     member/wal/*.wal.broken     a segment as it was before its torn end was cut off
@@ -17,11 +17,12 @@ import WAL
 /// A checkpoint is written to `db.tmp` while writes continue, then renamed to `db`. After that, the log gets a record
 /// of it, and segments that are no longer needed are removed. A snapshot from the leader is stored the same way.
 ///
-/// etcd may get the folder back after any stop or crash. So a checkpoint replaces what some of its releases would misread:
-/// at the start, outdated members in the backend file, and at any time, an entry that ``RaftEntry/misleadsEtcd``.
+/// etcd may get the directory back after any stop or crash. So a checkpoint replaces what some of its releases would
+/// misread: at the start, outdated members in the backend file, and at any time, an entry that
+/// ``RaftEntry/misleadsEtcd``.
 public final class FolderStorage: Storage, @unchecked Sendable {
   enum Log {
-    /// Nothing in the folder has been changed yet, so the node can still refuse to start without leaving a trace.
+    /// Nothing in the directory has been changed yet, so the node can still refuse to start without leaving a trace.
     case recovered(RecoveredLog)
     case open(LogWriter)
   }
@@ -30,7 +31,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   let folder: String
   let disk: any Disk
   private var log: Log
-  /// Nil until the first write if the folder has no such file yet. The log has a lock of its own.
+  /// Nil until the first write if the directory has no such file yet. The log has a lock of its own.
   private var lock: (any DiskFile)?
   private let logger: Logger
   private let metrics: NodeMetrics
@@ -46,9 +47,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var entriesSinceCheckpoint: Int
   /// The last entry that may have changed the state. The first entry of each leader is empty and does not.
   private var lastChangeIndex: UInt64
-  /// Whether the folder needs its first checkpoint. Scripts that back up `member/snap/db` expect it from the start.
+  /// Whether the directory needs its first checkpoint. Scripts that back up `member/snap/db` expect it from the start.
   private var lacksCheckpoint: Bool
-  /// Whether etcd could misread the folder as it was found.
+  /// Whether etcd could misread the directory as it was found.
   private let wasMisleading: Bool
   /// The last entry that misleads etcd, until a checkpoint with it has begun.
   private var misleadingIndex: UInt64?
@@ -81,7 +82,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     misleadingIndex = history.entries.last(where: \.misleadsEtcd)?.index
   }
 
-  /// The folder of the checkpoint. Files whose names end in `.tmp` are unfinished, and are removed at the next start.
+  /// The directory of the checkpoint. Files whose names end in `.tmp` are unfinished, and are removed at the next
+  /// start.
   public static func snapshotDirectory(_ folder: String) -> String { "\(folder)/member/snap" }
   static func checkpointPath(_ folder: String) -> String { "\(snapshotDirectory(folder))/db" }
   static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
@@ -94,7 +96,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     try? recordCheckpoint()?.remove()
   }
 
-  /// Returns the open log. The first call repairs what a crash has left in the folder.
+  /// Returns the open log. The first call repairs what a crash has left in the directory.
   private func writer() throws(EtcdError) -> LogWriter {
     switch log {
     case .open(let writer): return writer
@@ -182,7 +184,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     checkpoints.begin(checkpoint, then: then)
   }
 
-  // The order of writes makes the folder usable after a crash at any point:
+  // The order of writes makes the directory usable after a crash at any point:
   //
   //     …entries 48 49 50 | snapshot 900 | <- db takes its place -> | commit 900 | entries 901 …
   //                         ignored while db is older                 impossible while db is older

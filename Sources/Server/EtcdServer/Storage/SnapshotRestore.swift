@@ -13,7 +13,7 @@ extension SnapshotRestore {
     public var clusterID: UInt64
   }
 
-  /// Creates and syncs the folder.
+  /// Creates and syncs the directory.
   ///
   ///     db       members, members_removed      the new cluster's
   ///              meta                          position and voters those of the log below; the rest as it was
@@ -21,8 +21,8 @@ extension SnapshotRestore {
   ///     log      metadata | an entry for each member that joins | state | snapshot at the last of them
   ///     marker   TERM-INDEX.snap, for etcd
   ///
-  /// - Parameter snapshotDisk: where the snapshot is, if not on the folder's disk.
-  /// - Throws: if one of the folders exists and isn't empty, or the snapshot cannot be read.
+  /// - Parameter snapshotDisk: where the snapshot is, if not on the directory's disk.
+  /// - Throws: if one of the directories exists and isn't empty, or the snapshot cannot be read.
   public func run(on disk: any Disk = PosixDisk(), from snapshotDisk: (any Disk)? = nil) throws(EtcdError) -> Identity {
     let message = "cannot restore \(snapshot) into \(folder)"
     do {
@@ -42,7 +42,7 @@ extension SnapshotRestore {
       try writeLog(own, clusterID, membership, position, on: disk)
       let marker = SnapshotMarker(position: position, membership: membership)
       try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
-      // Written last: a folder without it is refused, so an interrupted restore isn't mistaken for a complete one.
+      // Written last: a directory without it is refused, so an interrupted restore isn't mistaken for a complete one.
       try disk.rename(path + ".tmp", to: path)
       try disk.syncDirectory(FolderStorage.snapshotDirectory(folder))
       return Identity(memberID: own.id, clusterID: clusterID)
@@ -70,7 +70,7 @@ extension SnapshotRestore {
     }
   }
 
-  /// Whether a folder is readable, and empty but for what a new file system contains.
+  /// Whether a directory is readable, and empty but for what a new file system contains.
   private func isEmpty(_ folder: String, on disk: any Disk) -> Bool {
     (try? disk.list(folder))?.allSatisfy { $0 == "lost+found" } ?? false
   }

@@ -12,7 +12,8 @@ import EtcdState
 public protocol Storage: AnyObject, Sendable {
   /// Makes what was recovered durable. Until this call or the first append, the storage changes nothing, even when it is
   /// closed.
-  /// - Parameter recovered: the state with the committed entries. It is written now if etcd could misread the folder.
+  /// - Parameter recovered: the state with the committed entries. It is written now if etcd could misread the
+  ///   directory.
   func beginWriting(_ recovered: Checkpoint?) throws(EtcdError)
 
   /// Writes entries and the hard state, if it changed, to the log, in one write and one fdatasync. The first entry
@@ -44,11 +45,11 @@ public protocol Storage: AnyObject, Sendable {
   /// The state of the last checkpoint. May be read on any thread.
   var lastCheckpoint: LastCheckpoint { get }
 
-  /// Closes the folder after any unfinished checkpoint.
+  /// Closes the directory after any unfinished checkpoint.
   /// - Parameters:
   ///   - checkpoint: the final state. It is written if the last checkpoint is older, so that a copy of the backend file
   ///     is complete.
-  ///   - then: called when the folder is closed.
+  ///   - then: called when the directory is closed.
   func close(with checkpoint: Checkpoint?, then: @escaping @Sendable () -> Void)
 }
 
@@ -86,7 +87,7 @@ public struct RecoveredState: Sendable {
   /// Entries up to `position` that are still in the log, ascending without a gap.
   public var earlierEntries: [RaftEntry] = []
   public var hardState: RaftHardState
-  /// The member and the cluster that the folder belongs to.
+  /// The member and the cluster that the directory belongs to.
   public var identity: LogMetadata
   /// Whether nothing was ever appended, so that the node has to bootstrap its cluster.
   public var isFresh: Bool

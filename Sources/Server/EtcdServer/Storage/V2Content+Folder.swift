@@ -2,7 +2,7 @@ import DiskIO
 import EtcdAPI
 
 extension V2Content {
-  /// Looks for keys of the v2 store in the folder of a member that doesn't run.
+  /// Looks for keys of the v2 store in the directory of a member that doesn't run.
   public init(ofFolder folder: String, walDirectory: String, on disk: any Disk = PosixDisk()) throws(EtcdError) {
     let message = "cannot check the data folder \(folder)"
     var log = try ClusterLog(reading: walDirectory, upTo: .max, on: disk, message)

@@ -15,7 +15,7 @@ struct V2Store: Codable {
     case currentVersion = "CurrentVersion"
   }
 
-  /// A folder if it has children, otherwise a file.
+  /// A directory if it has children, otherwise a file.
   struct Node: Codable {
     var path: String
     var value = ""
@@ -39,7 +39,7 @@ struct V2Store: Codable {
     fileprivate var hasChildren: Bool { children?.isEmpty == false }
   }
 
-  /// True if it has anything but the members. Users and roles leave their empty folders behind.
+  /// True if it has anything but the members. Users and roles leave their empty directories behind.
   var hasClientContent: Bool {
     (root.children ?? [:]).contains { name, node in
       switch name {

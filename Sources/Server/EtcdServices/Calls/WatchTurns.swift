@@ -3,7 +3,7 @@ import NIOCore
 import NIOPosix
 
 /// Shares an event loop between its watches and its other calls. A write can wake thousands of watches. They pause now and
-/// then, so that the next write can be on its way to the disk while they go on.
+/// then, so that the next write can be on its way to the disk while they continue.
 final class WatchTurns {
   /// About a quarter of a millisecond.
   private static let responsesPerTurn = 256

@@ -40,7 +40,7 @@ enum EnvironmentReader {
   }
 
   /// Removes the quotes that `docker --env-file` keeps around a value, and the carriage return of a file from Windows.
-  /// Otherwise, the server would start with an empty data folder beside the real one.
+  /// Otherwise, the server would start with an empty data directory beside the real one.
   static func withoutQuotes(
     _ text: String, of variable: String, _ log: (Logger.Level, _ message: String, Logger.Metadata) -> Void
   ) -> String {

@@ -241,9 +241,9 @@ extension GRPCConnection {
 }
 
 extension NetworkAddress {
-  /// Lets the system ask the other side of an idle TCP connection whether it is still there, and close the connection if
-  /// there is no answer within a minute. Firewalls and balancers drop idle connections without a word, and HTTP/2's own
-  /// PINGs are forbidden while no call is open.
+  /// Lets the system ask the other side of an idle TCP connection whether it is still there, and close the connection
+  /// if there is no answer within a minute. Firewalls and balancers drop idle connections without a word, and HTTP/2's
+  /// own PINGs are forbidden while no call is open.
   fileprivate func noticeDeadPeer(of channel: any Channel) {
     guard case .host = self else { return }
     #if canImport(Darwin)

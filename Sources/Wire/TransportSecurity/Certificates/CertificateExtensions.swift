@@ -15,12 +15,12 @@ public enum CertificateUsage: Sendable, CaseIterable {
 
 /// The extensions of a certificate that decide Go's verdict.
 ///
-/// Basic constraints and usages are read here, because swift-certificates refuses forms that authorities write and Go
+/// Basic constraints and usages are read here, because swift-certificates refuses forms that CAs write and Go
 /// accepts: a default that is spelled out, a path length without `CA:TRUE`, unused bits, a usage that is listed twice.
 struct CertificateExtensions: Sendable {
   /// `CA` in the basic constraints; nil without them.
   private(set) var isAuthority: Bool?
-  /// The most intermediate authorities that may stand below this certificate.
+  /// The most intermediate CAs that may stand below this certificate.
   private(set) var pathLength: Int?
   /// False if there are key usages, and keyCertSign isn't among them.
   private(set) var keyMaySignCertificates = true

@@ -9,7 +9,7 @@ struct CertificatePolicies: Sendable {
 
   /// As encoded, because a policy may be a UUID, which is too large for `ASN1ObjectIdentifier`.
   private var listed: Set<ArraySlice<UInt8>> = []
-  /// For a policy of this authority, the equivalent ones of the certificates that it signs.
+  /// For a policy of this CA, the equivalent ones of the certificates that it signs.
   private var mappings: [ArraySlice<UInt8>: Set<ArraySlice<UInt8>>] = [:]
   /// The number of further certificates after which a policy is required, mappings end, and `anyPolicy` stops counting.
   private var limits = Limits()

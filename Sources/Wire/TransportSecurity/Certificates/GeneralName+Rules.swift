@@ -2,7 +2,7 @@ import GRPCWire
 import SwiftASN1
 import X509
 
-/// Go's rules for alternative names, and for the constraints that an authority puts on them.
+/// Go's rules for SANs, and for the constraints that a CA puts on them.
 extension GeneralName {
   /// Go reads four kinds, and ignores the others.
   var isUnderstood: Bool {
@@ -12,7 +12,7 @@ extension GeneralName {
     }
   }
 
-  /// Whether Go reads a certificate that has this alternative name.
+  /// Whether Go reads a certificate that has this SAN.
   var isValidName: Bool {
     switch self {
     case .ipAddress(let address): [4, 16].contains(address.bytes.count)
@@ -53,7 +53,7 @@ extension GeneralName {
     }
   }
 
-  /// Whether an authority with these constraints may sign for this name. A kind of name without constraints is free.
+  /// Whether a CA with these constraints may sign for this name. A kind of name without constraints is free.
   func isAllowed(by constraints: NameConstraints) -> Bool {
     guard canBeConstrained else { return false }
     let permitted = constraints.permittedSubtrees.compactMap { lies(in: $0, orOverlaps: false) }
@@ -61,7 +61,7 @@ extension GeneralName {
       && !constraints.excludedSubtrees.contains { lies(in: $0, orOverlaps: true) == true }
   }
 
-  /// Below an authority with any constraints, Go refuses names that it couldn't compare with them.
+  /// Below a CA with any constraints, Go refuses names that it couldn't compare with them.
   private var canBeConstrained: Bool {
     switch self {
     case .dnsName(let name): return Self.isDomain(name[...])

@@ -3,7 +3,7 @@ import EtcdAPI
 import SwiftASN1
 
 /// The serial numbers of revoked certificates (RFC 5280). Like etcd, it doesn't check the signature and dates of the list,
-/// and ignores which authority issued a certificate.
+/// and ignores which CA issued a certificate.
 ///
 ///     CertificateList = { { version?, algorithm, issuer, thisUpdate, nextUpdate?, { { serial, date, … } … }?, … }, … }
 struct RevocationList: Sendable {

@@ -19,7 +19,7 @@ struct SelfSignedCertificate {
     }
     let extensions = try Certificate.Extensions {
       Critical(KeyUsage(digitalSignature: true, keyCertSign: true))
-      // An authority, so that clients accept it as --cacert. Some refuse etcd's, which aren't.
+      // A CA, so that clients accept it as --cacert. Some refuse etcd's, which aren't.
       Critical(BasicConstraints.isCertificateAuthority(maxPathLength: nil))
       try ExtendedKeyUsage([.serverAuth])
       SubjectAlternativeNames(names)

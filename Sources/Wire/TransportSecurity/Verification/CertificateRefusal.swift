@@ -3,7 +3,7 @@ public struct CertificateRefusal: Error, CustomStringConvertible {
   /// Names the certificate: `the client's certificate 'joe' expired on 2021-01-31`.
   public let cause: String
   public let remedy: String
-  /// True if the certificate may be sound, and only its authority is unknown.
+  /// True if the certificate may be valid, and only its CA is unknown.
   public var isUntrusted = false
 
   public var description: String { cause }

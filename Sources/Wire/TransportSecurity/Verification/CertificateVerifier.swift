@@ -35,7 +35,7 @@ public struct CertificateVerifier: Sendable {
     self.trusted = trusted
   }
 
-  /// - Parameter shown: the other side's own certificate, then any intermediate authorities, in DER.
+  /// - Parameter shown: the other side's own certificate, then any intermediate CAs, in DER.
   /// - Returns: the chain, from the other side's own certificate to a trusted one.
   @discardableResult
   public func verify(_ shown: [[UInt8]]) throws(CertificateRefusal) -> [ParsedCertificate] {

@@ -61,7 +61,7 @@ struct ChainRules {
     for (index, authority) in chain.enumerated().dropFirst() {
       try checkAlone(authority)
       let extensions = authority.extensions
-      // Before version 3, nothing marked an authority. Go takes such a certificate for one only if it is trusted.
+      // Before version 3, nothing marked a CA. Go takes such a certificate for one only if it is trusted.
       let isAuthority = extensions.isAuthority ?? (!authority.isVersion3 && index == chain.count - 1)
       guard isAuthority, extensions.keyMaySignCertificates else {
         throw ChainProblem(

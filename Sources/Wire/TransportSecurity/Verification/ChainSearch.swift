@@ -1,6 +1,6 @@
 import X509
 
-/// Looks for a chain from a leaf to a trusted certificate that keeps all rules. There may be several candidates: authorities
+/// Looks for a chain from a leaf to a trusted certificate that keeps all rules. There may be several candidates: CAs
 /// are renewed under the same name, and sign each other.
 struct ChainSearch {
   private let trusted: TrustedCAs
@@ -43,7 +43,7 @@ struct ChainSearch {
     return nil
   }
 
-  /// Counts a step. False if none is left, or the same authority is already in the chain (RFC 4158, 5.2).
+  /// Counts a step. False if none is left, or the same CA is already in the chain (RFC 4158, 5.2).
   private mutating func mayExtend(_ chain: [ParsedCertificate], by issuer: ParsedCertificate) -> Bool {
     stepsLeft -= 1
     return stepsLeft >= 0

@@ -2,7 +2,7 @@ import DiskIO
 import EtcdAPI
 import Platform
 
-/// The certificates in which a chain may end. As in Go, they needn't have signed themselves, and one that is no authority
+/// The certificates in which a chain may end. As in Go, they needn't have signed themselves, and one that is not a CA
 /// vouches only for itself.
 public struct TrustedCAs: Sendable {
   private let forServers: CertificatePool
@@ -24,9 +24,9 @@ public struct TrustedCAs: Sendable {
     self.flag = flag
   }
 
-  /// The authorities that this machine trusts; possibly none.
+  /// The CAs that this machine trusts; possibly none.
   ///
-  /// - Parameter flag: the one that names other authorities instead.
+  /// - Parameter flag: the one that names other CAs instead.
   public init(systemOr flag: String) {
     forServers = SystemCAs.read()
     forClients = forServers
@@ -37,7 +37,7 @@ public struct TrustedCAs: Sendable {
 
   func pool(for usage: CertificateUsage) -> CertificatePool { usage == .serverAuth ? forServers : forClients }
 
-  /// The authorities in the file, or the system's without one.
+  /// The CAs in the file, or the system's without one.
   ///
   /// - Throws: if the file can't be used, or the system has none, because no certificate could be verified.
   public static func read(_ file: String?, from flag: String) throws(EtcdError) -> TrustedCAs {
@@ -51,7 +51,7 @@ public struct TrustedCAs: Sendable {
   }
 }
 
-/// Finds the machine's authorities where Go's programs do on Linux: in the first of several files, and in some folders.
+/// Finds the machine's CAs where Go's programs do on Linux: in the first of several files, and in some directories.
 ///
 ///     SSL_CERT_FILE   the file to read instead of the system's
 ///     SSL_CERT_DIR    the folders to read instead of the system's, separated by colons
@@ -67,7 +67,7 @@ private enum SystemCAs {
     let inFolders = (variable("SSL_CERT_DIR")?.split(separator: ":").map(String.init) ?? folders).flatMap { folder in
       ((try? PosixDisk().list(folder)) ?? []).map { "\(folder)/\($0)" }
     }
-    // The folders hold several links to each file, and the file repeats their certificates.
+    // The directories hold several links to each file, and the file repeats their certificates.
     var seenFiles: Set<FileStamp?> = []
     var seenCertificates: Set<[UInt8]> = []
     let encoded = ([file].compactMap { $0 } + inFolders).filter { seenFiles.insert(FileStamp($0)).inserted }
