@@ -92,7 +92,8 @@ extension Command {
         $0.range = range
       })
     // As in etcdctl, the message shows the key as typed, even an empty one that stands for a zero byte.
-    let (key, end) = (invocation.shown(Data(invocation.words[1].bytes)), invocation.shown(range.end))
+    let key = invocation.shown(Data(invocation.words[1].bytes))
+    let end = invocation.shown(range.end)
     let what =
       switch range.end {
       case Data(): "key \(key)"

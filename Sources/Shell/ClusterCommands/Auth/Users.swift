@@ -98,7 +98,8 @@ extension Command {
     examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], effects: .administers,
     output: .plain, wordsMessage: "user grant command requires user name and role name as its argument"
   ) { invocation in
-    let (user, role) = (invocation.words[0].text, invocation.words[1].text)
+    let user = invocation.words[0].text
+    let role = invocation.words[1].text
     let response = try await invocation.etcd.userGrantRole(
       .with {
         $0.user = user
@@ -118,7 +119,8 @@ extension Command {
       "clients of the user \($0.words[0].shown) lose the permissions of \($0.words[1].shown). revoke the role?"
     }
   ) { invocation in
-    let (user, role) = (invocation.words[0].text, invocation.words[1].text)
+    let user = invocation.words[0].text
+    let role = invocation.words[1].text
     let response = try await invocation.etcd.userRevokeRole(
       .with {
         $0.name = user
@@ -160,7 +162,7 @@ private struct NewPassword {
     if !invocation[Command.isInteractive] {
       let input = try await session.input.data()
       if input.isTyped { return try await input.nextSecret(prompt: "") ?? "" }
-      // Input that never came must not leave an account that anyone can open.
+      // Missing input must not create an account with an empty password.
       guard let line = try await input.nextLine(prompt: "") else {
         throw ShellError.badArguments(
           "empty password", cause: "standard input is empty",

@@ -35,11 +35,11 @@ extension Command {
 
 /// One member's health, as etcdctl v2 reports it.
 private struct MemberCheck {
-  enum State { case healthy, unhealthy, unseen }
+  enum State { case healthy, unhealthy, unchecked }
 
   let member: Member
   let state: State
-  /// Nil if it has none.
+  /// Nil if the member has published no client URL.
   let address: String?
 
   var line: String {
@@ -48,14 +48,15 @@ private struct MemberCheck {
     return switch state {
     case .healthy: "member \(id) is healthy: got healthy result from \(address)"
     case .unhealthy: "member \(id) is unhealthy: got unhealthy result from \(address)"
-    case .unseen: "member \(id) is unreachable: it can't be checked from here at \(address)"
+    case .unchecked: "member \(id) is unreachable: it can't be checked from here at \(address)"
     }
   }
 }
 
 extension Diagnosis {
   fileprivate func failure(after checks: [MemberCheck]) -> ShellError {
-    let count = checks.count { $0.state == (verdict == .unknown ? .unseen : .unhealthy) }
+    let reportedState: MemberCheck.State = verdict == .unknown ? .unchecked : .unhealthy
+    let count = checks.count { $0.state == reportedState }
     if count == 0 {
       // The members' lines don't explain the verdict.
       return ShellError(
@@ -90,9 +91,9 @@ extension Observation {
     let state: MemberCheck.State =
       switch condition {
       case .serving: alarms?.isEmpty == false ? .unhealthy : .healthy
-      case .unreachable, .unknown, .refusing: .unseen
+      case .unreachable, .unknown, .refusing: .unchecked
       // If no member answers, the fault may be in the network and not in the cluster.
-      case .down: reached.isEmpty ? .unseen : .unhealthy
+      case .down: reached.isEmpty ? .unchecked : .unhealthy
       case .leaderless, .stalled, .unstarted, .foreign: .unhealthy
       }
     // A healthy result names the address that gave it, spelled as the member advertises it.

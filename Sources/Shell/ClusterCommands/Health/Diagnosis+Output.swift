@@ -20,73 +20,96 @@ extension Invocation {
 }
 
 extension Diagnosis {
-  /// Prints the members, how many of them may fail, and the verdict.
+  /// Prints the members, the number of failures that the cluster can tolerate, and the verdict.
   func show(for invocation: Invocation) throws {
-    let (members, console) = (members(isForProgram: false), invocation.console)
+    let members = members(isForProgram: false)
+    let console = invocation.console
     try invocation.show(invocation.audience == .person ? members.forPerson : members.forPipe)
     console.writeLine("")
-    if invocation.audience == .person, let waits = waitsText { console.writeLine(waits) }
+    if invocation.audience == .person, let waits = latencyText { console.writeLine(waits) }
     if let spare = spareText, observation.members.count > 1 { console.writeLine(console.fitted(spare)) }
     console.writeLine(console.fitted(text(withEndpoints: invocation.audience != .person)))
   }
 
   /// `a read takes 1 to 2 ms, and a write 4 ms`; nil if they weren't timed.
-  private var waitsText: String? {
+  private var latencyText: String? {
     func text(_ times: KeyPath<Waits, Waits.Times>) -> String? {
       let all = observation.serving.compactMap { observation.waits(at: $0)?[keyPath: times].typical }
       guard let least = all.min(), let most = all.max() else { return nil }
-      let (from, to) = (Int((least * 1000).rounded(.up)), Int((most * 1000).rounded(.up)))
+      let from = Int((least * 1000).rounded(.up))
+      let to = Int((most * 1000).rounded(.up))
       return from == to ? "\(to) ms" : "\(from) to \(to) ms"
     }
-    return text(\.read).map { "a read takes \($0)" + (text(\.write).map { ", and a write \($0)" } ?? "") }
+    guard let read = text(\.read) else { return nil }
+    guard let write = text(\.write) else { return "a read takes \(read)" }
+    return "a read takes \(read), and a write \(write)"
   }
 
-  /// One row for each endpoint, and for each member that none names.
+  /// One row for each endpoint, and for each member that has no endpoint.
   ///
-  /// - Parameter isForProgram: adds the state, and keeps `leader` to true and false.
+  /// - Parameter isForProgram: adds the state and the latencies, and allows only Boolean values in `leader`.
   func members(isForProgram: Bool) -> Records {
-    let names = [
+    var columns = [
       "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version", "name", "revision", "in use",
     ]
+    if isForProgram { columns += ["state", "learner", "read ms", "write ms"] }
     let rows = observation.probes.map { probe in
-      var row = row(of: probe)
-      guard isForProgram else { return row }
-      if case .text = row[1] { row[1] = observation.condition(of: probe) == .serving ? .flag(false) : .nothing }
-      let waits = observation.waits(at: probe)
-      let times = [waits?.read.typical, waits?.write.typical].map {
-        $0.map { Records.Field.decimal($0 * 1000) } ?? .nothing
-      }
-      return row + [
-        .text(observation.condition(of: probe).rawValue), probe.member == nil ? .nothing : .flag(probe.isLearner),
-      ] + times
+      let fields = fields(of: probe, isForProgram: isForProgram)
+      return columns.map { fields[$0, default: .nothing] }
     }
-    return Records(names + (isForProgram ? ["state", "learner", "read ms", "write ms"] : []), rows: rows)
+    return Records(columns, rows: rows)
   }
 
-  private func row(of probe: Probe) -> [Records.Field] {
-    let seen = observation
-    let name = probe.member.map { Records.Field.text($0.title) } ?? .nothing
-    if let absence = seen.condition(of: probe).absence {
-      return [.text(probe.endpoint), .text(absence)] + Array(repeating: .nothing, count: 7) + [
-        name, .nothing, .nothing,
-      ]
+  /// The values that are known for a member, by column name.
+  private func fields(of probe: Probe, isForProgram: Bool) -> [String: Records.Field] {
+    let condition = observation.condition(of: probe)
+    let latencies = observation.waits(at: probe)
+    var fields: [String: Records.Field] = [:]
+    fields["endpoint"] = .text(probe.endpoint)
+    fields["leader"] = leaderField(of: probe, isForProgram: isForProgram)
+    fields["state"] = .text(condition.rawValue)
+    fields["read ms"] = latencies?.read.typical.map { .decimal($0 * 1000) }
+    fields["write ms"] = latencies?.write.typical.map { .decimal($0 * 1000) }
+    if let member = probe.member {
+      fields["name"] = .text(member.title)
+      fields["learner"] = .flag(probe.isLearner)
     }
-    let isSuspect = seen.suspects.isEmpty || seen.suspects.contains { $0 == probe.member }
-    let alarms =
-      (seen.isRaised(.nospace) ? ["NOSPACE"] : []) + (seen.isRaised(.corrupt) && isSuspect ? ["CORRUPT"] : [])
-    func size(_ bytes: Int64?) -> Records.Field { bytes.map { .size($0) } ?? .nothing }
-    return [
-      .text(probe.endpoint), probe.isLearner ? .text("learner") : seen.isLeading(probe).map { .flag($0) } ?? .nothing,
-      .number(probe.term), .number(probe.status?.raftIndex), .number(seen.lag(of: probe)), size(probe.size),
-      size(probe.quota), alarms.isEmpty ? .nothing : .text(alarms.joined(separator: " ")),
-      probe.version.map { .text($0) } ?? .nothing, name, probe.revision.map { .count($0) } ?? .nothing,
-      size(probe.sizeInUse),
-    ]
+    if condition.absence != nil { return fields }
+
+    fields["term"] = .number(probe.term)
+    fields["index"] = .number(probe.status?.raftIndex)
+    fields["lag"] = .number(observation.lag(of: probe))
+    fields["size"] = probe.size.map { .size($0) }
+    fields["quota"] = probe.quota.map { .size($0) }
+    fields["alarms"] = alarmsField(of: probe)
+    fields["version"] = probe.version.map { .text($0) }
+    fields["revision"] = probe.revision.map { .count($0) }
+    fields["in use"] = probe.sizeInUse.map { .size($0) }
+    return fields
+  }
+
+  private func leaderField(of probe: Probe, isForProgram: Bool) -> Records.Field {
+    let condition = observation.condition(of: probe)
+    if let absence = condition.absence { return isForProgram ? .nothing : .text(absence) }
+    if probe.isLearner {
+      guard isForProgram else { return .text("learner") }
+      return condition == .serving ? .flag(false) : .nothing
+    }
+    return observation.isLeading(probe).map { .flag($0) } ?? .nothing
+  }
+
+  private func alarmsField(of probe: Probe) -> Records.Field {
+    // If it is unknown which member is corrupt, every row shows the alarm.
+    let mayBeCorrupt = observation.suspects.isEmpty || observation.suspects.contains { $0 == probe.member }
+    var alarms: [String] = []
+    if observation.isRaised(.nospace) { alarms.append("NOSPACE") }
+    if observation.isRaised(.corrupt), mayBeCorrupt { alarms.append("CORRUPT") }
+    return alarms.isEmpty ? .nothing : .text(alarms.joined(separator: " "))
   }
 }
 
 extension Observation.Condition {
-  /// The text that a table shows in place of a member's figures; nil if it has some.
+  /// The text that a table shows in place of a member's status; nil if the status is available.
   var absence: String? {
     switch self {
     case .serving, .leaderless, .stalled: nil
@@ -119,7 +142,7 @@ extension Records {
       rows: omissions.map { [.text($0.check.rawValue), $0.member.map { .text($0) } ?? .nothing, .text($0.reason)] })
   }
 
-  /// The table of members up to the version: scripts count on its columns.
+  /// The table of members up to the version column. Scripts depend on exactly these columns.
   fileprivate var forPipe: Records {
     let end = names.firstIndex(of: "name")!
     return Records(Array(names[..<end]), rows: rows.map { Array($0[..<end]) })
@@ -127,13 +150,18 @@ extension Records {
 
   /// The table of members for 80 columns: the name first, and the endpoint without its scheme.
   fileprivate var forPerson: Records {
-    let name = names.firstIndex(of: "name")!
-    let rows = rows.map { row in
-      guard case .text(let endpoint) = row[0], endpoint.hasPrefix("http") else {
-        return [row[name] == row[0] ? .nothing : row[name]] + row[..<name]
+    let nameColumn = names.firstIndex(of: "name")!
+    let rows = rows.map { row -> [Field] in
+      var name = row[nameColumn]
+      var endpoint = row[0]
+      if case .text(let url) = endpoint, url.hasPrefix("http") {
+        endpoint = .text(String(ClusterIdentity.address(url)))
+      } else if name == endpoint {
+        // An embedded node's endpoint is its name.
+        name = .nothing
       }
-      return [row[name], .text(String(ClusterIdentity.address(endpoint)))] + row[1..<name]
+      return [name, endpoint] + row[1..<nameColumn]
     }
-    return Records(["name"] + names[..<name], rows: rows)
+    return Records(["name"] + names[..<nameColumn], rows: rows)
   }
 }

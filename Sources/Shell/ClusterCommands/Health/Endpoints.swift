@@ -61,13 +61,13 @@ extension Command {
     var (hashes, failure) = try await askEndpoints(for: "hash", invocation) { endpoint async throws(EtcdError) in
       EndpointHashKV(endpoint: endpoint, hash: try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint))
     }
-    // etch sends this field of 3.6, but scripts expect the columns of 3.5 unless a later release is among the endpoints.
+    // etch sends `hashRevision`, which etcd added in 3.6. If all endpoints report 3.5, scripts expect its columns.
     let releases = await askAll(hashes.filter { $0.hash.hashRevision != 0 }.map(\.endpoint)) { endpoint in
       try? await MinorVersion(etcd.status(StatusRequest(), at: endpoint).version)
     }
     if releases.allSatisfy({ $0 == .etcd35 }) { for index in hashes.indices { hashes[index].hash.hashRevision = 0 } }
     try await invocation.show(.endpointHashKV(hashes))
-    // Someone may replace the member whose hash differs.
+    // Without a warning, an operator might replace a healthy member because its hash differs.
     let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
     if spans.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
       let other = revision == 0 ? "give --rev" : "leave out --rev, or give a later one"
@@ -114,12 +114,12 @@ extension Etcd {
     do throws(EtcdError) {
       _ = try await range(.with { $0.key = Data("health".utf8) }, at: endpoint)
     } catch {
-      // A refused read is an answer as well.
+      // A member that denies permission is still responding.
       guard error.code == .permissionDenied else {
         // etcd's own messages name their cause, but "cannot reach etcd" doesn't.
-        let cause = error.message.hasPrefix("etcdserver:") ? nil : error.cause
-        return EndpointHealth(
-          endpoint: endpoint, took: .now - start, error: error.message + (cause.map { ": \($0)" } ?? ""))
+        var text = error.message
+        if let cause = error.cause, !text.hasPrefix("etcdserver:") { text += ": \(cause)" }
+        return EndpointHealth(endpoint: endpoint, took: .now - start, error: text)
       }
     }
     let took = ContinuousClock.now - start

@@ -24,24 +24,22 @@ extension Command {
     let showsProgress = invocation.audience == .person && duration > .seconds(1)
     if showsProgress { console.writeErrorLine("watching for \(GoValue.text(duration))") }
     var shown: [Finding] = []
-    let seen = try await invocation.examiner.study(for: duration) { seen in
+    let cluster = try await invocation.examiner.study(for: duration) { cluster in
       guard showsProgress else { return }
-      for finding in Diagnosis(seen).findings
-      where finding.severity > .warning
-        && !shown.contains(where: { ($0.code, $0.member) == (finding.code, finding.member) })
-      {
+      for finding in Diagnosis(cluster).findings where finding.severity > .warning {
+        if shown.contains(where: { $0.code == finding.code && $0.member == finding.member }) { continue }
         console.writeErrorLine("so far: \(finding.text)")
         shown.append(finding)
       }
     }
-    let diagnosis = Diagnosis(seen)
+    let diagnosis = Diagnosis(cluster)
     try invocation.show(diagnosis.record, asTable: Records(diagnosis.findings)) { try diagnosis.show(for: invocation) }
     if diagnosis.monitorStatus != 0 { throw ExitAfterReport(status: diagnosis.monitorStatus) }
   }
 }
 
 extension Diagnosis {
-  /// As Nagios, and the monitors that follow it, read an exit status.
+  /// The exit status according to the Nagios plugin convention.
   fileprivate var monitorStatus: Int32 {
     switch severity {
     case .note: 0

@@ -7,16 +7,22 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-/// The state of `top` on a terminal: a table of the members, and curves of the last minutes.
+/// The state of `top` on a terminal: a table of the members, and sparklines of recent values.
 struct LoadView: ScreenView {
-  /// The next look, after a pause.
+  /// Asks for the next sample, which is taken after the interval.
   struct Request: Sendable { var last: Observation }
   typealias Answer = Result<Observation, ShellError>
 
   private static let historyMax = 1000
+  private static let columnGap = "  "
+  private static let minimumNameWidth = 8
+  /// The width of the label, and of the current value, before a sparkline.
+  private static let captionWidth = 10
+  /// The width reserved for the maximum after a sparkline.
+  private static let maximumWidth = 20
 
   let place: String
-  /// The time between two looks.
+  /// The time between two samples.
   let interval: String
   private var last: Observation
   private var remarks: [String] = []
@@ -27,7 +33,7 @@ struct LoadView: ScreenView {
   private var size = (columns: 80, rows: 24)
   private(set) var isFinished = false
 
-  /// The busiest or the furthest behind of the members counts.
+  /// Each curve shows the highest value among the members.
   private enum Curve: String, CaseIterable {
     case writes = "writes/s"
     case reads = "reads/s"
@@ -88,7 +94,8 @@ struct LoadView: ScreenView {
   var lines: [ScreenLine] {
     var lines = [header, ""] + table + remarks.map { ScreenLine($0, TerminalStyle.bad) } + [""]
     let requests = activities.compactMap(\.requestsText).map { ScreenLine($0) }
-    lines += requests + (requests.isEmpty ? [] : [""]) + curves
+    if !requests.isEmpty { lines += requests + [""] }
+    lines += curves
     lines = Array(lines.prefix(size.rows - 1))
     while lines.count < size.rows - 1 { lines.append("") }
     lines.append(problem.map { ScreenLine($0, TerminalStyle.bad) } ?? "q quits")
@@ -115,25 +122,32 @@ struct LoadView: ScreenView {
       ]
     }
     var widths = headings.indices.map { column in ([headings] + rows).map { $0[column].columnCount }.max()! }
-    // A long name gives way to the figures.
-    widths[0] = max(8, min(widths[0], size.columns - widths.dropFirst().reduce(0) { $0 + $1 + 2 }))
+    // Long names are truncated so that the numbers stay visible.
+    let otherColumnsWidth = widths.dropFirst().reduce(0) { $0 + $1 + Self.columnGap.count }
+    widths[0] = max(Self.minimumNameWidth, min(widths[0], size.columns - otherColumnsWidth))
     func line(_ cells: [String], _ style: String) -> ScreenLine {
-      zip(cells, widths).enumerated().reduce(ScreenLine()) { line, cell in
-        line + ScreenLine(cell.offset == 0 ? "" : "  ") + ScreenLine(cell.element.0, style).fitted(to: cell.element.1)
+      var line = ScreenLine()
+      for (column, cell) in cells.enumerated() {
+        let gap = ScreenLine(column == 0 ? "" : Self.columnGap)
+        line = line + gap + ScreenLine(cell, style).fitted(to: widths[column])
       }
+      return line
     }
-    return [line(headings, TerminalStyle.heading)]
-      + zip(rows, activities).map {
-        line($0, [.serving, .unreachable].contains($1.condition) ? "" : TerminalStyle.bad)
-      }
+    var lines = [line(headings, TerminalStyle.heading)]
+    for (row, activity) in zip(rows, activities) {
+      let isWorking = [.serving, .unreachable].contains(activity.condition)
+      lines.append(line(row, isWorking ? "" : TerminalStyle.bad))
+    }
+    return lines
   }
 
   private var curves: [ScreenLine] {
     Curve.allCases.compactMap { curve in
       guard let values = history[curve], let now = values.last else { return nil }
       let text = { (value: Double) in curve == .size ? sizeText(Int64(value)) : Self.text(value) }
-      let shown = values.suffix(max(1, size.columns - 40))
-      return ScreenLine(curve.rawValue).fitted(to: 10) + ScreenLine(text(now)).fitted(to: 10)
+      let shown = values.suffix(max(1, size.columns - 2 * Self.captionWidth - Self.maximumWidth))
+      return ScreenLine(curve.rawValue).fitted(to: Self.captionWidth)
+        + ScreenLine(text(now)).fitted(to: Self.captionWidth)
         + ScreenLine(Self.curve(shown), TerminalStyle.key)
         + ScreenLine("  most \(text(shown.max() ?? now))", TerminalStyle.dim)
     }
@@ -142,10 +156,13 @@ struct LoadView: ScreenView {
   /// `▁▂▅█`
   static func curve(_ values: some Collection<Double>) -> String {
     let steps = Array("▁▂▃▄▅▆▇█")
-    let most = values.max() ?? 0
-    return String(
-      values.map { most > 0 ? steps[Int(($0 / most * Double(steps.count - 1)).rounded())] : steps[0] })
+    guard let maximum = values.max(), maximum > 0 else { return String(repeating: steps[0], count: values.count) }
+    let topStep = Double(steps.count - 1)
+    return String(values.map { steps[Int(($0 / maximum * topStep).rounded())] })
   }
 
-  private static func text(_ number: Double?) -> String { number.map { decimal($0, places: $0 < 100 ? 1 : 0) } ?? "" }
+  private static func text(_ number: Double?) -> String {
+    guard let number else { return "" }
+    return decimal(number, places: number < 100 ? 1 : 0)
+  }
 }

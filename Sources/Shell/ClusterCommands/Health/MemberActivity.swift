@@ -1,8 +1,12 @@
 import Diagnosis
 import ShellOutput
 
-/// The activity of a member between two looks.
+/// The activity of a member between two samples.
 struct MemberActivity: Sendable {
+  /// The requests that `top` itself sends.
+  private static let ownMethods = ["Status", "MemberList"]
+  private static let maxListedMethods = 5
+
   let probe: Probe
   let condition: Observation.Condition
   /// The number of log entries that the member has still to apply.
@@ -11,7 +15,7 @@ struct MemberActivity: Sendable {
   private let earlier: Probe?
   private let growth: MetricsPage?
 
-  /// One for each endpoint, and for each member that none names.
+  /// One for each endpoint, and for each member that has no endpoint.
   static func all(from earlier: Observation, to later: Observation) -> [MemberActivity] {
     later.probes.map { probe in
       let before = earlier.probes.first { $0.endpoint == probe.endpoint }
@@ -23,7 +27,7 @@ struct MemberActivity: Sendable {
     }
   }
 
-  /// Revisions a second.
+  /// Revisions per second.
   var writes: Double? {
     guard let before = earlier?.revision, let now = probe.revision, now >= before else { return nil }
     return Double(now - before) / seconds
@@ -31,35 +35,49 @@ struct MemberActivity: Sendable {
 
   var reads: Double? { growth?[.ranges].map { $0 / seconds } }
   var watches: Int64? { probe.number(.watchers) }
-  /// Bytes a second.
+  /// Bytes per second.
   var sent: Double? { growth?[.bytesToClients].map { $0 / seconds } }
   /// The average time of an fsync in milliseconds; nil if there was none.
   var syncTime: Double? { growth?.times(.fsync).map { $0.mean * 1000 } }
 
-  /// Calls a second by their method, the most frequent first. Those with which `top` asks are left out.
+  /// Requests per second by method, with the most frequent first.
   var requests: [(method: String, rate: Double)] {
-    (growth?.requests ?? [:]).filter { !["Status", "MemberList"].contains($0.key) }.map { ($0.key, $0.value / seconds) }
-      .sorted { ($1.rate, $0.method) < ($0.rate, $1.method) }
+    guard let counts = growth?.requests else { return [] }
+    let rates = counts.filter { !Self.ownMethods.contains($0.key) }.map { (method: $0.key, rate: $0.value / seconds) }
+    return rates.sorted { first, second in
+      if first.rate != second.rate { return first.rate > second.rate }
+      return first.method < second.method
+    }
   }
 
-  private var seconds: Double { max((probe.time - (earlier ?? probe).time) / .seconds(1), 0.001) }
+  /// The time between the samples. It is at least a millisecond, because counts are divided by it.
+  private var seconds: Double {
+    let elapsed = probe.time - (earlier ?? probe).time
+    return max(elapsed / .seconds(1), 0.001)
+  }
 
-  /// - Parameter isForProgram: adds the requests, and keeps `leader` to true and false.
+  /// - Parameter isForProgram: adds the requests, and allows only Boolean values in `leader`.
   static func records(_ activities: [MemberActivity], isForProgram: Bool) -> Records {
-    Records(
-      ["endpoint", "leader", "writes", "reads", "watches", "fsync ms", "sent", "size"]
-        + (isForProgram ? ["requests"] : []),
-      rows: activities.map { $0.row(isForProgram: isForProgram) + (isForProgram ? [$0.requestRecords] : []) })
+    var records = Records(["endpoint", "leader", "writes", "reads", "watches", "fsync ms", "sent", "size"])
+    if isForProgram { records.names.append("requests") }
+    for activity in activities {
+      var row = activity.row(isForProgram: isForProgram)
+      if isForProgram { row.append(activity.requestRecords) }
+      records.rows.append(row)
+    }
+    return records
   }
 
   private var requestRecords: Records.Field {
-    growth == nil
-      ? .nothing : .records(Records(["method", "rate"], rows: requests.map { [.text($0.method), .decimal($0.rate)] }))
+    if growth == nil { return .nothing }
+    return .records(Records(["method", "rate"], rows: requests.map { [.text($0.method), .decimal($0.rate)] }))
   }
 
   /// `node-a: 120 Range, 30 Put a second`; nil without requests.
   var requestsText: String? {
-    let kinds = requests.prefix(5).map { "\(decimal($0.rate, places: $0.rate < 10 ? 1 : 0)) \($0.method)" }
+    let kinds = requests.prefix(Self.maxListedMethods).map {
+      "\(decimal($0.rate, places: $0.rate < 10 ? 1 : 0)) \($0.method)"
+    }
     return kinds.isEmpty ? nil : "\(probe.name): \(kinds.joined(separator: ", ")) a second"
   }
 
@@ -77,11 +95,16 @@ struct MemberActivity: Sendable {
 }
 
 extension Diagnosis {
-  /// The worst finding, and why figures are missing.
+  /// The worst finding, and a note about members whose metrics are unavailable.
   var remarks: [String] {
-    let blind = observation.probes.filter { $0.metricsFailure != nil }.map(\.name).joined(separator: ", ")
-    let worst = findings.filter { $0.severity == severity && severity > .note }.prefix(1).map(\.text)
-    return (observation.voters.flatMap { $0.areTooFew ? ["there is no quorum: \($0.shortage)"] : nil } ?? worst)
-      + (blind.isEmpty ? [] : ["no metrics from \(blind); if they have another port, give --metrics-urls"])
+    var remarks: [String] = []
+    if let voters = observation.voters, voters.areTooFew {
+      remarks.append("there is no quorum: \(voters.shortage)")
+    } else if severity > .note, let worst = findings.first(where: { $0.severity == severity }) {
+      remarks.append(worst.text)
+    }
+    let names = observation.probes.filter { $0.metricsFailure != nil }.map(\.name).joined(separator: ", ")
+    if !names.isEmpty { remarks.append("no metrics from \(names); if they have another port, give --metrics-urls") }
+    return remarks
   }
 }

@@ -32,10 +32,10 @@ extension Diagnosis {
     var records = members(isForProgram: true)
     records.names += ["verdict", "findings", "not checked"]
     for (index, probe) in observation.probes.enumerated() {
-      records.rows[index] += [
-        .text(verdict.rawValue), .records(Records(findings.filter { $0.member ?? probe.name == probe.name })),
-        .records(Records(omissions.filter { $0.member ?? probe.name == probe.name })),
-      ]
+      // An entry without a member applies to the whole cluster, so it appears in every row.
+      let ownFindings = findings.filter { $0.member == nil || $0.member == probe.name }
+      let ownOmissions = omissions.filter { $0.member == nil || $0.member == probe.name }
+      records.rows[index] += [.text(verdict.rawValue), .records(Records(ownFindings)), .records(Records(ownOmissions))]
     }
     return records
   }

@@ -53,7 +53,8 @@ private func showTables(every interval: Duration, times count: Int64, _ invocati
     let current = Diagnosis(next).remarks
     for remark in current where !remarks.contains(remark) { invocation.console.writeErrorLine(remark) }
     invocation.console.flush()
-    (last, remarks) = (next, current)
+    last = next
+    remarks = current
   }
 }
 
@@ -76,9 +77,9 @@ private func showLoad(every interval: Duration, _ invocation: Invocation) async 
 extension Examiner {
   /// - Throws: the reason if no member answers.
   fileprivate func load(after earlier: Observation?) async throws(EtcdError) -> Observation {
-    let seen = await look(.load, after: earlier)
+    let cluster = await look(.load, after: earlier)
     if Task.isCancelled { throw .cancelled }
-    if seen.reached.isEmpty, let failure = seen.probes.first?.failure { throw failure }
-    return seen
+    if cluster.reached.isEmpty, let failure = cluster.probes.first?.failure { throw failure }
+    return cluster
   }
 }

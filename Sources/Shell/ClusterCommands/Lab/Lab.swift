@@ -12,7 +12,8 @@ extension Command {
       """,
     examples: ["lab status"], output: .records, place: .lab
   ) { invocation in
-    let (lab, etcd) = (try LabControl(invocation: invocation).lab, invocation.etcd)
+    let lab = try LabControl(invocation: invocation).lab
+    let etcd = invocation.etcd
     let members = lab.members
     let hashes = await askAll(members) { member in
       member.condition == .up ? try? await etcd.hashKV(HashKVRequest(), at: member.name) : nil
@@ -132,7 +133,8 @@ extension Command {
     details: "Each fsync takes this much longer. A time of 0s ends the delay.", examples: ["lab disk node-1 200ms"],
     place: .lab
   ) { invocation in
-    let (control, word) = (LabControl(invocation: invocation), invocation.words[0])
+    let control = LabControl(invocation: invocation)
+    let word = invocation.words[0]
     let node = try await control.node(word)
     try await control.perform(.slowDisk(node, by: invocation.duration(at: 1)), ["node": .text(node)], at: word)
   }
@@ -209,12 +211,13 @@ private struct LabControl {
   }
 
   func route() async throws -> (from: String, to: String) {
-    let (from, to) = (try await node(words[0]), try await node(words[1]))
+    let from = try await node(words[0])
+    let to = try await node(words[1])
     if from == to { throw ShellError("\(from) sends no messages to itself", remedy: "name another node", at: words[1]) }
     return (from, to)
   }
 
-  /// Reads groups such as `a,b|c`, with optional blanks.
+  /// Reads groups such as `a,b|c`, with optional spaces.
   func groups() async throws -> [[String]] {
     var groups: [[String]] = [[]]
     var seen: Set<String> = []

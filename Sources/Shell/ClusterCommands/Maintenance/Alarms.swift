@@ -14,7 +14,7 @@ extension Command {
     effects: .administers,
     output: .plain, wordsMessage: "alarm disarm command accepts no arguments",
     asking: { invocation in
-      // NOSPACE comes back by itself if it is still due.
+      // NOSPACE needs no confirmation: etcd raises it again if the database is still full.
       let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
       return raised.contains { $0.alarm == .corrupt } ? "a member with corrupt data serves clients again. disarm?" : nil
     }
@@ -30,7 +30,9 @@ extension Etcd {
     var disarmed = AlarmResponse()
     for raised in alarms {
       let request = AlarmRequest.with {
-        ($0.action, $0.memberID, $0.alarm) = (.deactivate, raised.memberID, raised.alarm)
+        $0.action = .deactivate
+        $0.memberID = raised.memberID
+        $0.alarm = raised.alarm
       }
       disarmed.alarms += try await alarm(request).alarms
     }

@@ -32,7 +32,7 @@ final class BackendLock: Sendable {
 extension Invocation {
   /// When to give up waiting for a lock; nil for never. Without `--timeout` only etcdutl waits.
   var lockDeadline: ContinuousClock.Instant? {
-    let limit = given(GlobalFlags.lockTimeout) ?? session.conventions.lockTimeout
-    return limit == .zero ? nil : .now + (limit ?? .zero)
+    guard let limit = given(GlobalFlags.lockTimeout) ?? session.conventions.lockTimeout else { return .now }
+    return limit == .zero ? nil : .now + limit
   }
 }

@@ -15,7 +15,11 @@ extension Command {
     let value = bench.value
     try await bench.run("puts") { prefix in
       { etcd, number async throws(EtcdError) in
-        _ = try await etcd.put(.with { ($0.key, $0.value) = (prefix.key(number), value) })
+        _ = try await etcd.put(
+          .with {
+            $0.key = prefix.key(number)
+            $0.value = value
+          })
       }
     }
   }
@@ -31,17 +35,23 @@ extension Command {
     examples: ["bench get --total 200"], effects: .administers, output: .records
   ) { invocation in
     let bench = Benchmark(invocation: invocation)
-    let (etcd, value) = (invocation.etcd, bench.value)
+    let etcd = invocation.etcd
+    let value = bench.value
     let isSerializable = invocation[consistency] == .serializable
     try await bench.run("gets") { prefix in
-      let writing = Load(clients: 50, count: 1000) { etcd, number async throws(EtcdError) in
-        _ = try await etcd.put(.with { ($0.key, $0.value) = (prefix.key(number), value) })
+      let keyCount = 1000
+      let writing = Load(clients: 50, count: keyCount) { etcd, number async throws(EtcdError) in
+        _ = try await etcd.put(
+          .with {
+            $0.key = prefix.key(number)
+            $0.value = value
+          })
       }
       _ = try await writing.run(on: etcd)
       return { etcd, number async throws(EtcdError) in
         _ = try await etcd.range(
           .with {
-            $0.key = prefix.key(number % 1000)
+            $0.key = prefix.key(number % keyCount)
             $0.serializable = isSerializable
           })
       }
@@ -57,10 +67,16 @@ extension Command {
     let value = bench.value
     try await bench.run("transactions") { prefix in
       { etcd, number async throws(EtcdError) in
-        let (one, other) = (prefix.key(number), prefix.key(number + 1))
+        let one = prefix.key(number)
+        let other = prefix.key(number + 1)
         func operations(writing key: Data) -> [RequestOp] {
           [
-            .with { $0.requestPut = .with { ($0.key, $0.value) = (key, value) } },
+            .with {
+              $0.requestPut = .with {
+                $0.key = key
+                $0.value = value
+              }
+            },
             .with { $0.requestRange = .with { $0.key = one } }, .with { $0.requestRange = .with { $0.key = other } },
           ]
         }
@@ -82,7 +98,8 @@ extension Command {
     examples: ["bench watch --total 200"], effects: .administers, output: .records
   ) { invocation in
     let bench = Benchmark(invocation: invocation)
-    let (value, clients) = (bench.value, bench.clients)
+    let value = bench.value
+    let clients = bench.clients
     try await bench.run("events") { prefix in
       let watches = WatchedKeys()
       for number in 0..<clients { watches.add(try await WatchedKey(prefix.key(number), on: invocation.etcd)) }
@@ -114,19 +131,23 @@ private enum BenchFlags {
 
 /// The keys that a benchmark writes.
 struct BenchPrefix: Sendable {
+  static let keyCount = 10_000
+
   let prefix: Data
 
-  /// One of 10,000 keys.
-  func key(_ number: Int) -> Data { prefix + Data(String(10_000 + number % 10_000).utf8) }
+  /// The offset gives all keys the same length.
+  func key(_ number: Int) -> Data { prefix + Data(String(Self.keyCount + number % Self.keyCount).utf8) }
 }
 
 private struct Benchmark: Sendable {
+  private static let maxValueSize = 1 << 20
+
   let invocation: Invocation
 
   var clients: Int { Int(clamping: invocation[BenchFlags.clients]) }
 
   var value: Data {
-    Data(repeating: UInt8(ascii: "x"), count: min(max(0, Int(invocation[BenchFlags.valueSize])), 1 << 20))
+    Data(repeating: UInt8(ascii: "x"), count: min(max(0, Int(invocation[BenchFlags.valueSize])), Self.maxValueSize))
   }
 
   /// Runs the calls that `prepare` returns, and shows how long they took.
@@ -137,12 +158,15 @@ private struct Benchmark: Sendable {
       @Sendable (any Etcd, Int) async throws(EtcdError) -> Void
   ) async throws {
     let total = Int(clamping: try invocation.count(BenchFlags.total))
-    guard total > 0, (1...10_000).contains(clients), (0...1 << 20).contains(invocation[BenchFlags.valueSize]) else {
+    guard total > 0, (1...BenchPrefix.keyCount).contains(clients),
+      (0...Int64(Self.maxValueSize)).contains(invocation[BenchFlags.valueSize])
+    else {
       throw ShellError.badArguments("--total must be 1 or more, --clients 1 to 10000, --val-size at most 1 MiB")
     }
     let test = try await LoadTest(invocation, under: BenchFlags.prefix)
     try await test.confirm("\(total) calls")
-    let (etcd, console) = (invocation.etcd, invocation.console)
+    let etcd = invocation.etcd
+    let console = invocation.console
     try await test.run {
       let call = try await prepare(BenchPrefix(prefix: test.prefix))
       let bar = ProgressBar(on: console, total: total)

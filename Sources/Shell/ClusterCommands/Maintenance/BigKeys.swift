@@ -21,7 +21,8 @@ extension Command {
     let range = KeyRange(prefix: Data(invocation.words.first?.bytes ?? invocation.viewpoint.directory))
     var pages = invocation.scan(range)
     var largest: [(size: Int, kv: KeyValue)] = []
-    var (count, size) = (0, 0)
+    var count = 0
+    var size = 0
     var bar: ProgressBar?
     defer { bar?.end() }
     while let page = try await pages.next() {

@@ -21,7 +21,8 @@ extension Command {
       """,
     examples: ["check perf --load m"], effects: .administers
   ) { invocation in
-    let (limit, clients) = [(150, 50), (1000, 200), (8000, 500), (15000, 1000)][invocation[CheckFlags.load].rank]
+    let limit = invocation[CheckFlags.load].size.writesPerSecond
+    let clients = invocation[CheckFlags.load].size.clients
     let test = try await LoadTest(invocation, under: CheckFlags.performancePrefix)
     let seconds = 60
     try await test.confirm("\(limit * seconds) writes within \(seconds) seconds")
@@ -42,7 +43,7 @@ extension Command {
       }
       return try await check.run(on: etcd)
     } then: { figures in
-      try test.judge(figures, limit: limit)
+      try test.evaluate(figures, limit: limit)
     }
   }
 
@@ -56,8 +57,8 @@ extension Command {
       """,
     examples: ["check datascale --load s"], effects: .administers, place: .remote
   ) { invocation in
-    let (count, clients) = [(10_000, 50), (100_000, 200), (1_000_000, 500), (3_000_000, 1000)][
-      invocation[CheckFlags.load].rank]
+    let count = invocation[CheckFlags.load].size.keys
+    let clients = invocation[CheckFlags.load].size.clients
     let test = try await LoadTest(invocation, under: CheckFlags.datascalePrefix, quote: "")
     try await test.confirm("\(count) writes")
     let check = LoadCheck(clients: clients, count: count, prefix: test.prefix, keySize: 512, valueSize: 512)
@@ -100,8 +101,15 @@ private enum CheckFlags {
   enum Load: String, FlagChoice {
     case s, small, m, medium, l, large, xl, xLarge
 
-    /// From 0 to 3; each size has two names.
-    var rank: Int { Array(Self.allCases).firstIndex(of: self)! / 2 }
+    /// etcdctl's workloads: a rate for `check perf`, and a number of keys for `check datascale`.
+    var size: (clients: Int, writesPerSecond: Int, keys: Int) {
+      switch self {
+      case .s, .small: (clients: 50, writesPerSecond: 150, keys: 10_000)
+      case .m, .medium: (clients: 200, writesPerSecond: 1000, keys: 100_000)
+      case .l, .large: (clients: 500, writesPerSecond: 8000, keys: 1_000_000)
+      case .xl, .xLarge: (clients: 1000, writesPerSecond: 15_000, keys: 3_000_000)
+      }
+    }
   }
 }
 
@@ -113,7 +121,8 @@ struct LoadTest: Sendable {
 
   /// Throws if any key has the flag's prefix already.
   init(_ invocation: Invocation, under flag: TypedFlag<Data>, quote: String = "'") async throws {
-    (self.invocation, prefix) = (invocation, invocation[flag])
+    self.invocation = invocation
+    prefix = invocation[flag]
     let range = KeyRange(prefix: prefix)
     let found = try await etcd.range(RangeRequest(range) { $0.limit = 1 })
     if !found.kvs.isEmpty {
@@ -141,7 +150,7 @@ struct LoadTest: Sendable {
   /// Runs a check, then deletes the keys with the prefix and does what `--auto-compact` and `--auto-defrag` ask for,
   /// even if the check fails or is interrupted.
   func run<Result: Sendable>(
-    _ check: @escaping @Sendable () async throws -> Result, then judge: (Result) throws -> Void
+    _ check: @escaping @Sendable () async throws -> Result, then evaluate: (Result) throws -> Void
   ) async throws {
     let found = Mutex<Result?>(nil)
     var failure: (any Error)?
@@ -157,7 +166,7 @@ struct LoadTest: Sendable {
     try await Task { try await cleanUp() }.value
     if let failure { throw failure }
     guard let result = found.withLock({ $0 }) else { throw CancellationError() }
-    try judge(result)
+    try evaluate(result)
   }
 
   private func cleanUp() async throws {
@@ -172,7 +181,11 @@ struct LoadTest: Sendable {
     if invocation.flags[CheckFlags.compacts] {
       let revision = deleted.header.revision
       invocation.announce("Compacting with revision \(revision)")
-      _ = try await etcd.compact(.with { ($0.revision, $0.physical) = (revision, true) })
+      _ = try await etcd.compact(
+        .with {
+          $0.revision = revision
+          $0.physical = true
+        })
       invocation.announce("Compacted with revision \(revision)")
     }
     if invocation.flags[CheckFlags.defragments] {
@@ -192,13 +205,14 @@ struct LoadTest: Sendable {
     return ExitAfterReport(status: ExitStatus.error)
   }
 
-  fileprivate func judge(_ figures: LoadCheck.Figures, limit: Int) throws {
+  fileprivate func evaluate(_ figures: LoadCheck.Figures, limit: Int) throws {
     var passes = figures.errors.isEmpty
     if !passes { _ = printErrors(figures) }
     func line(_ isGood: Bool, _ good: String, _ bad: String) {
       invocation.reportRow(isGood ? "PASS: \(good)" : bad)
       passes = passes && isGood
     }
+    // The rounding and the thresholds are etcdctl's.
     let rate = Int(figures.perSecond) + 1
     line(
       figures.perSecond / Double(limit) > 0.9, "Throughput is \(rate) writes/s",

@@ -6,7 +6,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let defragmentedFolder = Flag.file(
+  private static let offlineDirectory = Flag.file(
     "data-dir", "defragment a data folder that no running etcd uses"
   ).adding(.writesFiles)
   private static let rolling = Flag.bool("rolling", "all members, each only while the others work, the leader last")
@@ -14,7 +14,7 @@ extension Command {
   package static let defrag = Command(
     "defrag", group: .maintenance, summary: "Returns the unused space of databases to the disk",
     flags: [
-      rolling, RollingOperation.dryRun, Confirmation.yes, EndpointFlags.cluster, defragmentedFolder,
+      rolling, RollingOperation.dryRun, Confirmation.yes, EndpointFlags.cluster, offlineDirectory,
       GlobalFlags.lockTimeout,
       MetricsURLs.flag,
     ],
@@ -32,8 +32,8 @@ extension Command {
     checkForm: checkDefragmentationFlags
   ) { invocation in
     try checkDefragmentationFlags(invocation)
-    if invocation.session.conventions.needsDataDirectory { try invocation.require(defragmentedFolder) }
-    let folder = invocation[defragmentedFolder]
+    if invocation.session.conventions.needsDataDirectory { try invocation.require(offlineDirectory) }
+    let folder = invocation[offlineDirectory]
     if !folder.isEmpty {
       if invocation.session.conventions.pointsToEtcdutl {
         invocation.console.writeErrorLine(
@@ -75,7 +75,7 @@ extension Command {
   }
 
   private static func checkDefragmentationFlags(_ invocation: Invocation) throws {
-    if invocation.isGiven(defragmentedFolder),
+    if invocation.isGiven(offlineDirectory),
       let flag = [rolling, RollingOperation.dryRun].first(where: { invocation[$0] })
     {
       throw ShellError.badArguments(

@@ -4,7 +4,7 @@ import ShellCore
 import ShellLanguage
 import ShellOutput
 
-/// The way back from a minor release of etcd to the one before it.
+/// Commands that downgrade a cluster to the previous minor release of etcd.
 extension Command {
   private static let targetVersion = Parameter("target_version", .text)
   private static let noVersion = "TARGET_VERSION not provided"
@@ -45,7 +45,11 @@ private func downgrade(_ action: DowngradeRequest.DowngradeAction, _ invocation:
       "target version not provided", remedy: "usage: \(invocation.command.usage)", at: invocation.words.first)
   }
   if action != .cancel { try await checkMembers(forDowngradeTo: version, invocation) }
-  let response = try await invocation.etcd.downgrade(.with { ($0.action, $0.version) = (action, version) })
+  let response = try await invocation.etcd.downgrade(
+    .with {
+      $0.action = action
+      $0.version = version
+    })
   try await invocation.show(.downgrade(action, response))
 }
 
@@ -54,7 +58,10 @@ private func checkMembers(forDowngradeTo version: String, _ invocation: Invocati
   let etcd = invocation.etcd
   let members = try await etcd.memberList(MemberListRequest()).members
   guard members.count > 1 else { return }
-  let request = DowngradeRequest.with { ($0.action, $0.version) = (.validate, version) }
+  let request = DowngradeRequest.with {
+    $0.action = .validate
+    $0.version = version
+  }
   let refusals = await askAll(members) { member -> EtcdError? in
     guard let address = etcd.addresses(of: member, among: members).first else {
       return EtcdError(.unavailable, "it has not been started yet")

@@ -36,58 +36,64 @@ private struct SpaceFix {
   private var examiner: Examiner { invocation.examiner }
 
   func run() async throws {
-    var seen = await examiner.examine()
+    var cluster = await examiner.examine()
     try Task.checkCancellation()
-    guard seen.isShortOfSpace else { return try showNothingToFix(Diagnosis(seen)) }
-    try SpaceRepair.checkSafety(Diagnosis(seen))
-    try await RollingOperation.checkIsRoot(invocation, to: "defragment", at: seen.serving.first?.endpoint)
-    if SpaceRepair.needsOnlyDisarming(seen) { return try await onlyDisarm(seen) }
-    seen.contents = try? await Contents(of: etcd)
-    let repair = try SpaceRepair(Diagnosis(seen))
-    let objection = repair.defragmentation.members.compactMap(seen.objection(toStopping:)).first
+    guard cluster.isShortOfSpace else { return try showNothingToFix(Diagnosis(cluster)) }
+    try SpaceRepair.checkSafety(Diagnosis(cluster))
+    try await RollingOperation.checkIsRoot(invocation, to: "defragment", at: cluster.serving.first?.endpoint)
+    if SpaceRepair.needsOnlyDisarming(cluster) { return try await onlyDisarm(cluster) }
+    cluster.contents = try? await Contents(of: etcd)
+    let repair = try SpaceRepair(Diagnosis(cluster))
+    let objection = repair.defragmentation.members.compactMap(cluster.objection(toStopping:)).first
     // During the alarm, writes fail already, so a pause is the lesser harm.
-    if let objection, !seen.isRaised(.nospace), !seen.hasNoSpare {
-      throw RollingOperation.refusal(to: "make room", because: objection, seen)
+    if let objection, !cluster.isRaised(.nospace), !cluster.hasNoSpare {
+      throw RollingOperation.refusal(to: "make room", because: objection, cluster)
     }
     let pauses = objection != nil
     let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: pauses)
     var plan = RollingOperation.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
-    plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(seen)
-    if seen.isRaised(.nospace) { plan.steps.append(Self.disarming) }
-    if pauses, seen.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
-    let session = invocation.session
-    plan.loss = session.withWriteLog { $0.journal.last(wholeLine: true) }?.revisionBefore.map {
-      "this session's writes can then no longer be undone; save the keys from before the last one with "
-        + "\(session.rescueLines(for: $0))"
-    }
-    try await RollingOperation.run(plan, for: invocation, after: seen) { [seen] walk in
-      try await makeRoom(repair, defragmentation, on: walk)
-      walk.standing = nil
-      try await finish(after: seen, on: walk)
+    plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(cluster)
+    if cluster.isRaised(.nospace) { plan.steps.append(Self.disarming) }
+    if pauses, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
+    plan.loss = lossOfUndo
+    try await RollingOperation.run(plan, for: invocation, after: cluster) { [cluster] operation in
+      try await reclaimSpace(repair, defragmentation, on: operation)
+      operation.resumePoint = nil
+      try await finish(after: cluster, on: operation)
     }
   }
 
-  private func onlyDisarm(_ seen: Observation) async throws {
+  /// `undo` needs the history that the compaction discards. Nil if the session has nothing to undo.
+  private var lossOfUndo: String? {
+    let session = invocation.session
+    let lastWrite = session.withWriteLog { $0.journal.last(wholeLine: true) }
+    guard let revision = lastWrite?.revisionBefore else { return nil }
+    return
+      "this session's writes can then no longer be undone; save the keys from before the last one with \(session.rescueLines(for: revision))"
+  }
+
+  private func onlyDisarm(_ cluster: Observation) async throws {
     console.writeErrorLine("every database has room, so the history can stay")
     let plan = RollingOperation.Plan(steps: [Self.disarming], fields: ["needed": .flag(true)])
-    try await RollingOperation.run(plan, for: invocation, after: seen) { try await finish(after: seen, on: $0) }
+    try await RollingOperation.run(plan, for: invocation, after: cluster) { try await finish(after: cluster, on: $0) }
   }
 
-  private func finish(after before: Observation, on walk: RollingOperation) async throws {
+  private func finish(after before: Observation, on operation: RollingOperation) async throws {
     var after = await examiner.look()
     after.contents = before.contents
-    let (old, new) = (sizeText(before.largestDatabase), sizeText(after.largestDatabase))
-    if let fullest = after.working.max(by: { $0.fullness ?? 0 < $1.fullness ?? 0 }), let fullness = fullest.fullness,
-      fullness >= Limits.quotaFault
-    {
+    let oldSize = sizeText(before.largestDatabase)
+    let newSize = sizeText(after.largestDatabase)
+    if let fullest = after.fullest, let fullness = fullest.fullness, fullness >= Limits.quotaFault {
+      let percent = Int64(figure: fullness * 100)
+      var cause = "it had \(oldSize) and has \(newSize) now"
+      if after.isRaised(.nospace) { cause += "; the alarm stays, as it would return" }
       throw ShellError(
-        "the database of \(fullest.name) still takes \(Int64(figure: fullness * 100))% of its quota",
-        cause: "it had \(old) and has \(new) now"
-          + (after.isRaised(.nospace) ? "; the alarm stays, as it would return" : ""),
-        remedy: SpaceRepair.remedyAfterwards(after))
+        "the database of \(fullest.name) still takes \(percent)% of its quota",
+        cause: cause, remedy: SpaceRepair.remedyAfterwards(after))
     }
-    try await allowWrites(after, through: walk.etcd)
-    invocation.announce("the database had \(old) and has \(new) now")
+    try await disarm(through: operation.etcd)
+    try await checkWritesWork(after, through: operation.etcd)
+    invocation.announce("the database had \(oldSize) and has \(newSize) now")
     var last = try await lookOnceDisarmed()
     last.contents = before.contents
     let diagnosis = Diagnosis(last)
@@ -99,7 +105,7 @@ private struct SpaceFix {
       ])
   }
 
-  /// "Nothing to fix" is a claim, too.
+  /// Reports that there is nothing to fix, but only if the alarms could actually be checked.
   private func showNothingToFix(_ diagnosis: Diagnosis) throws {
     guard diagnosis.observation.alarms != nil, !diagnosis.observation.serving.isEmpty else {
       let finding = diagnosis.findings.first
@@ -109,48 +115,63 @@ private struct SpaceFix {
     for sentence in diagnosis.omissions.sentences { console.writeErrorLine(sentence) }
   }
 
-  private func makeRoom(_ repair: SpaceRepair, _ defragmentation: RollingDefragmentation, on walk: RollingOperation)
+  private func reclaimSpace(
+    _ repair: SpaceRepair, _ defragmentation: RollingDefragmentation, on operation: RollingOperation
+  )
     async throws
   {
-    // The question may have been open for long.
-    let seen = await walk.look()
-    try SpaceRepair.checkSafety(Diagnosis(seen))
-    try await compact(to: repair.revision, at: seen.serving.first?.endpoint, on: walk)
+    // The cluster may have changed while the user was being asked for confirmation.
+    let cluster = await operation.look()
+    try SpaceRepair.checkSafety(Diagnosis(cluster))
+    try await compact(to: repair.revision, at: cluster.serving.first?.endpoint, on: operation)
     invocation.reportRow("compacted revision \(repair.revision)", ["compacted": .count(repair.revision)])
-    try await defragmentation.run(on: walk, resumedBy: "fix nospace", after: "the history is compacted") {
-      endpoint, seen in
-      try SpaceRepair.checkSafety(Diagnosis(seen))
+    try await defragmentation.run(on: operation, resumedBy: "fix nospace", after: "the history is compacted") {
+      endpoint, cluster in
+      try SpaceRepair.checkSafety(Diagnosis(cluster))
       // Each member deletes the old revisions at its own pace. A second compaction waits for that.
-      try await compact(to: repair.revision, at: endpoint, on: walk)
+      try await compact(to: repair.revision, at: endpoint, on: operation)
     }
   }
 
-  private func compact(to revision: Int64, at endpoint: String?, on walk: RollingOperation) async throws(EtcdError) {
+  private func compact(to revision: Int64, at endpoint: String?, on operation: RollingOperation) async throws(EtcdError)
+  {
     do throws(EtcdError) {
-      try await walk.patiently { () async throws(EtcdError) in
-        let request = CompactionRequest.with { ($0.revision, $0.physical) = (revision, true) }
-        _ = try await walk.etcd.call(RPCs.compact, request, at: endpoint)
+      try await operation.withLongTimeout { () async throws(EtcdError) in
+        let request = CompactionRequest.with {
+          $0.revision = revision
+          $0.physical = true
+        }
+        _ = try await operation.etcd.call(RPCs.compact, request, at: endpoint)
       }
     } catch {
       guard error.is(.compacted) else { throw error }
     }
   }
 
-  private func allowWrites(_ seen: Observation, through etcd: any Etcd) async throws {
+  private func disarm(through etcd: any Etcd) async throws {
     // The command `alarm disarm` would also disarm a CORRUPT that was raised meanwhile.
     let alarms = try await etcd.alarm(.with { $0.action = .get }).alarms.filter { $0.alarm == .nospace }
-    if !alarms.isEmpty {
-      let disarmed = try await etcd.disarm(alarms)
-      if invocation.audience == .person, invocation.format == .simple {
-        invocation.announce("the alarm NOSPACE is disarmed")
-      } else {
-        try await invocation.show(.alarm(disarmed))
-      }
+    if alarms.isEmpty { return }
+    let disarmed = try await etcd.disarm(alarms)
+    if invocation.audience == .person, invocation.format == .simple {
+      invocation.announce("the alarm NOSPACE is disarmed")
+    } else {
+      try await invocation.show(.alarm(disarmed))
     }
-    // This put never happens, but the members check their quota for it all the same.
+  }
+
+  private func checkWritesWork(_ cluster: Observation, through etcd: any Etcd) async throws {
+    // No key has a negative version, so the put never runs. etcd still checks it against the quota.
     let key = Data("health".utf8)
     let trial = TxnRequest.with {
-      $0.compare = [.with { ($0.key, $0.target, $0.result, $0.version) = (key, .version, .less, 0) }]
+      $0.compare = [
+        .with {
+          $0.key = key
+          $0.target = .version
+          $0.result = .less
+          $0.version = 0
+        }
+      ]
       $0.success = [.with { $0.requestPut = .with { $0.key = key } }]
     }
     do throws(EtcdError) {
@@ -158,15 +179,16 @@ private struct SpaceFix {
     } catch {
       throw ShellError(
         "writes still fail: \(error.message)", cause: error.cause,
-        remedy: error.is(.noSpace) ? SpaceRepair.remedyAfterwards(seen) : error.remedy)
+        remedy: error.is(.noSpace) ? SpaceRepair.remedyAfterwards(cluster) : error.remedy)
     }
   }
 
   /// Some members learn a moment later that the alarm is gone.
   private func lookOnceDisarmed() async throws -> Observation {
-    for _ in 0..<20 {
-      let seen = await examiner.look()
-      if !seen.isRaised(.nospace) { return seen }
+    let maxAttempts = 20
+    for _ in 0..<maxAttempts {
+      let cluster = await examiner.look()
+      if !cluster.isRaised(.nospace) { return cluster }
       try await Task.sleep(for: .milliseconds(50))
     }
     throw ShellError("the alarm NOSPACE has returned", remedy: "`status` shows which member is still full")
@@ -174,7 +196,8 @@ private struct SpaceFix {
 }
 
 extension Observation {
-  /// A member that is cut off or stalled was left out.
+  /// Excludes partitioned and stalled members, which were not defragmented.
   fileprivate var working: [Probe] { reached.filter { condition(of: $0) == .serving } }
+  fileprivate var fullest: Probe? { working.max { ($0.fullness ?? 0) < ($1.fullness ?? 0) } }
   fileprivate var largestDatabase: Int64 { working.compactMap(\.size).max() ?? 0 }
 }

@@ -6,7 +6,7 @@ import Synchronization
 struct Load: Sendable {
   /// The number of calls that may run at once.
   var clients: Int
-  /// Calls a second; nil for no limit.
+  /// Calls per second; nil for no limit.
   var rate: Int?
   /// Starts no call after this time; nil for no limit.
   var duration: Duration?

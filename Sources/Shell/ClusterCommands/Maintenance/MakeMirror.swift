@@ -78,7 +78,8 @@ private enum MirrorFlags {
 }
 
 private func openDestination(_ invocation: Invocation) async throws -> any Etcd {
-  let (session, word) = (invocation.session, invocation.words[0])
+  let session = invocation.session
+  let word = invocation.words[0]
   var connection = session.connection.withoutCredentials()
   connection.endpoints = Connection.endpoints(in: word.text)
   if connection.endpoints.isEmpty {

@@ -21,7 +21,8 @@ extension Command {
       "migrate --data-dir restored.etcd --target-version 3.6",
     ], effects: .writesFiles, place: .offline, checkForm: { _ = try migrationTarget(of: $0) }
   ) { invocation in
-    let (target, typed) = (try migrationTarget(of: invocation), invocation[targetVersion])
+    let target = try migrationTarget(of: invocation)
+    let typed = invocation[targetVersion]
     do {
       let backend = try await OfflineBackend(folder: invocation[folder], until: invocation.lockDeadline)
       let migration = StorageMigration(meta: try backend.meta())
@@ -53,8 +54,7 @@ extension Command {
   }
 }
 
-/// The changes between the forms in which releases of etcd keep their data: from 3.6 on, the `meta` bucket names the
-/// release.
+/// Converts between the storage formats of etcd releases. Since 3.6, the `meta` bucket records the storage version.
 private struct StorageMigration {
   private static let versionKey = "storageVersion"
   private static let newest = MinorVersion.etcd37

@@ -1,12 +1,12 @@
 import BoltFile
 import DiskIO
 
-/// The backend file of a data folder. As long as this object lives, no node can open the folder.
+/// The backend file of a data directory. As long as this object lives, no node can open the directory.
 final class OfflineBackend {
   private let path: String
   private let disk: any Disk
-  /// etch's nodes lock a file of their own while they have the folder open.
-  private let folderLock: (any DiskFile)?
+  /// etch's nodes lock a file of their own while they have the directory open.
+  private let directoryLock: (any DiskFile)?
   private let fileLock: BackendLock
 
   /// - Parameter deadline: when to stop waiting for a running etcd; nil for never.
@@ -14,12 +14,12 @@ final class OfflineBackend {
     disk = PosixDisk(keepingOwnerOf: folder)
     path = "\(folder)/member/snap/db"
     let lockPath = "\(folder)/member/lock"
-    folderLock = try disk.exists(lockPath) ? disk.open(lockPath, .update) : nil
+    directoryLock = try disk.exists(lockPath) ? disk.open(lockPath, .update) : nil
     fileLock = try await BackendLock(path, until: deadline)
-    try folderLock?.lock()
+    try directoryLock?.lock()
   }
 
-  deinit { folderLock?.close() }
+  deinit { directoryLock?.close() }
 
   private static let metaBucket = "meta"
 

@@ -12,6 +12,9 @@ import ShellOutput
 ///     | pages of the backend file, a multiple of 512 bytes | 32 bytes SHA-256 of them |
 struct SnapshotFile {
   static let digestSize = SnapshotDigest.size
+  private static let sectorSize = 512
+  /// The key of a deletion: the main revision (8 bytes), `_`, the sub-revision (8 bytes) and `t`.
+  private static let tombstoneKeySize = 18
 
   let path: String
   var disk: any Disk = PosixDisk()
@@ -65,7 +68,7 @@ struct SnapshotFile {
       }
     }
     try Task.checkCancellation()
-    guard size % 512 == digestSize else {
+    guard size % SnapshotFile.sectorSize == digestSize else {
       throw ShellError("the snapshot ended after \(size) bytes, without its SHA-256", remedy: "try again")
     }
     guard tail.elementsEqual(digest.finalize()) else {
@@ -94,14 +97,13 @@ extension SnapshotFile {
       status.revision = Int64(bigEndian: key.loadUnaligned(as: Int64.self))
       if version.isEmpty { return }
       let name = try KeyValue(serializedBytes: Array(value)).key
-      // A mark after the revision makes it a deletion.
-      if key.count == 18 { keys.remove(name) } else { keys.insert(name) }
+      if key.count == Self.tombstoneKeySize { keys.remove(name) } else { keys.insert(name) }
     }
     if !version.isEmpty { status.totalKeys = keys.count }
     return status
   }
 
-  /// The release whose form the file has; empty before etcd 3.6.
+  /// The file's storage version; empty before etcd 3.6.
   private static func storageVersion(of reader: BoltReader) throws -> String {
     var version = ""
     try reader.forEach(in: "meta") { key, value in
@@ -112,7 +114,7 @@ extension SnapshotFile {
 
   /// Throws if the file isn't a complete snapshot.
   ///
-  /// - Parameter skippingHash: also accepts a file copied from a data folder, which has no SHA-256.
+  /// - Parameter skippingHash: also accepts a file copied from a data directory, which has no SHA-256.
   func check(skippingHash: Bool) throws {
     let file = try disk.open(path, .read)
     defer { file.close() }
@@ -123,8 +125,8 @@ extension SnapshotFile {
     guard ForeignFile.isDatabase(head: try file.read(ForeignFile.headSize, at: 0)) else {
       throw ShellError("\(path) is not a snapshot of etcd", remedy: "`snapshot save` writes one")
     }
-    // The file in a data folder consists of whole pages.
-    let isWhole = size % 512 == 0
+    // The file in a data directory consists of whole pages.
+    let isWhole = size % SnapshotFile.sectorSize == 0
     throw ShellError(
       "snapshot missing hash but --skip-hash-check=false",
       cause: isWhole
@@ -151,7 +153,7 @@ extension SnapshotFile {
     if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }
   }
 
-  /// Checks the SHA-256, if there is one. A file copied from a data folder has none.
+  /// Checks the SHA-256, if there is one. A file copied from a data directory has none.
   private func hasDigest(_ file: any DiskFile) throws -> Bool {
     let digest = try SnapshotDigest(of: file)
     guard digest != .wrong else {

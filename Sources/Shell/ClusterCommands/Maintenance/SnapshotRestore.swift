@@ -22,7 +22,7 @@ extension Command {
 }
 
 private enum RestoreFlags {
-  static let folder = Flag.file("data-dir", "the data folder to make; NAME.etcd by default")
+  static let dataDirectory = Flag.file("data-dir", "the data folder to make; NAME.etcd by default")
   static let walDirectory = Flag.file("wal-dir", "a separate folder for the write-ahead log")
   static let name = Flag.text("name", default: "default", "the name of the member that will use the folder")
   static let cluster = Flag.text(
@@ -44,7 +44,8 @@ private enum RestoreFlags {
   static let mapSize = Flag.integer("initial-memory-map-size", "ignored: the file is not mapped into memory")
 
   static let all = Flag.list(
-    folder, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize)
+    dataDirectory, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize
+  )
 }
 
 private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
@@ -52,7 +53,8 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
     invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
   }
   let restoration = try restoration(from: invocation)
-  let (path, folder) = (restoration.snapshot, restoration.folder)
+  let path = restoration.snapshot
+  let folder = restoration.folder
   let identity: (memberID: UInt64, clusterID: UInt64)
   do {
     try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
@@ -63,17 +65,18 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   } catch {
     throw ShellError(any: error)
   }
-  let (member, cluster) = (memberText(identity.memberID), memberText(identity.clusterID))
+  let member = memberText(identity.memberID)
+  let cluster = memberText(identity.clusterID)
   invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
   invocation.console.writeErrorLine(
     "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
 }
 
 private func restoration(from invocation: Invocation) throws(ShellError) -> SnapshotRestore {
-  if invocation.session.conventions.needsDataDirectory { try invocation.require(RestoreFlags.folder) }
+  if invocation.session.conventions.needsDataDirectory { try invocation.require(RestoreFlags.dataDirectory) }
   let path = invocation.words[0].text
   let name = invocation[RestoreFlags.name]
-  let folder = invocation[RestoreFlags.folder].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.folder]
+  let folder = invocation[RestoreFlags.dataDirectory].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.dataDirectory]
   let walDirectory =
     invocation[RestoreFlags.walDirectory].isEmpty ? "\(folder)/member/wal" : invocation[RestoreFlags.walDirectory]
   let initialMembers = try initialMembers(name, invocation)

@@ -37,7 +37,7 @@ extension Command {
     var endpoints = invocation.etcd.endpoints
     // An embedded cluster has one set of data, so any node will do.
     if let lab = invocation.session.node.lab { endpoints = [lab.quorum.leader ?? endpoints[0]] }
-    // As in etcdctl, a one-shot has to name one endpoint. In a session that isn't possible, so the shell chooses.
+    // As in etcdctl, a single command must specify one endpoint. A session can't do that, so etch chooses one.
     if endpoints.count > 1, invocation.session.conventions.choosesEndpoint {
       endpoints = [await invocation.etcd.mostRecentEndpoint() ?? endpoints[0]]
     }
@@ -92,9 +92,11 @@ extension Etcd {
   /// The endpoint of the leader, or else of the member that has applied most of the log; nil if none answers.
   fileprivate func mostRecentEndpoint() async -> String? {
     let answers = await askAll(endpoints) { try? await status(StatusRequest(), at: $0) }
-    let nodes = zip(endpoints, answers).compactMap { endpoint, status in status.map { (endpoint, $0) } }
+    let nodes = zip(endpoints, answers).compactMap { endpoint, status in status.map { (endpoint: endpoint, status: $0) }
+    }
     // A leader that was cut off may still consider itself the leader, but in an older term.
-    let leader = nodes.filter { $1.leader == $1.header.memberID }.max { $0.1.raftTerm < $1.1.raftTerm }
-    return (leader ?? nodes.max { $0.1.raftAppliedIndex < $1.1.raftAppliedIndex })?.0
+    let leaders = nodes.filter { $0.status.leader == $0.status.header.memberID }
+    if let leader = leaders.max(by: { $0.status.raftTerm < $1.status.raftTerm }) { return leader.endpoint }
+    return nodes.max { $0.status.raftAppliedIndex < $1.status.raftAppliedIndex }?.endpoint
   }
 }

@@ -12,12 +12,19 @@ struct WatchedKey: Sendable {
     let stream = try await etcd.watch(.with { $0.key = key })
     // The first response confirms that the watch is open.
     _ = try await stream.responses.next()
-    (self.key, self.etcd, self.stream) = (key, etcd, stream)
+    self.key = key
+    self.etcd = etcd
+    self.stream = stream
   }
 
   /// Writes the key, and waits until the watch reports the change.
   func change(to value: Data) async throws(EtcdError) {
-    let written = try await etcd.put(.with { ($0.key, $0.value) = (key, value) }).header.revision
+    let written = try await etcd.put(
+      .with {
+        $0.key = key
+        $0.value = value
+      }
+    ).header.revision
     while let response = try await stream.responses.next() {
       if response.events.contains(where: { $0.kv.modRevision >= written }) { return }
     }

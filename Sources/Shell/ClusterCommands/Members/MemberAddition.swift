@@ -4,7 +4,7 @@ import ShellCore
 import ShellOutput
 import ShellTerminal
 
-/// `member add` as etcdctl has it: the member counts at once.
+/// `member add` without `--wait`, as in etcdctl: a voting member counts toward quorum immediately.
 struct MemberAddition {
   let invocation: Invocation
   private var session: Session { invocation.session }
@@ -38,8 +38,8 @@ struct MemberAddition {
     if session.node.lab != nil { console.writeErrorLine("lab start \(name) starts it in this process") }
   }
 
-  /// Adds a member, and tries again if etcd refuses because another one has only just been added, so that a script needs no
-  /// pauses. Under the name etcdctl, the first answer counts.
+  /// Adds a member. Retries while etcd refuses because another member was just added, so that scripts don't need to
+  /// sleep. Under the name etcdctl, there are no retries.
   private func addWhenHealthy(_ request: MemberAddRequest) async throws -> MemberAddResponse {
     var deadline: ContinuousClock.Instant?
     var explained: String?
@@ -50,7 +50,8 @@ struct MemberAddition {
         guard let reason = reasonToWait(after: error) else { throw error }
         if reason != explained {
           console.writeErrorLine("waiting until \(reason)")
-          (explained, deadline) = (reason, .now + .seconds(10))
+          explained = reason
+          deadline = .now + .seconds(10)
         }
         if let deadline, deadline < .now { throw await withCause(error) }
       }

@@ -64,8 +64,8 @@ extension Command {
     wordsMessage: "member ID is not provided",
     asking: { invocation in
       let id = try await invocation.member(at: 0)
-      let seen = await invocation.session.examiner(through: invocation.etcd).look()
-      return seen.loss(ofMember: id).map { "\($0). remove it?" }
+      let cluster = await invocation.session.examiner(through: invocation.etcd).look()
+      return cluster.loss(ofMember: id).map { "\($0). remove it?" }
     }
   ) { invocation in
     let id = try await invocation.member(at: 0)
@@ -136,8 +136,7 @@ extension Etcd {
     }
   }
 
-  /// Refuses `move-leader` under the name etcdctl if no endpoint is the leader's: scripts depend on that. Our own shell finds
-  /// the leader by itself.
+  /// Under the name etcdctl, `move-leader` fails unless one of the endpoints is the leader. Scripts depend on that.
   fileprivate func checkLeaderIsGiven() async throws {
     for endpoint in endpoints {
       let status = try? await status(StatusRequest(), at: endpoint)
@@ -158,23 +157,24 @@ extension Etcd {
 }
 
 extension Invocation {
-  /// A single embedded node records etcd's default addresses, but listens only where `--listen` says, and never for peers.
+  /// A single embedded node records etcd's default URLs, but listens only at `--listen` and has no peer port.
   func withTrueAddresses(_ members: [Member]) -> [Member] {
     let node = session.node
     guard node.isEmbedded, node.lab == nil, members.count == 1 else { return members }
     var member = members[0]
-    (member.clientUrls, member.peerUrls) = (node.urls, [])
+    member.clientUrls = node.urls
+    member.peerUrls = []
     return [member]
   }
 
-  /// Refuses a member that can't take over. The leader would take no writes while it tries.
+  /// Refuses a member that can't become leader, because the cluster accepts no writes while a transfer is pending.
   fileprivate func checkCanLead(_ id: UInt64) async throws {
-    let seen = await session.examiner(through: etcd).examine()
-    guard !seen.serving.isEmpty, let member = seen.members.first(where: { $0.id == id }), !member.isLearner,
-      [.down, .leaderless, .unstarted].contains(seen.condition(of: member))
+    let cluster = await session.examiner(through: etcd).examine()
+    guard !cluster.serving.isEmpty, let member = cluster.members.first(where: { $0.id == id }), !member.isLearner,
+      [.down, .leaderless, .unstarted].contains(cluster.condition(of: member))
     else { return }
     throw ShellError(
-      "\(member.title) can't take the lead", cause: "it \(seen.state(of: member))", remedy: "see `status`")
+      "\(member.title) can't take the lead", cause: "it \(cluster.state(of: member))", remedy: "see `status`")
   }
 
   /// Finds the member that the word at `index` names, by ID or by name.
@@ -205,7 +205,8 @@ extension Invocation {
 
   /// The addresses from `--peer-urls`, or from the second word.
   func peerURLs() throws(ShellError) -> [String] {
-    let given = given(Command.peerURLs) ?? (words.count > 1 ? words[1].text : "")
+    let argument = words.count > 1 ? words[1].text : ""
+    let given = given(Command.peerURLs) ?? argument
     if isGiven(Command.peerURLs), words.count > 1 {
       throw .badArguments("too many arguments: the address is given twice", at: words[1])
     }

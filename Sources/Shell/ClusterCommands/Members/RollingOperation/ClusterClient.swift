@@ -5,59 +5,62 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 
-/// A client that knows the members' own addresses, too. So it goes on when the given endpoint is the member that is restarted
-/// or removed.
+/// A client that also uses the members' advertised client URLs, so that it can fail over when the user's endpoint
+/// belongs to the member being restarted or removed.
 struct ClusterClient: Sendable {
   let etcd: any Etcd
   let examiner: Examiner
-  /// The addresses beside the given ones.
-  let learnt: [String]
+  /// The endpoints that were found in the member list, in addition to those that the user specified.
+  let discovered: [String]
   private let given: [String]
   private let invocation: Invocation
 
-  init(for invocation: Invocation, after seen: Observation) async throws {
+  init(for invocation: Invocation, after cluster: Observation) async throws {
     guard let remote = invocation.remote else {
-      try self.init(invocation, given: [], learnt: [])
+      try self.init(invocation, given: [], discovered: [])
       return
     }
     // Through a load balancer, a step that is meant for one member would hit another.
-    let balancers = await seen.probes.filter { $0.isGiven && $0.status != nil }.map(\.endpoint).filterConcurrently {
-      await remote.spreadsCalls(at: $0, memberCount: seen.members.count)
+    let responding = cluster.probes.filter { $0.isGiven && $0.status != nil }.map(\.endpoint)
+    let balancers = await responding.filterConcurrently {
+      await remote.isLoadBalancer(at: $0, memberCount: cluster.members.count)
     }
-    var advertised = seen.reached.filter { !$0.isGiven }.map(\.endpoint)
-    for probe in seen.reached where balancers.contains(probe.endpoint) { advertised += probe.member?.clientUrls ?? [] }
-    let learnt = await advertised.filterConcurrently { url in
+    var advertised = cluster.reached.filter { !$0.isGiven }.map(\.endpoint)
+    for probe in cluster.reached where balancers.contains(probe.endpoint) {
+      advertised += probe.member?.clientUrls ?? []
+    }
+    let discovered = await advertised.filterConcurrently { url in
       guard await remote.trusts(url) else { return false }
       if balancers.isEmpty { return true }
-      return await !remote.spreadsCalls(at: url, memberCount: seen.members.count)
+      return await !remote.isLoadBalancer(at: url, memberCount: cluster.members.count)
     }
-    if let balancer = balancers.first, learnt.isEmpty {
+    if let balancer = balancers.first, discovered.isEmpty {
       throw ShellError(
         "cannot act on one member at a time", cause: "\(balancer) passes requests to different members",
         remedy: "give only the members' own client URLs with --endpoints")
     }
-    try self.init(invocation, given: remote.givenEndpoints.filter { !balancers.contains($0) }, learnt: learnt)
+    try self.init(invocation, given: remote.givenEndpoints.filter { !balancers.contains($0) }, discovered: discovered)
   }
 
-  private init(_ invocation: Invocation, given: [String], learnt: [String]) throws {
+  private init(_ invocation: Invocation, given: [String], discovered: [String]) throws {
     self.invocation = invocation
     self.given = given
-    if let remote = invocation.remote, !learnt.isEmpty {
-      self.learnt = learnt
-      etcd = invocation.session.guarded(try remote.client(for: given + learnt))
+    if let remote = invocation.remote, !discovered.isEmpty {
+      self.discovered = discovered
+      etcd = invocation.session.guarded(try remote.client(for: given + discovered))
     } else {
-      self.learnt = []
+      self.discovered = []
       etcd = invocation.etcd
     }
     examiner = invocation.examiner(through: etcd)
   }
 
-  /// Another client, with one more address.
+  /// Returns a new client with one more endpoint.
   func adding(_ endpoint: String) throws -> ClusterClient {
-    try ClusterClient(invocation, given: given, learnt: learnt + [endpoint])
+    try ClusterClient(invocation, given: given, discovered: discovered + [endpoint])
   }
 
-  func close() async { if !learnt.isEmpty { await etcd.close() } }
+  func close() async { if !discovered.isEmpty { await etcd.close() } }
 }
 
 extension Invocation {
@@ -65,10 +68,10 @@ extension Invocation {
 }
 
 extension RemoteEtcd {
-  /// Whether different members answer over one connection. The calls are enough for a balancer to go round them twice.
-  fileprivate func spreadsCalls(at endpoint: String, memberCount: Int) async -> Bool {
-    let answers = await askAll(Array(0..<2 * memberCount)) { _ in try? await self.status(StatusRequest(), at: endpoint)
-    }
+  /// Whether different members respond on one connection. Sends enough requests for two round-robin cycles.
+  fileprivate func isLoadBalancer(at endpoint: String, memberCount: Int) async -> Bool {
+    let requests = Array(0..<2 * memberCount)
+    let answers = await askAll(requests) { _ in try? await self.status(StatusRequest(), at: endpoint) }
     return Set(answers.compactMap { $0?.header.memberID }).count > 1
   }
 }

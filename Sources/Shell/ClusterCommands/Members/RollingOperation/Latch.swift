@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A fact that one task finds, and another reads.
+/// A flag that one task sets and another task reads. Once set, it stays set.
 final class Latch: Sendable {
   private let value: Atomic<Bool>
 

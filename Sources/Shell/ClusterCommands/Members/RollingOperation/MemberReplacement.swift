@@ -24,8 +24,8 @@ extension Command {
 
 /// Carries out a ``Replacement`` on a ``RollingOperation``, for `member replace` and `member add --wait`.
 struct MemberReplacement {
-  /// etcd changes its members only when all have been connected for five seconds.
-  private static let changeTime = Duration.seconds(30)
+  /// How long to retry a membership change. etcd rejects changes until all members have been connected for 5 seconds.
+  private static let membershipChangeTimeout = Duration.seconds(30)
 
   private let invocation: Invocation
   private let replacement: Replacement
@@ -39,51 +39,54 @@ struct MemberReplacement {
   static func replace(for invocation: Invocation) async throws {
     let words = invocation.words
     let urls = words.count > 1 ? try normalized(invocation.peerURLs(words[1].text, from: words[1])) : nil
-    let seen = try await RollingOperation.survey(for: invocation, to: "replace a member")
+    let cluster = try await RollingOperation.preflight(for: invocation, to: "replace a member")
     try invocation.checkHasMemberProcesses()
     // Two embedded nodes can't share a name, so the new one is named after its host.
-    let name = invocation.session.node.lab == nil ? nil : try urls.map { try EtcdURL($0[0]).host }
-    let replacement = try Replacement(of: words[0].text, at: urls, named: name, in: seen)
-    if let name, !replacement.removesFirst, replacement.new == nil, seen.members.contains(where: { $0.name == name }) {
+    var name: String?
+    if invocation.session.node.lab != nil, let urls { name = try EtcdURL(urls[0]).host }
+    let replacement = try Replacement(of: words[0].text, at: urls, named: name, in: cluster)
+    if let name, !replacement.removesFirst, replacement.new == nil, cluster.members.contains(where: { $0.name == name })
+    {
       throw ShellError.badArguments(
         "there is a node \(name) already", remedy: "give a URL with another host", at: words[1])
     }
-    // The name outlasts the ID.
-    let word = replacement.old.map(seen.word(for:)) ?? words[0].text
+    // Resume by name if possible, because the replacement gets a new ID.
+    let word = replacement.old.map(cluster.word(for:)) ?? words[0].text
     let line = (["member", "replace", word] + words.dropFirst().map(\.text)).map { Quoting.quoted($0.utf8) }
     try await MemberReplacement(
       invocation: invocation, replacement: replacement, line: line.joined(separator: " ")
     )
-    .run(after: seen)
+    .run(after: cluster)
   }
 
   static func add(for invocation: Invocation) async throws {
-    let (name, urls) = (invocation.words[0].text, try normalized(invocation.peerURLs()))
-    let seen = try await RollingOperation.survey(for: invocation, to: "add a member")
+    let name = invocation.words[0].text
+    let urls = try normalized(invocation.peerURLs())
+    let cluster = try await RollingOperation.preflight(for: invocation, to: "add a member")
     try invocation.checkHasMemberProcesses()
-    let replacement = try Replacement(adding: name, at: urls, promoting: !invocation[Command.isLearner], in: seen)
+    let replacement = try Replacement(adding: name, at: urls, promoting: !invocation[Command.isLearner], in: cluster)
     try await MemberReplacement(invocation: invocation, replacement: replacement, line: replacement.addition).run(
-      after: seen)
+      after: cluster)
   }
 
   private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
 
-  private func run(after seen: Observation) async throws {
+  private func run(after cluster: Observation) async throws {
     let plan = RollingOperation.Plan(
-      steps: steps(seen), warnings: replacement.warnings + Diagnosis(seen).restartWarnings)
-    try await RollingOperation.run(plan, for: invocation, after: seen) { walk in
-      var new = try await makePlace(on: walk)
+      steps: steps(cluster), warnings: replacement.warnings + Diagnosis(cluster).restartWarnings)
+    try await RollingOperation.run(plan, for: invocation, after: cluster) { operation in
+      var new = try await registerLearner(on: operation)
       try Task.checkCancellation()
-      try await start(new, on: walk)
-      new = try await promote(new, on: walk)
+      try await start(new, on: operation)
+      new = try await promote(new, on: operation)
       if let old = replacement.old, !replacement.removesFirst {
-        walk.standing = RollingOperation.ResumePoint(
+        operation.resumePoint = RollingOperation.ResumePoint(
           done: "the new \(name) has its vote, and the old one is still a member", line: line)
-        try await relieve(old, on: walk)
-        try await withoutInterruption { try await remove(old, on: walk, unless: $0) }
+        try await prepareToStop(old, on: operation)
+        try await withoutInterruption { try await remove(old, on: operation, unless: $0) }
       }
-      walk.standing = nil
-      try await walk.checkAllWork()
+      operation.resumePoint = nil
+      try await operation.waitForRequiredMembers()
       let role = new.isLearner ? "a learner, and has caught up" : "a voting member"
       invocation.report(
         "\(new.title) is \(role)",
@@ -91,147 +94,182 @@ struct MemberReplacement {
           "id": .text(memberText(new.id)), "name": .text(new.title), "peer_urls": .texts(new.peerUrls),
           "learner": .flag(new.isLearner),
         ])
-      if replacement.old != nil || invocation.command === Command.memberReplace, seen.isRaised(.corrupt) {
+      if replacement.old != nil || invocation.command === Command.memberReplace, cluster.isRaised(.corrupt) {
         console.writeErrorLine(
           "the alarm CORRUPT stays; when `health` finds that the members agree, run `alarm disarm`")
       }
     }
   }
 
-  private func steps(_ seen: Observation) -> [String] {
-    let new = replacement.new
-    let handover = replacement.old.map { RollingOperation.handover(from: $0, seen) } ?? ""
-    // As in `makePlace`.
-    let isHandoverFirst = !replacement.removesFirst && new == nil
-    let removal = replacement.old.map { old in
-      let state = seen.works(old) ? "" : ", which \(seen.state(of: old))"
-      return (isHandoverFirst ? "" : handover) + "remove \(old.title) at \(old.peerUrls.joined(separator: ","))\(state)"
+  private func steps(_ cluster: Observation) -> [String] {
+    let needsAdding = replacement.new == nil
+    let needsStarting = replacement.new?.name.isEmpty ?? true
+    let needsPromoting = replacement.promotes && (replacement.new?.isLearner ?? true)
+
+    // Leadership is transferred just before the first membership change.
+    var handover = replacement.old.map { RollingOperation.handover(from: $0, cluster) } ?? ""
+    var steps: [String] = []
+    func appendMembershipChange(_ text: String) {
+      steps.append(handover + text)
+      handover = ""
     }
-    let starter = invocation.session.node.lab == nil ? "wait until you have started it" : "start it"
-    return [
-      replacement.removesFirst ? removal : nil,
-      new == nil ? (isHandoverFirst ? handover : "") + "add \(name) at \(urls) as a learner" : nil,
-      new?.name.isEmpty != false ? "\(starter) with an empty data folder" : nil,
-      replacement.promotes && new?.isLearner != false
-        ? "promote \(name) when it has caught up" : "wait until \(name) has caught up",
-      replacement.removesFirst ? nil : removal,
-    ].compactMap(\.self)
+
+    if let old = replacement.old, replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
+    if needsAdding { appendMembershipChange("add \(name) at \(urls) as a learner") }
+    if needsStarting { steps.append(startStep) }
+    steps.append(needsPromoting ? "promote \(name) when it has caught up" : "wait until \(name) has caught up")
+    if let old = replacement.old, !replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
+    return steps
+  }
+
+  private var startStep: String {
+    if invocation.session.node.lab != nil { return "start it with an empty data folder" }
+    return "wait until you have started it with an empty data folder"
+  }
+
+  private func removalStep(of old: Member, _ cluster: Observation) -> String {
+    var text = "remove \(old.title) at \(old.peerUrls.joined(separator: ","))"
+    if !cluster.works(old) { text += ", which \(cluster.state(of: old))" }
+    return text
   }
 
   // MARK: Steps
 
-  /// Adds the learner, after the removal if that comes first.
-  private func makePlace(on walk: RollingOperation) async throws -> Member {
-    walk.standing = RollingOperation.ResumePoint(line: line)
-    // The leader sends its data to the new member, and the old one's may be wrong.
+  /// Adds the learner unless it already exists. Removes the old member first if the replacement requires that.
+  private func registerLearner(on operation: RollingOperation) async throws -> Member {
+    operation.resumePoint = RollingOperation.ResumePoint(line: line)
+    // The new member gets its data from the leader, so the old member, whose data may be corrupt, must not lead.
     if let old = replacement.old, replacement.removesFirst || replacement.new == nil {
-      try await relieve(old, on: walk)
+      try await prepareToStop(old, on: operation)
     }
-    // Between these two changes, the cluster shows neither the name nor the URL.
+    // Between the removal and the addition, the cluster has no record of the member's name or URL.
     return try await withoutInterruption { interruption in
       if let old = replacement.old, replacement.removesFirst {
-        try await remove(old, on: walk, unless: interruption)
-        walk.standing = RollingOperation.ResumePoint(
+        try await remove(old, on: operation, unless: interruption)
+        operation.resumePoint = RollingOperation.ResumePoint(
           done: "\(old.title) is removed", line: replacement.addition)
       }
-      let stop = replacement.removesFirst ? nil : interruption
-      let new = if let new = replacement.new { new } else { try await add(on: walk, unless: stop) }
-      // After the promotion, `member replace` would begin again, and `member add` wouldn't.
-      let removal = replacement.old.map { replacement.removesFirst ? "the old \($0.title) is removed, and " : "" } ?? ""
-      walk.standing = RollingOperation.ResumePoint(
-        done: removal + "the new \(name) is \(new.isLearner ? "a learner" : "added")",
-        line: replacement.old != nil && !replacement.removesFirst ? line : replacement.addition)
+      let new: Member
+      if let existing = replacement.new {
+        new = existing
+      } else {
+        new = try await add(on: operation, unless: replacement.removesFirst ? nil : interruption)
+      }
+      operation.resumePoint = resumePoint(afterAdding: new)
       return new
     }
   }
 
-  private func relieve(_ old: Member, on walk: RollingOperation) async throws {
-    walk.forget(old)
-    _ = try await walk.relieve(old) { seen in
-      let isRemovalNext = replacement.removesFirst || seen.member(at: replacement.urls)?.isLearner == false
+  private func resumePoint(afterAdding new: Member) -> RollingOperation.ResumePoint {
+    var done = "the new \(name) is \(new.isLearner ? "a learner" : "added")"
+    if let old = replacement.old {
+      guard replacement.removesFirst else { return RollingOperation.ResumePoint(done: done, line: line) }
+      done = "the old \(old.title) is removed, and \(done)"
+    }
+    // If the promotion has succeeded by then, `member replace` would start over, whereas `member add` just finishes.
+    return RollingOperation.ResumePoint(done: done, line: replacement.addition)
+  }
+
+  private func prepareToStop(_ old: Member, on operation: RollingOperation) async throws {
+    operation.stopRequiring(old)
+    _ = try await operation.prepareToStop(old) { cluster in
+      let isRemovalNext = replacement.removesFirst || cluster.member(at: replacement.urls)?.isLearner == false
       guard isRemovalNext else { return nil }
-      return seen.endpointForChange(avoiding: old.id) == nil
-        ? "no other member can be reached from here; give one with --endpoints" : seen.obstacle(toRemoving: old)
+      if cluster.endpointForChange(avoiding: old.id) == nil {
+        return "no other member can be reached from here; give one with --endpoints"
+      }
+      return cluster.obstacle(toRemoving: old)
     }
   }
 
-  private func remove(_ old: Member, on walk: RollingOperation, unless interruption: Latch) async throws {
-    try await change(on: walk, avoiding: old.id, unless: interruption) {
+  private func remove(_ old: Member, on operation: RollingOperation, unless interruption: Latch) async throws {
+    try await changeMembership(on: operation, avoiding: old.id, unless: interruption) {
       !$0.members.contains { $0.id == old.id }
     } by: { endpoint in
-      _ = try await walk.etcd.call(RPCs.memberRemove, .with { $0.id = old.id }, at: endpoint)
+      _ = try await operation.etcd.call(RPCs.memberRemove, .with { $0.id = old.id }, at: endpoint)
     }
-    walk.report("removed \(old.title) with ID \(memberText(old.id))", ["removed": .text(memberText(old.id))])
-    guard let lab = walk.lab else { return }
+    operation.report("removed \(old.title) with ID \(memberText(old.id))", ["removed": .text(memberText(old.id))])
+    guard let lab = operation.lab else { return }
     // A node that is paused or cut off doesn't learn of its removal.
-    let patience = ContinuousClock.now + .seconds(1)
+    let killDeadline = ContinuousClock.now + .seconds(1)
     while let node = lab.members.first(where: { $0.id == old.id }) {
-      if node.condition == .paused || .now > patience { try? await lab.perform(.kill(node.name)) }
+      if node.condition == .paused || .now > killDeadline { try? await lab.perform(.kill(node.name)) }
       try await Task.sleep(for: .milliseconds(10))
     }
   }
 
-  private func add(on walk: RollingOperation, unless interruption: Latch?) async throws -> Member {
-    let seen = try await change(on: walk, unless: interruption) {
+  private func add(on operation: RollingOperation, unless interruption: Latch?) async throws -> Member {
+    let cluster = try await changeMembership(on: operation, unless: interruption) {
       $0.member(at: replacement.urls) != nil
     } by: { endpoint in
-      let request = MemberAddRequest.with { ($0.peerUrls, $0.isLearner) = (replacement.urls, true) }
-      _ = try await walk.etcd.call(RPCs.memberAdd, request, at: endpoint)
+      let request = MemberAddRequest.with {
+        $0.peerUrls = replacement.urls
+        $0.isLearner = true
+      }
+      _ = try await operation.etcd.call(RPCs.memberAdd, request, at: endpoint)
     }
-    let new = seen.member(at: replacement.urls)!
-    walk.report("added \(name) as a learner with ID \(memberText(new.id))", ["added": .text(memberText(new.id))])
+    let new = cluster.member(at: replacement.urls)!
+    operation.report("added \(name) as a learner with ID \(memberText(new.id))", ["added": .text(memberText(new.id))])
     return new
   }
 
-  /// Repeats a change of the members until the list shows it, because an error doesn't tell whether it was made.
+  /// Retries a membership change until the member list shows it. An error doesn't prove that it was not applied.
   @discardableResult
-  private func change(
-    on walk: RollingOperation, avoiding member: UInt64? = nil, unless interruption: Latch?,
-    until isMade: (Observation) -> Bool,
+  private func changeMembership(
+    on operation: RollingOperation, avoiding member: UInt64? = nil, unless interruption: Latch?,
+    until isApplied: (Observation) -> Bool,
     by call: (String) async throws -> Void
   ) async throws -> Observation {
     var isAccepted = false
-    return try await walk.wait(atMost: Self.changeTime) { seen in
-      guard let endpoint = seen.endpointForChange(avoiding: member) else {
-        return seen.absences() ?? "no member answers"
+    return try await operation.wait(atMost: Self.membershipChangeTimeout) { cluster in
+      guard let endpoint = cluster.endpointForChange(avoiding: member) else {
+        return cluster.absences() ?? "no member answers"
       }
-      if isMade(seen) { return nil }
+      if isApplied(cluster) { return nil }
       if !isAccepted, interruption?.isSet == true { throw CancellationError() }
       do {
         if !isAccepted { try await call(endpoint) }
         isAccepted = true
       } catch let error as EtcdError {
         if error.is(.unhealthy, .memberNotEnoughStarted) {
-          return seen.absences(except: member).map { "\($0), and etcd changes no member meanwhile" }
-            ?? "etcd changes its members only when all have been connected for five seconds"
+          if let absences = cluster.absences(except: member) {
+            return "\(absences), and etcd changes no member meanwhile"
+          }
+          return "etcd changes its members only when all have been connected for five seconds"
         }
         if error.is(.tooManyLearners) {
-          throw error.explained(remedy: "promote or remove \(seen.members.filter(\.isLearner).titles) first")
+          throw error.explained(remedy: "promote or remove \(cluster.members.filter(\.isLearner).titles) first")
         }
-        guard error.isPassing || error.is(.memberNotFound, .peerURLExists) else { throw error }
+        guard error.isTransient || error.is(.memberNotFound, .peerURLExists) else { throw error }
         return error.message
       }
       return "the members have not learnt of the change"
     }
   }
 
-  private func start(_ new: Member, on walk: RollingOperation) async throws {
+  private func start(_ new: Member, on operation: RollingOperation) async throws {
     guard new.name.isEmpty else { return }
     invocation.session.nameMember(new.id, name)
-    if let lab = walk.lab {
+    if let lab = operation.lab {
       lab.name(new.id, name)
       if lab.members.contains(where: { $0.id == new.id && $0.condition == .up }) { return }
       return try await lab.perform(.start(name))
     }
-    let seen = try await walk.wait(atMost: Self.changeTime) { seen in
-      seen.members.contains { $0.id == new.id } ? nil : "no member lists the new one"
+    let cluster = try await operation.wait(atMost: Self.membershipChangeTimeout) { cluster in
+      cluster.members.contains { $0.id == new.id } ? nil : "no member lists the new one"
     }
-    // etcd tells the members of this list apart by their names, and matches them with the cluster's by their URLs.
-    let cluster = seen.members.map { member in
-      let label = member.id == new.id ? name : member.name == name ? memberText(member.id) : seen.word(for: member)
-      return (label, member.peerUrls)
+    showStartSettings(of: new, in: cluster)
+  }
+
+  private func showStartSettings(of new: Member, in cluster: Observation) {
+    // The names in the initial cluster only have to be unique: etcd matches the entries to members by peer URL.
+    func uniqueName(of member: Member) -> String {
+      if member.id == new.id { return name }
+      if member.name == name { return memberText(member.id) }
+      return cluster.word(for: member)
     }
-    let settings = StartSettings(name: name, peerURLs: new.peerUrls, cluster: cluster)
+    let initialCluster = cluster.members.map { (uniqueName(of: $0), $0.peerUrls) }
+    let settings = StartSettings(name: name, peerURLs: new.peerUrls, cluster: initialCluster)
     let isInPlace = replacement.old?.peerUrls == new.peerUrls
     console.writeErrorLine(
       (isInPlace ? "stop the old \(name) if it runs, and move its data folder away. Then start" : "start")
@@ -242,34 +280,36 @@ struct MemberReplacement {
     console.flush()
   }
 
-  /// Waits until the new member has caught up, and gives it its vote.
-  private func promote(_ new: Member, on walk: RollingOperation) async throws -> Member {
-    var index: UInt64?
+  /// Waits until the new member has caught up, and promotes it unless it is meant to remain a learner.
+  private func promote(_ new: Member, on operation: RollingOperation) async throws -> Member {
+    // Under load the log keeps growing, so the learner only has to reach the index of the previous poll.
+    var previousIndex: UInt64?
     var member = new
-    let last = try await walk.wait(for: new) { seen in
-      guard let endpoint = seen.endpointForChange() else { return seen.absences() ?? "no member answers" }
-      guard let listed = seen.members.first(where: { $0.id == new.id }) else {
+    let last = try await operation.wait(for: new) { cluster in
+      guard let endpoint = cluster.endpointForChange() else { return cluster.absences() ?? "no member answers" }
+      guard let listed = cluster.members.first(where: { $0.id == new.id }) else {
         throw ShellError("the new \(name) has been removed meanwhile")
       }
       member = listed
-      defer { index = seen.newestIndex }
-      if let obstacle = seen.obstacle(toPromoting: member, reaching: index ?? seen.newestIndex) { return obstacle }
+      let targetIndex = previousIndex ?? cluster.newestIndex
+      previousIndex = cluster.newestIndex
+      if let obstacle = cluster.obstacle(toPromoting: member, reaching: targetIndex) { return obstacle }
       guard replacement.promotes, member.isLearner else { return nil }
       do throws(EtcdError) {
-        _ = try await walk.etcd.call(RPCs.memberPromote, .with { $0.id = new.id }, at: endpoint)
+        _ = try await operation.etcd.call(RPCs.memberPromote, .with { $0.id = new.id }, at: endpoint)
         return "the members have not learnt of the promotion"
       } catch {
         if error.is(.memberLearnerNotReady) { return "\(member.title) is catching up" }
-        guard error.isPassing || error.is(.memberNotLearner, .memberNotEnoughStarted) else { throw error }
+        guard error.isTransient || error.is(.memberNotLearner, .memberNotEnoughStarted) else { throw error }
         return error.message
       }
     }
-    walk.rely(on: member)
-    if let probe = last.probe(of: member) { try await walk.use(probe) }
+    operation.markProcessed(member)
+    if let probe = last.probe(of: member) { try await operation.addEndpoint(of: probe) }
     return member
   }
 
-  /// Keeps Ctrl-C from cancelling a change that is under way. `body` is told of it, and decides where to stop.
+  /// Keeps Ctrl-C from cancelling a change in progress. Ctrl-C sets the latch, and `body` decides where to stop.
   private func withoutInterruption<Value: Sendable>(
     _ body: @escaping @Sendable (_ interruption: Latch) async throws -> Value
   ) async throws -> Value {
@@ -291,6 +331,6 @@ extension Replacement {
 }
 
 extension EtcdError {
-  /// True for the errors of an election, or of a member that is busy.
-  fileprivate var isPassing: Bool { code == .unavailable || code == .deadlineExceeded || self.is(.notLeader) }
+  /// True for errors caused by an election or by a busy member.
+  fileprivate var isTransient: Bool { code == .unavailable || code == .deadlineExceeded || self.is(.notLeader) }
 }

@@ -33,6 +33,9 @@ extension Command {
 }
 
 private struct MemberRestart {
+  /// Short, so that a quick restart is not missed.
+  private static let downtimePollInterval = Duration.milliseconds(20)
+
   private let invocation: Invocation
   private let nameCount: Int
   private let program: [String]
@@ -48,136 +51,167 @@ private struct MemberRestart {
   }
 
   func run() async throws {
-    let seen = try await RollingOperation.survey(for: invocation, to: "restart members")
+    let cluster = try await RollingOperation.preflight(for: invocation, to: "restart members")
     try invocation.checkHasMemberProcesses()
-    let members = try await chosen(in: seen)
-    try check(members, seen)
-    var plan = RollingOperation.Plan()
-    plan.steps = members.map { member in
-      let state = seen.works(member) ? seen.uptime(of: member) : "it \(seen.state(of: member))"
-      return RollingOperation.handover(from: member, seen) + "restart \(member.title)"
-        + (state.map { " (\($0))" } ?? "")
-    }
-    if nameCount == 0 {
-      plan.warnings = seen.members.filter(\.name.isEmpty).map { "\($0.title) is left out: it has not been started" }
-    }
-    plan.warnings += Diagnosis(seen).restartWarnings
-    if seen.hasNoSpare, members.contains(where: { !$0.isLearner && seen.works($0) }) {
-      plan.warnings.append("no member can be spared, so the cluster pauses during each restart")
-    }
-    try await RollingOperation.run(plan, for: invocation, after: seen) { walk in
+    let members = try selectedMembers(in: cluster)
+    try check(members, cluster)
+    try await RollingOperation.run(plan(for: members, cluster), for: invocation, after: cluster) { operation in
       var done: [Member] = []
-      try await walk.visit(members, acceptsPause: seen.hasNoSpare) { waiting in
+      try await operation.forEachMember(members, acceptsPause: cluster.hasNoSpare) { remaining in
         RollingOperation.ResumePoint(
           done: done.isEmpty ? nil : "restarted: \(done.titles)",
-          line: "member restart " + waiting.map(seen.word(for:)).joined(separator: " "), program: program)
+          line: "member restart " + remaining.map(cluster.word(for:)).joined(separator: " "), program: program)
       } step: { member, now in
         let isLast = done.count == members.count - 1
         let before = done.isEmpty ? "" : "restarted: \(done.titles); "
-        walk.standing?.done = before + "the turn of \(member.title) has begun, so it may be down"
-        try await restart(member, after: now, isLast: isLast, on: walk)
+        operation.resumePoint?.done = before + "the turn of \(member.title) has begun, so it may be down"
+        try await restart(member, after: now, isLast: isLast, on: operation)
         done.append(member)
       }
-      walk.standing = nil
-      try await walk.checkAllWork()
+      operation.resumePoint = nil
+      try await operation.waitForRequiredMembers()
       invocation.report("restarted \(done.titles)", ["restarted": .count(done.count)])
     }
   }
 
-  /// Without names, those that have run longest come first: a repeated line then begins with the ones that were left.
-  private func chosen(in seen: Observation) async throws -> [Member] {
+  private func plan(for members: [Member], _ cluster: Observation) -> RollingOperation.Plan {
+    var plan = RollingOperation.Plan()
+    for member in members {
+      var text = "restart \(member.title)"
+      if !cluster.works(member) {
+        text += " (it \(cluster.state(of: member)))"
+      } else if let uptime = cluster.uptime(of: member) {
+        text += " (\(uptime))"
+      }
+      plan.steps.append(RollingOperation.handover(from: member, cluster) + text)
+    }
     if nameCount == 0 {
-      let started = seen.members.filter { !$0.name.isEmpty }
-      return seen.inTurn(
-        started.sorted { (seen.probe(of: $0)?.startTime ?? 0, $0.name) < (seen.probe(of: $1)?.startTime ?? 0, $1.name) }
-      )
+      plan.warnings = cluster.members.filter(\.name.isEmpty).map { "\($0.title) is left out: it has not been started" }
+    }
+    plan.warnings += Diagnosis(cluster).restartWarnings
+    if cluster.hasNoSpare, members.contains(where: { !$0.isLearner && cluster.works($0) }) {
+      plan.warnings.append("no member can be spared, so the cluster pauses during each restart")
+    }
+    return plan
+  }
+
+  /// The members to restart, in order.
+  private func selectedMembers(in cluster: Observation) throws -> [Member] {
+    if nameCount == 0 {
+      // Longest uptime first, so that repeating an interrupted command begins with the members not yet restarted.
+      let startTime = { (member: Member) in cluster.probe(of: member)?.startTime ?? 0 }
+      let started = cluster.members.filter { !$0.name.isEmpty }
+      return cluster.inTurn(started.sorted { (startTime($0), $0.name) < (startTime($1), $1.name) })
     }
     var members: [Member] = []
     for word in invocation.words[..<nameCount] {
-      var named = seen.members.filter { $0.id == UInt64(word.text, radix: 16) }
-      if named.isEmpty { named = seen.members.filter { $0.title == word.text } }
+      var named = cluster.members.filter { $0.id == UInt64(word.text, radix: 16) }
+      if named.isEmpty { named = cluster.members.filter { $0.title == word.text } }
       guard named.count == 1 else {
         throw ShellError.badArguments(
           named.isEmpty ? "there is no member \(word.shown)" : "\(named.count) members are called \(word.shown)",
-          remedy: "give a name or an ID: \(seen.members.map(seen.word(for:)).joined(separator: ", "))"
+          remedy: "give a name or an ID: \(cluster.members.map(cluster.word(for:)).joined(separator: ", "))"
             + (program.isEmpty ? "; a program follows --" : ""), at: word)
       }
       if !members.contains(named[0]) { members.append(named[0]) }
     }
-    return seen.inTurn(members)
+    return cluster.inTurn(members)
   }
 
-  private func check(_ members: [Member], _ seen: Observation) throws {
-    let hidden = members.filter { [.unreachable, .unknown].contains(seen.condition(of: $0)) }
-    if !hidden.isEmpty, let warning = Diagnosis(seen).restartWarnings.first {
+  private func check(_ members: [Member], _ cluster: Observation) throws {
+    let unreachable = members.filter { [.unreachable, .unknown].contains(cluster.condition(of: $0)) }
+    if !unreachable.isEmpty, let warning = Diagnosis(cluster).restartWarnings.first {
       throw ShellError(
-        "cannot restart members now", cause: "\(hidden.titles) can't be reached from here, and \(warning)",
+        "cannot restart members now", cause: "\(unreachable.titles) can't be reached from here, and \(warning)",
         remedy: "mend that first: see `status`")
     }
-    guard hidden.isEmpty else {
+    guard unreachable.isEmpty else {
       throw ShellError(
         "cannot restart members now",
-        cause: "\(hidden.titles) can't be reached from here, so no restart could be checked",
+        cause: "\(unreachable.titles) can't be reached from here, so no restart could be checked",
         remedy:
           "`status` shows why; give an address for each member with --endpoints, or run this where their client URLs work"
       )
     }
-    if members.contains(where: seen.works) { try RollingOperation.checkNoAdditionIsOpen(to: "restart members", seen) }
-    // The pause of a small cluster would not end.
-    if seen.hasNoSpare, seen.members.count > 1, let obstacle = seen.objectionToBreakingLinks {
-      throw RollingOperation.refusal(to: "restart members", because: obstacle, seen)
+    if members.contains(where: cluster.works) {
+      try RollingOperation.checkNoAdditionIsPending(to: "restart members", cluster)
     }
-    // The members that are down come first, and may make the others' turns possible.
-    let sure = members.allSatisfy(seen.works) ? members[...] : members.prefix(1)
-    for member in sure {
-      guard let obstacle = seen.obstacle(toTurnOf: member, acceptsPause: seen.hasNoSpare) else { continue }
-      throw RollingOperation.refusal(to: "restart \(member.title)", because: obstacle, seen)
+    // A cluster of two would never regain quorum if its members could not reconnect.
+    if cluster.hasNoSpare, cluster.members.count > 1, let obstacle = cluster.objectionToBreakingLinks {
+      throw RollingOperation.refusal(to: "restart members", because: obstacle, cluster)
+    }
+    // Members that are down are restarted first. That may make the later restarts safe, so those can't be judged yet.
+    let checkable = members.allSatisfy(cluster.works) ? members[...] : members.prefix(1)
+    for member in checkable {
+      guard let obstacle = cluster.obstacle(toTurnOf: member, acceptsPause: cluster.hasNoSpare) else { continue }
+      throw RollingOperation.refusal(to: "restart \(member.title)", because: obstacle, cluster)
     }
   }
 
   // MARK: One member
 
-  private func restart(_ member: Member, after seen: Observation, isLast: Bool, on walk: RollingOperation) async throws
+  private func restart(_ member: Member, after cluster: Observation, isLast: Bool, on operation: RollingOperation)
+    async throws
   {
-    let before = seen.probe(of: member)
+    let before = cluster.probe(of: member)
     let wasDown = Latch(before == nil)
-    // Without the start time from the metrics, only a moment of silence shows a restart.
-    let listener = Task {
-      guard let before, before.startTime == nil, walk.lab == nil else { return }
-      while (try? await Task.sleep(for: .milliseconds(20))) != nil {
-        do throws(EtcdError) { _ = try await walk.etcd.status(StatusRequest(), at: before.endpoint) } catch {
-          if error.code == .unavailable, !error.isRefusedAccess { return wasDown.set() }
-        }
-      }
+    // Without the start time from the metrics, the only evidence of a restart is a failed request.
+    let downtimeDetector = Task {
+      guard let before, before.startTime == nil, operation.lab == nil else { return }
+      if await Self.waitForDowntime(at: before.endpoint, through: operation.etcd) { wasDown.set() }
     }
-    defer { listener.cancel() }
-    if !program.isEmpty { try await runProgram(for: member, within: walk.timeLimit) }
-    if let lab = walk.lab {
+    defer { downtimeDetector.cancel() }
+    if !program.isEmpty { try await runProgram(for: member, within: operation.timeLimit) }
+    if let lab = operation.lab {
       try await Self.restart(member.name, in: lab)
       wasDown.set()
     } else if program.isEmpty {
       invocation.console.writeErrorLine("restart \(member.title) on \(member.host) now")
     }
-    // etcd answers nothing until enough members have started.
-    if !isLast, seen.voters.map({ $0.up + 1 < $0.quorum }) == true {
-      return walk.report("\(member.title) can't be checked until there is a quorum", ["name": .text(member.title)])
+    // A restarted member serves no requests until the cluster has quorum, so waiting for it would never end.
+    if !isLast, let voters = cluster.voters, voters.up + 1 < voters.quorum {
+      return operation.report("\(member.title) can't be checked until there is a quorum", ["name": .text(member.title)])
     }
-    let back = try await walk.wait(for: member) { now in
+    let recovered = try await operation.wait(for: member) { now in
       guard now.isBack(member) else { return "\(member.title) \(now.state(of: member))" }
-      let isNew = before.flatMap { now.probe(of: member)?.isRestarted(since: $0) }
-      if isNew ?? wasDown.isSet { return nil }
-      return "\(member.title) has not restarted" + (isNew == nil ? ", as far as can be seen without its metrics" : "")
-        + (program.isEmpty ? "" : ", though the program has ended")
+      // Nil if the metrics are unavailable.
+      let hasNewStartTime = before.flatMap { now.probe(of: member)?.isRestarted(since: $0) }
+      if hasNewStartTime ?? wasDown.isSet { return nil }
+      var reason = "\(member.title) has not restarted"
+      if hasNewStartTime == nil { reason += ", as far as can be seen without its metrics" }
+      if !program.isEmpty { reason += ", though the program has ended" }
+      return reason
     }
-    walk.rely(on: member)
-    let version = back.probe(of: member)?.version
-    let change = before?.version.flatMap { $0 == version ? nil : " instead of \($0)" } ?? ""
-    walk.report(
-      "\(member.title) is back" + (version.map { ", and runs \($0)\(change)" } ?? ""),
+    operation.markProcessed(member)
+    reportRecovery(
+      of: member, version: recovered.probe(of: member)?.version, oldVersion: before?.version, on: operation)
+  }
+
+  private func reportRecovery(of member: Member, version: String?, oldVersion: String?, on operation: RollingOperation)
+  {
+    var sentence = "\(member.title) is back"
+    if let version {
+      sentence += ", and runs \(version)"
+      if let oldVersion, oldVersion != version { sentence += " instead of \(oldVersion)" }
+    }
+    operation.report(
+      sentence,
       [
         "name": .text(member.title), "id": .text(memberText(member.id)),
         "version": version.map { .text($0) } ?? .nothing,
       ])
+  }
+
+  /// Polls an endpoint until it is unavailable. Returns false if the task is cancelled first.
+  private static func waitForDowntime(at endpoint: String, through etcd: any Etcd) async -> Bool {
+    while (try? await Task.sleep(for: downtimePollInterval)) != nil {
+      do throws(EtcdError) {
+        _ = try await etcd.status(StatusRequest(), at: endpoint)
+      } catch {
+        if error.code == .unavailable, !error.isRefusedAccess { return true }
+      }
+    }
+    return false
   }
 
   private static func restart(_ name: String, in lab: any Lab) async throws {

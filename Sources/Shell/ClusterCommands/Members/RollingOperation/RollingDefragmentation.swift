@@ -13,100 +13,128 @@ struct RollingDefragmentation {
   private let plan: DefragmentationPlan
   private let acceptsPause: Bool
 
-  init(_ plan: DefragmentationPlan, acceptsPause: Bool) { (self.plan, self.acceptsPause) = (plan, acceptsPause) }
-
-  static func run(for invocation: Invocation) async throws {
-    let seen = try await RollingOperation.survey(for: invocation, to: "defragment")
-    try RollingOperation.checkNoAdditionIsOpen(to: "defragment", seen)
-    let plan = DefragmentationPlan(seen)
-    let obstacle =
-      plan.members.isEmpty
-      ? "no member serves reads"
-      : plan.members.lazy.compactMap { seen.obstacle(toTurnOf: $0, acceptsPause: seen.hasNoSpare) }.first
-    if let obstacle { throw RollingOperation.refusal(to: "defragment", because: obstacle, seen) }
-    let defragmentation = RollingDefragmentation(plan, acceptsPause: seen.hasNoSpare)
-    let pauses = seen.hasNoSpare && !invocation.session.node.isEmbedded
-    let shown = RollingOperation.Plan(
-      steps: defragmentation.steps(seen), warnings: plan.warnings + (pauses ? [pauseWarning] : []))
-    try await RollingOperation.run(shown, for: invocation, after: seen) { walk in
-      try await defragmentation.run(on: walk, resumedBy: "defrag --rolling")
-      if !plan.leftOut.isEmpty { invocation.announce("not defragmented: \(plan.leftOut.titles)") }
-    }
-    try checkIsComplete(plan, seen)
+  init(_ plan: DefragmentationPlan, acceptsPause: Bool) {
+    self.plan = plan
+    self.acceptsPause = acceptsPause
   }
 
-  /// Status 0 says that every member is defragmented, except for learners, which etcd can't defragment.
-  private static func checkIsComplete(_ plan: DefragmentationPlan, _ seen: Observation) throws(ShellError) {
+  static func run(for invocation: Invocation) async throws {
+    let cluster = try await RollingOperation.preflight(for: invocation, to: "defragment")
+    try RollingOperation.checkNoAdditionIsPending(to: "defragment", cluster)
+    let plan = DefragmentationPlan(cluster)
+    if plan.members.isEmpty {
+      throw RollingOperation.refusal(to: "defragment", because: "no member serves reads", cluster)
+    }
+    for member in plan.members {
+      guard let obstacle = cluster.obstacle(toTurnOf: member, acceptsPause: cluster.hasNoSpare) else { continue }
+      throw RollingOperation.refusal(to: "defragment", because: obstacle, cluster)
+    }
+    let defragmentation = RollingDefragmentation(plan, acceptsPause: cluster.hasNoSpare)
+    var operationPlan = RollingOperation.Plan(steps: defragmentation.steps(cluster), warnings: plan.warnings)
+    if cluster.hasNoSpare, !invocation.session.node.isEmbedded { operationPlan.warnings.append(pauseWarning) }
+    try await RollingOperation.run(operationPlan, for: invocation, after: cluster) { operation in
+      try await defragmentation.run(on: operation, resumedBy: "defrag --rolling")
+      if !plan.leftOut.isEmpty { invocation.announce("not defragmented: \(plan.leftOut.titles)") }
+    }
+    try checkIsComplete(plan, cluster)
+  }
+
+  /// Exit status 0 means that every member was defragmented, except for learners, which etcd can't defragment.
+  private static func checkIsComplete(_ plan: DefragmentationPlan, _ cluster: Observation) throws(ShellError) {
     let missed = plan.leftOut.filter { !$0.isLearner }
     if missed.isEmpty { return }
-    let isAnyHidden = missed.contains { [.unreachable, .unknown].contains(seen.condition(of: $0)) }
+    let isAnyUnreachable = missed.contains { [.unreachable, .unknown].contains(cluster.condition(of: $0)) }
     throw ShellError(
-      "\(missed.count) of \(seen.members.count) members can't be defragmented",
-      cause: missed.map { "\($0.title) \(seen.state(of: $0))" }.joined(separator: "; "),
-      remedy: isAnyHidden
+      "\(missed.count) of \(cluster.members.count) members can't be defragmented",
+      cause: missed.map { "\($0.title) \(cluster.state(of: $0))" }.joined(separator: "; "),
+      remedy: isAnyUnreachable
         ? "`status` shows why; give an address for each member with --endpoints, or run this where their client URLs work"
         : "see `status`, and run this again when every member works")
   }
 
-  func steps(_ seen: Observation) -> [String] {
-    plan.members.map { member in
-      let size = seen.probe(of: member)?.size.map { " (\(sizeText($0)))" } ?? ""
-      return RollingOperation.handover(from: member, seen) + "defragment \(member.title)\(size)"
-    } + plan.seemDone.map { "leave \($0.title) as it is, if it is then as small as the others" }
+  func steps(_ cluster: Observation) -> [String] {
+    var steps: [String] = []
+    for member in plan.members {
+      var text = "defragment \(member.title)"
+      if let size = cluster.probe(of: member)?.size { text += " (\(sizeText(size)))" }
+      steps.append(RollingOperation.handover(from: member, cluster) + text)
+    }
+    for member in plan.seemDone {
+      steps.append("leave \(member.title) as it is, if it is then as small as the others")
+    }
+    return steps
   }
 
   /// - Parameters:
-  ///   - line: the command that goes on after a stop.
-  ///   - earlier: the steps that were taken before.
+  ///   - line: the command that resumes the operation.
+  ///   - earlier: describes the steps that the caller has already completed.
   ///   - prepare: runs before each member's defragmentation, with its endpoint.
   func run(
-    on walk: RollingOperation, resumedBy line: String, after earlier: String? = nil,
+    on operation: RollingOperation, resumedBy line: String, after earlier: String? = nil,
     prepare: (String, Observation) async throws -> Void = { _, _ in }
   ) async throws {
     var done: [Member] = []
-    var size: Int64 = 0
-    func standing(_ note: String? = nil) -> RollingOperation.ResumePoint {
-      let parts = [earlier, done.isEmpty ? nil : "defragmented: \(done.titles)", note].compactMap(\.self)
+    var defragmentedSize: Int64 = 0
+    func resumePoint(_ note: String? = nil) -> RollingOperation.ResumePoint {
+      var parts: [String] = []
+      if let earlier { parts.append(earlier) }
+      if !done.isEmpty { parts.append("defragmented: \(done.titles)") }
+      if let note { parts.append(note) }
       return RollingOperation.ResumePoint(done: parts.isEmpty ? nil : parts.joined(separator: "; "), line: line)
     }
-    func step(_ member: Member, _ seen: Observation) async throws {
-      guard let before = seen.probe(of: member), seen.works(member) else {
-        throw ShellError("stopped before \(member.title)", cause: "it \(seen.state(of: member))")
+    func step(_ member: Member, _ cluster: Observation) async throws {
+      guard let before = cluster.probe(of: member), cluster.works(member) else {
+        throw ShellError("stopped before \(member.title)", cause: "it \(cluster.state(of: member))")
       }
-      try await prepare(before.endpoint, seen)
-      walk.invocation.console.writeErrorLine("defragmenting \(member.title)")
+      try await prepare(before.endpoint, cluster)
+      operation.invocation.console.writeErrorLine("defragmenting \(member.title)")
       do throws(EtcdError) {
-        try await walk.patiently { () async throws(EtcdError) in
-          _ = try await walk.etcd.defragment(DefragmentRequest(), at: before.endpoint)
+        try await operation.withLongTimeout { () async throws(EtcdError) in
+          _ = try await operation.etcd.defragment(DefragmentRequest(), at: before.endpoint)
         }
       } catch {
-        if Task.isCancelled { walk.standing = standing("\(member.title) finishes by itself, and answers again then") }
-        throw Self.failure(error, of: before, word: seen.word(for: member))
+        if Task.isCancelled {
+          operation.resumePoint = resumePoint("\(member.title) finishes by itself, and answers again then")
+        }
+        throw Self.failure(error, of: before, word: cluster.word(for: member))
       }
       done.append(member)
-      walk.standing = standing()
-      let back = try await walk.wait(for: member) {
+      operation.resumePoint = resumePoint()
+      let recovered = try await operation.wait(for: member) {
         $0.isBack(member) ? nil : "\(member.title) \($0.state(of: member))"
       }
-      walk.rely(on: member)
-      size = back.probe(of: member)?.size ?? 0
-      let sizes = before.size.map { ": \(sizeText($0)) became \(sizeText(size))" } ?? ""
-      let sentence = "Finished defragmenting etcd member[\(before.endpoint)]"
-      walk.report(
-        walk.invocation.audience == .person ? "\(member.title) is defragmented\(sizes)" : sentence,
-        [
-          "endpoint": .text(before.endpoint), "name": .text(member.title),
-          "size_before": before.size.map { .size($0) } ?? .nothing, "size": .size(size),
-        ])
+      operation.markProcessed(member)
+      defragmentedSize = recovered.probe(of: member)?.size ?? 0
+      Self.report(member, before: before, size: defragmentedSize, on: operation)
     }
-    try await walk.visit(plan.members, acceptsPause: acceptsPause, standing: { _ in standing() }, step: step)
-    let seen = await walk.look()
-    let larger = plan.seemDone.filter { !DefragmentationPlan.isAsSmall(seen.probe(of: $0)?.size ?? .max, as: size) }
+    try await operation.forEachMember(
+      plan.members, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() }, step: step)
+
+    // Members that seemed to need no defragmentation can now be compared with one that has just had it.
+    let cluster = await operation.look()
+    let larger = plan.seemDone.filter {
+      !DefragmentationPlan.isAsSmall(cluster.probe(of: $0)?.size ?? .max, as: defragmentedSize)
+    }
     for member in plan.seemDone where !larger.contains(member) {
-      walk.invocation.announce("\(member.title) is as small already")
+      operation.invocation.announce("\(member.title) is as small already")
     }
-    try await walk.visit(larger, acceptsPause: acceptsPause, standing: { _ in standing() }, step: step)
-    try await walk.checkAllWork()
+    try await operation.forEachMember(
+      larger, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() }, step: step)
+    try await operation.waitForRequiredMembers()
+  }
+
+  private static func report(_ member: Member, before: Probe, size: Int64, on operation: RollingOperation) {
+    var sentence = "Finished defragmenting etcd member[\(before.endpoint)]"
+    if operation.invocation.audience == .person {
+      sentence = "\(member.title) is defragmented"
+      if let oldSize = before.size { sentence += ": \(sizeText(oldSize)) became \(sizeText(size))" }
+    }
+    operation.report(
+      sentence,
+      [
+        "endpoint": .text(before.endpoint), "name": .text(member.title),
+        "size_before": before.size.map { .size($0) } ?? .nothing, "size": .size(size),
+      ])
   }
 
   private static func failure(_ error: EtcdError, of probe: Probe, word: String) -> ShellError {

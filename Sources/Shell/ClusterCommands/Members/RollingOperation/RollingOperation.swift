@@ -8,18 +8,19 @@ import ShellOutput
 import ShellTerminal
 import Synchronization
 
-/// Acts on one member after another without losing the quorum. Defragmenting, restarting and replacing are its steps.
+/// Acts on one member at a time without losing quorum. Rolling defragmentations, restarts and replacements use it.
 ///
-///     show the plan, and ask
-///     for each member, the leader last:  check that it can be spared, hand over the lead, act, wait until it is back
-///     at the first failure, or Ctrl-C:   say what is done, and which line goes on
+/// 1. Print the plan and ask for confirmation.
+/// 2. For each member, with the leader last: check that the others keep quorum without it, transfer leadership if
+///    necessary, act on the member, and wait until it has recovered.
+/// 3. On the first failure or on Ctrl-C, report the progress and print the command that resumes the operation.
 final class RollingOperation: Sendable {
   struct Plan {
     var steps: [String] = []
     var warnings: [String] = []
-    /// A loss that the question has to name.
+    /// An irreversible consequence, which the confirmation question mentions.
     var loss: String?
-    /// The result of a dry run, beside the steps.
+    /// Fields that a dry run reports in addition to the steps.
     var fields: Record = [:]
   }
 
@@ -33,10 +34,11 @@ final class RollingOperation: Sendable {
 
   private struct State {
     var client: ClusterClient
-    /// The members that have to keep working: those that did at the start, and those that have had their turn.
-    var relied: [Member]
-    var visited: Set<UInt64> = []
-    var standing: ResumePoint?
+    /// The members whose failure stops the operation: those that worked at the start, and those already processed.
+    var requiredMembers: [Member]
+    /// Preferred as the next leader, so that leadership moves only once.
+    var processedIDs: Set<UInt64> = []
+    var resumePoint: ResumePoint?
   }
 
   static let dryRun = DryRun.described("only show the steps")
@@ -51,138 +53,164 @@ final class RollingOperation: Sendable {
   var etcd: any Etcd { client.etcd }
   var lab: (any Lab)? { invocation.session.node.lab }
   var timeLimit: Duration { invocation.flags[Self.timeout] }
-  var standing: ResumePoint? {
-    get { state.withLock { $0.standing } }
-    set { state.withLock { $0.standing = newValue } }
+  var resumePoint: ResumePoint? {
+    get { state.withLock { $0.resumePoint } }
+    set { state.withLock { $0.resumePoint = newValue } }
   }
 
-  private init(_ invocation: Invocation, _ client: ClusterClient, _ seen: Observation) {
+  private init(_ invocation: Invocation, _ client: ClusterClient, _ cluster: Observation) {
     self.invocation = invocation
-    state = Mutex(State(client: client, relied: seen.members.filter(seen.works)))
+    state = Mutex(State(client: client, requiredMembers: cluster.members.filter(cluster.works)))
   }
 
-  // MARK: The beginning and the end
+  // MARK: Preflight checks
 
-  /// The first look. Throws unless it shows the members, and this user may act on them.
-  static func survey(for invocation: Invocation, to act: String) async throws -> Observation {
-    let seen = await invocation.examiner(through: invocation.etcd).examine()
+  /// Examines the cluster. Throws unless the members are known and the user is allowed to act on them.
+  ///
+  /// - Parameter action: completes "cannot …" in an error message.
+  static func preflight(for invocation: Invocation, to action: String) async throws -> Observation {
+    let cluster = await invocation.examiner(through: invocation.etcd).examine()
     try Task.checkCancellation()
-    let obstacle = Diagnosis(seen).findings.first {
-      seen.members.isEmpty || $0.code == .twoLeaders || $0.code == .notPermitted && seen.serving.isEmpty
+    if let finding = blockingFinding(in: cluster) {
+      let remedy = finding.commands.isEmpty ? finding.remedy : "see `status`"
+      throw ShellError("cannot \(action)", cause: finding.text, remedy: remedy)
     }
-    if seen.members.isEmpty || obstacle != nil {
-      throw ShellError(
-        "cannot \(act)", cause: obstacle?.text ?? "no member has listed the others",
-        remedy: obstacle?.commands.isEmpty == true ? obstacle?.remedy : "see `status`")
+    if cluster.members.isEmpty {
+      throw ShellError("cannot \(action)", cause: "no member has listed the others", remedy: "see `status`")
     }
-    if seen.isBehindProxy {
-      throw ShellError("cannot \(act)", cause: "a proxy hides the members", remedy: "give a member with --endpoints")
+    if cluster.isBehindProxy {
+      throw ShellError("cannot \(action)", cause: "a proxy hides the members", remedy: "give a member with --endpoints")
     }
-    if !seen.serving.isEmpty { try await checkIsRoot(invocation, to: act, at: seen.serving[0].endpoint) }
-    return seen
+    if let probe = cluster.serving.first { try await checkIsRoot(invocation, to: action, at: probe.endpoint) }
+    return cluster
   }
 
-  /// Any user may compact or stop a member, but only root can finish. A hash needs the same right, and one of the future
-  /// costs nothing.
-  static func checkIsRoot(_ invocation: Invocation, to act: String, at endpoint: String? = nil) async throws {
+  private static func blockingFinding(in cluster: Observation) -> Finding? {
+    let findings = Diagnosis(cluster).findings
+    if cluster.members.isEmpty { return findings.first }
+    return findings.first { finding in
+      let isLockedOut = finding.code == .notPermitted && cluster.serving.isEmpty
+      return isLockedOut || finding.code == .twoLeaders
+    }
+  }
+
+  /// Any user can begin an operation, for example by compacting, but only root can finish it. HashKV also requires
+  /// root, and for a future revision it returns without doing any work.
+  static func checkIsRoot(_ invocation: Invocation, to action: String, at endpoint: String? = nil) async throws {
     do throws(EtcdError) {
       _ = try await invocation.etcd.call(RPCs.hashKV, .with { $0.revision = .max }, at: endpoint)
     } catch {
-      if error.isDenial { throw ShellError("only root may \(act)", remedy: "give --user root") }
+      if error.isDenial { throw ShellError("only root may \(action)", remedy: "give --user root") }
     }
   }
 
-  /// Shows the plan, and takes the steps unless this is a dry run or the answer is no.
+  // MARK: Running
+
+  /// Prints the plan, and runs the steps unless this is a dry run or the user declines.
   static func run(
-    _ plan: Plan, for invocation: Invocation, after seen: Observation,
+    _ plan: Plan, for invocation: Invocation, after cluster: Observation,
     steps: @escaping @Sendable (RollingOperation) async throws -> Void
   ) async throws {
     for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step)") }
     for warning in plan.warnings { invocation.console.writeErrorLine("warning: \(warning)") }
     if invocation.flags[dryRun] { return invocation.report(plan.fields + ["steps": .texts(plan.steps)]) {} }
-    try await invocation.confirm(
-      Question((plan.loss.map { "\($0). " } ?? "") + "run these?"), otherwise: "nothing was changed")
+    var question = "run these?"
+    if let loss = plan.loss { question = "\(loss). \(question)" }
+    try await invocation.confirm(Question(question), otherwise: "nothing was changed")
     invocation.console.flush()
     try await invocation.accountingForSignals {
-      let walk = RollingOperation(invocation, try await ClusterClient(for: invocation, after: seen), seen)
+      let operation = RollingOperation(invocation, try await ClusterClient(for: invocation, after: cluster), cluster)
       var failure: (any Error)?
-      do { try await steps(walk) } catch { failure = walk.account(for: error) }
-      await walk.client.close()
+      do { try await steps(operation) } catch { failure = operation.addingResumePoint(to: error) }
+      await operation.client.close()
       if let failure { throw failure }
     }
   }
 
-  private func account(for error: any Error) -> any Error {
-    guard let standing else { return error }
+  private func addingResumePoint(to error: any Error) -> any Error {
+    guard let resumePoint else { return error }
     // A prompt knows the other members by itself, and takes no endpoints in a line.
-    let knowsMembers = client.learnt.isEmpty || invocation.session.mode != .oneShot
+    let knowsMembers = client.discovered.isEmpty || invocation.session.mode != .oneShot
     let words =
       (knowsMembers ? [] : ["--endpoints", etcd.endpoints.joined(separator: ",")])
-      + (standing.program.isEmpty ? [] : ["--"] + standing.program)
-    let next = "go on with: " + ([standing.line] + words.map { Quoting.quoted($0.utf8) }).joined(separator: " ")
+      + (resumePoint.program.isEmpty ? [] : ["--"] + resumePoint.program)
+    let next = "go on with: " + ([resumePoint.line] + words.map { Quoting.quoted($0.utf8) }).joined(separator: " ")
     if Task.isCancelled {
-      return invocation.failure(CancellationError(), leaving: (standing.done.map { "\($0); " } ?? "") + next)
+      return invocation.failure(CancellationError(), leaving: (resumePoint.done.map { "\($0); " } ?? "") + next)
     }
-    var failure = ShellError(any: invocation.failure(error, leaving: standing.done))
+    var failure = ShellError(any: invocation.failure(error, leaving: resumePoint.done))
     failure.remedy = "\(failure.remedy ?? "see `status`"); then \(next)"
     return failure
   }
 
-  // MARK: Turns
+  // MARK: One member at a time
 
-  /// Gives each member its turn. `step` returns when the member is back.
+  /// Runs `step` for each member. `step` must not return until the member has recovered.
   ///
-  /// - Parameter standing: describes the state from the members that are still waiting.
-  func visit(
-    _ members: [Member], acceptsPause: Bool, standing: ([Member]) -> ResumePoint,
+  /// - Parameters:
+  ///   - acceptsPause: true if the cluster may be unavailable while a member is down.
+  ///   - resumePoint: makes the resume point from the members that remain.
+  func forEachMember(
+    _ members: [Member], acceptsPause: Bool, resumePoint: ([Member]) -> ResumePoint,
     step: (Member, Observation) async throws -> Void
   ) async throws {
-    var waiting = members
-    while !waiting.isEmpty {
-      self.standing = standing(waiting)
-      let member = await look().inTurn(waiting)[0]
-      let seen = try await relieve(member) { $0.obstacle(toTurnOf: member, acceptsPause: acceptsPause) }
-      try await step(member, seen)
-      waiting.removeAll { $0.id == member.id }
+    var remaining = members
+    while !remaining.isEmpty {
+      self.resumePoint = resumePoint(remaining)
+      // The order is decided anew each time, because the leader may have changed.
+      let member = await look().inTurn(remaining)[0]
+      let cluster = try await prepareToStop(member) { $0.obstacle(toTurnOf: member, acceptsPause: acceptsPause) }
+      try await step(member, cluster)
+      remaining.removeAll { $0.id == member.id }
     }
   }
 
-  /// Waits until the cluster can do without a member, and hands its lead to another.
-  func relieve(_ member: Member, unless obstacle: (Observation) -> String?) async throws -> Observation {
+  /// Waits until the cluster can run without a member. If the member is the leader, also transfers leadership.
+  ///
+  /// - Parameter obstacle: returns a reason to keep waiting, or nil.
+  func prepareToStop(_ member: Member, unless obstacle: (Observation) -> String?) async throws -> Observation {
     let deadline = ContinuousClock.now + min(timeLimit, Self.settlingTime)
-    var progress = Progress(on: invocation.console)
+    // A transfer that succeeds just before the deadline still needs time to be confirmed.
+    let transferDeadline = deadline + Self.settlingTime
+    var progress = WaitProgress(on: invocation.console)
     while true {
-      let seen = await client.examiner.examine()
+      let cluster = await client.examiner.examine()
       try Task.checkCancellation()
-      var reason = failure(in: seen, except: member) { !seen.works($0) } ?? obstacle(seen)
-      if reason == nil {
-        guard seen.leads(member), let leader = seen.leader,
-          let heir = seen.heir(of: member, preferring: state.withLock { $0.visited })
-        else { return seen }
+      let failures = describeFailures(in: cluster, except: member) { !cluster.works($0) }
+      var reasonToWait: String
+      if let problem = failures ?? obstacle(cluster) {
+        reasonToWait = problem
+      } else {
+        let processedIDs = state.withLock { $0.processedIDs }
+        guard cluster.leads(member), let leader = cluster.leader,
+          let successor = cluster.heir(of: member, preferring: processedIDs)
+        else { return cluster }
         do throws(EtcdError) {
-          _ = try await etcd.call(RPCs.moveLeader, .with { $0.targetID = heir.id }, at: leader.endpoint)
-          invocation.console.writeErrorLine("\(member.title) has handed the lead to \(heir.title)")
-          if .now < deadline + Self.settlingTime { continue }
+          _ = try await etcd.call(RPCs.moveLeader, .with { $0.targetID = successor.id }, at: leader.endpoint)
+          invocation.console.writeErrorLine("\(member.title) has handed the lead to \(successor.title)")
+          if .now < transferDeadline { continue }
+          reasonToWait = "the lead keeps returning to it"
         } catch {
-          reason = "the lead can't be handed to \(heir.title): \(error.message)"
+          reasonToWait = "the lead can't be handed to \(successor.title): \(error.message)"
         }
       }
-      let text = reason ?? "the lead keeps returning to it"
-      if .now > deadline { throw ShellError("stopped before \(member.title)", cause: text) }
-      try await progress.pause(showing: text)
+      if .now > deadline { throw ShellError("stopped before \(member.title)", cause: reasonToWait) }
+      try await progress.pause(showing: reasonToWait)
     }
   }
 
-  /// Notes that a member has had its turn, and has to work from now on.
-  func rely(on member: Member) {
+  /// Records that a member has been processed. If it fails from now on, the operation stops.
+  func markProcessed(_ member: Member) {
     state.withLock { state in
-      state.relied = state.relied.filter { $0.id != member.id } + [member]
-      state.visited.insert(member.id)
+      state.requiredMembers.removeAll { $0.id == member.id }
+      state.requiredMembers.append(member)
+      state.processedIDs.insert(member.id)
     }
   }
 
-  /// Goes on through a member that has joined, too. No twin of the cluster has its ID, so its address needs no proof.
-  func use(_ probe: Probe) async throws {
+  /// Adds a new member's endpoint to the client. The endpoint needs no further verification, because no copy of this
+  /// cluster can contain the new member's ID.
+  func addEndpoint(of probe: Probe) async throws {
     guard !probe.isGiven else { return }
     let old = client
     let new = try old.adding(probe.endpoint)
@@ -190,12 +218,13 @@ final class RollingOperation: Sendable {
     await old.close()
   }
 
-  func forget(_ member: Member) { state.withLock { $0.relied.removeAll { $0.id == member.id } } }
+  /// Allows a member to go down without stopping the operation.
+  func stopRequiring(_ member: Member) { state.withLock { $0.requiredMembers.removeAll { $0.id == member.id } } }
 
-  /// Waits until all members work that should. Without this, the last turn could hide a failure.
-  func checkAllWork() async throws {
-    try await wait(atMost: min(timeLimit, Self.settlingTime)) { seen in
-      failure(in: seen, except: nil) { !seen.works($0) }
+  /// Waits until all required members work. Otherwise, a failure during the last step would go unnoticed.
+  func waitForRequiredMembers() async throws {
+    try await wait(atMost: min(timeLimit, Self.settlingTime)) { cluster in
+      describeFailures(in: cluster, except: nil) { !cluster.works($0) }
     }
   }
 
@@ -203,41 +232,52 @@ final class RollingOperation: Sendable {
 
   func look() async -> Observation { await client.examiner.look(.routine) }
 
-  /// Looks again and again, and shows what is still missing. Stops if another member fails meanwhile.
+  /// Polls the cluster until a condition is met, and prints what it is waiting for.
   ///
   /// - Parameters:
-  ///   - member: the one whose turn it is.
-  ///   - missing: returns nil when the wait is over.
+  ///   - member: the member being processed. If there is one, the wait fails when any other member stays down.
+  ///   - reasonToWait: returns nil when the condition is met.
   @discardableResult
   func wait(
-    for member: Member? = nil, atMost limit: Duration? = nil, _ missing: (Observation) async throws -> String?
+    for member: Member? = nil, atMost limit: Duration? = nil, _ reasonToWait: (Observation) async throws -> String?
   ) async throws -> Observation {
-    let (start, limit) = (ContinuousClock.now, limit ?? timeLimit)
-    var lastSound = start
-    var progress = Progress(on: invocation.console)
+    let start = ContinuousClock.now
+    let limit = limit ?? timeLimit
+    // Shorter than the limit, so that another member's failure is reported as such and not as a timeout.
+    let gracePeriod = min(limit / 2, Self.settlingTime)
+    var othersLastUp = start
+    var progress = WaitProgress(on: invocation.console)
     while true {
-      let seen = await look()
+      let cluster = await look()
       try Task.checkCancellation()
-      guard let text = try await missing(seen) else { return seen }
-      // The others have no leader either while a cluster without a spare pauses.
-      let lost = member == nil ? nil : failure(in: seen, except: member) { seen.condition(of: $0) == .down }
-      if lost == nil { lastSound = .now }
-      if let lost, .now - lastSound > min(limit / 2, Self.settlingTime) {
-        throw ShellError("stopped, because another member has failed", cause: lost)
+      guard let reason = try await reasonToWait(cluster) else { return cluster }
+      var note = reason
+      // Only members that are down count. In a cluster of two, the other member is expected to have no leader.
+      let isDown = { (other: Member) in cluster.condition(of: other) == .down }
+      if let member, let failures = describeFailures(in: cluster, except: member, hasFailed: isDown) {
+        if .now - othersLastUp > gracePeriod {
+          throw ShellError("stopped, because another member has failed", cause: failures)
+        }
+        note = "\(failures), so stop no other member now"
+      } else {
+        othersLastUp = .now
       }
-      if .now - start > limit { throw ShellError("gave up after \(GoValue.text(limit))", cause: text) }
-      try await progress.pause(showing: lost.map { "\($0), so stop no other member now" } ?? text)
+      if .now - start > limit { throw ShellError("gave up after \(GoValue.text(limit))", cause: reason) }
+      try await progress.pause(showing: note)
     }
   }
 
-  private func failure(in seen: Observation, except member: Member?, hasFailed: (Member) -> Bool) -> String? {
-    let failed = state.withLock { $0.relied }.filter { $0.id != member?.id && hasFailed($0) }
-    return failed.isEmpty ? nil : failed.map { "\($0.title) \(seen.state(of: $0))" }.joined(separator: ", ")
+  private func describeFailures(in cluster: Observation, except member: Member?, hasFailed: (Member) -> Bool) -> String?
+  {
+    let failed = state.withLock { $0.requiredMembers }.filter { $0.id != member?.id && hasFailed($0) }
+    if failed.isEmpty { return nil }
+    return failed.map { "\($0.title) \(cluster.state(of: $0))" }.joined(separator: ", ")
   }
 
-  /// Makes a call that goes through a whole database.
-  func patiently(_ call: () async throws(EtcdError) -> Void) async throws(EtcdError) {
-    try await CommandTimeout.$current.withValue(max(CommandTimeout.current ?? .zero, SpaceRepair.timeout)) {
+  /// Makes a request with a timeout that is long enough for the server to process its entire database.
+  func withLongTimeout(_ call: () async throws(EtcdError) -> Void) async throws(EtcdError) {
+    let timeout = max(CommandTimeout.current ?? .zero, SpaceRepair.timeout)
+    try await CommandTimeout.$current.withValue(timeout) {
       await outcome(of: call)
     }.get()
   }
@@ -248,50 +288,30 @@ final class RollingOperation: Sendable {
   }
 }
 
-/// Paces a wait, and tells what it is for: not if it ends at once, and otherwise when that changes.
-private struct Progress {
-  private static let gap = Duration.seconds(2)
-
-  private let console: Console
-  private let start = ContinuousClock.now
-  private var shown = (text: "", time: ContinuousClock.now)
-  private var lastKind = ""
-
-  init(on console: Console) { self.console = console }
-
-  mutating func pause(showing text: String) async throws {
-    // A state that lasts for only one look isn't worth a line.
-    let kind = text.filter { !$0.isNumber }
-    defer { lastKind = kind }
-    if kind == lastKind, text != shown.text, .now - shown.time > Self.gap {
-      console.writeErrorLine("waiting: \(text)")
-      shown = (text, .now)
-    }
-    try await Task.sleep(for: min(.seconds(1), .milliseconds(50) + (.now - start) / 10))
-  }
-}
-
-// Words that all plans share.
+// Steps, checks and errors that all operations share.
 extension RollingOperation {
   /// The beginning of the leader's step; empty for other members.
-  static func handover(from member: Member, _ seen: Observation) -> String {
-    seen.leads(member) && seen.heir(of: member, preferring: []) != nil ? "hand over the lead, and " : ""
+  static func handover(from member: Member, _ cluster: Observation) -> String {
+    cluster.leads(member) && cluster.heir(of: member, preferring: []) != nil ? "hand over the lead, and " : ""
   }
 
-  /// Two voters beside a learner that hasn't started are a cluster of three in mid-replacement, which should not pause.
-  static func checkNoAdditionIsOpen(to act: String, _ seen: Observation) throws(ShellError) {
-    guard seen.members.count(where: { !$0.isLearner }) == 2,
-      let learner = seen.members.first(where: { $0.isLearner && $0.name.isEmpty })
+  /// Refuses while a cluster has two voters and an unstarted learner. That is a cluster of three in the middle of a
+  /// replacement, and its operator doesn't expect the downtime that a cluster of two has.
+  static func checkNoAdditionIsPending(to action: String, _ cluster: Observation) throws(ShellError) {
+    guard cluster.members.count(where: { !$0.isLearner }) == 2,
+      let learner = cluster.members.first(where: { $0.isLearner && $0.name.isEmpty })
     else { return }
     let urls = Quoting.quoted(learner.peerUrls.joined(separator: ",").utf8)
     throw ShellError(
-      "cannot \(act) now", cause: "a new member has not started, and the other two can't spare one",
+      "cannot \(action) now", cause: "a new member has not started, and the other two can't spare one",
       remedy: "finish that first, with the new member's name: member add NAME \(urls) --wait")
   }
 
-  static func refusal(to act: String, because obstacle: String, _ seen: Observation) -> ShellError {
-    ShellError(
-      "cannot \(act) now", cause: obstacle + (seen.absences().map { ": \($0)" } ?? ""),
+  static func refusal(to action: String, because obstacle: String, _ cluster: Observation) -> ShellError {
+    var cause = obstacle
+    if let absences = cluster.absences() { cause += ": \(absences)" }
+    return ShellError(
+      "cannot \(action) now", cause: cause,
       remedy: "mend that first: see `status`")
   }
 }
