@@ -28,12 +28,12 @@ extension Command {
       decodes: session.settings.decodesValues)
     let cluster = BrowsedCluster(invocation)
     try await invocation.untilInterrupted {
-      let left = try await loop.run(browser) { request, answer in
+      let finalState = try await loop.run(browser) { request, answer in
         await cluster.perform(request, lendTerminal: { try await loop.lendTerminal(to: $0) }, answer)
       }
-      guard let selection = left.selection else { return }
+      guard let selection = finalState.selection else { return }
       if session.conventions.givesAdvice {
-        let command = left.isDirectory(selection) ? "ls" : "get"
+        let command = finalState.isDirectory(selection) ? "ls" : "get"
         session.input.suggest("\(command) \(Quoting.argument(selection))")
       } else {
         invocation.report(["key": .key(selection)]) { invocation.console.writeLine(invocation.shownKey(selection)) }

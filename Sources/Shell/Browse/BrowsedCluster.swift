@@ -8,11 +8,13 @@ import Synchronization
 
 /// Carries out the requests of ``Browser``.
 actor BrowsedCluster {
-  /// Ends the watch if a second has more changes. They are too many to read, and their values could fill a slow link.
+  /// The watch stops above this many changes per second: nobody can read them, and they could saturate a slow link.
   private static let changesMax = 1000
 
-  /// More entries are not sorted, so that memory stays bounded.
+  /// Only this many of the largest entries are kept when sorting, to bound memory use.
   private static let rankedMax = 1000
+  /// The number of recent directory listings that can still be continued.
+  private static let listersMax = 8
 
   private let invocation: Invocation
   private let etcd: any Etcd
@@ -41,7 +43,7 @@ actor BrowsedCluster {
       let isTransient = (error as? EtcdError).map { [.unavailable, .deadlineExceeded].contains($0.code) } ?? false
       let failure = (error as? ExitAfterReport)?.message.map { ShellError($0) } ?? ShellError(any: error)
       let text = [failure.message, failure.cause, failure.remedy.map { "remedy: \($0)" }].compactMap(\.self)
-      answer(.reply(request, .failed(text.joined(separator: "; "), isLasting: !isTransient)))
+      answer(.reply(request, .failed(text.joined(separator: "; "), isPermanent: !isTransient)))
     }
   }
 
@@ -55,7 +57,9 @@ actor BrowsedCluster {
       let range = isDirectory ? KeyRange(prefix: name) : KeyRange(key: name)
       let response = try await etcd.range(
         .with {
-          ($0.key, $0.rangeEnd, $0.revision) = (range.key, range.end, revision)
+          $0.key = range.key
+          $0.rangeEnd = range.end
+          $0.revision = revision
           $0.limit = isDirectory ? KeyFacts.firstCount : 0
         })
       return .facts(
@@ -64,14 +68,23 @@ actor BrowsedCluster {
     case .past(let key, let revision):
       do throws(EtcdError) {
         return .past(
-          try await etcd.range(.with { ($0.key, $0.revision) = (key, revision) }).kvs.first, isCompacted: false)
+          try await etcd.range(
+            .with {
+              $0.key = key
+              $0.revision = revision
+            }
+          ).kvs.first, isCompacted: false)
       } catch {
         guard error.is(.compacted) else { throw error }
         return .past(nil, isCompacted: true)
       }
     case .leases: return .leases(try await etcd.leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
     case .lease(let id):
-      let lease = try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (id, true) })
+      let lease = try await etcd.leaseTimeToLive(
+        .with {
+          $0.id = id
+          $0.keys = true
+        })
       return .lease(LeaseFacts(granted: lease.grantedTtl, timeToLive: lease.ttl, keys: lease.keys, time: .zero))
     case .revision: return .revision(try await etcd.currentRevision())
     case .rank(let prefix, let order, let number): return try await rank(below: prefix, by: order, number)
@@ -102,7 +115,8 @@ actor BrowsedCluster {
     ranking.task?.cancel()
     let task = Task { [etcd, revision] () -> Browser.Reply in
       if order == .name { return .none }
-      var (entries, count) = ([EntryUsage](), 0)
+      var entries = [EntryUsage]()
+      var count = 0
       func trim() {
         entries = Array(order.sorted(entries) { ($0.name, $0.valueBytes, $0.count) }.prefix(Self.rankedMax))
       }
@@ -128,8 +142,8 @@ actor BrowsedCluster {
       listers[number]
       ?? DirectoryLister(below: prefix, on: etcd, at: revision, isLive: revision == 0)
     let names = try await lister.read()
-    // Readings that the browser has left are not continued.
-    listers = listers.filter { $0.key > number - 8 }
+    // Drops the listings of directories that the browser has left.
+    listers = listers.filter { $0.key > number - Self.listersMax }
     listers[number] = lister
     return .names(names, frontier: lister.frontier, revision: lister.revision)
   }
@@ -145,7 +159,7 @@ actor BrowsedCluster {
       stream = try await etcd.watch(WatchCreateRequest(range, from: start))
     } catch {
       guard error.code == .permissionDenied else { throw error }
-      // The user may read only a part of this directory, which is read again in a while instead.
+      // The user may read only part of this directory, so poll it instead of watching it.
       try await Task.sleep(for: .seconds(3))
       return .watchEnded(hasMissedSome: false)
     }
@@ -154,7 +168,10 @@ actor BrowsedCluster {
       var second = ContinuousClock.now
       var count = 0
       while let response = try await stream.responses.next(), !response.canceled {
-        if .now - second > .seconds(1) { (second, count) = (.now, 0) }
+        if .now - second > .seconds(1) {
+          second = .now
+          count = 0
+        }
         count += response.events.count
         if count > Self.changesMax {
           stream.cancel()
@@ -182,11 +199,11 @@ actor BrowsedCluster {
     return .done(wasAsked.load(ordering: .relaxed) ? done() : "nothing to change")
   }
 
-  /// Runs a command as if it were typed, so that it refuses and protects as usual.
+  /// Runs a command as if it were typed, so that the usual guards apply.
   private func run(_ words: [String], _ keys: [Data], _ notes: CollectedText) async throws {
     let session = invocation.session
     let typed = words.map { Word($0) } + [Word("--")] + keys.map { Word([UInt8]($0), origin: .quoted) }
-    // The browser's keys are whole, not relative to the session's directory.
+    // The browser's keys are absolute, not relative to the session's directory.
     try await session.run(
       session.table.parse(typed), from: Viewpoint(revision: revision), on: Console(sink: notes, isTerminal: true))
   }

@@ -8,11 +8,12 @@ extension Browser {
   /// Handles a key.
   mutating func press(_ key: Key) {
     if progress == .editing { return }
-    if key == .scalar("\u{3}") {
+    if key == .controlC {
       isFinished = true
       return
     }
-    (message, seeksEnd) = (nil, false)
+    message = nil
+    seeksEnd = false
     if case .asking = mode {} else if progress == .preparing { progress = .abandoned }
     switch mode {
     case .list: pressInList(key)
@@ -30,7 +31,8 @@ extension Browser {
 
   private mutating func pressInList(_ key: Key) {
     if cursor.move(by: key, count: rows.count, height: bodyHeight) {
-      (selected, seeksEnd) = (selection, key == .end || key == .scalar("G"))
+      selected = selection
+      seeksEnd = key == .end || key == .scalar("G")
       return
     }
     switch key {
@@ -38,8 +40,8 @@ extension Browser {
     case _ where key.isReturn || key == .right || key == .scalar("\t"):
       guard let name = selection else { return }
       if isDirectory(name) { open(name) } else { mode = .value }
-    case .scalar("\u{1b}") where !filter.text.isEmpty: setFilter(TextEntry(text: ""))
-    case .left, .scalar("\u{7f}"), .scalar("\u{8}"), .scalar("\u{1b}"):
+    case .escapeKey where !filter.text.isEmpty: setFilter(TextEntry(text: ""))
+    case .left, .backspaceKey, .controlH, .escapeKey:
       if let parent { open(parent, selecting: level.prefix) }
     case .scalar("/"): mode = .filtering
     case .scalar("l"): mode = .leases(LeaseTable())
@@ -48,8 +50,13 @@ extension Browser {
       refresh()
       sort(by: order)
     case .scalar("s"):
-      sort(by: order == .name ? .size : order == .size ? .count : .name)
-      (selected, cursor) = (nil, ListCursor())
+      switch order {
+      case .name: sort(by: .size)
+      case .size: sort(by: .count)
+      case .count: sort(by: .name)
+      }
+      selected = nil
+      cursor = ListCursor()
     default: pressOnEntry(key)
     }
   }
@@ -73,11 +80,11 @@ extension Browser {
     switch key {
     case .up, .scalar("k"): scroll -= 1
     case .down, .scalar("j"): scroll += 1
-    case .pageUp, .scalar("\u{2}"): scroll -= valueHeight
-    case .pageDown, .scalar("\u{6}"), .scalar(" "): scroll += valueHeight
+    case .pageUp, .controlB: scroll -= valueHeight
+    case .pageDown, .controlF, .scalar(" "): scroll += valueHeight
     case .home, .scalar("g"): scroll = 0
     case .end, .scalar("G"): scroll = document?.count ?? 0
-    case .scalar("q"), .scalar("\u{1b}"), .left, .scalar("\t"), .scalar("\u{7f}"), .scalar("\u{8}"): mode = .list
+    case .scalar("q"), .escapeKey, .left, .scalar("\t"), .backspaceKey, .controlH: mode = .list
     case .scalar("x"), .scalar("h"), .scalar("e"): pressOnEntry(key)
     default: break
     }
@@ -115,7 +122,7 @@ extension Browser {
   private mutating func press(_ key: Key, in past: PastValues) {
     var past = past
     switch key {
-    case .scalar("q"), .scalar("\u{1b}"), .left, .scalar("h"), .scalar("\u{7f}"), .scalar("\u{8}"):
+    case .scalar("q"), .escapeKey, .left, .scalar("h"), .backspaceKey, .controlH:
       mode = .list
       return
     case .scalar("r"): start(.restore(past.key, revision: past.values[past.cursor.row].modRevision))
@@ -130,15 +137,15 @@ extension Browser {
   private mutating func press(_ key: Key, in table: LeaseTable) {
     var table = table
     switch key {
-    case .scalar("q"), .scalar("\u{1b}"), .left, .scalar("l"), .scalar("\u{7f}"), .scalar("\u{8}"):
+    case .scalar("q"), .escapeKey, .left, .scalar("l"), .backspaceKey, .controlH:
       mode = .list
       return
     case .scalar("r"): table = LeaseTable()
     case _ where key.isReturn || key == .right:
       // Shows the lease's first key in its directory.
       guard let first = table.selected.flatMap({ table.facts[$0]?.keys.first }) else { return }
-      let slash = first.lastIndex(of: DirectoryPath.separator)
-      open(slash.map { $0 > 0 ? Data(first[...$0]) : Data() } ?? Data(), selecting: first)
+      let slash = first.lastIndex(of: DirectoryPath.separator) ?? 0
+      open(slash > 0 ? Data(first[...slash]) : Data(), selecting: first)
       return
     default: _ = table.cursor.move(by: key, count: table.leases?.count ?? 0, height: bodyHeight)
     }
@@ -147,5 +154,12 @@ extension Browser {
 }
 
 extension Key {
+  fileprivate static let controlB = Key.scalar("\u{2}")
+  fileprivate static let controlC = Key.scalar("\u{3}")
+  fileprivate static let controlF = Key.scalar("\u{6}")
+  fileprivate static let controlH = Key.scalar("\u{8}")
+  fileprivate static let escapeKey = Key.scalar("\u{1b}")
+  fileprivate static let backspaceKey = Key.scalar("\u{7f}")
+
   fileprivate var isYes: Bool { self == .scalar("y") || self == .scalar("Y") }
 }

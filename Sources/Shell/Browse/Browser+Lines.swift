@@ -25,7 +25,7 @@ extension Browser {
     static let changed = "1;33"
   }
 
-  // MARK: Measures
+  // MARK: Dimensions
 
   var bodyHeight: Int { max(1, size.rows - 3) }
   private var isNarrow: Bool { size.columns < Self.narrow }
@@ -61,9 +61,8 @@ extension Browser {
 
   private var header: ScreenLine {
     let revision = pastRevision ?? (newestRevision > 0 ? newestRevision : nil)
-    let count =
-      "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
-      + (order == .name ? "" : ranking == nil ? ", measuring" : " by \(order.rawValue)")
+    var count = "\(rows.count)\(isWhole ? "" : "+") \(rows.count == 1 ? "entry" : "entries")"
+    if order != .name { count += ranking == nil ? ", measuring" : " by \(order.rawValue)" }
     let right = ScreenLine(revision.map { "\(count)  @\($0)" } ?? "reading")
     var left = ScreenLine(place.name, place.style) + (place.isReadOnly ? " (read-only)  " : "  ")
     let width = size.columns - right.columnCount - 1
@@ -102,7 +101,8 @@ extension Browser {
   }
 
   private func entry(at row: Int) -> ScreenLine {
-    let (name, isSelected) = (rows[row], row == cursor.row)
+    let name = rows[row]
+    let isSelected = row == cursor.row
     let facts = measuredFacts(of: name)
     let (sign, style) =
       switch marks[name]?.change {
@@ -122,10 +122,11 @@ extension Browser {
     return isSelected ? line.painted(Style.selected) : line
   }
 
-  /// The estimate for a large directory gives way to what was measured for the order.
+  /// Replaces the estimated size of a large directory with the size that was measured for sorting.
   private func measuredFacts(of name: Data) -> KeyFacts? {
     guard var facts = facts[name], facts.isEstimate, let usage = ranking?.usage[name] else { return facts[name] }
-    (facts.size, facts.isEstimate) = (usage.valueBytes, facts.count != usage.count)
+    facts.size = usage.valueBytes
+    facts.isEstimate = facts.count != usage.count
     return facts
   }
 

@@ -15,14 +15,14 @@ extension Browser {
     case leases
     case lease(Int64)
     case revision
-    /// Measures every entry below a prefix, to sort them. By name, it only ends the measuring under way.
+    /// Measures every entry below a prefix for sorting. Sorting by name only cancels the current measurement.
     case rank(Data, by: ListOrder, number: Int)
     case run(Action)
     /// Answers the question of the command that runs.
     case answer(isYes: Bool)
   }
 
-  /// A command that a key stands for.
+  /// A command that is bound to a keystroke.
   enum Action: Sendable, Hashable {
     case edit(Data)
     case delete(Data, isDirectory: Bool)
@@ -35,7 +35,7 @@ extension Browser {
     case reply(Request, Reply)
     /// Changes from the watch on the directory with this number.
     case events([Event], number: Int)
-    /// The command that runs asks for consent.
+    /// The running command asks for confirmation.
     case question(String, facts: [String])
   }
 
@@ -53,7 +53,7 @@ extension Browser {
     case none
     /// A command has succeeded, with this message.
     case done(String)
-    /// - isLasting: the server has answered, and would give the same answer again.
-    case failed(String, isLasting: Bool)
+    /// - isPermanent: the server has answered, and would give the same answer again.
+    case failed(String, isPermanent: Bool)
   }
 }

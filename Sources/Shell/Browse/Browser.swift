@@ -5,10 +5,11 @@ import ShellCore
 import ShellLanguage
 import ShellTerminal
 
-/// The state of `browse`: a directory with its entries, the facts about those on the screen, and what is open above them.
+/// The state of `browse`: a directory with its entries, the facts about those on the screen, and what is open above
+/// them.
 ///
-/// After each input it returns requests for what the screen lacks, and for nothing else. So the cost depends on the size
-/// of the screen, not on that of the store.
+/// After each input it returns requests for what the screen lacks, and for nothing else. So the cost depends on the
+/// size of the screen, not on that of the store.
 struct Browser: ScreenView {
   enum Mode: Sendable, Equatable {
     case list
@@ -24,11 +25,11 @@ struct Browser: ScreenView {
     case keys
   }
 
-  /// How far the command has come that a key has started. One runs at a time.
+  /// The progress of a command started by a keystroke. Only one runs at a time.
   enum Progress: Sendable, Equatable {
-    /// Its question is still to come.
+    /// The command has not asked for confirmation yet.
     case preparing
-    /// A key was pressed before the question was there. It is no answer, and the question is not shown.
+    /// A key was pressed before the question appeared, so the command is cancelled without asking.
     case abandoned
     case writing(thenQuits: Bool)
     /// The editor has the terminal. Keys that were typed ahead of it are dropped.
@@ -55,12 +56,12 @@ struct Browser: ScreenView {
     var isWhole: Bool
   }
 
-  /// How long a change stands out.
+  /// How long a change is highlighted.
   static let markTime = Duration.seconds(3)
   /// The pause after an error, before the same is requested again.
   private static let retryPause = Duration.seconds(2)
   /// The newest revision is requested after this time, which also shows whether the cluster still answers.
-  private static let pulse = Duration.seconds(3)
+  private static let pollInterval = Duration.seconds(3)
   /// Facts contain values, so those of entries that were on the screen long ago are dropped.
   private static let factsMax = 500
 
@@ -109,7 +110,7 @@ struct Browser: ScreenView {
 
   private(set) var newestRevision: Int64 = 0
   private(set) var problem: String?
-  private var asked: Set<Request> = []
+  private var inFlight: Set<Request> = []
   /// Requests that the server has refused. They are not repeated.
   private var refused: Set<Request> = []
   /// Commands that the last key has started.
@@ -140,10 +141,10 @@ struct Browser: ScreenView {
       forgetOldMarks()
     case .answer(let answer): take(answer)
     }
-    settle()
+    updateDerivedState()
     if isFinished { return [] }
     defer { commands = [] }
-    return commands + missing().filter { !refused.contains($0) && asked.insert($0).inserted }
+    return commands + neededRequests().filter { !refused.contains($0) && inFlight.insert($0).inserted }
   }
 
   mutating func start(_ action: Action) {
@@ -163,7 +164,8 @@ struct Browser: ScreenView {
       rankingNumber += 1
       commands.append(.rank(level.prefix, by: order, number: rankingNumber))
     }
-    (self.order, ranking) = (order, nil)
+    self.order = order
+    ranking = nil
   }
 
   // MARK: - Directories
@@ -185,9 +187,15 @@ struct Browser: ScreenView {
     lastNumber += 1
     level = Level(below: directory, number: lastNumber)
     if let entry { level.expect(entry) }
-    (search, filter.text, selected, cursor) = (nil, "", entry, ListCursor())
-    (facts, marks, changedMeanwhile) = ([:], [:], [:])
-    (mode, message) = (.list, nil)
+    search = nil
+    filter.text = ""
+    selected = entry
+    cursor = ListCursor()
+    facts = [:]
+    marks = [:]
+    changedMeanwhile = [:]
+    mode = .list
+    message = nil
     refused = []
     sort(by: order)
   }
@@ -215,20 +223,24 @@ struct Browser: ScreenView {
     // Looks up names that have not been read yet by their beginning. With a slash, they are in a deeper directory.
     let isCovered = level.isComplete && !text.text.contains("/")
     search = text.text.isEmpty || isCovered ? nil : Level(below: level.prefix + text.text.utf8, number: lastNumber)
-    (selected, cursor) = (nil, ListCursor())
+    selected = nil
+    cursor = ListCursor()
   }
 
   // MARK: - After each input
 
   /// Updates the rows, the cursor and the document, which depend on several parts of the state.
-  private mutating func settle() {
+  private mutating func updateDerivedState() {
     let sought = Array(filter.text.utf8)
     let names = ranking?.names ?? level.names
     rows = sought.isEmpty ? names : names.filter { $0.dropFirst(level.prefix.count).containsText(sought) }
     if ranking == nil, let search, !search.names.isEmpty {
       rows = Set(rows).union(search.names).sorted { $0.lexicographicallyPrecedes($1) }
     }
-    if seeksEnd { (selected, seeksEnd) = (rows.last, ranking == nil && !level.isComplete) }
+    if seeksEnd {
+      selected = rows.last
+      seeksEnd = ranking == nil && !level.isComplete
+    }
     if let selected {
       cursor.row = ranking == nil ? rows.sortedPosition(of: selected) : rows.firstIndex(of: selected) ?? cursor.row
     }
@@ -269,7 +281,7 @@ struct Browser: ScreenView {
   }
 
   /// The requests for what the screen lacks.
-  private func missing() -> [Request] {
+  private func neededRequests() -> [Request] {
     if time < pauseEnd { return [] }
     var requests: [Request] = []
     let rowsNeeded = cursor.top + 2 * bodyHeight
@@ -286,7 +298,7 @@ struct Browser: ScreenView {
     }
     if pastRevision == nil {
       if let start = level.revision { requests.append(.watch(level.prefix, from: start + 1, number: level.number)) }
-      if time - lastAnswer >= Self.pulse { requests.append(.revision) }
+      if time - lastAnswer >= Self.pollInterval { requests.append(.revision) }
     }
     if let lease = selectedKey?.lease, lease != 0, leaseOfKey?.id != lease || leaseOfKey!.facts.isOld(at: time) {
       requests.append(.lease(lease))
@@ -317,16 +329,19 @@ struct Browser: ScreenView {
       return
     }
     guard case .reply(let request, let reply) = answer else { return }
-    asked.remove(request)
+    inFlight.remove(request)
     if case .run = request { return endCommand(with: reply) }
-    if case .failed(let text, let isLasting) = reply {
+    if case .failed(let text, let isPermanent) = reply {
       if case .rank(_, _, let number) = request {
-        if number == rankingNumber { (order, message) = (.name, text) }
+        if number == rankingNumber {
+          order = .name
+          message = text
+        }
         return
       }
       message = nil
       problem = text
-      if isLasting { refused.insert(request) } else { pauseEnd = time + Self.retryPause }
+      if isPermanent { refused.insert(request) } else { pauseEnd = time + Self.retryPause }
       return
     }
     lastAnswer = time
@@ -338,7 +353,9 @@ struct Browser: ScreenView {
     let thenQuits = progress.take() == .writing(thenQuits: true)
     if case .asking = mode { mode = .list }
     switch reply {
-    case .done(let text): (message, isFinished) = (text, thenQuits)
+    case .done(let text):
+      message = text
+      isFinished = thenQuits
     case .failed(let text, _): message = text
     default: break
     }
@@ -405,7 +422,9 @@ struct Browser: ScreenView {
     if let (name, isNew) = level.entry(of: event) { entries[name] = isNew }
     if let (name, isNew) = search?.entry(of: event) { entries[name] = isNew && entries[name] != false }
     for (name, isNew) in entries {
-      if asked.contains(.facts(name, isDirectory: isDirectory(name))) { changedMeanwhile[name] = event.kv.modRevision }
+      if inFlight.contains(.facts(name, isDirectory: isDirectory(name))) {
+        changedMeanwhile[name] = event.kv.modRevision
+      }
       if var known = facts[name], event.kv.modRevision > known.revision {
         if isDirectory(name) {
           known.countChange(event)
@@ -415,7 +434,9 @@ struct Browser: ScreenView {
         facts[name] = known
       }
       let isGone = event.type == .delete && facts[name]?.count ?? 1 == 0
-      marks[name] = Mark(change: isGone ? .deleted : isNew ? .added : .changed, time: time)
+      var change: Mark.Change = isNew ? .added : .changed
+      if isGone { change = .deleted }
+      marks[name] = Mark(change: change, time: time)
     }
   }
 }

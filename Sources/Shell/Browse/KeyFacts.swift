@@ -1,7 +1,7 @@
 import Essentials
 import EtcdAPI
 
-/// The facts about an entry: of a key all, of a directory the number of its keys, and the first of them.
+/// The details of an entry: the key-value pair of a key, or the key count and first keys of a directory.
 struct KeyFacts: Sendable, Equatable {
   /// Enough to estimate the size of a directory, and to show what is in it.
   static let firstCount: Int64 = 8
@@ -59,7 +59,7 @@ struct KeyFacts: Sendable, Equatable {
 /// The facts about a lease.
 struct LeaseFacts: Sendable, Equatable {
   var granted: Int64
-  /// Seconds left when this was read; negative if the lease has ended.
+  /// Seconds left when this was read; negative if the lease has expired.
   var timeToLive: Int64
   var keys: [Data]
   /// When this was read.

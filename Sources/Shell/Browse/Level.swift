@@ -66,7 +66,7 @@ struct Level: Sendable, Equatable {
     return (name, true)
   }
 
-  /// Adds a name wherever it stands. It stays unless reading on shows that it is gone.
+  /// Adds a name even beyond the frontier. It is removed if a later read does not find it.
   mutating func expect(_ name: Data) {
     merge([name])
     unconfirmed.insert(name)
@@ -99,7 +99,8 @@ struct Level: Sendable, Equatable {
 extension [Data] {
   /// The position of a key in a sorted list, or of the next one if it is missing.
   func sortedPosition(of key: Data) -> Int {
-    var (low, high) = (0, count)
+    var low = 0
+    var high = count
     while low < high {
       let middle = (low + high) / 2
       if self[middle].lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }

@@ -22,8 +22,8 @@ extension String {
       ? filled : ScreenLine(text).cut(to: columns).map(\.text)
   }
 
-  /// The name without as much of the start that it shares with a neighbour as it takes to show where they differ. Its
-  /// end may still be too wide.
+  /// Elides enough of the prefix that the name shares with a neighbour to show where they differ. The result may still
+  /// be too wide.
   ///
   ///     payments-service-7d9f8b6c5-abcde      paymen…8b6c5-abcde
   ///     payments-service-7d9f8b6c5-fghij      paymen…8b6c5-fghij

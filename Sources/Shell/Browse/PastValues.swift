@@ -5,8 +5,8 @@ import ShellTerminal
 
 /// The earlier values of a key, from the newest back, as far as they have been read.
 ///
-/// Each is found by one read at the revision before the next one. So nothing but these values is read, while a watch from
-/// the start would make the server read the history of all keys.
+/// Each is found by one read at the revision before the next one. So nothing but these values is read, while a watch
+/// from the start would make the server read the history of all keys.
 struct PastValues: Sendable, Equatable {
   let key: Data
   private(set) var values: [KeyValue]

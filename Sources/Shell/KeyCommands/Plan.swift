@@ -6,8 +6,8 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-/// Takes a change set through the same stages for every command: the dry run, the question at a prompt, the writes with
-/// their progress, and the account if they stop halfway.
+/// Takes a change set through the stages that all commands share: dry run, confirmation, writing with a progress bar,
+/// and a report if the writes stop halfway.
 struct Plan: Sendable {
   /// The flags of every command that writes many keys.
   static let flags = Flag.list(DryRun.flag, Confirmation.yes)
@@ -33,7 +33,8 @@ struct Plan: Sendable {
 
   var isDryRun: Bool { invocation[DryRun.flag] }
 
-  /// True if the user sees the changes first. Their set must then know each key as it is, and give the same steps twice.
+  /// True if the user sees the changes first. Their set must then know each key as it is, and give the same steps
+  /// twice.
   var isPreviewed: Bool { isDryRun || isWide && invocation.asks || Question.askInView != nil }
 
   /// The revision to compute the changes from: a fixed one for a preview, otherwise 0.
@@ -42,15 +43,15 @@ struct Plan: Sendable {
   /// - Parameter done: the action in the past tense, such as `moved`.
   /// - Returns: nil after a dry run.
   func carryOut(_ changes: ChangeSet, as done: String) async throws -> Outcome? {
-    if try await rehearses(changes) { return nil }
+    if try await showIfDryRun(changes) { return nil }
     guard isPreviewed else { return try await write(changes, as: done) }
     let survey = try await survey(changes)
     try await confirm(survey)
     return try await write(survey.changes, as: done, total: survey.summary.stepCount)
   }
 
-  /// The same for a transaction that the server carries out by itself. After a question, it goes with the condition that
-  /// its keys are still as they were shown.
+  /// The same for a transaction that the server carries out by itself. After a question, it goes with the condition
+  /// that its keys are still as they were shown.
   ///
   /// - Parameter send: sends the request without that condition.
   func carryOut(_ request: TxnRequest, otherwise send: () async throws -> TxnResponse) async throws -> TxnResponse? {
@@ -58,7 +59,7 @@ struct Plan: Sendable {
     let preview: TransactionPreview
     do {
       preview = try await TransactionPreview(of: request, on: invocation.etcd)
-      if try await rehearses(preview.changes) { return nil }
+      if try await showIfDryRun(preview.changes) { return nil }
       try await confirm(try await survey(preview.changes))
     } catch let error as EtcdError where error.code == .permissionDenied && !isDryRun {
       try await confirmUnseen()
@@ -81,9 +82,9 @@ struct Plan: Sendable {
   /// The dry run and the question for a request that can have no condition. Its keys are read again after a yes.
   ///
   /// - Returns: false after a dry run.
-  func clears(_ preview: ChangeSet, asking question: (ChangeSet.Summary) -> String) async throws -> Bool {
+  func confirmUnguarded(_ preview: ChangeSet, asking question: (ChangeSet.Summary) -> String) async throws -> Bool {
     guard isPreviewed else { return true }
-    if try await rehearses(preview) { return false }
+    if try await showIfDryRun(preview) { return false }
     var agreed: Set<Int> = []
     do {
       let survey = try await survey(preview) { for change in $0.changes { agreed.insert(change.fingerprint) } }
@@ -101,13 +102,13 @@ struct Plan: Sendable {
   }
 
   /// A node that answers writes as the real one would, and keeps them to itself.
-  var imitation: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.connection.user, takesLeases: true) }
+  var dryRunEtcd: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.connection.user, takesLeases: true) }
 
   // MARK: The stages
 
   /// Shows the changes, if this is a dry run.
   @discardableResult
-  func rehearses(_ changes: ChangeSet) async throws -> Bool {
+  func showIfDryRun(_ changes: ChangeSet) async throws -> Bool {
     guard isDryRun else { return false }
     let outcome = try await list(changes)
     // Scripts take each line of ndjson for a key.
@@ -162,7 +163,10 @@ struct Plan: Sendable {
         let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
         if let revisions, revisions.count > 1 {
           invocation.console.writeErrorLine(
-            "written in revisions \(revisions.lowerBound) to \(revisions.upperBound), since the keys did not fit into one transaction"
+            """
+            written in revisions \(revisions.lowerBound) to \(revisions.upperBound), since the keys did not fit into \
+            one transaction
+            """
           )
         }
         showRemarks(of: summary)
@@ -201,13 +205,13 @@ struct Plan: Sendable {
       error = await invocation.explained(refusal)
     }
     if isUntouched { return invocation.failure(error, leaving: "nothing was written") }
-    var account = "\(keyCount(writer.writtenCount)) had been \(done)"
-    if writer.unknownCount > 0 { account += ", and perhaps \(writer.unknownCount) more, which etcd has not confirmed" }
+    var progress = "\(keyCount(writer.writtenCount)) had been \(done)"
+    if writer.unknownCount > 0 { progress += ", and perhaps \(writer.unknownCount) more, which etcd has not confirmed" }
     // A revision such as -1 or 5m means another one by now.
     let isRepeatable =
       !invocation.isGiven(Revision.start) && !invocation.command.parameters.contains { $0.kind == .pastKey }
-    if Task.isCancelled, isRepeatable { account += "; the same line does the rest" }
-    return invocation.failure(error, leaving: account)
+    if Task.isCancelled, isRepeatable { progress += "; the same line does the rest" }
+    return invocation.failure(error, leaving: progress)
   }
 }
 

@@ -30,7 +30,8 @@ struct Survey {
         if Registry.harm(of: kv.value, at: kv.key) != nil { harmful = kv }
       }
     }
-    (self.tallies, suspect) = (tallies, harmful ?? first)
+    self.tallies = tallies
+    suspect = harmful ?? first
   }
 
   var lines: [String] {

@@ -41,7 +41,8 @@ package struct FieldChange {
   private static func all(fromItems old: [Document], to new: [Document], at path: [Step]) -> [FieldChange] {
     for member in itemNames {
       guard let old = named(old, by: member), let new = named(new, by: member) else { continue }
-      let (oldNames, newNames) = (Set(old.map(\.name)), Set(new.map(\.name)))
+      let oldNames = Set(old.map(\.name))
+      let newNames = Set(new.map(\.name))
       let orders = [old.map(\.name).filter(newNames.contains), new.map(\.name).filter(oldNames.contains)]
         .map { Document.list($0.map { .text($0) }) }
       let isReordered = orders[0].identity != orders[1].identity
@@ -51,7 +52,8 @@ package struct FieldChange {
     // One item more at the start must not look like a change of every other.
     let head = zip(old, new).prefix { $0.identity == $1.identity }.count
     let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0.identity == $1.identity }.count
-    let (oldEnd, newEnd) = (old.count - tail, new.count - tail)
+    let oldEnd = old.count - tail
+    let newEnd = new.count - tail
     return (head..<max(oldEnd, newEnd)).flatMap { index in
       all(
         from: index < oldEnd ? old[index] : nil, to: index < newEnd ? new[index] : nil, at: path + [.item("\(index)")])

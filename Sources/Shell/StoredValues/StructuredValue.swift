@@ -9,7 +9,7 @@ package enum StructuredValue {
   case yaml(Document)
 
   /// Deeper documents would overflow the stack of code that walks them.
-  private static let deepest = 100
+  private static let depthMax = 100
 
   /// Nil for any other value. A single line such as `note: call me` is text, although YAML would read it.
   package init?(_ value: Data) {
@@ -19,7 +19,7 @@ package enum StructuredValue {
     var nesting = JSONNesting()
     for byte in bytes where hasBrackets {
       nesting.add(byte)
-      if nesting.depth > Self.deepest { return nil }
+      if nesting.depth > Self.depthMax { return nil }
     }
     if let object = KubernetesObject(value) {
       self = .kubernetes(object)

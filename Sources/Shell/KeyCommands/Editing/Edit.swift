@@ -27,7 +27,7 @@ extension Command {
   }
 }
 
-/// The tries to edit one key. The user's text stays in its file until it is written.
+/// The attempts to edit one key. The user's text stays in a temporary file until it has been written.
 private struct Editing {
   private let invocation: Invocation
   private let key: Data
@@ -37,7 +37,7 @@ private struct Editing {
   private var file: EditedFile
   private var isMerged = false
 
-  private var loss: String { "nothing was written; your text is in \(file.path)" }
+  private var unsavedNote: String { "nothing was written; your text is in \(file.path)" }
 
   init(_ invocation: Invocation) async throws {
     self.invocation = invocation
@@ -84,14 +84,18 @@ private struct Editing {
       let plan = Plan(invocation: invocation) { [invocation, revision] in
         Differences(invocation).show($0, between: (revision, revision + 1))
       }
-      try await plan.rehearses(ChangeSet { try await $0(.guarded(change)) })
+      try await plan.showIfDryRun(ChangeSet { try await $0(.guarded(change)) })
       invocation.console.writeErrorLine("your text is in \(file.path)")
       return true
     }
     // In git, an emptied file means "never mind".
     if new.allSatisfy(" \n".utf8.contains) { try await invocation.confirm("the text is empty. write it?") }
-    try await invocation.confirmHarmless(new, at: key, otherwise: loss)
-    let request = PutRequest.with { ($0.key, $0.value, $0.ignoreLease) = (key, new, old != nil) }
+    try await invocation.confirmHarmless(new, at: key, otherwise: unsavedNote)
+    let request = PutRequest.with {
+      $0.key = key
+      $0.value = new
+      $0.ignoreLease = old != nil
+    }
     let outcome: WriteOutcome<PutResponse>
     do {
       outcome = try await invocation.etcd.put(request, when: .modified(old?.modRevision ?? 0))
@@ -109,7 +113,8 @@ private struct Editing {
       return true
     case .refused(let current, let now):
       try await offerMerge(of: text, with: current)
-      (old, revision) = (current, now)
+      old = current
+      revision = now
       return false
     }
   }
@@ -119,7 +124,8 @@ private struct Editing {
     guard invocation.asks else {
       let put = "put \(Quoting.argument(key)) < \(file.path) writes the text as it is"
       throw ShellError(
-        message, cause: loss, remedy: value.isTextStorable ? put : "edit it again, and copy your text from that file")
+        message, cause: unsavedNote,
+        remedy: value.isTextStorable ? put : "edit it again, and copy your text from that file")
     }
     try await askAgain(Question("edit again?", facts: [message] + (flaw.place?.excerpt(of: text) ?? [])))
   }
@@ -129,7 +135,7 @@ private struct Editing {
       current.map { "the key was changed in the meantime, in revision \($0.modRevision)" }
       ?? "the key was deleted in the meantime"
     guard invocation.asks else {
-      throw ShellError(message, cause: loss, remedy: "edit it again, and copy your text from that file")
+      throw ShellError(message, cause: unsavedNote, remedy: "edit it again, and copy your text from that file")
     }
     guard let current else { return try await askAgain(Question("edit again, to create it anew?", facts: [message])) }
     let facts = invocation.lines(of: KeyChange(key: key, old: old, new: current), after: message + ":")
@@ -139,9 +145,11 @@ private struct Editing {
       let merged = try EditedFile(
         LineMerge.merged(text, theirs.text, from: value.text), of: key.ending(in: theirs.suffix))
       file.remove()
-      (value, file, isMerged) = (theirs, merged, true)
+      value = theirs
+      file = merged
+      isMerged = true
     } catch {
-      throw invocation.failure(error, leaving: loss)
+      throw invocation.failure(error, leaving: unsavedNote)
     }
   }
 
@@ -149,9 +157,9 @@ private struct Editing {
     var question = question
     question.isYesByDefault = true
     do {
-      try await invocation.confirm(question, otherwise: loss)
+      try await invocation.confirm(question, otherwise: unsavedNote)
     } catch let error as CancellationError {
-      invocation.console.writeErrorLine(loss)
+      invocation.console.writeErrorLine(unsavedNote)
       throw error
     }
   }

@@ -4,7 +4,7 @@ import ShellLanguage
 import ShellOutput
 import StoredValues
 
-/// A value as the editor gets it, and the way back from an edited text.
+/// Converts a stored value to the text for the editor, and the edited text back to a value.
 struct EditedValue {
   private enum Form {
     case kubernetes(KubernetesObject)
@@ -22,7 +22,8 @@ struct EditedValue {
     self.stored = stored
     let fragile = FragileForm(of: stored)
     if let object = KubernetesObject(stored), isForPerson || !object.isJSON {
-      (form, text) = (.kubernetes(object), Data(object.yaml()))
+      form = .kubernetes(object)
+      text = Data(object.yaml())
     } else if fragile == .kubernetes {
       let what =
         EncryptedValue(stored).map { "is \($0.description)" }
@@ -30,23 +31,29 @@ struct EditedValue {
       throw ShellError("\(key.shown) \(what)", remedy: "change it with kubectl", status: ExitStatus.badFeature, at: key)
     } else if fragile == .json, isForPerson {
       let laidOut = stored.dropLast().contains(.newline) ? nil : PrettyJSON.text(of: stored, spacing: .lines)
-      // The spacing that gives the length nearest to the stored one.
-      let spacing = [PrettyJSON.Spacing.none, .afterSigns, .insideBrackets].map { spacing in
-        (
-          spacing,
-          abs(
-            (PrettyJSON.text(of: stored, spacing: spacing)?.utf8.count ?? 0) - stored.count(where: { $0 != .newline }))
-        )
-      }.min { $0.1 < $1.1 }?.0
-      (form, text) = (.json(laidOut == nil ? nil : spacing), laidOut.map { Data($0.utf8) } ?? stored)
+      let spacing = Self.closestSpacing(to: stored)
+      form = .json(laidOut == nil ? nil : spacing)
+      text = laidOut.map { Data($0.utf8) } ?? stored
     } else if isForPerson, case .yaml = StructuredValue(stored) {
-      (form, text) = (.yaml, stored)
+      form = .yaml
+      text = stored
     } else {
-      (form, text) = (fragile == .protobuf ? .protobuf : .other, stored)
+      form = fragile == .protobuf ? .protobuf : .other
+      text = stored
     }
   }
 
-  /// The end of a file's name, by which an editor knows the language.
+  /// The JSON spacing that best reproduces the length of the stored value.
+  private static func closestSpacing(to stored: Data) -> PrettyJSON.Spacing? {
+    let storedLength = stored.count { $0 != .newline }
+    let candidates = [PrettyJSON.Spacing.none, .afterSigns, .insideBrackets].map { spacing in
+      let length = PrettyJSON.text(of: stored, spacing: spacing)?.utf8.count ?? 0
+      return (spacing: spacing, distance: abs(length - storedLength))
+    }
+    return candidates.min { $0.distance < $1.distance }?.spacing
+  }
+
+  /// The file extension that tells an editor the language.
   var suffix: String {
     switch form {
     case .kubernetes, .yaml: ".yaml"
@@ -55,7 +62,7 @@ struct EditedValue {
     }
   }
 
-  /// True for JSON that is stored on one line, of which a difference by lines would show the whole.
+  /// True for JSON that is stored on one line, where a line diff would show the entire value.
   var isLaidOut: Bool { if case .json(_?) = form { true } else { false } }
 
   /// False if the text is another form of the value, so that `put` of it would do harm.

@@ -1,6 +1,6 @@
 import Essentials
 
-/// Joins two edits of one text, as git does. Where both have changed the same lines, it keeps both between marks.
+/// A three-way merge of lines, as in git. Conflicting changes are kept between conflict markers.
 enum LineMerge {
   private static let marks = ["<<<<<<< yours", "=======", ">>>>>>> theirs"].map { Data($0.utf8) }
 
@@ -10,18 +10,23 @@ enum LineMerge {
   }
 
   static func merged(_ yours: Data, _ theirs: Data, from base: Data) -> Data {
-    let (base, sides) = (lines(of: base), [lines(of: yours), lines(of: theirs)])
+    let base = lines(of: base)
+    let sides = [lines(of: yours), lines(of: theirs)]
     let kept = sides.map { positions(of: base, in: $0) }
     var result: [Data] = []
-    var (baseStart, starts) = (0, [0, 0])
-    // Each line that both have kept ends a part that one of them, both or none has changed.
+    var baseStart = 0
+    var starts = [0, 0]
+    // A line that both sides kept ends a hunk.
     for index in 0...base.count {
       let ends = index == base.count ? sides.map(\.count) : kept.compactMap { $0[index] }
       guard ends.count == 2 else { continue }
-      let (old, your, their) = (base[baseStart..<index], sides[0][starts[0]..<ends[0]], sides[1][starts[1]..<ends[1]])
+      let old = base[baseStart..<index]
+      let your = sides[0][starts[0]..<ends[0]]
+      let their = sides[1][starts[1]..<ends[1]]
       result += joined(Array(your), Array(their), from: Array(old))
       if index < base.count { result.append(base[index]) }
-      (baseStart, starts) = (index + 1, ends.map { $0 + 1 })
+      baseStart = index + 1
+      starts = ends.map { $0 + 1 }
     }
     return Data(result.joined(separator: [UInt8(ascii: "\n")]))
   }
@@ -40,7 +45,8 @@ enum LineMerge {
 
   /// Where each line of the base is in an edited text; nil if it is gone.
   private static func positions(of base: [Data], in edited: [Data]) -> [Int?] {
-    var (removed, added) = (Set<Int>(), Set<Int>())
+    var removed = Set<Int>()
+    var added = Set<Int>()
     for change in edited.difference(from: base) {
       switch change {
       case .remove(let offset, _, _): removed.insert(offset)

@@ -1,11 +1,11 @@
 import Platform
 
-/// Gives a new file the owner and mode of the one that it is about to replace, so that the old file's readers can go on.
+/// Copies the owner and mode of a file to its replacement, so that the same users can still read it.
 func copyAccessRights(from old: String, to new: String) {
-  var facts = stat()
-  guard stat(old, &facts) == 0 else { return }
+  var status = stat()
+  guard stat(old, &status) == 0 else { return }
   // Only root may give a file away. If even the group can't be kept, its rights must not pass to another one.
-  let keepsGroup = chown(new, facts.st_uid, facts.st_gid) == 0 || chown(new, geteuid(), facts.st_gid) == 0
+  let keepsGroup = chown(new, status.st_uid, status.st_gid) == 0 || chown(new, geteuid(), status.st_gid) == 0
   // A file system without modes refuses this.
-  _ = chmod(new, facts.st_mode & (keepsGroup ? 0o777 : 0o707))
+  _ = chmod(new, status.st_mode & (keepsGroup ? 0o777 : 0o707))
 }

@@ -13,7 +13,7 @@ struct CSVFile {
     var names: [String]
     var key: Int
     var value: Int
-    /// True if it has blanks beside its delimiters, so that those in the rows aren't part of the values.
+    /// True if the header has spaces around its delimiters. Such spaces are then trimmed from the rows too.
     var isPadded: Bool
 
     init?(_ line: ArraySlice<UInt8>) {
@@ -22,7 +22,9 @@ struct CSVFile {
         guard let cells = file.row() else { continue }
         names = cells.map { String(decoding: $0.bytes.trimmed, as: UTF8.self).lowercased() }
         guard let key = names.firstIndex(of: "key"), let value = names.firstIndex(of: "value") else { continue }
-        (self.delimiter, self.key, self.value) = (delimiter, key, value)
+        self.delimiter = delimiter
+        self.key = key
+        self.value = value
         isPadded = cells.contains { !$0.isQuoted && $0.bytes.trimmed.count < $0.bytes.count }
         return
       }
@@ -34,19 +36,24 @@ struct CSVFile {
   private let delimiter: UInt8
   private var line = 1
 
-  private static let (newline, quote) = (UInt8(ascii: "\n"), UInt8(ascii: "\""))
+  private static let newline = UInt8(ascii: "\n")
+  private static let quote = UInt8(ascii: "\"")
+
+  /// The header must be within this many lines of the top.
+  private static let headerSearchLines = 20
 
   static func isHeader(_ line: String) -> Bool { Header(Array(line.utf8)[...]) != nil }
 
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
-    let lines = bytes.split(separator: newline, maxSplits: 20, omittingEmptySubsequences: false).dropLast()
+    let lines = bytes.split(separator: newline, maxSplits: headerSearchLines, omittingEmptySubsequences: false)
+      .dropLast()
     guard let start = lines.firstIndex(where: { Header($0) != nil }), let header = Header(lines[start]) else {
       throw text.error(
         "\(text.name) has no header with the columns key and value",
         cause: "without one, the first row could be either",
         remedy: "add the line key,value at the top, with the delimiter of the other lines")
     }
-    // Excel's `sep=;` is no news.
+    // Excel's `sep=;` line needs no warning.
     if let title = lines[..<start].firstIndex(where: {
       $0.contains { $0 > 0x20 && $0 != header.delimiter } && !$0.starts(with: "sep=".utf8)
     }) {
@@ -97,7 +104,8 @@ struct CSVFile {
         cause: isOutside ? "a value with the delimiter in it needs quotes" : "an empty value needs its delimiter, too",
         line: line)
     }
-    let (key, value) = (cells[header.key], cells[header.value])
+    let key = cells[header.key]
+    let value = cells[header.value]
     if [key, value].map({ String(decoding: $0, as: UTF8.self).lowercased() }) == ["key", "value"] {
       text.warn("repeats the header, and is left out", kind: "header", line: line)
       return nil

@@ -17,11 +17,12 @@ struct EnvFile {
   private static let escapes = Dictionary(uniqueKeysWithValues: zip("nrt\"\\$`".utf8, "\n\r\t\"\\$`".utf8))
 
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
-    var (file, list) = (EnvFile(rest: bytes[...]), KeyList())
+    var file = EnvFile(rest: bytes[...])
+    var list = KeyList()
     while !file.rest.isEmpty {
       let line = file.line
       if let name = try file.name(text) {
-        try list.add(Data(name), Data(file.value(&text)), line: line, lastCounts: true, &text)
+        try list.add(Data(name), Data(file.value(&text)), line: line, lastWins: true, &text)
       }
       file.skip(file.restOfLine.count + 1)
     }
@@ -49,7 +50,8 @@ struct EnvFile {
   }
 
   private mutating func value(_ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
-    let (typed, start) = (restOfLine, line)
+    let typed = restOfLine
+    let start = line
     let quote = typed.trimmed.first.flatMap { "\"'`".utf8.contains($0) ? $0 : nil }
     let value: [UInt8]
     if let quote {
@@ -67,14 +69,16 @@ struct EnvFile {
       value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
       try checkUnquoted(value, &text)
     }
-    let hasVariable = zip(value, value.dropFirst()).contains { $0 == UInt8(ascii: "$") && ($1 >= 0x41 || $1 == 0x28) }
+    let hasVariable = zip(value, value.dropFirst()).contains {
+      $0 == UInt8(ascii: "$") && ($1 >= UInt8(ascii: "A") || $1 == UInt8(ascii: "("))
+    }
     if hasVariable, quote != UInt8(ascii: "'") {
       text.warn("has a $ in a value; variables are stored as typed, and not expanded", kind: "$", line: start)
     }
     return value
   }
 
-  /// Objects to a value that a shell or Java would read as something else.
+  /// Warns about or rejects a value that a shell or Java would read differently.
   private func checkUnquoted(_ value: [UInt8], _ text: inout KeyFileText) throws(ShellError) {
     guard value.contains(where: "=\\".utf8.contains) else { return }
     let typed = String(decoding: value, as: UTF8.self)
@@ -119,12 +123,12 @@ extension EnvFile {
     keys.flatMap { Array($0.key) + "=".utf8 + quoted(Array($0.value)) + [newline] }
   }
 
-  /// True if a shell takes the name for that of a variable.
+  /// True if the name is a valid shell variable name.
   static func isVariable(_ name: Data) -> Bool {
     name.allSatisfy(isInWord) && name.first.map { $0 > UInt8(ascii: "9") } == true
   }
 
-  /// True if the name has no sign that a shell would act on.
+  /// True if the name contains no shell metacharacter.
   static func isHarmless(_ name: Data) -> Bool { name.allSatisfy { isInWord($0) || "./-".utf8.contains($0) } }
 
   private static func isInWord(_ byte: UInt8) -> Bool {
@@ -138,7 +142,8 @@ extension EnvFile {
     if value.allSatisfy({ isInWord($0) || "./-:,@%+".utf8.contains($0) }) { return value }
     if !value.contains(where: "'\r".utf8.contains) { return "'".utf8 + value + "'".utf8 }
     let escaped = value.flatMap { byte -> [UInt8] in
-      byte == 0x0d ? Array(#"\r"#.utf8) : "\"\\$`".utf8.contains(byte) ? [UInt8(ascii: "\\"), byte] : [byte]
+      if byte == UInt8(ascii: "\r") { return Array(#"\r"#.utf8) }
+      return "\"\\$`".utf8.contains(byte) ? [UInt8(ascii: "\\"), byte] : [byte]
     }
     return "\"".utf8 + escaped + "\"".utf8
   }

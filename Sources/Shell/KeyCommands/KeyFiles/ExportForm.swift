@@ -11,10 +11,11 @@ enum ExportFormat: String, FlagChoice {
   case ndjson, json, yaml, env, folder
 }
 
-/// The format, layout and names of an export. An import with the same layout, and `--into` for `--strip`, gives the keys back.
+/// The format, layout and names of an export. An import with the same layout, and `--into` for `--strip`, gives the
+/// keys back.
 struct ExportForm {
   var format: ExportFormat
-  /// Nil for a flat map, and for the formats that are no maps.
+  /// Nil for a flat map, and for the formats that are not maps.
   var nesting: MapLayout?
   var renaming = Renaming(strip: Data(), into: Data())
 

@@ -32,7 +32,8 @@ struct ExportedLine {
       let value = line.string(), line.skipNumber(after: ",\"create_revision\":"),
       line.skipNumber(after: ",\"mod_revision\":"), line.skipNumber(after: ",\"version\":")
     else { return nil }
-    (self.key, self.value) = (key, value)
+    self.key = key
+    self.value = value
     if line.skip(",\"lease\":") {
       guard let id = line.string()?.withBytes({ Numbers.lease(String(decoding: $0, as: UTF8.self)) }) else {
         return nil
@@ -44,7 +45,9 @@ struct ExportedLine {
 
   var pair: KeyValue {
     var kv = KeyValue()
-    (kv.key, kv.value, kv.lease) = (key.withBytes { Data($0) }, value.withBytes { Data($0) }, lease)
+    kv.key = key.withBytes { Data($0) }
+    kv.value = value.withBytes { Data($0) }
+    kv.lease = lease
     return kv
   }
 }
@@ -72,7 +75,8 @@ private struct Scanner {
   mutating func string() -> ExportedLine.Text? {
     guard skip("\"") else { return nil }
     let start = position
-    var (end, isPlain) = (start, true)
+    var end = start
+    var isPlain = true
     while end + 8 <= line.count, Self.isPlain(line.loadUnaligned(fromByteOffset: end, as: UInt64.self)) { end += 8 }
     while end < line.count, line[end] != UInt8(ascii: "\"") {
       let isEscape = line[end] == UInt8(ascii: "\\")
@@ -85,11 +89,12 @@ private struct Scanner {
     return (try? Document(json: Array(line[start - 1...end])))?.bytes.map { .decoded($0) }
   }
 
-  /// True if all eight bytes are ASCII, and none is below 0x20, a quote or a backslash. Each check is a subtraction that
-  /// underflows for such a byte, which sets its top bit.
+  /// True if all eight bytes are ASCII, and none is below 0x20, a quote or a backslash. Each check is a subtraction
+  /// that underflows for such a byte, which sets its top bit.
   private static func isPlain(_ bytes: UInt64) -> Bool {
     let ones: UInt64 = 0x0101_0101_0101_0101
-    let (quotes, backslashes) = (bytes ^ (ones * 0x22), bytes ^ (ones * 0x5c))
+    let quotes = bytes ^ (ones * 0x22)
+    let backslashes = bytes ^ (ones * 0x5c)
     return (bytes | (bytes &- ones * 0x20) | (quotes &- ones) | (backslashes &- ones)) & (ones * 0x80) == 0
   }
 }

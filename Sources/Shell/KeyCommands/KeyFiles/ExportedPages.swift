@@ -12,7 +12,7 @@ struct ExportedPages {
   private let form: ExportForm
   private let warn: (String) -> Void
   /// The warning for an export of no keys, whose prefix may be mistyped.
-  private let emptiness: String?
+  private let noKeysWarning: String?
   private var pages: KeyScan
   /// The leases that have been written already.
   private var leases: Set<Int64> = []
@@ -20,14 +20,16 @@ struct ExportedPages {
   private var isAtEnd = false
   private var leasedCount = 0
   /// The members of a JSON map that could make it look like a record, and one other.
-  private var telling: [Document.Member] = []
+  private var recordLikeMembers: [Document.Member] = []
 
   init(
     of prefix: Data, on etcd: any Etcd, at revision: Int64, as form: ExportForm, expectsKeys: Bool,
     warn: @escaping (String) -> Void
   ) {
-    (self.etcd, self.form, self.warn) = (etcd, form, warn)
-    emptiness = expectsKeys ? "no key begins with \(Quoting.quoted(prefix))" : nil
+    self.etcd = etcd
+    self.form = form
+    self.warn = warn
+    noKeysWarning = expectsKeys ? "no key begins with \(Quoting.quoted(prefix))" : nil
     pages = KeyScan(KeyRange(prefix: prefix), on: etcd, at: revision)
   }
 
@@ -62,9 +64,14 @@ struct ExportedPages {
   private mutating func nextKeys() async throws -> [KeyValue]? {
     guard let page = try await pages.next(valueBytes: KeyScan.printedBytes) else {
       isAtEnd = true
-      if total == 0, let emptiness { warn(emptiness) }
+      if total == 0, let noKeysWarning { warn(noKeysWarning) }
       if leasedCount > 0 {
-        let holder = format == .folder ? "folder" : format == .env ? ".env file" : "map"
+        let holder =
+          switch format {
+          case .folder: "folder"
+          case .env: ".env file"
+          default: "map"
+          }
         warn("a \(holder) has no leases, so \(keyCount(leasedCount)) would never expire after an import")
       }
       return nil
@@ -73,10 +80,13 @@ struct ExportedPages {
     return try form.renamed(page)
   }
 
-  /// Passes on all lines, to a reader that has the first ones before the last are known.
+  /// Writes the lines as they are read.
   ///
-  /// - Parameter marksCut: after a failure, adds a line that no parser takes, so that a part can't pass for the whole.
-  mutating func stream(marksCut: Bool, to write: (_ lines: [UInt8], _ total: Int) async throws -> Void) async throws {
+  /// - Parameter marksTruncation: after a failure, adds an unparsable line, so that a partial export cannot look
+  ///   complete.
+  mutating func stream(marksTruncation: Bool, to write: (_ lines: [UInt8], _ total: Int) async throws -> Void)
+    async throws
+  {
     var hasWritten = false
     do {
       while let page = try await next() {
@@ -84,25 +94,33 @@ struct ExportedPages {
         hasWritten = true
       }
     } catch {
-      if marksCut, hasWritten { try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8), total) }
+      if marksTruncation, hasWritten {
+        try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8), total)
+      }
       throw error
     }
   }
 
   private mutating func end() -> [UInt8] {
     if format == .ndjson { return [] }
-    if KeyRecords.isRecord(.map(telling)) { warn(ExportForm.recordWarning) }
-    return Array((isEmpty ? "{}\n" : format == .json ? "\n}\n" : "").utf8)
+    if KeyRecords.isRecord(.map(recordLikeMembers)) { warn(ExportForm.recordWarning) }
+    if isEmpty { return Array("{}\n".utf8) }
+    return format == .json ? Array("\n}\n".utf8) : []
   }
 
   private mutating func records(_ page: [KeyValue]) async throws(EtcdError) -> [UInt8] {
     var out = ByteWriter()
     for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(leases).sorted() {
       leases.insert(lease)
-      let life = try await etcd.leaseTimeToLive(.with { $0.id = lease })
+      let details = try await etcd.leaseTimeToLive(.with { $0.id = lease })
       // A lease that has ended since the exported revision has no time to live.
-      if life.grantedTtl > 0 {
-        NDJSONForm().write(.leaseGrant(.with { ($0.id, $0.ttl) = (lease, life.grantedTtl) }), to: &out)
+      if details.grantedTtl > 0 {
+        NDJSONForm().write(
+          .leaseGrant(
+            .with {
+              $0.id = lease
+              $0.ttl = details.grantedTtl
+            }), to: &out)
       }
     }
     NDJSONForm().write(.range(.with { $0.kvs = page }), to: &out)
@@ -120,8 +138,8 @@ struct ExportedPages {
           "\(Quoting.shown(Array(kv.key))) has bytes that are not UTF-8, which a JSON map can't hold",
           remedy: "export with --format yaml, or without --format")
       }
-      if telling.isEmpty || KeyRecords.fields.contains(Array(kv.key)) {
-        telling.append(Document.Member(kv.key, .text(kv.value)))
+      if recordLikeMembers.isEmpty || KeyRecords.fields.contains(Array(kv.key)) {
+        recordLikeMembers.append(Document.Member(kv.key, .text(kv.value)))
       }
     }
     return out.bytes

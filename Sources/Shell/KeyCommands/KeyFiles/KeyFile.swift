@@ -9,6 +9,8 @@ import ShellLanguage
 struct KeyFile: KeyPages {
   /// The default of etcd's `--max-request-bytes`.
   static let valueMax = 1536 << 10
+  private static let pageCountMax = 1024
+  private static let pageBytesMax = 1 << 20
 
   private var text: KeyFileText
   private let requested: KeyFileFormat?
@@ -23,13 +25,16 @@ struct KeyFile: KeyPages {
   var isAscending = false
   private(set) var content = SourceContent.nothing
 
-  var lives: [Int64: Int64] { records.lives }
+  var leaseTTLs: [Int64: Int64] { records.leaseTTLs }
 
   /// - Parameters:
   ///   - format: nil to tell it from the name and the first lines.
   ///   - directory: the place of the names in a map or table. Records have whole keys.
   init(_ text: KeyFileText, as format: KeyFileFormat?, layout: MapLayout, in directory: Data) {
-    (self.text, requested, self.layout, self.directory) = (text, format, layout, directory)
+    self.text = text
+    requested = format
+    self.layout = layout
+    self.directory = directory
   }
 
   /// Nil unless the value is too large for etcd.
@@ -42,7 +47,7 @@ struct KeyFile: KeyPages {
   mutating func next() async throws -> [KeyValue]? {
     var page: [KeyValue] = []
     var size = 0
-    while page.count < 1024, size < 1 << 20 {
+    while page.count < Self.pageCountMax, size < Self.pageBytesMax {
       if let kv = pending.popFirst() {
         size += kv.key.count + kv.value.count
         page.append(kv)
@@ -57,9 +62,11 @@ struct KeyFile: KeyPages {
 
   /// Reads to the end, to find mistakes and to set ``isAscending``.
   ///
-  /// - Returns: true if the keys came all at once, and are kept for ``next()``. Otherwise the file has to be read again.
+  /// - Returns: true if the keys came all at once, and are kept for ``next()``. Otherwise the file has to be read
+  ///   again.
   mutating func check() async throws -> Bool {
-    var (last, ascends) = ([UInt8](), true)
+    var last = [UInt8]()
+    var ascends = true
     func note(_ key: UnsafeRawBufferPointer) {
       guard ascends else { return }
       ascends = last.lexicographicallyPrecedes(key)
@@ -75,7 +82,8 @@ struct KeyFile: KeyPages {
       }
       whole = nil
     }
-    (pending, isAscending) = (whole?[...] ?? [], ascends)
+    pending = whole?[...] ?? []
+    isAscending = ascends
     return whole != nil
   }
 
@@ -171,8 +179,8 @@ struct KeyFile: KeyPages {
     } catch {
       throw text.flaw("is not YAML", cause: error.text, line: error.place?.line)
     }
-    let slips = YAMLMistakes(in: bytes)
-    for document in documents { try slips.check(document, &text) }
+    let mistakes = YAMLMistakes(in: bytes)
+    for document in documents { try mistakes.check(document, &text) }
     if requested == nil, let format = documents.first.flatMap(UnreadFormat.init) { throw text.error(format) }
     if documents.count == 1, documents[0].items != nil || requested == nil && KeyRecords.hasPrevious(documents[0]) {
       return try records.keys(in: documents[0], &text)

@@ -12,7 +12,7 @@ enum KeyFileFormat: String, FlagChoice {
     return parts?.dropFirst().last?.lowercased() ?? ""
   }
 
-  /// Tells the format from a file's name, or else from its first lines. JSON stands for records, too.
+  /// Detects the format from the file name, or else from the first lines. Records are detected as `json`.
   init?(name: String, head: [String]) {
     let ending = Self.ending(of: name)
     let first = head.first { !$0.isEmpty && !$0.hasPrefix("#") } ?? ""

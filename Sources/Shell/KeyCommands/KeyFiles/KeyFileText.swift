@@ -22,10 +22,12 @@ struct KeyFileText {
 
   init(_ input: any LineInput, named name: String, remedyForGaps: String?, warn: @escaping (String) -> Void) {
     self.remedyForGaps = remedyForGaps
-    (self.input, self.name, self.warn) = (input, name == "-" ? "standard input" : name, warn)
+    self.input = input
+    self.name = name == "-" ? "standard input" : name
+    self.warn = warn
   }
 
-  /// Looks at the first lines, without their outer blanks; nil if there are none. A pipe of JSON isn't waited for.
+  /// Looks at the first lines, trimmed; nil if there are none. A pipe of JSON isn't waited for.
   mutating func head() async throws -> [String]? {
     var head: [String] = []
     var filledCount = 0

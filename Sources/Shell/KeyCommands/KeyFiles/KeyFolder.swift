@@ -6,12 +6,12 @@ import Platform
 import ShellCore
 import ShellLanguage
 
-/// A folder with one file for each key. Hidden files, such as those of git, are no keys.
+/// A local directory with one file per key. Hidden files, such as git's, are not keys.
 ///
 ///     config/db/port    "5432\n"      db/port    5432
 ///     config/cert       "a\nb\n"      cert       the same bytes
 ///
-/// Editors end a text with a line end, so a value of one line gets one in its file, and loses it again.
+/// Editors end files with a newline, so export adds one to a single-line value, and import removes it.
 struct KeyFolder {
   private let path: String
   private let disk = PosixDisk()
@@ -26,8 +26,8 @@ struct KeyFolder {
 
   init(_ path: String) { self.path = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path }
 
-  /// True for a member's data folder, and for `member` in it.
-  var isOfMember: Bool {
+  /// True for a member's data directory and for its `member` subdirectory.
+  var isDataDirectory: Bool {
     ["/member", ""].contains { inner in
       (try? disk.list("\(path)\(inner)/wal"))?.contains { $0.hasSuffix(".wal") } == true
         || (try? disk.open("\(path)\(inner)/snap/db", .read).read(20, at: 0)).map(ForeignFile.isDatabase) == true
@@ -68,18 +68,19 @@ struct KeyFolder {
           listing.hidden.append(name)
           continue
         }
-        var (facts, real) = (stat(), "\(parents[parents.count - 1])/\(entry)")
-        guard lstat("\(path)/\(name)", &facts) == 0 else { throw DiskError(.open, "\(path)/\(name)", errno: errno) }
-        if facts.st_mode & S_IFMT == S_IFLNK {
+        var status = stat()
+        var real = "\(parents[parents.count - 1])/\(entry)"
+        guard lstat("\(path)/\(name)", &status) == 0 else { throw DiskError(.open, "\(path)/\(name)", errno: errno) }
+        if status.st_mode & S_IFMT == S_IFLNK {
           guard followsLinks else { throw refusal(name, "is a link", remedy: "remove it, or choose another folder") }
           real = withoutLinks(real)
-          guard stat(real, &facts) == 0, real.utf8.starts(with: "\(root)/".utf8), !parents.contains(real) else {
+          guard stat(real, &status) == 0, real.utf8.starts(with: "\(root)/".utf8), !parents.contains(real) else {
             throw refusal(
               name, "is a link that is broken, or leads out of the folder or in a circle",
               remedy: "replace it by a copy")
           }
         }
-        switch facts.st_mode & S_IFMT {
+        switch status.st_mode & S_IFMT {
         case S_IFDIR: try add(name + "/", within: parents + [real])
         case S_IFREG: listing.files.append(name)
         default: throw refusal(name, "is neither a file nor a folder", remedy: "move it out of the folder")
@@ -119,7 +120,7 @@ struct KeyFolder {
         if kv.value.split(separator: 0x0a).contains(where: { $0.starts(with: "<<<<<<< ".utf8) }) {
           warn("\(Quoting.quoted(name.utf8)) in \(path) has the marks of a conflict of git")
         }
-        if Self.hasMarksOfWindows(kv.value) { marked.add(kv.key) }
+        if Self.hasBOMOrCRLF(kv.value) { marked.add(kv.key) }
         if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { warn(warning) }
         return kv
       }
@@ -132,7 +133,7 @@ struct KeyFolder {
     }
   }
 
-  private static func hasMarksOfWindows(_ value: Data) -> Bool {
+  private static func hasBOMOrCRLF(_ value: Data) -> Bool {
     value.starts(with: [0xef, 0xbb, 0xbf]) || value.starts(with: [0xff, 0xfe]) || value.starts(with: [0xfe, 0xff])
       || value.firstIndex(of: 0x0a).map { value[..<$0].last == 0x0d } == true && !value.contains(0)
   }
@@ -156,7 +157,7 @@ struct KeyFolder {
 
   /// The files in the folder, apart from hidden ones.
   struct Files {
-    /// The files that are no keys, and would read back as such.
+    /// The files that match no exported key, but that an import would read as keys.
     var others: [String]
     var hasKeys: Bool
 
@@ -165,7 +166,7 @@ struct KeyFolder {
 
   /// Makes sure that each key can be a file, and finds the files that are there already.
   ///
-  /// - Parameter prefix: the beginning of all names that the export is about. Other files are none of its business.
+  /// - Parameter prefix: the prefix of all exported names. Other files are ignored.
   func files(beside keys: [KeyValue], within prefix: Data) throws -> Files {
     let names = Set(keys.map { Array($0.key) })
     for kv in keys { try Self.checkName(Array(kv.key), among: names) }
@@ -190,7 +191,7 @@ struct KeyFolder {
       // Some file systems ignore case, or change the spelling of accents.
       let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
       if let lost = Set(keys.map { Array($0.key) }).subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
-        throw Self.unfit(lost, cause: "this file system has changed its name")
+        throw Self.invalidFileName(lost, cause: "this file system has changed its name")
       }
       try disk.remove(mark)
     } catch let error as DiskError {
@@ -233,22 +234,26 @@ struct KeyFolder {
   private static func checkName(_ name: [UInt8], among names: Set<[UInt8]>) throws(ShellError) {
     let parts = name.split(separator: slash, omittingEmptySubsequences: false)
     if name.first == slash, parts.count > 1, !parts[1].isEmpty {
-      throw unfit(name, cause: "it begins with a slash", remedy: "take its directory off with --strip")
+      throw invalidFileName(name, cause: "it begins with a slash", remedy: "take its directory off with --strip")
     }
-    if parts.contains(where: \.isEmpty) { throw unfit(name, cause: "it ends with a slash, or has two in a row") }
+    if parts.contains(where: \.isEmpty) {
+      throw invalidFileName(name, cause: "it ends with a slash, or has two in a row")
+    }
     if parts.contains(where: { $0.first == UInt8(ascii: ".") }) {
-      throw unfit(name, cause: "a part that begins with a dot would be hidden, or lead out of the folder")
+      throw invalidFileName(name, cause: "a part that begins with a dot would be hidden, or lead out of the folder")
     }
-    if name.contains(0) || String(validating: name, as: UTF8.self) == nil { throw unfit(name, cause: "it is not text") }
+    if name.contains(0) || String(validating: name, as: UTF8.self) == nil {
+      throw invalidFileName(name, cause: "it is not text")
+    }
     if parts.contains(where: { $0.count > nameSizeMax }) {
-      throw unfit(name, cause: "a part of it has more than \(nameSizeMax) bytes")
+      throw invalidFileName(name, cause: "a part of it has more than \(nameSizeMax) bytes")
     }
     for part in parts.dropLast() where names.contains(Array(name[..<part.endIndex])) {
-      throw unfit(Array(name[..<part.endIndex]), cause: "it is also a directory of other keys")
+      throw invalidFileName(Array(name[..<part.endIndex]), cause: "it is also a directory of other keys")
     }
   }
 
-  private static func unfit(
+  private static func invalidFileName(
     _ name: [UInt8], cause: String, remedy: String = "export with --format yaml, which holds any key"
   ) -> ShellError {
     ShellError("\(Quoting.shown(name)) cannot be the name of a file", cause: cause, remedy: remedy)

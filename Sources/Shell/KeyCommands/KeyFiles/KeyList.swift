@@ -2,24 +2,28 @@ import Essentials
 import EtcdAPI
 import ShellLanguage
 
-/// The keys of a file that is read whole. In a file written by hand, a key that stands twice is most likely a slip.
+/// The keys of a file that is read whole. In a file written by hand, a duplicate key is probably a mistake.
 struct KeyList {
   private(set) var keys: [KeyValue] = []
   /// `Data` would hash only its first 80 bytes.
   private var seen: [[UInt8]: (index: Int, line: Int?)] = [:]
 
-  /// - Parameter lastCounts: true if the format says what a repeated key means.
+  /// - Parameter lastWins: true if the format says what a repeated key means.
   mutating func add(
-    _ key: Data, _ value: Data, line: Int?, lastCounts: Bool = false, _ text: inout KeyFileText
+    _ key: Data, _ value: Data, line: Int?, lastWins: Bool = false, _ text: inout KeyFileText
   ) throws(ShellError) {
     guard !key.isEmpty else { throw text.flaw("has an empty key", line: line) }
     guard let first = seen[Array(key)] else {
       seen[Array(key)] = (keys.count, line)
-      return keys.append(.with { ($0.key, $0.value) = (key, value) })
+      return keys.append(
+        .with {
+          $0.key = key
+          $0.value = value
+        })
     }
     if keys[first.index].value == value { return }
     let what = "gives \(Quoting.shown(Array(key))) a second value"
-    guard lastCounts else {
+    guard lastWins else {
       throw text.flaw(
         what, cause: first.line.map { "the first is in line \($0)" }, remedy: "remove one of them", line: line)
     }

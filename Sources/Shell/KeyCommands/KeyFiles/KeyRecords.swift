@@ -12,7 +12,7 @@ import ShellLanguage
 ///     {"header":…,"prev_kvs":[…]}   {"revision":5,"prev":[…]}   the keys that `del --prev-kv` has deleted
 struct KeyRecords {
   /// The time to live of each lease, in seconds.
-  private(set) var lives: [Int64: Int64] = [:]
+  private(set) var leaseTTLs: [Int64: Int64] = [:]
   /// True if the last record that showed its origin was etcdctl's, which leaves out empty values.
   private(set) var isBase64 = false
   /// True if the user or an earlier record has shown that a record which looks like Base64 is text.
@@ -49,7 +49,7 @@ struct KeyRecords {
   mutating func keys(in value: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     let records = value.items ?? [value]
     guard records.allSatisfy({ $0.members != nil }) else { throw text.flaw("holds no keys", line: value.place?.line) }
-    try tellForm(of: records, &text)
+    try detectEncoding(of: records, &text)
     var keys: [KeyValue] = []
     for record in records {
       if Self.isResponse(record) {
@@ -61,11 +61,13 @@ struct KeyRecords {
     return keys
   }
 
-  private mutating func tellForm(of records: [Document], _ text: inout KeyFileText) throws(ShellError) {
+  private mutating func detectEncoding(of records: [Document], _ text: inout KeyFileText) throws(ShellError) {
     guard let first = records.first(where: { $0["value"] != nil }) ?? records.first, first["flags"] == nil else {
       return
     }
-    let (key, value, revision) = (first.index(of: "key"), first.index(of: "value"), first.index(of: "create_revision"))
+    let key = first.index(of: "key")
+    let value = first.index(of: "value")
+    let revision = first.index(of: "create_revision")
     guard let key, let value else { return }
     if let revision, revision > key { return isBase64 = revision < value }
     isBase64 = false
@@ -73,7 +75,7 @@ struct KeyRecords {
     if couldBeBase64, revision != nil {
       throw text.flaw("could be text or Base64", cause: "its fields were sorted, so they don't show who wrote them")
     }
-    // Any word of four or eight letters is Base64, but hardly ever of a text.
+    // Any word of four or eight letters is valid Base64, but it rarely decodes to printable text.
     let looksEncoded = couldBeBase64 && records.allSatisfy { $0["key"]?.base64?.isPrintable == true }
     defer { isMeantAsText = true }
     guard looksEncoded else { return }
@@ -117,7 +119,8 @@ struct KeyRecords {
     }
     let flags = record["flags"]?.string
     if let flags, flags != "0" { text.warn("has Consul's flags, which etcd can't keep", kind: "flags", line: line) }
-    let (file, life) = (text, record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 })
+    let file = text
+    let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }
     func field(_ name: String, isBase64: Bool) throws(ShellError) -> Data? {
       let encoded = record[name + "_base64"].flatMap { $0.isJSONNull ? nil : $0 }
       guard let value = encoded ?? record[name] else { return nil }
@@ -131,13 +134,13 @@ struct KeyRecords {
     }
     let lease = try self.lease(in: record, isDecimal: isBase64, text)
     guard let key = try field("key", isBase64: isBase64 && flags == nil), !key.isEmpty else {
-      guard lease != 0, let life = life?.string.flatMap({ Int64($0) }) else {
+      guard lease != 0, let ttl = ttl?.string.flatMap({ Int64($0) }) else {
         throw text.flaw("has no key", line: line)
       }
-      lives[lease] = life
+      leaseTTLs[lease] = ttl
       return nil
     }
-    if life != nil {
+    if ttl != nil {
       throw text.flaw(
         "gives \(Quoting.shown(Array(key))) a ttl",
         cause: "in etcd only a lease has one, so the key would never expire",
@@ -146,7 +149,11 @@ struct KeyRecords {
     guard let value = try field("value", isBase64: isBase64 || flags != nil) ?? (isBase64 ? Data() : nil) else {
       throw text.flaw("has no value", line: line)
     }
-    return .with { ($0.key, $0.value, $0.lease) = (key, value, lease) }
+    return .with {
+      $0.key = key
+      $0.value = value
+      $0.lease = lease
+    }
   }
 
   private func lease(in record: Document, isDecimal: Bool, _ text: KeyFileText) throws(ShellError) -> Int64 {

@@ -4,7 +4,7 @@ import EtcdAPI
 import Keyspace
 import ShellLanguage
 
-/// Says which keys a map of JSON or YAML stands for, and which map stands for some keys.
+/// Converts between keys and a JSON or YAML map.
 ///
 ///     db:                    by default             with a depth of 1                  with spread lists
 ///       port: 5432           db/port   5432         db  {"port":5432,"hosts":["a"]}    db/port     5432
@@ -56,7 +56,8 @@ struct MapLayout: Equatable {
     _ members: [Document.Member], below parent: Data?, level: Int, to list: inout KeyList, _ text: inout KeyFileText
   ) throws(ShellError) {
     for member in members {
-      let (key, line) = (parent.map { joined($0, Data(member.key)) } ?? Data(member.key), member.place?.line)
+      let key = parent.map { joined($0, Data(member.key)) } ?? Data(member.key)
+      let line = member.place?.line
       var name: String { Quoting.shown(Array(key)) }
       if level < depth ?? .max, let inner = parts(of: member.value) {
         // The author has written out a key, so the map is likely to be its value.
@@ -76,7 +77,7 @@ struct MapLayout: Equatable {
           "has a list at \(name); lists are stored as JSON in one key, unless --spread-lists is given", kind: "list",
           line: line)
       }
-      let value = depth != nil && member.value.bytes == nil ? member.value.withJSONWords(&text) : member.value
+      let value = depth != nil && member.value.bytes == nil ? member.value.withJSONLiterals(&text) : member.value
       try list.add(key, value.storedValue(in: text), line: line, &text)
     }
   }
@@ -103,7 +104,7 @@ struct MapLayout: Equatable {
     var members: [Document.Member] = []
     var directories: [ArraySlice<UInt8>: (index: Int, entries: [Entry])] = [:]
     for (name, value) in entries {
-      guard level < min(depth ?? .max, Self.levelsMax), let slash = Self.joint(in: name),
+      guard level < min(depth ?? .max, Self.levelsMax), let slash = Self.splittingSlash(in: name),
         !names.contains(name[..<slash])
       else {
         let structure = level == depth ? Self.structure(in: value) : nil
@@ -125,7 +126,7 @@ struct MapLayout: Equatable {
   }
 
   /// The first slash that ``joined(_:_:)`` would put back: one between two other bytes.
-  private static func joint(in name: ArraySlice<UInt8>) -> Int? {
+  private static func splittingSlash(in name: ArraySlice<UInt8>) -> Int? {
     name.indices.dropFirst().dropLast().first { name[$0] == slash && name[$0 - 1] != slash && name[$0 + 1] != slash }
   }
 
@@ -159,11 +160,11 @@ extension Document {
   }
 
   /// Gives YAML's `~` and `True` their JSON spellings. Readers of YAML disagree on `no` and `007`, so these stay texts.
-  fileprivate func withJSONWords(_ text: inout KeyFileText) -> Document {
+  fileprivate func withJSONLiterals(_ text: inout KeyFileText) -> Document {
     switch content {
     case .text: return self
-    case .list(let items): return .list(items.map { $0.withJSONWords(&text) })
-    case .map(let members): return .map(members.map { Member($0.key, $0.value.withJSONWords(&text)) })
+    case .list(let items): return .list(items.map { $0.withJSONLiterals(&text) })
+    case .map(let members): return .map(members.map { Member($0.key, $0.value.withJSONLiterals(&text)) })
     case .plain(let word):
       if meaning == .null { return .null }
       if meaning == .text { return self }

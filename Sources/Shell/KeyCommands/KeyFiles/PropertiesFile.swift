@@ -13,7 +13,7 @@ enum PropertiesFile {
   private static let escapes = Dictionary(uniqueKeysWithValues: zip("tnrf".utf8, "\t\n\r\u{c}".utf16))
 
   private static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 || byte == 0x0c }
-  private static func isSign(_ byte: UInt8) -> Bool { "=:".utf8.contains(byte) }
+  private static func isSeparator(_ byte: UInt8) -> Bool { "=:".utf8.contains(byte) }
 
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     var list = KeyList()
@@ -32,9 +32,9 @@ enum PropertiesFile {
       }
       line += part
       var end = 0
-      while end < line.count, !isBlank(line[end]), !isSign(line[end]) { end += line[end] == backslash ? 2 : 1 }
+      while end < line.count, !isBlank(line[end]), !isSeparator(line[end]) { end += line[end] == backslash ? 2 : 1 }
       var value = line[end...].drop(while: isBlank)
-      if value.first.map(isSign) == true {
+      if value.first.map(isSeparator) == true {
         value = value.dropFirst().drop(while: isBlank)
       } else {
         text.warn("has no = or : after its first word, which is taken for the key", kind: "=", line: number)
@@ -44,7 +44,7 @@ enum PropertiesFile {
           "has quotes around a value, which Java keeps; --format env takes them off", kind: "quotes", line: number)
       }
       let key = try unescaped(line[..<end], line: number, &text)
-      try list.add(key, try unescaped(value, line: number, &text), line: number, lastCounts: true, &text)
+      try list.add(key, try unescaped(value, line: number, &text), line: number, lastWins: true, &text)
     }
     return list.keys
   }
@@ -54,7 +54,8 @@ enum PropertiesFile {
   {
     guard typed.contains(backslash) else { return Data(typed) }
     // Java writes a character above U+FFFF as two escapes.
-    var (rest, units) = (ArraySlice(String(decoding: typed, as: UTF8.self).utf16), [UInt16]())
+    var rest = ArraySlice(String(decoding: typed, as: UTF8.self).utf16)
+    var units = [UInt16]()
     while let unit = rest.popFirst() {
       guard unit == backslash, let next = rest.popFirst() else {
         units.append(unit)

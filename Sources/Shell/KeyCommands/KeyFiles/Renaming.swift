@@ -11,7 +11,8 @@ struct Renaming {
   let into: Data
 
   init(strip: Data, into: Data) {
-    (self.strip, self.into) = (DirectoryPath.prefix(of: strip), DirectoryPath.prefix(of: into))
+    self.strip = DirectoryPath.prefix(of: strip)
+    self.into = DirectoryPath.prefix(of: into)
   }
 
   var isNone: Bool { strip.isEmpty && into.isEmpty }

@@ -1,18 +1,19 @@
 import Documents
 
-/// A kind of text that people give to `import`, and that it doesn't read.
+/// A file format that `import` recognises but does not support.
 struct UnreadFormat {
   /// Completes "FILE is …".
   let name: String
   let remedy: String
 
   private init(_ name: String, remedy: String = "convert it to JSON or YAML") {
-    (self.name, self.remedy) = (name, remedy)
+    self.name = name
+    self.remedy = remedy
   }
 
   private static let dumpRemedy = "save the keys with `export`, or with `get -w json`"
 
-  /// Formats that their first line gives away, and that would pass for others.
+  /// Detects, by the first line, formats that could be mistaken for supported ones.
   init?(firstLine line: String) {
     if line.starts(with: /(?i)<(\?xml|!doctype|html)/) {
       self.init("XML or HTML")
@@ -23,7 +24,8 @@ struct UnreadFormat {
     }
   }
 
-  /// Names a file that could not be read. The name alone is no reason to refuse: a simple TOML file is a good `.env` file.
+  /// Names a file that could not be read. The name alone is no reason to refuse: a simple TOML file is a good `.env`
+  /// file.
   init?(ending: String, head: [String]) {
     let names = [
       "toml": "TOML", "ini": "INI", "xml": "XML", "hcl": "HCL", "tf": "HCL", "tfvars": "HCL", "json5": "JSON5",
@@ -40,7 +42,7 @@ struct UnreadFormat {
     }
   }
 
-  /// Answers of etcd that would pass for a map of keys.
+  /// Detects etcd responses that could be mistaken for a map of keys.
   init?(_ map: Document) {
     let isRevised = if case .integer? = map["revision"]?.meaning { true } else { false }
     if map["Header"]?["revision"] != nil, map["Events"] != nil {

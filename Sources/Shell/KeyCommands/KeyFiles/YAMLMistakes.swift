@@ -1,13 +1,13 @@
 import Documents
 import ShellLanguage
 
-/// Finds the places where YAML takes a part of a name or value for its own syntax, and would lose it in silence.
+/// Finds names and values that YAML would silently truncate, because it reads part of them as syntax.
 ///
 ///     color: #ff0000        a comment
 ///     pw: &Passw0rd         an anchor
 ///     {?name: 1}            the mark of a key
 struct YAMLMistakes {
-  /// Only the lines with one of these signs, by their numbers. Columns count Unicode scalars.
+  /// Only the lines with one of these characters, by their numbers. Columns count Unicode scalars.
   private var lines: [Int: [Unicode.Scalar]] = [:]
   private let aliases: Set<ArraySlice<UInt8>>
 

@@ -69,7 +69,8 @@ extension Command {
 
   private static func expectFailure(of inner: CommandTable.Parsed, _ invocation: Invocation) async throws -> ShellError?
   {
-    let (session, name) = (invocation.session, inner.command.name)
+    let session = invocation.session
+    let name = inner.command.name
     // The session's own refusals say nothing about the cluster.
     try Guards(of: session).checkAllowed(inner)
     let leftOutCount = session.script.leftOut.count
@@ -103,7 +104,12 @@ extension Invocation {
     of comparisons: [Comparison], at revision: Int64? = nil
   ) async throws(EtcdError) -> (index: Int, found: String)? {
     let found = try await etcd.ranges(
-      comparisons.map { one in .with { ($0.key, $0.revision) = (one.compare.key, revision ?? viewpoint.revision) } }
+      comparisons.map { one in
+        .with {
+          $0.key = one.compare.key
+          $0.revision = revision ?? viewpoint.revision
+        }
+      }
     ).map(\.kvs.first)
     for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
       console.writeErrorLine("warning: \(comparison.text) compares bytes; assert number(KEY) compares numbers")

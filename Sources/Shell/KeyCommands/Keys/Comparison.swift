@@ -51,7 +51,9 @@ package struct Comparison {
     guard let actual = found.flatMap({ Self.number($0.value) }), let expected = Self.number(compare.value) else {
       return nil
     }
-    let order: Compare.CompareResult = actual < expected ? .less : actual > expected ? .greater : .equal
+    var order = Compare.CompareResult.equal
+    if actual < expected { order = .less }
+    if actual > expected { order = .greater }
     return compare.result == .notEqual ? order != .equal : order == compare.result
   }
 
@@ -65,8 +67,11 @@ package struct Comparison {
   /// `mod(/app/port) > 3`
   var text: String {
     let expected = KeyValue.with { kv in
-      (kv.value, kv.lease, kv.version) = (compare.value, compare.lease, compare.version)
-      (kv.createRevision, kv.modRevision) = (compare.createRevision, compare.modRevision)
+      kv.value = compare.value
+      kv.lease = compare.lease
+      kv.version = compare.version
+      kv.createRevision = compare.createRevision
+      kv.modRevision = compare.modRevision
     }
     let (subject, value) = field(of: expected)
     return "\(subject) \([.notEqual: "!=", .less: "<", .greater: ">"][compare.result] ?? "=") \(value)"
@@ -93,7 +98,7 @@ package struct Comparison {
     }
   }
 
-  /// Reads a comparison from the words of a command line, with or without blanks around the operator.
+  /// Reads a comparison from the words of a command line, with or without spaces around the operator.
   ///
   /// - Parameter target: replaces the one in the words.
   private static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {

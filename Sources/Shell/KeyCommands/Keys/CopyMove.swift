@@ -14,7 +14,10 @@ extension Command {
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
     flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
     details:
-      "Overwrites an existing key. A new_key that ends with a slash is the directory for the copy. The copy has no lease.",
+      """
+      Overwrites an existing key. A new_key that ends with a slash is the directory for the copy. The copy has no \
+      lease.
+      """,
     examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"],
     effects: [.readsKeys, .writesKeys]
   ) { invocation in
@@ -40,7 +43,8 @@ private struct Transfer {
 
   /// Writes each key under its new name, and reports how many there were.
   func run(isMove: Bool) async throws {
-    let (old, isPrefix) = (invocation.words[0].data, invocation[Scope.prefix])
+    let old = invocation.words[0].data
+    let isPrefix = invocation[Scope.prefix]
     let isIntoDirectory = !isPrefix && invocation.words[1].bytes.last == DirectoryPath.separator
     let name = old.split(separator: DirectoryPath.separator, omittingEmptySubsequences: false).last ?? Data()
     let new = invocation.words[1].data + (isIntoDirectory ? name : Data())
@@ -48,7 +52,7 @@ private struct Transfer {
     let past = isMove ? 0 : invocation.viewpoint.revision
     if isPrefix, past == 0, old != new { try refuseOverlap(old, new) }
     if old == new, past == 0 { throw ShellError.badArguments("both names are the same key", at: invocation.words[1]) }
-    if invocation.session.isAttended { try refuseSteps() }
+    if invocation.session.isAttended { try refuseDotSegments() }
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
     let target = isPrefix || !invocation.asks ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
     // The line doesn't name the key that a move into a directory replaces.
@@ -76,7 +80,10 @@ private struct Transfer {
             }
             conditions.append(
               .with {
-                ($0.key, $0.target, $0.result, $0.modRevision) = (name, .mod, .less, min(replaced, .max - 1) + 1)
+                $0.key = name
+                $0.target = .mod
+                $0.result = .less
+                $0.modRevision = min(replaced, .max - 1) + 1
               })
           } else if targets != nil {
             conditions.append(target.condition)
@@ -112,7 +119,7 @@ private struct Transfer {
   }
 
   /// `.` and `..` lead somewhere only at the start of a name, after `cd`. Elsewhere they would become part of the key.
-  private func refuseSteps() throws(ShellError) {
+  private func refuseDotSegments() throws(ShellError) {
     let segments = invocation.words[1].bytes.split(separator: DirectoryPath.separator)
     guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),
       !invocation.isGiven(Command.replacedRevision)

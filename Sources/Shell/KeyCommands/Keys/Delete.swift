@@ -27,7 +27,8 @@ extension Command {
     if invocation.audience != .person { plan.show = { Differences(invocation).showKey(of: $0, after: "") } }
     if invocation.words.count == 2, !invocation[DeleteFlags.range], !plan.isDryRun {
       // Only etcdctl takes two keys for a range without being told.
-      let (first, last) = (Quoting.quoted(invocation.words[0].bytes), Quoting.quoted(invocation.words[1].bytes))
+      let first = Quoting.quoted(invocation.words[0].bytes)
+      let last = Quoting.quoted(invocation.words[1].bytes)
       invocation.console.writeErrorLine(
         "warning: every key from \(first) up to, not including, \(last) is deleted; --range says that this is meant")
     }
@@ -71,7 +72,10 @@ extension Plan {
     guard isPreviewed else { return try await invocation.etcd.deleteRange(request) }
     let response = try await carryOut(.with { $0.success = [.with { $0.requestDeleteRange = request }] }) {
       let deleted = try await invocation.etcd.deleteRange(request)
-      return .with { ($0.header, $0.responses) = (deleted.header, [.with { $0.responseDeleteRange = deleted }]) }
+      return .with {
+        $0.header = deleted.header
+        $0.responses = [.with { $0.responseDeleteRange = deleted }]
+      }
     }
     guard let response else { return nil }
     var deleted = response.responses[0].responseDeleteRange
@@ -97,7 +101,8 @@ extension Invocation {
     let range = try keyRange(isFromKey: self[DeleteFlags.fromKey])
     let isRange = self[DeleteFlags.range] || (session.conventions.deletesBetweenTwoKeys && words.count == 2)
     if words.count == 2, !isRange {
-      let (first, second) = (Quoting.quoted(words[0].bytes), Quoting.quoted(words[1].bytes))
+      let first = Quoting.quoted(words[0].bytes)
+      let second = Quoting.quoted(words[1].bytes)
       throw .badArguments(
         "del takes one key, and \(second) is a second one",
         cause: "etcdctl would delete every key from \(first) up to, not including, \(second)",

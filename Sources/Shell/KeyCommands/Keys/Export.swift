@@ -41,7 +41,7 @@ extension Command {
     except: { .writesFiles.when($0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text)) },
     checkForm: { _ = try form(of: $0) }
   ) { invocation in
-    // A signal must not leave a part that passes for the whole.
+    // A signal must not leave a partial export that looks complete.
     try await invocation.accountingForSignals { try await runExport(invocation) }
   }
 
@@ -51,7 +51,7 @@ extension Command {
       of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,
       as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
-    func keep(_ path: String?, unless hasKeys: Bool) throws {
+    func refuseEmptying(_ path: String?, unless hasKeys: Bool) throws {
       guard let path, !hasKeys, !invocation[allowsEmpty], hasContent(path) else { return }
       throw ShellError(
         "\(Quoting.shown(Array(path.utf8))) has content, and this export has no keys",
@@ -74,14 +74,14 @@ extension Command {
     }
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
     if name == "-" || name == "/dev/stdout" {
-      return try await pages.stream(marksCut: invocation.audience != .person) { lines, total in
-        try keep(invocation.console.replacedFile, unless: total > 0)
+      return try await pages.stream(marksTruncation: invocation.audience != .person) { lines, total in
+        try refuseEmptying(invocation.console.replacedFile, unless: total > 0)
         invocation.console.write(lines)
       }
     }
     if let device = try await OutputDevice(name) {
       defer { device.close() }
-      return try await pages.stream(marksCut: true) { lines, _ in try await device.write(lines) }
+      return try await pages.stream(marksTruncation: true) { lines, _ in try await device.write(lines) }
     }
     if PeekedFile.isFolder(name) {
       throw ShellError(
@@ -95,9 +95,10 @@ extension Command {
     do {
       let file = try disk.open(path + ".part", .create)
       defer { file.close() }
-      var (size, count) = (0, 0)
+      var size = 0
+      var count = 0
       while let page = try await pages.next() {
-        try keep(path, unless: pages.total > 0)
+        try refuseEmptying(path, unless: pages.total > 0)
         try file.write(page.lines, at: size)
         size += page.lines.count
         count += page.count
@@ -126,7 +127,8 @@ extension Command {
   /// Decides on the files of a folder that are not among the keys. `undo` can't bring them back.
   private static func confirmDeletion(of files: KeyFolder.Files, _ invocation: Invocation) async throws {
     if files.others.isEmpty { return }
-    let (folder, names) = (invocation.words[1], files.sample.listed)
+    let folder = invocation.words[1]
+    let names = files.sample.listed
     guard invocation[prunes] else {
       throw ShellError(
         "\(folder.shown) has files that are not among the keys: \(names)",
@@ -143,7 +145,8 @@ extension Command {
   }
 
   private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {
-    let (chosen, layout) = (invocation[format], try invocation.mapLayout)
+    let chosen = invocation[format]
+    let layout = try invocation.mapLayout
     let isNested = invocation[nests] || layout != MapLayout()
     if isNested, chosen != .json, chosen != .yaml {
       throw .badArguments(

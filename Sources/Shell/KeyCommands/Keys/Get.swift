@@ -143,7 +143,8 @@ extension Invocation {
   private func bounds(
     _ lowest: TypedFlag<Int64>, _ highest: TypedFlag<Int64>
   ) throws(ShellError) -> (Int64, Int64) {
-    let (low, high) = (try count(lowest), try count(highest))
+    let low = try count(lowest)
+    let high = try count(highest)
     if high > 0, low > high {
       throw ShellError(
         "--\(lowest.flag.name) \(low) is above --\(highest.flag.name) \(high)",
@@ -170,7 +171,8 @@ private struct RangeReader {
     let printsPages = invocation.format != .table && invocation.console.result == nil
     let range = request.range
     var scan = KeyScan(range, on: invocation.etcd, at: request.revision, keysOnly: request.keysOnly, firstLimit: 500)
-    var (response, isFirst) = (RangeResponse(), true)
+    var response = RangeResponse()
+    var isFirst = true
     while let page = try await scan.next(valueBytes: KeyScan.printedBytes) {
       response.header = scan.header ?? ResponseHeader()
       response.kvs += page
@@ -178,20 +180,30 @@ private struct RangeReader {
       try await invocation.show(
         .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
         part: RangePart(isFirst: isFirst, isLast: false))
-      (response.kvs, isFirst) = ([], false)
+      response.kvs = []
+      isFirst = false
     }
-    (response.header, response.count) = (scan.header ?? ResponseHeader(), Int64(scan.count))
+    response.header = scan.header ?? ResponseHeader()
+    response.count = Int64(scan.count)
     return (response, RangePart(isFirst: isFirst, isLast: true))
   }
 
   /// Warns that two words are a range. A user who means two keys gets only the first, and may not notice.
   func warnOfLeftOutEnd(_ request: RangeRequest) async throws {
     let end = try await invocation.etcd.range(
-      .with { ($0.key, $0.countOnly, $0.revision) = (request.rangeEnd, true, request.revision) })
+      .with {
+        $0.key = request.rangeEnd
+        $0.countOnly = true
+        $0.revision = request.revision
+      })
     guard end.count > 0 else { return }
-    let (first, second) = (Quoting.argument(invocation.words[0].bytes), Quoting.argument(invocation.words[1].bytes))
+    let first = Quoting.argument(invocation.words[0].bytes)
+    let second = Quoting.argument(invocation.words[1].bytes)
     invocation.console.writeErrorLine(
-      "\(Quoting.quoted(invocation.words[1].bytes)) ends the range, and is left out; `get \(first)` and `get \(second)` show both keys"
+      """
+      \(Quoting.quoted(invocation.words[1].bytes)) ends the range, and is left out; `get \(first)` and `get \
+      \(second)` show both keys
+      """
     )
   }
 }

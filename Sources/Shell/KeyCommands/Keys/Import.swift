@@ -70,7 +70,10 @@ extension Command {
     }
     if !plan.isDryRun || invocation.audience != .person {
       invocation.report(
-        "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed, \(summary.idleCount) the same already"
+        """
+        \(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed, \(summary.idleCount) \
+        the same already
+        """
           + (importer.prunes ? "; \(summary[.delete].count) deleted" : ""),
         ["keys": .count(count), "unchanged": .count(summary.idleCount)] + outcome.fields + [
           "dry run": .flag(plan.isDryRun)

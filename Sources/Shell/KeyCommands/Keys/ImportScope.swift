@@ -4,7 +4,7 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 
-/// Says which keys of a source an import takes, what it calls them, and which stored keys it answers for.
+/// Determines which source keys an import selects, their new names, and which stored keys they are compared with.
 struct ImportScope {
   let renaming: Renaming
   let names: [Word]
@@ -13,12 +13,14 @@ struct ImportScope {
   private let namesTargets: Bool
 
   init(_ renaming: Renaming, names: [Word], selecting selection: KeySelection, in source: KeySource) {
-    (self.renaming, self.names, self.selection) = (renaming, names, selection)
+    self.renaming = renaming
+    self.names = names
+    self.selection = selection
     func isWithin(_ directory: Data, _ name: Word) -> Bool {
       DirectoryPath.prefix(of: name.data).starts(with: directory)
     }
     if renaming.strip.isEmpty {
-      // The names in a file are no keys until --into has placed them.
+      // The names in a file become keys only after --into has been applied.
       namesTargets = if case .file = source { true } else { false }
     } else {
       namesTargets =
@@ -62,10 +64,12 @@ struct ImportScope {
     private(set) var doubled: Data?
 
     fileprivate init(of base: any KeyPages, in scope: ImportScope) {
-      (self.base, self.scope, unused) = (base, scope, Array(scope.names.indices))
+      self.base = base
+      self.scope = scope
+      unused = Array(scope.names.indices)
     }
 
-    var lives: [Int64: Int64] { base.lives }
+    var leaseTTLs: [Int64: Int64] { base.leaseTTLs }
     var isAscending: Bool { base.isAscending && scope.renaming.keepsOrder }
     var content: SourceContent { base.content }
     var skipped: [Data] { base.skipped.compactMap(scope.renaming.newName) }

@@ -22,9 +22,12 @@ struct Importer {
   /// - Parameter isPrefix: true if the only name stands for all keys that begin with it.
   init(_ invocation: Invocation, from source: Word, names: ArraySlice<Word>, isPrefix: Bool = false) throws(ShellError)
   {
-    (self.invocation, self.source, self.names) = (invocation, source, Array(names))
+    self.invocation = invocation
+    self.source = source
+    self.names = Array(names)
     selection = isPrefix ? KeySelection(prefix: names.first?.data ?? Data()) : invocation.selection(of: names)
-    let (strip, into) = (invocation[KeyFileFlags.strip], invocation[KeyFileFlags.into])
+    let strip = invocation[KeyFileFlags.strip]
+    let into = invocation[KeyFileFlags.into]
     renaming = Renaming(
       strip: strip, into: into.isEmpty && !strip.isEmpty ? Data(invocation.viewpoint.directory) : into)
     layout = try invocation.mapLayout
@@ -64,8 +67,9 @@ struct Importer {
         "--prune with --into / would reach every key", remedy: "if that is meant, also give '/*' as the name to take",
         at: word)
     }
-    // The system's shell makes such a word of "/env/$NAME" if the variable is not set. A prompt shows the keys and asks.
-    let targets = names.isEmpty ? [word].compactMap(\.self) : selection.hasNames ? names : []
+    // A shell expands "/env/$NAME" to "/env/" if the variable is unset. The prompt is safe, because it asks first.
+    var targets = selection.hasNames ? names : []
+    if names.isEmpty, let word { targets = [word] }
     if !invocation.asks, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
       throw .badArguments(
         "with --prune, \(names.isEmpty ? "--into" : "a name") must not end in a slash",
@@ -102,9 +106,11 @@ struct Importer {
         while true {
           let group = await PageGroup(from: &keys, isPipe: isPipe)
           try await lookup.expect(group.pages.flatMap { $0.keys.map(\.key) })
-          for (page, lives) in group.pages {
+          for (page, leaseTTLs) in group.pages {
             let stored = try await lookup.pairs(of: page.map(\.key))
-            for kv in page { try await take(try await puts.step(to: kv, replacing: stored[kv.key], lives: lives)) }
+            for kv in page {
+              try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
+            }
           }
           if let failure = group.failure { throw failure }
           if group.isLast { break }
@@ -119,12 +125,14 @@ struct Importer {
   private func prune(
     _ targets: StoredKeys, to keys: inout ImportScope.ImportedKeys, _ take: (ChangeSet.Step) async throws -> Void
   ) async throws {
-    var (changes, deletions) = ([KeyChange](), [KeyChange]())
-    var (leased, contested) = (ChangeSet.Sample(), ChangeSet.Sample())
+    var changes = [KeyChange]()
+    var deletions = [KeyChange]()
+    var leased = ChangeSet.Sample()
+    var contested = ChangeSet.Sample()
     let skipped = keys.skipped
     let sameCount = try await keys.compare(with: targets, layout) { change, _ in
       if let stored = change.old, stored.lease != 0 {
-        // A key that has a lease in the source as well was a program's then, too.
+        // If the key also has a lease in the source, it belonged to a running program when it was exported.
         guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
           return leased.add(change.key)
         }
@@ -167,7 +175,7 @@ struct Importer {
     var puts = Puts(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
     for _ in 0..<sameCount { try await take(ChangeSet.Step()) }
     for change in changes {
-      try await take(try await puts.step(to: change.new!, replacing: change.old, lives: keys.lives))
+      try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
     }
     // An import that stops halfway leaves too many keys rather than too few.
     for deletion in deletions {
@@ -203,9 +211,9 @@ struct Importer {
   private var sourceName: String { source.text == "-" ? "standard input" : source.shown }
 
   private var isPipe: Bool {
-    var facts = stat()
+    var status = stat()
     return ["-", "/dev/stdin"].contains(source.text)
-      || stat(source.text, &facts) == 0 && facts.st_mode & S_IFMT == S_IFIFO
+      || stat(source.text, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO
   }
 
   private func warnOfNames(in keys: ImportScope.ImportedKeys) {
@@ -220,7 +228,10 @@ struct Importer {
     }
     if let key = keys.doubled, let name = renaming.newName(of: key) {
       invocation.warn(
-        "\(Quoting.quoted(key)) becomes \(Quoting.quoted(name)); --strip \(Quoting.quoted(renaming.into)) would keep its name"
+        """
+        \(Quoting.quoted(key)) becomes \(Quoting.quoted(name)); --strip \(Quoting.quoted(renaming.into)) would keep \
+        its name
+        """
       )
     }
   }
@@ -240,7 +251,8 @@ struct Importer {
       let message =
         "\(sourceName) has no key at or below \(keys.unused.map { names[$0].shown }.joined(separator: " or "))"
       guard keys.unused.count == names.count || invocation.refusesIncomplete else { return invocation.warn(message) }
-      let (name, directory) = (names[first], renaming.strip.isEmpty ? renaming.into : renaming.strip)
+      let name = names[first]
+      let directory = renaming.strip.isEmpty ? renaming.into : renaming.strip
       let remedy =
         directory.first == DirectoryPath.separator && name.bytes.first != DirectoryPath.separator
         ? "a name is a whole key, such as \(Quoting.quoted(directory + name.bytes))"
@@ -251,9 +263,13 @@ struct Importer {
     guard keys.count == 0 else { return }
     let isStripped = !renaming.strip.isEmpty
     let message =
-      "\(sourceName) "
-      + (isStripped
-        ? "has no key below \(Quoting.quoted(renaming.strip))" : keys.content == .text ? "has no keys" : "is empty")
+      if isStripped {
+        "\(sourceName) has no key below \(Quoting.quoted(renaming.strip))"
+      } else if keys.content == .text {
+        "\(sourceName) has no keys"
+      } else {
+        "\(sourceName) is empty"
+      }
     guard !isAllowed, isStripped || keys.content == .text || invocation.refusesIncomplete else {
       return invocation.warn(message)
     }
@@ -268,7 +284,7 @@ private struct PageGroup {
   private static let countMax = 32 << 10
   private static let bytesMax = 8 << 20
 
-  private(set) var pages: [(keys: [KeyValue], lives: [Int64: Int64])] = []
+  private(set) var pages: [(keys: [KeyValue], leaseTTLs: [Int64: Int64])] = []
   private(set) var isLast = false
   /// The error of the source after these pages.
   private(set) var failure: (any Error)?
@@ -276,15 +292,17 @@ private struct PageGroup {
   /// - Parameter isPipe: a pipe may pause, and its records should be written as they come. So a group has no more keys
   ///   than all before it, and ends with the first page after a second.
   init(from source: inout ImportScope.ImportedKeys, isPipe: Bool) async {
-    let (limit, deadline) = (min(isPipe ? source.count : .max, Self.countMax), ContinuousClock.now + .seconds(1))
-    var (count, bytes) = (0, 0)
+    let limit = min(isPipe ? source.count : .max, Self.countMax)
+    let deadline = ContinuousClock.now + .seconds(1)
+    var count = 0
+    var bytes = 0
     do {
       repeat {
         guard let page = try await source.next() else {
           isLast = true
           return
         }
-        pages.append((page, source.lives))
+        pages.append((page, source.leaseTTLs))
         count += page.count
         bytes = page.reduce(bytes) { $0 + $1.key.count + $1.value.count }
       } while count < limit && bytes < Self.bytesMax && (!isPipe || .now < deadline)
@@ -299,29 +317,36 @@ private struct Puts {
   private let layout: MapLayout
   private let isGuarded: Bool
   private var leases: LeaseCache
-  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written. Nil if
-  /// it doesn't.
+  /// The fingerprints of the keys to write, and of their values. A file may name a key again before it is written. Nil
+  /// if it doesn't.
   private var planned: [Int: Int]?
   /// The stored keys whose lease is taken off.
   private(set) var released = ChangeSet.Sample()
 
   init(on etcd: any Etcd, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
-    (self.layout, self.isGuarded) = (layout, isGuarded)
+    self.layout = layout
+    self.isGuarded = isGuarded
     leases = LeaseCache(etcd: etcd)
     planned = hasDistinctKeys ? nil : [:]
   }
 
-  /// - Parameter lives: the time to live of leases, to grant them again if they have ended.
-  mutating func step(to kv: KeyValue, replacing stored: KeyValue?, lives: [Int64: Int64]) async throws -> ChangeSet.Step
+  /// - Parameter leaseTTLs: the time to live of leases, to grant them again if they have ended.
+  mutating func step(to kv: KeyValue, replacing stored: KeyValue?, leaseTTLs: [Int64: Int64]) async throws
+    -> ChangeSet.Step
   {
-    var (kv, step) = (kv, ChangeSet.Step())
+    var kv = kv
+    var step = ChangeSet.Step()
     if kv.lease == 0, stored?.lease ?? 0 != 0 { released.add(kv.key) }
     if kv.lease != 0, try await !leases.contains(kv.lease) {
-      if let life = lives[kv.lease] {
-        step.lease = .with { ($0.id, $0.ttl) = (kv.lease, life) }
+      if let ttl = leaseTTLs[kv.lease] {
+        step.lease = .with {
+          $0.id = kv.lease
+          $0.ttl = ttl
+        }
         leases.add(kv.lease)
       } else {
-        (kv.lease, step.remark) = (0, .withoutLease(kv.key))
+        kv.lease = 0
+        step.remark = .withoutLease(kv.key)
       }
     }
     add(kv, replacing: stored, to: &step)

@@ -16,11 +16,12 @@ enum SourceContent {
 /// Keys that come a page at a time.
 protocol KeyPages {
   /// The time to live of the leases that have been met, in seconds.
-  var lives: [Int64: Int64] { get }
+  var leaseTTLs: [Int64: Int64] { get }
   /// True if it is certain that the keys ascend, so that none comes twice.
   var isAscending: Bool { get }
   var content: SourceContent { get }
-  /// The names that the source has but leaves out, each as a directory. It says nothing about the keys at or below them.
+  /// The names that the source has but leaves out, each as a directory. It says nothing about the keys at or below
+  /// them.
   var skipped: [Data] { get }
 
   /// Returns the next keys; nil at the end.
@@ -40,7 +41,8 @@ extension KeyPages {
     var sorted = isAscending ? nil : try await sorted()
     var stored = stored
     // An empty page is read again; nil is the end.
-    var (old, new): (ArraySlice<KeyValue>?, ArraySlice<KeyValue>?) = ([], [])
+    var old: ArraySlice<KeyValue>? = []
+    var new: ArraySlice<KeyValue>? = []
     var sameCount = 0
     while true {
       if new?.isEmpty == true { new = try await (sorted == nil ? next() : sorted?.next())?[...] }
@@ -63,10 +65,10 @@ extension KeyPages {
   }
 }
 
-/// Keys in memory, in order. Of a key that was given twice, the last counts.
+/// Sorted keys in memory. If a key occurs twice, the last value wins.
 struct KeptKeys: KeyPages {
   private var rest: ArraySlice<KeyValue>
-  let lives: [Int64: Int64] = [:]
+  let leaseTTLs: [Int64: Int64] = [:]
   let isAscending = true
   let skipped: [Data]
 
@@ -98,7 +100,7 @@ struct StoredKeys: KeyPages {
   private var ranges: ArraySlice<KeyRange>
   private var scan: KeyScan?
   private var leases: Set<Int64> = [0]
-  private(set) var lives: [Int64: Int64] = [:]
+  private(set) var leaseTTLs: [Int64: Int64] = [:]
   let isAscending = true
   /// Known after the first page.
   private(set) var revision: Int64
@@ -109,7 +111,10 @@ struct StoredKeys: KeyPages {
     where isIncluded: ((Data) -> Bool)? = nil
   ) {
     self.isIncluded = isIncluded
-    (self.selection, self.etcd, self.name, self.revision) = (selection, etcd, name, revision)
+    self.selection = selection
+    self.etcd = etcd
+    self.name = name
+    self.revision = revision
     ranges = selection.ranges[...]
   }
 
@@ -139,8 +144,8 @@ struct StoredKeys: KeyPages {
 
   private mutating func noteLeases(of page: [KeyValue]) async throws(EtcdError) {
     for kv in page where leases.insert(kv.lease).inserted {
-      let life = try await etcd.leaseTimeToLive(.with { $0.id = kv.lease }).grantedTtl
-      if life > 0 { lives[kv.lease] = life }
+      let ttl = try await etcd.leaseTimeToLive(.with { $0.id = kv.lease }).grantedTtl
+      if ttl > 0 { leaseTTLs[kv.lease] = ttl }
     }
   }
 }

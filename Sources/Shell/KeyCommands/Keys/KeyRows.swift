@@ -8,7 +8,13 @@ import StoredValues
 
 /// The rows of `get -w table`: a key with its size, revision, lease and the beginning of its value.
 struct KeyRows {
-  private static let beginnings = 12...60
+  private static let previewWidths = 12...60
+  private static let defaultPreviewWidth = 30
+  /// The borders, and the size, revision and lease columns when no key has a lease.
+  private static let fixedWidth = 35
+  /// How much wider a lease ID is than its column heading.
+  private static let extraLeaseWidth = 11
+  private static let ageWidth = 6
 
   let kvs: [KeyValue]
   let showsValues: Bool
@@ -16,11 +22,13 @@ struct KeyRows {
   /// The rows, with as much of the values as fits on the terminal.
   func records(for invocation: Invocation) -> Records {
     let keyWidth = kvs.map { Quoting.pastable($0.key).columnCount }.max() ?? 0
-    // The other columns and the borders.
     let ages = invocation.knownAges
-    let taken = keyWidth + (kvs.contains { $0.lease != 0 } ? 46 : 35) + (ages == nil ? 0 : 6)
-    let free = invocation.audience == .person ? Terminal.size.map { $0.columns - taken } ?? 30 : 30
-    let width = min(max(free, Self.beginnings.lowerBound), Self.beginnings.upperBound)
+    var usedWidth = keyWidth + Self.fixedWidth
+    if kvs.contains(where: { $0.lease != 0 }) { usedWidth += Self.extraLeaseWidth }
+    if ages != nil { usedWidth += Self.ageWidth }
+    var free = Self.defaultPreviewWidth
+    if invocation.audience == .person, let size = Terminal.size { free = size.columns - usedWidth }
+    let width = min(max(free, Self.previewWidths.lowerBound), Self.previewWidths.upperBound)
     return Records(
       ["key", "size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + ["beginning"],
       rows: kvs.map { kv in
@@ -29,23 +37,24 @@ struct KeyRows {
           kv.lease == 0 ? .nothing : .text(leaseText(kv.lease)),
         ]
         if let ages { row.append(ages.age(of: kv.modRevision).map { .text($0) } ?? .nothing) }
-        return row + [showsValues ? .text(Beginning(of: kv.value).cut(to: width)) : .nothing]
+        return row + [showsValues ? .text(ValuePreview(of: kv.value).cut(to: width)) : .nothing]
       })
   }
 
   /// The first line of a value.
-  private struct Beginning {
+  private struct ValuePreview {
     var text: String
     var isCut: Bool
 
     init(of value: Data) {
       if value.starts(with: "k8s".utf8), let name = KubernetesObject(value)?.kind ?? EncryptedValue(value)?.description
       {
-        (text, isCut) = ("(\(name.escapingControls))", false)
+        text = "(\(name.escapingControls))"
+        isCut = false
         return
       }
       // A character has at most four bytes.
-      let limit = KeyRows.beginnings.upperBound * 4
+      let limit = KeyRows.previewWidths.upperBound * 4
       var head = value.prefix(limit).prefix { $0 != UInt8(ascii: "\n") }
       if head.count == limit {
         // The last character may be incomplete.

@@ -19,7 +19,8 @@ extension Invocation {
   ///
   /// - Parameter checksFileFirst: false if `body` reads all keys before it acts on any.
   func withKeySource(_ name: Word, checksFileFirst: Bool, _ body: (KeySource) async throws -> Void) async throws {
-    let (path, salvages) = (name.text, self[GlobalFlags.salvage])
+    let path = name.text
+    let salvages = self[GlobalFlags.salvage]
     let etcd: any Etcd
     if path == "-" {
       return try await body(.file(keyFile(try await session.input.data(), named: path)))
@@ -29,8 +30,8 @@ extension Invocation {
       etcd = try session.open(try await session.connection(toContext: context)).etcd
     } else if PeekedFile.isFolder(path) {
       let folder = KeyFolder(path)
-      let mayHaveKeys = !salvages && !folder.isOfMember
-      // Without one of these flags, a data folder named one level too high would become keys.
+      let mayHaveKeys = !salvages && !folder.isDataDirectory
+      // Without one of these flags, a data directory named one level too high would become keys.
       if mayHaveKeys, isGiven(KeyFileFlags.format) || !self[KeyFileFlags.into].isEmpty {
         return try await body(.file(keys(in: folder, named: name)))
       }
@@ -80,8 +81,8 @@ extension Invocation {
 }
 
 extension PeekedFile {
-  /// A database begins with zeros, also if its first page is damaged; but a device's zeros may never end. A pipe of JSON
-  /// isn't waited for.
+  /// A database begins with zeros, also if its first page is damaged; but a device's zeros may never end. A pipe of
+  /// JSON isn't waited for.
   fileprivate var isDatabase: Bool {
     get async throws {
       guard try await head(1).first.map({ !"{[".utf8.contains($0) }) ?? false else { return false }

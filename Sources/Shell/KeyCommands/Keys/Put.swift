@@ -82,7 +82,10 @@ extension Invocation {
     guard request.lease == 0, !request.ignoreLease else { return nil }
     // The member's own copy is enough for a note, and is there without a quorum. With `keysOnly`, etcd 3.7 would leave
     // out the lease.
-    let read = RangeRequest.with { ($0.key, $0.serializable) = (request.key, true) }
+    let read = RangeRequest.with {
+      $0.key = request.key
+      $0.serializable = true
+    }
     let found = await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await etcd.range(read) }
     return found?.kvs.first.flatMap { $0.lease == 0 ? nil : $0.lease }
   }

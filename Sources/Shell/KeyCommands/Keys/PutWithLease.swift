@@ -37,10 +37,10 @@ extension Invocation {
     PutResponse
   >? {
     let plan = Plan(invocation: self)
-    let outcome = try await plan.imitation.put(request, when: condition)
+    let outcome = try await plan.dryRunEtcd.put(request, when: condition)
     if case .refused = outcome { return outcome }
     let transaction = TxnRequest.with { $0.success = [.with { $0.requestPut = request }] }
-    try await plan.rehearses(try await TransactionPreview(of: transaction, on: etcd).changes)
+    try await plan.showIfDryRun(try await TransactionPreview(of: transaction, on: etcd).changes)
     return nil
   }
 }

@@ -17,7 +17,8 @@ enum Registry {
     let kinds = neighbours.compactMap { EncryptedValue($0.value) == nil ? KubernetesObject($0.value)?.kind : "" }
     // Other programs keep a /registry too.
     if kinds.isEmpty, !neighbours.isEmpty { return nil }
-    let (name, failure) = (Quoting.quoted(key), "and the API server would fail to list its neighbours")
+    let name = Quoting.quoted(key)
+    let failure = "and the API server would fail to list its neighbours"
     guard let object = KubernetesObject(value) else { return "\(name) would be no object of Kubernetes, \(failure)" }
     if let usual = kinds.first(where: { !$0.isEmpty }), !kinds.contains(object.kind) {
       return "\(name) would be of the kind \(object.kind), not \(usual), \(failure)"
@@ -41,7 +42,10 @@ extension Invocation {
     for _ in 0..<(KubernetesObject(value)?.path?.contains("/") == true ? 2 : 1) where neighbours.isEmpty {
       guard let slash = directory.dropLast().lastIndex(of: DirectoryPath.separator) else { break }
       directory = directory[...slash]
-      let request = RangeRequest(KeyRange(prefix: Data(directory))) { ($0.limit, $0.serializable) = (3, true) }
+      let request = RangeRequest(KeyRange(prefix: Data(directory))) {
+        $0.limit = 3
+        $0.serializable = true
+      }
       neighbours = (try? await etcd.range(request).kvs) ?? []
     }
     return Registry.harm(of: value, at: key, beside: neighbours)

@@ -95,7 +95,7 @@ extension Invocation {
     if request.mayWrite, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
       throw ban.refusal(of: command, session.mode)
     }
-    let imitated = plan.isDryRun ? try await plan.imitation.txn(request) : nil
+    let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
     if !plan.isPreviewed {
       for put in (request.success + request.failure).map(\.requestPut) where !put.ignoreValue {
         try await confirmHarmless(put.value, at: put.key)
@@ -104,8 +104,8 @@ extension Invocation {
     let sent = try await plan.carryOut(request) {
       viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)
     }
-    guard let response = imitated ?? sent else { return }
-    if imitated == nil { try await show(.txn(response)) }
+    guard let response = simulated ?? sent else { return }
+    if simulated == nil { try await show(.txn(response)) }
     guard fails, !response.succeeded else { return }
     // The requests after else may have changed the keys.
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }

@@ -6,11 +6,11 @@ final class KeptLease: Sendable {
   let id: Int64
   private let etcd: any Etcd
   private let renewing: Task<Void, Never>
-  private let term: Term
+  private let validity: Validity
   private let endsWhenInDoubt: Bool
 
   /// The time up to which the lease is certain to live.
-  private final class Term: Sendable {
+  private final class Validity: Sendable {
     let end: Mutex<ContinuousClock.Instant>
     let isOver = Atomic(false)
 
@@ -21,14 +21,16 @@ final class KeptLease: Sendable {
   ///   - timeToLive: in seconds.
   ///   - endsWhenInDoubt: counts the lease as lost as soon as it may have expired, without waiting for a late answer.
   init(_ etcd: any Etcd, timeToLive: Int64, endsWhenInDoubt: Bool = false) async throws(EtcdError) {
-    let asked = ContinuousClock.now
+    let requestTime = ContinuousClock.now
     let granted = try await etcd.leaseGrant(.with { $0.ttl = timeToLive })
-    let term = Term(until: asked + .seconds(granted.ttl))
-    (self.etcd, self.term, self.endsWhenInDoubt) = (etcd, term, endsWhenInDoubt)
+    let validity = Validity(until: requestTime + .seconds(granted.ttl))
+    self.etcd = etcd
+    self.validity = validity
+    self.endsWhenInDoubt = endsWhenInDoubt
     id = granted.id
     renewing = Task {
       try? await etcd.keepAlive(
-        granted.id, grantedFor: granted.ttl, extended: { end in term.end.withLock { $0 = end } }, { _ in })
+        granted.id, grantedFor: granted.ttl, extended: { end in validity.end.withLock { $0 = end } }, { _ in })
     }
   }
 
@@ -46,11 +48,11 @@ final class KeptLease: Sendable {
       renewing.cancel()
     }
     try Task.checkCancellation()
-    term.isOver.store(true, ordering: .relaxed)
+    validity.isOver.store(true, ordering: .relaxed)
   }
 
   private func stopRenewingInDoubt() async throws {
-    while case let end = term.end.withLock({ $0 }), .now < end { try await Task.sleep(until: end) }
+    while case let end = validity.end.withLock({ $0 }), .now < end { try await Task.sleep(until: end) }
     renewing.cancel()
   }
 
@@ -58,10 +60,11 @@ final class KeptLease: Sendable {
   /// the lease expires.
   func revoke() async {
     renewing.cancel()
-    let (etcd, id) = (etcd, id)
+    let etcd = etcd
+    let id = id
     let revoking = Task { _ = try? await etcd.leaseRevoke(.with { $0.id = id }) }
-    // The news of a loss must not wait for a server that doesn't answer.
-    if !term.isOver.load(ordering: .relaxed) { await revoking.value }
+    // Reporting a lost lease must not wait for an unresponsive server.
+    if !validity.isOver.load(ordering: .relaxed) { await revoking.value }
   }
 }
 
@@ -77,26 +80,26 @@ extension Etcd {
     _ id: Int64, grantedFor timeToLive: Int64? = nil, extended: (ContinuousClock.Instant) -> Void = { _ in },
     _ renewed: (LeaseKeepAliveResponse) async throws -> Void
   ) async throws {
-    var life = Duration.seconds(timeToLive ?? 0)
-    var pause = life / 3
-    var end = ContinuousClock.now + life
+    var ttl = Duration.seconds(timeToLive ?? 0)
+    var pause = ttl / 3
+    var end = ContinuousClock.now + ttl
     while true {
       try await Task.sleep(for: pause)
-      let asked = ContinuousClock.now
+      let requestTime = ContinuousClock.now
       do {
-        let limit = life == .zero ? CommandTimeout.current : max(life / 3, .seconds(1))
+        let limit = ttl == .zero ? CommandTimeout.current : max(ttl / 3, .seconds(1))
         let response = try await CommandTimeout.$current.withValue(limit) {
           try await leaseKeepAlive(.with { $0.id = id })
         }
         guard response.ttl > 0 else { return }
         try await renewed(response)
-        life = .seconds(response.ttl)
-        pause = life / 3
-        end = asked + life
+        ttl = .seconds(response.ttl)
+        pause = ttl / 3
+        end = requestTime + ttl
         extended(end)
       } catch let error as EtcdError {
         if ContinuousClock.now >= end { throw error }
-        pause = min(life / 3, .milliseconds(500))
+        pause = min(ttl / 3, .milliseconds(500))
       }
     }
   }

@@ -38,10 +38,10 @@ extension Command {
   ) { invocation in
     let id = invocation.lease(at: 0)
     do {
-      let isCleared = try await Plan(invocation: invocation).clears(.revoking(id, on: invocation.etcd)) {
+      let isConfirmed = try await Plan(invocation: invocation).confirmUnguarded(.revoking(id, on: invocation.etcd)) {
         "undo cannot take this back. end the lease" + ($0.stepCount == 0 ? "?" : ", and \($0.text)?")
       }
-      guard isCleared else { return }
+      guard isConfirmed else { return }
       try await invocation.show(.leaseRevoke(id: id, try await invocation.etcd.leaseRevoke(.with { $0.id = id })))
     } catch let error as EtcdError {
       throw ShellError(error).rewording { "failed to revoke lease (\($0))" }

@@ -8,7 +8,7 @@ import ShellTerminal
 extension Command {
   private static let timeToLive = Flag.seconds(
     "ttl", default: 10, "time after which the lock of a dead client is released")
-  private static let term = Flag.seconds("ttl", default: 60, "time after which a dead leader is replaced")
+  private static let leaderTimeToLive = Flag.seconds("ttl", default: 60, "time after which a dead leader is replaced")
 
   package static let lock = Command(
     "lock", group: .locks, summary: "Waits for a lock, and holds it",
@@ -27,11 +27,16 @@ extension Command {
     except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, output: .plain, runsInBackground: true,
     wordsMessage: "lock takes a lock name argument and an optional command to execute"
   ) { invocation in
-    let (contender, timeToLive) = (Contender(invocation: invocation), invocation[timeToLive])
+    let contender = Contender(invocation: invocation)
+    let timeToLive = invocation[timeToLive]
     let program = invocation.words.dropFirst().map(\.text)
     try await invocation.untilInterrupted {
-      try await contender.inTurn(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
-        try await recipe.lock(.with { ($0.name, $0.lease) = (name, lease) })
+      try await contender.acquire(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
+        try await recipe.lock(
+          .with {
+            $0.name = name
+            $0.lease = lease
+          })
       } then: { lock, lease in
         if program.isEmpty { return try await contender.holding(lock.key, lease, onLoss: "session expired") }
         return (.program, { try await contender.run(program, holding: lock, lease) })
@@ -44,7 +49,7 @@ extension Command {
   package static let elect = Command(
     "elect", group: .locks, summary: "Stands for an election, or follows who is elected",
     parameters: [Parameter("election-name", .key), Parameter("proposal", .value, optional: true)],
-    flags: [listens, term],
+    flags: [listens, leaderTimeToLive],
     details: """
       Waits until it is elected, prints its key and proposal, and stays leader until Ctrl-C. With -l, prints the
       current leader's proposal and each one that follows. With a trailing & it goes on in the background.
@@ -73,8 +78,13 @@ extension Command {
     }
     let proposal = Data(invocation.words[1].bytes)
     try await invocation.untilInterrupted {
-      try await contender.inTurn(as: "elected in", timeToLive: invocation[term]) { recipe, name, lease in
-        try await recipe.campaign(.with { ($0.name, $0.lease, $0.value) = (name, lease, proposal) })
+      try await contender.acquire(as: "elected in", timeToLive: invocation[leaderTimeToLive]) { recipe, name, lease in
+        try await recipe.campaign(
+          .with {
+            $0.name = name
+            $0.lease = lease
+            $0.value = proposal
+          })
       } then: { election, lease in
         try await contender.holding(election.leader.key, lease, onLoss: "elect: session expired")
       }
@@ -89,11 +99,11 @@ private struct Contender {
   /// The work to do with a lock or an election that has been won.
   typealias Use = (role: Job.Role, run: @Sendable () async throws -> Void)
 
-  /// Waits for a turn at the lock or election that the first word names, uses it, and gives it back. With a trailing `&`,
+  /// Acquires the lock or leadership named by the first argument, uses it, and releases it. With a trailing `&`,
   /// it is used in the background.
   ///
   /// - Parameter title: describes the background job, before the name.
-  func inTurn<Turn: Sendable>(
+  func acquire<Turn: Sendable>(
     as title: String, timeToLive: Int64, _ wait: (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
     then begin: (Turn, KeptLease) async throws -> Use
   ) async throws {
@@ -122,7 +132,8 @@ private struct Contender {
     invocation.session.jobs.start("\(title) \(invocation.words[0].shown)", as: use.role) { _ in try await run() }
   }
 
-  /// Prints the key. Its use is to wait until the lease is lost, or until the user interrupts it, which is the usual end.
+  /// Prints the key. Its use is to wait until the lease is lost, or until the user interrupts it, which is the usual
+  /// end.
   func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> Use {
     let own = try await invocation.etcd.range(.with { $0.key = key })
     // `campaign` doesn't check whether the lease has ended meanwhile.
@@ -139,7 +150,7 @@ private struct Contender {
     )
   }
 
-  /// The program is ended if the lock is lost. A single command lets it go on, as etcdctl does.
+  /// Terminates the program if the lock is lost. A single command lets it continue, as etcdctl does.
   func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
     guard invocation.session.mode != .oneShot else { return try await run(program, holding: lock) }
     let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) ran")

@@ -30,17 +30,17 @@ extension Command {
     }
     var records = Records(["lock", "state", "lease", "ttl", "value"])
     for name in names {
-      let places = try await etcd.places(in: name)
-      if let first = places.first, lockName(of: first.key, on: first.lease) != name {
+      let contenders = try await etcd.contenders(in: name)
+      if let first = contenders.first, lockName(of: first.key, on: first.lease) != name {
         invocation.console.writeErrorLine(
           "\(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), which lies below its name")
       }
-      let lives = try await etcd.leases(places.map(\.lease).filter { $0 != 0 })
-      for (index, place) in places.enumerated() where lockName(of: place.key, on: place.lease) == name {
+      let leases = try await etcd.leases(contenders.map(\.lease).filter { $0 != 0 })
+      for (index, contender) in contenders.enumerated() where lockName(of: contender.key, on: contender.lease) == name {
         records.rows.append([
-          .key(name), .text(index == 0 ? "held" : "waits"), .text(leaseText(place.lease)),
-          lives.first { $0.id == place.lease }.map { .count($0.ttl) } ?? .nothing,
-          place.value.isEmpty ? .nothing : .key(place.value),
+          .key(name), .text(index == 0 ? "held" : "waits"), .text(leaseText(contender.lease)),
+          leases.first { $0.id == contender.lease }.map { .count($0.ttl) } ?? .nothing,
+          contender.value.isEmpty ? .nothing : .key(contender.value),
         ])
       }
     }
@@ -58,7 +58,7 @@ private func lockName(of key: Data, on lease: Int64) -> Data? {
 
 extension Etcd {
   /// The queue of a lock. In etcd that is every key below its name, also those of other locks.
-  fileprivate func places(in name: Data) async throws(EtcdError) -> [KeyValue] {
+  fileprivate func contenders(in name: Data) async throws(EtcdError) -> [KeyValue] {
     let range = KeyRange(prefix: name + Data("/".utf8))
     let response = try await self.range(
       .with {

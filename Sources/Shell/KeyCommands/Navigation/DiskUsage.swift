@@ -23,12 +23,14 @@ extension Command {
   ) { invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
-    let (isMeasured, order) = (!invocation[countOnly], invocation[order])
+    let isMeasured = !invocation[countOnly]
+    let order = invocation[order]
     if order == .size, !isMeasured {
       throw ShellError.badArguments("--count-only reads no sizes to sort by", at: invocation.word(of: countOnly))
     }
     var table = UsageTable(invocation: invocation, hasSizes: isMeasured)
-    var (total, held) = (EntryUsage(name: prefix), [EntryUsage]())
+    var total = EntryUsage(name: prefix)
+    var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
       total.add(entry)
       if order == .name { table.show(entry) } else { held.append(entry) }
@@ -42,7 +44,8 @@ extension Command {
     if total.count == 0, !prefix.isEmpty {
       let file = try await invocation.file(directory)
       total = EntryUsage(name: file.key, count: 1)
-      (total.keyBytes, total.valueBytes) = (file.key.count, file.value.count)
+      total.keyBytes = file.key.count
+      total.valueBytes = file.value.count
     }
     for entry in order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) { table.show(entry) }
     table.show(total)
@@ -53,6 +56,8 @@ extension Etcd {
   fileprivate func countKeys(below prefix: Data, at revision: Int64, _ report: (EntryUsage) -> Void) async throws {
     var level = DirectoryLister(below: prefix, on: self, at: revision)
     var entries: [Data] = []
+    // Below etcd's default limit of 128 operations in a transaction.
+    let batchSize = 100
     func count() async throws {
       if entries.isEmpty { return }
       let counts = try await ranges(
@@ -67,7 +72,7 @@ extension Etcd {
     }
     while let entry = try await level.next() {
       entries.append(entry)
-      if entries.count == 100 { try await count() }
+      if entries.count == batchSize { try await count() }
     }
     try await count()
   }
@@ -81,7 +86,8 @@ private struct UsageTable {
 
   /// - Parameter entry: has an empty name for the whole store.
   mutating func show(_ entry: EntryUsage) {
-    let (bytes, isAligned) = (Int64(entry.keyBytes + entry.valueBytes), invocation.audience == .person)
+    let bytes = Int64(entry.keyBytes + entry.valueBytes)
+    let isAligned = invocation.audience == .person
     func columns(_ size: String, _ count: String) -> String {
       (hasSizes ? [size, count] : [count]).map {
         isAligned ? String(repeating: " ", count: max(0, 8 - $0.count)) + $0 + "  " : $0 + "\t"

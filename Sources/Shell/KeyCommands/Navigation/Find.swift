@@ -30,8 +30,10 @@ extension Command {
     }
     var listing = Listing(["key"], by: invocation)
     let findsDirectories = text.last == DirectoryPath.separator
-    let (pattern, directoryPattern) = (KeyPattern(text), KeyPattern(DirectoryPath.prefix(of: Data(text)).map(\.self)))
-    var (directories, previous) = (ChangeSet.Sample(), prefix)
+    let pattern = KeyPattern(text)
+    let directoryPattern = KeyPattern(DirectoryPath.prefix(of: Data(text)).map(\.self))
+    var directories = ChangeSet.Sample()
+    var previous = prefix
     let head = pattern.head
     // A pattern for whole keys may need only some of the directory's keys.
     let range = KeyRange(prefix: head.starts(with: prefix) ? head : prefix)
@@ -54,7 +56,10 @@ extension Command {
     }
     let place = prefix.isEmpty ? "" : " \(invocation[Scope.prefix] ? "--prefix " : "")\(Quoting.argument(prefix))"
     invocation.console.writeErrorLine(
-      "\(directories.count) directories are named so\(listing.isEmpty ? "" : " too"), such as \(Quoting.quoted(first)): "
+      """
+      \(directories.count) directories are named so\(listing.isEmpty ? "" : " too"), such as \
+      \(Quoting.quoted(first)): 
+      """
         + "find \(Quoting.argument(text + [DirectoryPath.separator]))\(place)")
   }
 }

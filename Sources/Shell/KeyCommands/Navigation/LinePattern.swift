@@ -20,7 +20,8 @@ struct LinePattern {
   init(_ word: Word, ignoresCase: Bool) throws(ShellError) {
     self.ignoresCase = ignoresCase
     guard ignoresCase || word.bytes.contains(where: Self.special.contains) else {
-      (expression, texts) = (nil, [word.bytes])
+      expression = nil
+      texts = [word.bytes]
       return
     }
     do {
@@ -40,7 +41,8 @@ struct LinePattern {
 
   /// The longest run of plain ASCII before the first group, set, escape or count.
   private static func requiredText(of pattern: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-    var (rest, longest) = (pattern, ArraySlice<UInt8>())
+    var rest = pattern
+    var longest = ArraySlice<UInt8>()
     while true {
       let run = rest.prefix { $0 < 0x80 && !special.contains($0) }
       rest = rest[run.endIndex...]
@@ -65,7 +67,8 @@ struct LinePattern {
 
   private func lines(in text: Data) -> [Data] {
     text.withUnsafeBytes { bytes in
-      var (found, start) = ([Data](), 0)
+      var found = [Data]()
+      var start = 0
       while start < bytes.count {
         let head = bytes.baseAddress! + start
         let count = memchr(head, 0x0a, bytes.count - start).map { UnsafeRawPointer($0) - head } ?? bytes.count - start

@@ -49,7 +49,11 @@ extension Command {
 extension Etcd {
   /// The key with exactly this name, if it exists, and the store's revision.
   func pair(_ key: Data, at revision: Int64 = 0) async throws(EtcdError) -> (KeyValue?, revision: Int64) {
-    let response = try await range(.with { ($0.key, $0.revision) = (key, revision) })
+    let response = try await range(
+      .with {
+        $0.key = key
+        $0.revision = revision
+      })
     return (response.kvs.first, response.header.revision)
   }
 

@@ -38,7 +38,8 @@ struct Listing {
   private func longRecords() async throws -> Records {
     let ages = invocation.knownAges
     var long = Records(["size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + records.names)
-    var (rest, batch) = (records.rows[...], ValueBatch())
+    var rest = records.rows[...]
+    var batch = ValueBatch()
     while !rest.isEmpty {
       let rows = rest.prefix(batch.count)
       rest = rest.dropFirst(rows.count)
@@ -46,7 +47,7 @@ struct Listing {
       let found = try await invocation.etcd.readablePairs(of: keys, at: invocation.viewpoint.revision)
       batch.learn(from: found.values)
       for key in keys {
-        // A directory is no key.
+        // A directory is not a key.
         let kv = found[key]
         var row: [Records.Field] = [
           kv.map { .size(Int64($0.value.count)) } ?? .nothing, kv.map { .count($0.modRevision) } ?? .nothing,

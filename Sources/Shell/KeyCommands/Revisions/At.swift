@@ -35,9 +35,13 @@ extension Command {
     if revision != 0 {
       do throws(EtcdError) {
         // Throws if the revision doesn't exist yet, or has been compacted.
-        _ = try await etcd.range(.with { ($0.key, $0.revision) = (Data([0]), revision) })
+        _ = try await etcd.range(
+          .with {
+            $0.key = Data([0])
+            $0.revision = revision
+          })
       } catch {
-        // A user may lack permission for this key. The first key that he may read will show whether the revision
+        // A user may lack permission for this key. The first key that is readable will show whether the revision
         // exists.
         if error.code != .permissionDenied { throw error }
       }

@@ -5,8 +5,8 @@ import ShellCore
 import ShellLanguage
 
 extension Comparer {
-  /// Shows what an import would change. With a key and without `--prune`, shows instead how the stored keys have moved away
-  /// from the source, as from a backup.
+  /// Shows what an import would change. With a key and without `--prune`, shows instead how the stored keys have moved
+  /// away from the source, as from a backup.
   ///
   /// - Returns: true if there are differences.
   func showDifferences(from source: Word, isPrefix: Bool, keysOnly: Bool) async throws -> Bool {

@@ -95,7 +95,12 @@ extension Command {
       return isDifferent
     }
     let responses = try await invocation.etcd.ranges(
-      [old, new].map { side in .with { ($0.key, $0.revision) = (side.key, side.revision) } })
+      [old, new].map { side in
+        .with {
+          $0.key = side.key
+          $0.revision = side.revision
+        }
+      })
     let revision = responses[old.revision == 0 ? 0 : 1].header.revision
     let revisions = (old.revision == 0 ? revision : old.revision, new.revision == 0 ? revision : new.revision)
     let change = KeyChange(key: old.key, old: responses[0].kvs.first, new: responses[1].kvs.first)

@@ -26,7 +26,8 @@ extension Invocation {
 
   /// `15:24:07 PUT /app/port 8080 → 9090 @7`
   func show(_ event: Event, after lead: String) {
-    let (style, key) = (terminalStyle, event.kv.key)
+    let style = terminalStyle
+    let key = event.kv.key
     show(
       KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
       after: "\(style.paint(lead, TerminalStyle.dim))\(style.paint(event.type)) "

@@ -40,7 +40,9 @@ extension Command {
     if extent.compacted != 0 {
       invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted")
     }
-    if !extent.isCertain { invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.doubt)") }
+    if !extent.isCertain {
+      invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.uncertaintyReason)")
+    }
     if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, at: extent.last) }
   }
 }
@@ -61,8 +63,17 @@ private struct HistoryPrinter {
   }
 
   func show(_ entry: KeyHistory.Entry, after old: KeyValue?) async throws {
-    let event = Event.with { ($0.type, $0.kv) = (entry.type, entry.kv) }
-    try await invocation.show(.watch(.with { ($0.header.revision, $0.events) = (entry.revision, [event]) })) {
+    let event = Event.with {
+      $0.type = entry.type
+      $0.kv = entry.kv
+    }
+    try await invocation.show(
+      .watch(
+        .with {
+          $0.header.revision = entry.revision
+          $0.events = [event]
+        })
+    ) {
       let name = invocation.shownKey(entry.kv.key, at: entry.revision)
       if invocation.audience == .person {
         let style = invocation.terminalStyle

@@ -6,8 +6,8 @@ import ShellLanguage
 import ShellOutput
 
 extension Invocation {
-  /// The revision that wrote the value that a key had before its present state, or if that one is compacted, the last with
-  /// this value.
+  /// The revision that wrote the value that a key had before its present state, or if that one is compacted, the last
+  /// with this value.
   ///
   /// - Parameter now: the revision of the present state.
   func revisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
@@ -29,7 +29,7 @@ extension Invocation {
     }
     guard extent.isCertain else {
       throw ShellError(
-        "no previous value of \(name) is known", cause: KeyHistory.doubt,
+        "no previous value of \(name) is known", cause: KeyHistory.uncertaintyReason,
         remedy: "name a revision; `log \(Quoting.argument(key))` shows those found", at: words.first)
     }
     if let deletion { return deletion - 1 }
@@ -54,5 +54,5 @@ extension Etcd {
 }
 
 extension KeyHistory {
-  static let doubt = "etcd before 3.5.13 and its gRPC proxy cannot confirm that a history is complete"
+  static let uncertaintyReason = "etcd before 3.5.13 and its gRPC proxy cannot confirm that a history is complete"
 }

@@ -25,7 +25,8 @@ extension Command {
       "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
     ], effects: .writesKeys
   ) { invocation in
-    let (key, typed) = (invocation.words[0].data, invocation.given(Revision.start))
+    let key = invocation.words[0].data
+    let typed = invocation.given(Revision.start)
     let isPrefix = invocation[prefix]
     if typed == 0 || typed == nil && isPrefix {
       throw ShellError.badArguments(

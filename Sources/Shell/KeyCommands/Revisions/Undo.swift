@@ -40,7 +40,7 @@ extension Command {
           : "undo --partial takes back the writes that were confirmed")
     }
     do {
-      try await takeBack(write, of: log, by: invocation)
+      try await undoWrite(write, of: log, by: invocation)
     } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
         "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
@@ -52,14 +52,14 @@ extension Command {
   }
 }
 
-private func takeBack(_ write: RecordedWrite, of log: WriteLog, by invocation: Invocation) async throws {
+private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: Invocation) async throws {
   let journal = log.journal
   let reversal = Reversal(of: write, in: journal, on: invocation.etcd, isPartial: invocation[Command.isPartial])
   let changes = ChangeSet { take in
     do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal { throw ShellError(refusal) }
   }
   let plan = Plan(invocation: invocation)
-  if try await plan.rehearses(changes) { return }
+  if try await plan.showIfDryRun(changes) { return }
   // Every key is checked before the first is written.
   let survey = try await plan.survey(changes)
   let planned = survey.summary

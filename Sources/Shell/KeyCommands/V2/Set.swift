@@ -119,9 +119,10 @@ private struct V2Writer {
   func remove(_ key: Data, when condition: WriteCondition) async throws {
     if invocation[DryRun.flag] {
       let request = TxnRequest.with {
-        ($0.compare, $0.success) = ([condition.compare(key)], [KeyChange(key: key).operation])
+        $0.compare = [condition.compare(key)]
+        $0.success = [KeyChange(key: key).operation]
       }
-      try await Plan(invocation: invocation).rehearses(
+      try await Plan(invocation: invocation).showIfDryRun(
         try await TransactionPreview(of: request, on: invocation.etcd).changes)
       return
     }
@@ -151,7 +152,13 @@ private struct V2Writer {
     guard let response = sent else { return }
     let deleted = response.responses.reduce(0) { $0 + $1.responseDeleteRange.deleted }
     if deleted == 0 { throw V2Error.keyNotFound(key).error(at: response.header.revision, word: invocation.words[0]) }
-    try await invocation.show(.deleteRange(.with { ($0.header, $0.deleted) = (response.header, deleted) })) {}
+    try await invocation.show(
+      .deleteRange(
+        .with {
+          $0.header = response.header
+          $0.deleted = deleted
+        })
+    ) {}
   }
 }
 

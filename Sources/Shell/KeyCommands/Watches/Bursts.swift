@@ -8,7 +8,7 @@ import Synchronization
 ///     events       x x  x            x   x
 ///     responses               *                 *
 final class Bursts: Sendable {
-  /// A burst that lasts this many quiet times is cut, since a key that is written all the time would hold back all others.
+  /// The maximum length of a burst, in quiet periods. Otherwise a constantly changing key would delay it forever.
   static let lengthMax = 30
 
   private struct State {
@@ -29,10 +29,11 @@ final class Bursts: Sendable {
   private let quiet: Duration
   private let checkInterval: Duration?
   private let state: Mutex<State>
-  private let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  private let updates = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
   private init(quiet: Duration, checkInterval: Duration?, revision: Int64) {
-    (self.quiet, self.checkInterval) = (quiet, checkInterval)
+    self.quiet = quiet
+    self.checkInterval = checkInterval
     state = Mutex(State(newest: revision))
   }
 
@@ -49,7 +50,7 @@ final class Bursts: Sendable {
     let reader = Task {
       let outcome = await bursts.read(stream, request, on: etcd)
       bursts.state.withLock { $0.outcome = Task.isCancelled ? .success(nil) : outcome }
-      bursts.news.continuation.finish()
+      bursts.updates.continuation.finish()
     }
     let responses = ResponseStream<WatchResponse>(
       next: { () async throws(EtcdError) in try await bursts.next() }, cancel: { reader.cancel() })
@@ -59,7 +60,8 @@ final class Bursts: Sendable {
   private func read(_ first: WatchStream, _ request: WatchCreateRequest, on etcd: any Etcd) async -> Result<
     WatchResponse?, EtcdError
   > {
-    var (stream, request) = (first, request)
+    var stream = first
+    var request = request
     while true {
       let interruption = await withTaskGroup(of: Interruption.self) { [stream] group in
         group.addTask { await self.follow(stream) }
@@ -98,20 +100,20 @@ final class Bursts: Sendable {
       state.burst = (response, state.burst?.start ?? .now, .now)
       state.newest = max(state.newest, response.header.revision)
     }
-    news.continuation.yield()
+    updates.continuation.yield()
   }
 
-  /// A watch resumes in silence on a cluster that was restored from a snapshot, and waits there for its old revision. A
-  /// lower revision gives that away, and after an outage the revision may have caught up already.
+  /// A watch resumes silently on a cluster that was restored from a snapshot, and waits there for its old revision. A
+  /// lower revision reveals the restore, and after an outage the revision may have caught up already.
   private func awaitRestore(of etcd: any Etcd, every interval: Duration) async -> Interruption {
-    var wasAway = false
+    var wasUnreachable = false
     while (try? await Task.sleep(for: interval)) != nil {
       let known = state.withLock { $0.newest }
       guard let revision = try? await etcd.currentRevision() else {
-        wasAway = true
+        wasUnreachable = true
         continue
       }
-      if wasAway || revision < known { return .gap(revision) }
+      if wasUnreachable || revision < known { return .gap(revision) }
       state.withLock { $0.newest = max($0.newest, revision) }
     }
     return .end(.success(nil))
@@ -131,7 +133,7 @@ final class Bursts: Sendable {
       let (burst, outcome) = state.withLock { ($0.burst, $0.outcome) }
       guard let burst else {
         if let outcome { return try outcome.get() }
-        for await _ in news.stream { break }
+        for await _ in updates.stream { break }
         continue
       }
       let due = min(burst.end + quiet, burst.start + quiet * Self.lengthMax)

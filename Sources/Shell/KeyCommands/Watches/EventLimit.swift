@@ -25,7 +25,10 @@ final class EventLimit: Sendable {
   /// Returns the response with the events to show.
   func shortened(_ response: WatchResponse) -> WatchResponse {
     let (count, begins) = state.withLock { state in
-      if .now - state.second >= .seconds(1), state.skipped == 0 { (state.second, state.shown) = (.now, 0) }
+      if .now - state.second >= .seconds(1), state.skipped == 0 {
+        state.second = .now
+        state.shown = 0
+      }
       let count = min(response.events.count, Self.shownMax - state.shown)
       state.shown += count
       let before = state.skipped

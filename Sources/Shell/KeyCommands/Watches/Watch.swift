@@ -105,7 +105,8 @@ struct Watch {
       do {
         try await show(refusal, running: [])
       } catch var ended as ShellError {
-        (ended.cause, ended.remedy) = (error.cause, error.remedy)
+        ended.cause = error.cause
+        ended.remedy = error.remedy
         throw ended
       }
       throw error
@@ -169,9 +170,13 @@ struct Watch {
     }
     let key = Data(invocation.words[0].bytes)
     let range =
-      keys == 2
-      ? KeyRange(key: key, end: Data(invocation.words[1].bytes))
-      : invocation[Scope.prefix] ? KeyRange(prefix: key) : KeyRange(key: key)
+      if keys == 2 {
+        KeyRange(key: key, end: Data(invocation.words[1].bytes))
+      } else if invocation[Scope.prefix] {
+        KeyRange(prefix: key)
+      } else {
+        KeyRange(key: key)
+      }
     var request = WatchCreateRequest()
     request.range = range
     request.startRevision = invocation[Revision.start]

@@ -12,9 +12,11 @@ extension KubernetesObject {
     "lastTransitionTime", "lastUpdateTime", "lastHeartbeatTime", "lastProbeTime", "observedGeneration",
   ].map(FieldChange.Step.member)
 
-  /// The fields that differ from an earlier version, and how many of those that only keep the books.
+  /// The fields that differ from an earlier version. Bookkeeping fields are only counted.
   package func changes(since old: KubernetesObject) -> (fields: [FieldChange], bookkeepingCount: Int) {
-    var (fields, counted, timeCount) = ([FieldChange](), Set<Int>(), 0)
+    var fields = [FieldChange]()
+    var counted = Set<Int>()
+    var timeCount = 0
     for change in FieldChange.all(from: old.document.sorted, to: document.sorted) {
       if let index = Self.bookkeeping.firstIndex(where: { change.path.starts(with: $0) }) {
         counted.insert(index)
@@ -31,8 +33,8 @@ extension KubernetesObject {
 
   /// The manager that wrote this version; nil if the object doesn't tell.
   ///
-  /// A write renews the time of its manager's entry, except through `scale` or twice in a second. It also takes over the
-  /// fields that it changes. A write that passes the API server by does neither, and leaves the generation as it is.
+  /// A write renews the time of its manager's entry, except through `scale` or twice in a second. It also takes over
+  /// the fields that it changes. A write that bypasses the API server does neither, and leaves the generation as it is.
   package func writer(since old: KubernetesObject?, of changes: [FieldChange] = []) -> String? {
     func stamp(_ entry: Document) -> [String?] {
       ["manager", "operation", "subresource", "time"].map { entry[$0]?.string }

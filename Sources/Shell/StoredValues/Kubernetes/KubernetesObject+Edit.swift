@@ -7,7 +7,7 @@ extension KubernetesObject {
 
   /// The value to store for an edited text, in the object's encoding. The managed fields stay unless the text has some.
   ///
-  /// Only types are checked. The API server's validation and admission are passed by.
+  /// Only types are checked. The API server's validation and admission are bypassed.
   ///
   /// - Returns: nil if the text has the same data as before.
   package func value(afterEdit text: Data) throws(Document.Flaw) -> Data? {
@@ -30,7 +30,8 @@ extension KubernetesObject {
     }
     if let twice = edited.repeatedMember { throw Flaw("\(twice.name) is given twice", at: twice.place) }
     for path in [["apiVersion"], ["kind"], ["metadata", "name"], ["metadata", "namespace"]] {
-      let (old, new) = (path.reduce(Optional(document)) { $0?[$1] }, path.reduce(Optional(edited)) { $0?[$1] })
+      let old = path.reduce(Optional(document)) { $0?[$1] }
+      let new = path.reduce(Optional(edited)) { $0?[$1] }
       if old?.bytes != new?.bytes {
         throw Flaw("\(path.joined(separator: ".")) can't be changed, because the key depends on it", at: new?.place)
       }
@@ -45,13 +46,15 @@ extension KubernetesObject {
     var decoder = ProtobufDecoder(keepsOriginals: true)
     _ = decoder.object(in: envelope)
     var body = edited.sorted
-    (body["apiVersion"], body["kind"]) = (nil, nil)
+    body["apiVersion"] = nil
+    body["kind"] = nil
     let wire = try ProtobufEncoder(originals: decoder.originals ?? [:]).message(
       body.members ?? [], as: edited.messageType)
     return Self.mark + envelope.fields.flatMap { ($0.number == 2 ? .bytes(wire[...]) : $0.value).field($0.number) }
   }
 
-  /// Checks the changes of an object in JSON or CBOR: with the schema as far as there is one, otherwise by the old types.
+  /// Checks the changes of an object in JSON or CBOR: with the schema as far as there is one, otherwise by the old
+  /// types.
   private func checked(_ edited: Document) throws(Flaw) -> Document {
     let type = edited.messageType
     var result = edited

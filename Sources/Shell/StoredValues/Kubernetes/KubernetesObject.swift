@@ -2,8 +2,8 @@ import Documents
 import Essentials
 import ProtobufWire
 
-/// An object as the API server of Kubernetes stores it in etcd. Built-in kinds are protobuf in an envelope with their type,
-/// and custom resources are JSON or CBOR.
+/// An object as the API server of Kubernetes stores it in etcd. Built-in kinds are protobuf in an envelope with their
+/// type, and custom resources are JSON or CBOR.
 ///
 ///     6b 38 73 00 | 1: { 1: "apps/v1"  2: "Deployment" }   2: { 1: metadata  2: spec … }
 ///     k  8  s  \0
@@ -26,17 +26,20 @@ package struct KubernetesObject {
       guard let envelope = ProtobufFields(Array(value).dropFirst(Self.mark.count)),
         let document = decoder.object(in: envelope)
       else { return nil }
-      (encoding, self.document) = (.protobuf(envelope: envelope), document)
+      encoding = .protobuf(envelope: envelope)
+      self.document = document
     } else if value.starts(with: Document.cborMark) {
       guard let document = Document(cbor: Array(value)[...]), document.members != nil else { return nil }
-      (encoding, self.document) = (.cbor, document)
+      encoding = .cbor
+      self.document = document
     } else {
       // A manifest that someone keeps in a key is left as it is: it has no UID, and mostly several lines.
       guard value.starts(with: "{\"".utf8), value.firstRange(of: Data("\"apiVersion\":".utf8)) != nil,
         !value.dropLast().contains(UInt8(ascii: "\n")), let document = try? Document(json: Array(value)),
         document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?["uid"] != nil
       else { return nil }
-      (encoding, self.document) = (.json, document)
+      encoding = .json
+      self.document = document
     }
   }
 

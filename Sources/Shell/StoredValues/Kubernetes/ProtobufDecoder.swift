@@ -12,19 +12,22 @@ struct ProtobufDecoder {
     private let name: String
     private let data: [UInt8]
 
-    init(_ name: String, _ value: Document) { (self.name, data) = (name, value.sorted.cbor) }
+    init(_ name: String, _ value: Document) {
+      self.name = name
+      data = value.sorted.cbor
+    }
   }
 
   /// The bytes of such parts; nil if they aren't collected.
   private(set) var originals: [Original: [UInt8]]?
   private var depth = 0
-  private static let deepest = 64
+  private static let depthMax = 64
 
   init(keepsOriginals: Bool = false) { originals = keepsOriginals ? [:] : nil }
 
   /// Nil if the bytes aren't a message.
   mutating func message(_ wire: ArraySlice<UInt8>, as type: String) -> [Document.Member]? {
-    guard depth < Self.deepest, let message = ProtobufFields(wire) else { return nil }
+    guard depth < Self.depthMax, let message = ProtobufFields(wire) else { return nil }
     depth += 1
     defer { depth -= 1 }
     var unread = Dictionary(grouping: message.fields, by: \.number).mapValues { $0.map(\.value) }
@@ -106,7 +109,7 @@ struct ProtobufDecoder {
     switch values[0] {
     case .number(let number), .fixed(let number, _): return .plain("\(Int64(bitPattern: number))")
     case .bytes(let bytes):
-      guard depth < deepest, bytes.contains(where: { $0 < 0x20 && $0 != 0x0a }), let message = ProtobufFields(bytes)
+      guard depth < depthMax, bytes.contains(where: { $0 < 0x20 && $0 != 0x0a }), let message = ProtobufFields(bytes)
       else { return .text(bytes) }
       return .map(
         Dictionary(grouping: message.fields, by: \.number).map { number, fields in

@@ -23,12 +23,15 @@ enum SpecialForm {
 
 /// A time since 1970, which JSON has in the form of RFC 3339.
 struct KubernetesTime {
+  /// The years 1000 to 9999, in seconds since 1970.
+  private static let fourDigitYears: Range<Int64> = -30_610_224_000..<253_402_300_800
+
   var seconds: Int64
   var nanoseconds: Int64
 
   /// Nil if the year has more or fewer than four digits.
   func text(withMicroseconds: Bool) -> String? {
-    guard (-30_610_224_000..<253_402_300_800).contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else {
+    guard Self.fourDigitYears.contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else {
       return nil
     }
     let text = Date(timeIntervalSince1970: Double(seconds)).formatted(.iso8601)
