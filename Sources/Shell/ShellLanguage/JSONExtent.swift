@@ -1,16 +1,16 @@
 import JSONSyntax
 
-/// Finds the end of a JSON object or array, so that it can be typed without quotes, blanks and line breaks included.
+/// Finds the end of a JSON object or array, so that it can be typed without quotes, spaces and line breaks included.
 struct JSONExtent {
   /// True where a line break ends a word in any case.
   private let endsWithLine: Bool
   private var nesting = JSONNesting()
   private var isAtLineStart = false
-  /// The first bytes after the first bracket, without blanks: enough to tell if a value begins there.
+  /// The first bytes after the first bracket, without spaces: enough to tell if a value begins there.
   private var beginning: [UInt8] = []
   /// The start of a `true`, `false` or `null` on the second line, as long as it may turn out to be a command.
   private(set) var literal: [UInt8] = []
-  /// True if there is more than blanks after the first line.
+  /// True if there is more than spaces after the first line.
   private(set) var spansLines = false
 
   init(endsWithLine: Bool = false) { self.endsWithLine = endsWithLine }
@@ -18,6 +18,7 @@ struct JSONExtent {
   /// True if a JSON object or array can begin with this byte.
   static func begins(with byte: UInt8?) -> Bool { byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") }
 
+  private static let longestLiteralLength = "false".utf8.count
   private static let literals = ["true", "false", "null"].map { Array($0.utf8) }
 
   /// True if the next byte can belong to it. On the second line it can't if a command begins there.
@@ -54,7 +55,9 @@ struct JSONExtent {
       literal = []
     }
     if !isBlank { isAtLineStart = false } else if byte == UInt8(ascii: "\n") { isAtLineStart = true }
-    if nesting.depth > 0, beginning.count < 5, !isBlank || !beginning.isEmpty { beginning.append(byte) }
+    if nesting.depth > 0, beginning.count < Self.longestLiteralLength, !isBlank || !beginning.isEmpty {
+      beginning.append(byte)
+    }
     nesting.add(byte)
     return nesting.depth == 0
   }

@@ -2,15 +2,22 @@ import GoText
 
 /// Numbers as they are typed.
 public enum Numbers {
-  public static let noNumber = "expected a number"
+  /// The reason why a text is not an integer.
+  public enum Problem: String {
+    case notANumber = "expected a number"
+    case outOfRange = "the number does not fit into 64 bits"
+  }
+
+  /// About 127 years, which still fits into 64 bits as nanoseconds.
+  private static let secondsLimit = 4e9
 
   /// Decimal, or hexadecimal after `0x`, within 64 bits.
-  public static func integer(_ text: String, refuse: (String) -> ShellError) throws(ShellError) -> Int64 {
+  public static func integer(_ text: String, refuse: (Problem) -> ShellError) throws(ShellError) -> Int64 {
     let isHex = text.hasPrefix("0x") || text.hasPrefix("0X")
     if let value = isHex ? Int64(text.dropFirst(2), radix: 16) : Int64(text) { return value }
     let digits = text.hasPrefix("-") ? text.dropFirst() : text[...]
     let isNumber = !digits.isEmpty && digits.utf8.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
-    throw refuse(isNumber ? "the number does not fit into 64 bits" : noNumber)
+    throw refuse(isNumber ? .outOfRange : .notANumber)
   }
 
   /// Hexadecimal without a prefix, as etcdctl prints lease and member IDs.
@@ -21,7 +28,7 @@ public enum Numbers {
   /// Go's notation (`1m30s`, `1.5h`, `500ms`), or a number of seconds, which may have a fraction.
   public static func duration(_ text: String) -> Duration? {
     let isPlain = text.utf8.first != UInt8(ascii: ".") && text.utf8.allSatisfy { "0123456789.".utf8.contains($0) }
-    if isPlain, let seconds = Double(text) { return seconds < 4e9 ? .seconds(seconds) : nil }
+    if isPlain, let seconds = Double(text) { return seconds < secondsLimit ? .seconds(seconds) : nil }
     // Go accepts negative durations; a time to wait or to live cannot be negative.
     guard let duration = try? GoValue.duration(text), duration >= .zero else { return nil }
     return duration

@@ -13,7 +13,7 @@ public enum Quoting {
     if text.isEmpty { return "''" }
     let begins =
       text == "&" || text.utf8.first == UInt8(ascii: "#") || text.hasPrefix("<<") || opensJSON(text)
-      || Typography.slip(in: text.utf8) != nil
+      || Typography.lookalike(in: text.utf8) != nil
     if !always, !begins, !text.utf8.contains(where: { special.contains($0) }) { return text }
     return text.contains("'") ? doubleQuoted(text, escaping: "\"\\$") : "'\(text)'"
   }

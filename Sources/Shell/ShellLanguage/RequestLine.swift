@@ -1,5 +1,5 @@
 /// A request line in a transaction or in `watch -i`, split into words by etcdctl's rules, which differ from a shell's:
-/// `"…"` has Go's escapes, `'…'` has none, and any other word ends at a blank, unless it is JSON.
+/// `"…"` has Go's escapes, `'…'` has none, and any other word ends at a space, unless it is JSON.
 public struct RequestLine {
   private let bytes: [UInt8]
 
@@ -45,7 +45,7 @@ public struct RequestLine {
 }
 
 extension BidirectionalCollection<UInt8> {
-  /// The bytes without leading and trailing blanks.
+  /// The bytes without leading and trailing spaces.
   public var trimmed: SubSequence {
     guard let first = firstIndex(where: { !RequestLine.isBlank($0) }),
       let last = lastIndex(where: { !RequestLine.isBlank($0) })

@@ -6,7 +6,7 @@ public struct Statement: Sendable, Equatable {
   public var line: Int
   /// The part from the first pipe or redirection on; nil if there is none.
   public var tail: Tail?
-  /// True if a comment follows whose `#` has no blank after it, as in `put /color #ff0000`.
+  /// True if a comment follows whose `#` has no space after it, as in `put /color #ff0000`.
   public var hasGluedComment = false
 
   public init(words: [Word], isBackground: Bool = false, line: Int = 1, tail: Tail? = nil) {
@@ -28,7 +28,7 @@ public struct Statement: Sendable, Equatable {
     public var kind: Operator
     /// The position of the operator among the words.
     public var index: Int
-    /// The text after the operator as typed, for the system's shell.
+    /// The text after the operator as typed, for the system shell.
     public var text: [UInt8] = []
 
     public init(kind: Operator, index: Int) {

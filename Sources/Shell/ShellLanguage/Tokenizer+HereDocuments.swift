@@ -25,11 +25,11 @@ extension Tokenizer {
     let bare = text.last == UInt8(ascii: "\r") ? text.dropLast() : text
     if bare.elementsEqual(document.delimiter) {
       hereDocuments.removeFirst()
-      // The script was saved with Windows' line ends, which are no part of the value.
+      // The script was saved with Windows' line ends, which are not part of the value.
       if bare.count < text.count { words[document.index].bytes.replace("\r\n".utf8, with: "\n".utf8) }
       if !words[document.index].bytes.contains(UInt8(ascii: "$")) { words[document.index].template = nil }
     } else {
-      if text.trimmed.elementsEqual(document.delimiter) { blankedDelimiter = number }
+      if text.trimmed.elementsEqual(document.delimiter) { paddedDelimiterLine = number }
       words[document.index].bytes += text
       words[document.index].bytes.append(UInt8(ascii: "\n"))
     }

@@ -29,7 +29,7 @@ extension Tokenizer {
       remedy: "to store it as it stands, put it between single quotes, or between <<EOF and a line EOF", at: place)
   }
 
-  /// Reads text that began like JSON, but isn't, as ordinary words. After a line break in it, there can only be blanks and
+  /// Reads text that began like JSON, but isn't, as ordinary words. After a line break in it, there can only be spaces and
   /// the start of the next command.
   ///
   /// - Returns: the statement that the text ends.
@@ -39,7 +39,10 @@ extension Tokenizer {
     consumedOfLine = wordStart.column - 1
     mode = .bare
     isRereading = true
-    defer { (isRereading, tailIsReread) = (false, false) }
+    defer {
+      isRereading = false
+      tailIsReread = false
+    }
     var position = 0
     return try text.withUnsafeBufferPointer { buffer throws(ShellError) in
       // The rest of the text, after a statement or an error, contains no other statement.

@@ -64,7 +64,7 @@ extension Tokenizer {
     }
     let text = UnsafeBufferPointer(rebasing: input[start..<position])
     current.append(contentsOf: text)
-    if case .doubleEscape = escaped, text.contains(UInt8(ascii: "$")) { variables.noteSign() }
+    if case .doubleEscape = escaped, text.contains(UInt8(ascii: "$")) { variables.noteDollar() }
     guard position < input.count, input[position] != 0 else { return }
     variables.end(at: current.count)
     if input[position] == closing { endQuote() } else { mode = escaped }

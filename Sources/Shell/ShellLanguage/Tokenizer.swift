@@ -3,7 +3,7 @@ import Platform
 /// Splits bytes into statements of words, as a POSIX shell does: quotes, backslashes, `#` comments, `\` at the end of a
 /// line, `<<EOF` here-documents, and `$'…'` with escapes such as `\x00`. There are no globs or lists. Variables are only
 /// marked, because their values are known when the statement runs.
-/// Unlike in a shell, a JSON object or array is a word as it stands, with its quotes, blanks and line breaks.
+/// Unlike in a shell, a JSON object or array is a word as it stands, with its quotes, spaces and line breaks.
 ///
 ///     put "a b" $'\x00' <<EOF     # what follows is the value
 ///     two
@@ -11,7 +11,7 @@ import Platform
 ///     EOF
 ///     -> [put] [a b] [00] [two⏎lines⏎]
 ///
-///     !ls | wc -l                  # a line for the system's shell goes there as it stands
+///     !ls | wc -l                  # a line for the system shell goes there as it stands
 ///     -> [!] [ls | wc -l                  # a line …]
 ///
 /// Input may arrive in pieces of any size. The tokenizer keeps its place between them and looks at each byte once, so
@@ -38,7 +38,7 @@ public struct Tokenizer {
     case ansiNumber(radix: UInt32, value: UInt32, digits: Int, limit: Int, isScalar: Bool)
     /// After `$` outside quotes, which is special only before `'`.
     case dollar
-    /// After a carriage return outside quotes, which is a blank only before a line feed.
+    /// After a carriage return outside quotes, which is a space only before a line feed.
     case carriageReturn(inWord: Bool)
     case hereDocument
     /// After a `!` in the place of a command.
@@ -79,8 +79,8 @@ public struct Tokenizer {
 
   var hereDocuments: [(index: Int, delimiter: [UInt8], stripsTabs: Bool)] = []
   var hereLine: [UInt8] = []
-  /// A line that would end the here-document but for its blanks.
-  var blankedDelimiter: Int?
+  /// A line that would end the here-document but for its spaces.
+  var paddedDelimiterLine: Int?
 
   /// The number of the next byte's line, and how many of that line's bytes were in earlier pieces of input.
   public internal(set) var line: Int
@@ -255,7 +255,7 @@ public struct Tokenizer {
         position += 1
         if byte == UInt8(ascii: "\n") {
           startLine(position, &lineStart)
-          // A backslash at the end of a line joins it with the next. Alone between blanks it isn't a word.
+          // A backslash at the end of a line joins it with the next. Alone between spaces it isn't a word.
           if current.isEmpty, bareCount == 0, quoteStart == wordStart {
             mode = .gap
             continues = true
@@ -301,7 +301,7 @@ public struct Tokenizer {
           openQuote(.ansi, column - 1)
         } else {
           current.append(UInt8(ascii: "$"))
-          variables.noteSign()
+          variables.noteDollar()
           mode = .bare
         }
       case .carriageReturn(let inWord):
@@ -318,7 +318,10 @@ public struct Tokenizer {
           mode = .gap
         }
       case .comment, .skip:
-        if isCommentNew { (hasGluedComment, isCommentNew) = (!RequestLine.isBlank(byte), false) }
+        if isCommentNew {
+          hasGluedComment = !RequestLine.isBlank(byte)
+          isCommentNew = false
+        }
         let end = Self.endOfLine(input, position)
         position = end
         if end < input.count { mode = .gap }
@@ -380,14 +383,14 @@ public struct Tokenizer {
     if let document = hereDocuments.first {
       throw .badArguments(
         "the here-document is never closed",
-        cause: blankedDelimiter.map { "line \($0) has blanks beside \(Quoting.shown(document.delimiter))" },
+        cause: paddedDelimiterLine.map { "line \($0) has blanks beside \(Quoting.shown(document.delimiter))" },
         remedy: "end it with a line that contains only \(Quoting.shown(document.delimiter))", at: words[document.index])
     }
     return words.isEmpty ? nil : takeStatement()
   }
 
   /// The finished words of the statement at the end of the input, and the word that is still being typed, which is
-  /// empty after a blank. Nil in a comment or a here-document, where there is nothing to complete.
+  /// empty after a space. Nil in a comment or a here-document, where there is nothing to complete.
   public var unfinished: (words: [Word], typed: Word, quote: Character?)? {
     if isJSON {
       if heldBack.contains(UInt8(ascii: "\n")) {
@@ -401,10 +404,11 @@ public struct Tokenizer {
     case .comment, .hereDocument, .systemLine, .skip: return nil
     case .gap: return (words, Word([], line: line, column: consumedOfLine + 1), nil)
     default:
-      var (bytes, variables) = (current, self.variables)
+      var bytes = current
+      var variables = self.variables
       if case .dollar = mode {
         bytes.append(UInt8(ascii: "$"))
-        variables.noteSign()
+        variables.noteDollar()
       }
       variables.end(at: bytes.count)
       let origin: Word.Origin = bareCount == nil ? .bare : .quoted
@@ -465,7 +469,9 @@ public struct Tokenizer {
       }
       hereDocuments.append((words.count, delimiter, stripsTabs))
       // As in a shell, quotes around the delimiter keep every `$`.
-      (word.bytes, word.variableParts, word.template) = ([], [], word.origin == .bare ? .text : nil)
+      word.bytes = []
+      word.variableParts = []
+      word.template = word.origin == .bare ? .text : nil
       word.origin = .hereDocument
     }
     if tail == nil, word.origin == .bare, !words.isEmpty, word.bytes.count <= 2, let first = word.bytes.first,
@@ -543,8 +549,10 @@ public struct Tokenizer {
     template = nil
     hereDocuments = []
     hereLine = []
-    blankedDelimiter = nil
-    (continues, hasGluedComment, isCommentNew) = (false, false, false)
+    paddedDelimiterLine = nil
+    continues = false
+    hasGluedComment = false
+    isCommentNew = false
     bareCount = nil
     tail = nil
     tailIsReread = false
@@ -553,7 +561,7 @@ public struct Tokenizer {
 
   // MARK: Scanning
 
-  /// The text without the carriage returns that end its lines: the system's shell takes them for a part of a word.
+  /// The text without the carriage returns that end its lines: the system shell takes them for a part of a word.
   private static func withLineFeeds(_ text: [UInt8]) -> [UInt8] {
     guard text.contains(UInt8(ascii: "\r")) else { return text }
     return text.indices.filter { index in

@@ -1,8 +1,8 @@
-/// Characters that word processors and web pages put in place of plain dashes, quotes and blanks.
+/// Characters that word processors and web pages put in place of plain dashes, quotes and spaces.
 ///
 ///     get /app –prefix      an en dash in place of --
 ///     put a “one two”       quotes that don't hold the words together
-///     put a b               a no-break blank that doesn't separate them
+///     put a b               a no-break space that doesn't separate them
 enum Typography {
   private static func isDash(_ scalar: Unicode.Scalar) -> Bool {
     ("\u{2010}"..."\u{2015}").contains(scalar) || scalar == "\u{2212}"
@@ -17,14 +17,15 @@ enum Typography {
   }
 
   /// Returns the first character that stands where a plain one would have a meaning: a dash at the start of the word, a
-  /// blank anywhere, a quote where one can open. Leaves the apostrophe of `it’s` alone.
-  static func slip(in bytes: some Collection<UInt8>) -> Unicode.Scalar? {
+  /// space anywhere, a quote where one can open. Leaves the apostrophe of `it’s` alone.
+  static func lookalike(in bytes: some Collection<UInt8>) -> Unicode.Scalar? {
     guard bytes.reduce(0, |) >= 0x80 else { return nil }
     var previous: Unicode.Scalar?
     for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
       defer { previous = scalar }
       if scalar.isASCII { continue }
-      if isBlank(scalar) || isQuote(scalar) && previous.map("=:,([{".unicodeScalars.contains) ?? true { return scalar }
+      let canOpenQuote = previous.map("=:,([{".unicodeScalars.contains) ?? true
+      if isBlank(scalar) || (isQuote(scalar) && canOpenQuote) { return scalar }
     }
     return plainFlag(bytes) == nil ? nil : String(decoding: bytes, as: UTF8.self).unicodeScalars.first { isDash($0) }
   }

@@ -7,15 +7,15 @@ struct VariableParts {
   /// The parts with a `$`, as positions in the bytes of the word.
   private(set) var found: [Range<Int>] = []
   private var start = 0
-  private var hasSign = false
+  private var hasDollar = false
 
   /// Called when a `$` is read that isn't quoted.
-  mutating func noteSign() { hasSign = true }
+  mutating func noteDollar() { hasDollar = true }
 
   /// Called before a quote or an escape, and at the end of the word.
   mutating func end(at position: Int) {
-    if hasSign { found.append(start..<position) }
-    hasSign = false
+    if hasDollar { found.append(start..<position) }
+    hasDollar = false
   }
 
   /// Called after a quote or an escape.

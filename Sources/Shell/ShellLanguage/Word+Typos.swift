@@ -10,20 +10,21 @@ extension Word {
         remedy: "to keep it as typed, quote it: \(Quoting.shown(Array(Quoting.quoted(verbatim, always: true).utf8)))",
         at: self)
     }
-    guard origin == .bare, let slip = Typography.slip(in: bytes) else { return }
+    guard origin == .bare, let lookalike = Typography.lookalike(in: bytes) else { return }
     if let plainFlag {
       throw .badArguments(
-        "\(shown) begins with \(slip), which is not a plain dash",
+        "\(shown) begins with \(lookalike), which is not a plain dash",
         remedy: "did you mean \(plainFlag)? Quote the word to keep it as typed", at: self)
     }
-    guard slip.isPrintable else {
-      let code = String(slip.value, radix: 16, uppercase: true)
+    guard lookalike.isPrintable else {
+      let code = String(lookalike.value, radix: 16, uppercase: true)
       throw .badArguments(
         "there is a special blank (U+\(String(repeating: "0", count: max(0, 4 - code.count)) + code)) in \(shown)",
         remedy: "type a plain one; quote the word to keep it as typed", at: self)
     }
     throw .badArguments(
-      "\(slip) in \(shown) is not a plain quote", remedy: "type ' or \"; quote the word to keep it as typed", at: self)
+      "\(lookalike) in \(shown) is not a plain quote", remedy: "type ' or \"; quote the word to keep it as typed",
+      at: self)
   }
 
   /// The flag that was probably meant, such as `--prefix` for `–prefix` with a typographic dash; nil for other words.

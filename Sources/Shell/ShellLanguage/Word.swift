@@ -39,7 +39,7 @@ public struct Word: Sendable, Equatable {
     set { allMarks.variableParts = newValue }
   }
 
-  /// The parts that variables have filled. They are data, whatever signs they contain.
+  /// The parts that variables have filled. They are data, whatever characters they contain.
   public var valueParts: [Range<Int>] {
     get { allMarks.valueParts }
     set { allMarks.valueParts = newValue }

@@ -33,7 +33,7 @@ package final class Completer: Sendable {
     struct Word: Sendable {
       var bytes: [UInt8]
       var description: String?
-      /// False for a folder in a path, after which the user continues to type.
+      /// False for a directory in a path, after which the user continues to type.
       var isWhole = true
 
       init(_ bytes: [UInt8], _ description: String? = nil, isWhole: Bool = true) {

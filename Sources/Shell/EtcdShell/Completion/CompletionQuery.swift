@@ -26,7 +26,10 @@ final class CompletionQuery: Sendable {
       do {
         try await ask(self)
       } catch {
-        learn { ($0.hasMore, $0.failure) = (true, Self.text(of: ShellError(any: error))) }
+        learn {
+          $0.hasMore = true
+          $0.failure = Self.text(of: ShellError(any: error))
+        }
       }
       end()
     }
@@ -44,7 +47,10 @@ final class CompletionQuery: Sendable {
     _ = await timer.result
     return state.withLock { state in
       var found = state.found
-      if state.end == nil { (found.hasMore, found.isPartial) = (true, true) }
+      if state.end == nil {
+        found.hasMore = true
+        found.isPartial = true
+      }
       return found
     }
   }

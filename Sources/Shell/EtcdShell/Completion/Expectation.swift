@@ -23,7 +23,7 @@ enum Expectation: Sendable {
 extension CommandTable {
   func expectation(at line: TypedLine) -> Expectation { expectation(after: line.words[...], typed: line.typed) }
 
-  /// True after the sign of a redirection, unless the command takes the sign as a word.
+  /// True after a redirection operator, unless the command treats it as text.
   func expectsFile(at line: TypedLine, _ settings: Settings) -> Bool {
     guard let sign = line.words.last?.sign, sign != .pipe else { return false }
     return Line(Statement(words: line.words + [Word(line.typed)]), self, settings).tailCount > 0

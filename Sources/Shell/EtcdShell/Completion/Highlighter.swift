@@ -36,8 +36,8 @@ struct Highlighter: Sendable {
       }
     }
     if let quote = line.openQuote { styles[quote] = Style.bad }
-    for index in line.places.indices where line.isSystemSign(at: index) { styles[index] = Style.command }
-    for statement in line.statements where !line.isSystemSign(at: line.range(of: statement.words[0]).lowerBound) {
+    for index in line.places.indices where line.isSystemLineStart(at: index) { styles[index] = Style.command }
+    for statement in line.statements where !line.isSystemLineStart(at: line.range(of: statement.words[0]).lowerBound) {
       let words = statement.words.dropLast(Line(statement, table, settings).tailCount)
       let sign = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
       for (word, style) in sign + self.styles(of: words, in: line, settings)
@@ -65,7 +65,7 @@ struct Highlighter: Sendable {
     }
   }
 
-  /// True if the lines that follow are the command's, and no commands.
+  /// True if the lines that follow are the command's input rather than commands.
   private func readsOwnLines(_ statement: Statement, _ settings: Settings) -> Bool {
     let words = settings.expanded(statement.words)
     guard let command = table[table.fullFirst(words[0].text)] else { return false }
@@ -80,7 +80,7 @@ struct Highlighter: Sendable {
     for (index, word) in words.enumerated().prefix(Self.wordLimit) {
       let before = meant[..<(index == 0 ? 0 : index + meant.count - words.count)]
       let range = line.range(of: word)
-      // Unfinished JSON is split as if it were no JSON, but its places show that it may become one word.
+      // Unfinished JSON is split as if it were not JSON, but its places show that it may become one word.
       if range.lowerBound > 0, line.places[range.lowerBound - 1] == .word { break }
       let isTyped = range.upperBound == line.places.count
       if let style = style(of: word, after: before, isTyped: isTyped, settings) { styles.append((word, style)) }
@@ -182,7 +182,13 @@ private struct ScannedLine {
       let statement = Self.read(byte, &tokenizer)
       let place = tokenizer.place
       if place == .quoted, before != .quoted { openQuote = places.count }
-      places.append(before == .quoted ? .quoted : isNewline && place != before ? .gap : place)
+      if before == .quoted {
+        places.append(.quoted)
+      } else if isNewline, place != before {
+        places.append(.gap)
+      } else {
+        places.append(place)
+      }
       guard let statement else { continue }
       statements.append(statement)
       if isLast(statement) {
@@ -214,8 +220,8 @@ private struct ScannedLine {
     return unfinished.words + (unfinished.typed.bytes.isEmpty ? [] : [unfinished.typed])
   }
 
-  /// True for the `!` before a line for the system's shell.
-  func isSystemSign(at index: Int) -> Bool {
+  /// True for the `!` before a line for the system shell.
+  func isSystemLineStart(at index: Int) -> Bool {
     places[index] == .systemLine && (index == 0 || places[index - 1] != .systemLine)
   }
 

@@ -2,11 +2,11 @@ import DiskIO
 import EtcdAPI
 import ShellLanguage
 
-/// A snapshot, a backend file or a member's folder that a user has named. One that comes through a pipe is held in memory.
+/// A snapshot, a backend file or a member's directory that a user has named. One that comes through a pipe is held in memory.
 public struct BackupSource: Sendable {
   public let path: String
   public let disk: any Disk
-  /// Whether to read what is sound in spite of damage.
+  /// Whether to read what is intact in spite of damage.
   public let salvages: Bool
 
   /// - Parameters:
@@ -44,7 +44,7 @@ public struct BackupSource: Sendable {
     }
   }
 
-  /// Adds the way out to an error from reading it.
+  /// Adds a remedy to an error from reading it.
   public func explained(_ error: EtcdError) -> ShellError {
     var explained = ShellError(error)
     guard error.code == .dataLoss, !salvages else { return explained }

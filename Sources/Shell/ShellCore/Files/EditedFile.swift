@@ -7,7 +7,7 @@ import ShellLanguage
 ///
 /// Editors end a text with a newline. If the value has none, one is added for the editor and removed afterwards.
 package struct EditedFile {
-  /// Opens the file `$1` in the system's shell. The variables may contain flags as well as the editor's name.
+  /// Opens the file `$1` in the system shell. The variables may contain flags as well as the editor's name.
   package static let editor = "${VISUAL:-${EDITOR:-vi}} \"$1\""
 
   package let path: String

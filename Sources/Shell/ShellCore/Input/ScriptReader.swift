@@ -62,15 +62,15 @@ package final class ScriptReader: LineInput {
   }
 
   /// Returns the next statement if it needs no more input.
-  func statementAtHand() throws(ShellError) -> Statement? {
+  func bufferedStatement() throws(ShellError) -> Statement? {
     try state.withLock { state throws(ShellError) in try Self.step(&state).0 }
   }
 
-  /// Goes on where no statement is at hand, but only with input that has already been written.
+  /// Continues where no statement is at hand, but only with input that has already been written.
   func statementFromArrivedInput() async throws -> Statement? {
     while !state.withLock({ $0.isAtEnd || $0.tokenizer.isLost }), size != nil || hasArrived() {
       try await fill()
-      if let statement = try statementAtHand() { return statement }
+      if let statement = try bufferedStatement() { return statement }
     }
     return nil
   }
@@ -130,7 +130,7 @@ package final class ScriptReader: LineInput {
   var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
 
   /// The first line of a file that is not in UTF-8; nil if none has been read.
-  var foreignLine: Int? { state.withLock { $0.file.foreignLine } }
+  var firstNonUTF8Line: Int? { state.withLock { $0.file.firstNonUTF8Line } }
 
   /// True if some of the bytes read so far are left.
   package var hasMore: Bool { state.withLock { $0.position < $0.input.count } }
@@ -213,7 +213,8 @@ package final class ScriptReader: LineInput {
 
   package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {
     let (input, first) = state.withLock { ($0.input, $0.position) }
-    var (position, count) = (first, 0)
+    var position = first
+    var count = 0
     input.withUnsafeBytes { input in
       while position < input.count, case let start = input.baseAddress! + position,
         let end = memchr(start, 0x0a, input.count - position).map({ UnsafeRawPointer($0) }),

@@ -9,7 +9,7 @@ package struct TextFileReader {
   /// Whether the line ends may be those of old Macs. Only a whole file shows it, not the first piece from a pipe.
   let isFile: Bool
   /// The first line that is not UTF-8, counted from 1. Its bytes are left as they are.
-  private(set) var foreignLine: Int?
+  private(set) var firstNonUTF8Line: Int?
 
   private var isFirst = true
   private var wide: UTF16Reader?
@@ -43,7 +43,7 @@ package struct TextFileReader {
 
   /// Checks the lines that end in this text, because a character may continue in the next piece.
   private mutating func check(_ text: [UInt8]) {
-    guard foreignLine == nil else { return }
+    guard firstNonUTF8Line == nil else { return }
     // Within a very long line, memchr finds out much sooner that there is no end.
     guard memchr(text, Int32(Self.newline), text.count) != nil, let end = text.lastIndex(of: Self.newline) else {
       return unchecked += text
@@ -55,7 +55,7 @@ package struct TextFileReader {
     {
       let flawed = lines.split(separator: Self.newline, omittingEmptySubsequences: false)
         .firstIndex { String(validating: $0, as: UTF8.self) == nil }
-      foreignLine = flawed.map { line + $0 }
+      firstNonUTF8Line = flawed.map { line + $0 }
     }
     line += lineCount
   }
@@ -67,16 +67,18 @@ package struct TextFileReader {
     for offset in stride(from: 0, to: whole, by: 8) {
       bits |= text.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
     }
-    var (count, start) = (0, 0)
+    var count = 0
+    var start = 0
     while start < text.count, let end = memchr(text.baseAddress! + start, Int32(newline), text.count - start) {
-      (count, start) = (count + 1, UnsafeRawPointer(end) - text.baseAddress! + 1)
+      count = count + 1
+      start = UnsafeRawPointer(end) - text.baseAddress! + 1
     }
     return (bits & 0x8080_8080_8080_8080 == 0, count)
   }
 
   /// Checks the last line, which needs no line end.
   package mutating func finish() {
-    if foreignLine == nil, String(validating: unchecked, as: UTF8.self) == nil { foreignLine = line }
+    if firstNonUTF8Line == nil, String(validating: unchecked, as: UTF8.self) == nil { firstNonUTF8Line = line }
     unchecked = []
   }
 }

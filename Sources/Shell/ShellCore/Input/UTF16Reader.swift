@@ -5,7 +5,7 @@ struct UTF16Reader {
   /// Bytes of a character that continues in the next piece.
   private var rest: [UInt8] = []
 
-  /// Nil if the first bytes of the file are no byte order mark of UTF-16.
+  /// Nil if the first bytes of the file are not a UTF-16 byte order mark.
   init?(head: [UInt8]) {
     switch head.prefix(2) {
     case [0xff, 0xfe]: isBigEndian = false
@@ -17,7 +17,8 @@ struct UTF16Reader {
   mutating func read(_ piece: some Sequence<UInt8>) -> [UInt8] {
     let bytes = rest + piece
     var units = stride(from: 0, to: bytes.count - 1, by: 2).map { index in
-      let (first, second) = (UInt16(bytes[index]), UInt16(bytes[index + 1]))
+      let first = UInt16(bytes[index])
+      let second = UInt16(bytes[index + 1])
       return isBigEndian ? first << 8 | second : second << 8 | first
     }
     if let last = units.last, UTF16.isLeadSurrogate(last) { units.removeLast() }

@@ -6,7 +6,7 @@ package enum Audience: Equatable, Sendable {
   case person
   /// A program, file or variable that the line names. `atTerminal`: a person reads the notes on standard error.
   case pipe(atTerminal: Bool)
-  /// Reads etch's standard output, which is no terminal.
+  /// Reads etch's standard output, which is not a terminal.
   case script
   /// Expects the bytes of etcdctl or etcdutl, also at a terminal: scripts run them by `ssh -t` and `kubectl exec -it`.
   case etcdctl
@@ -20,6 +20,7 @@ package enum Audience: Equatable, Sendable {
 extension Session {
   package func audience(of output: Console) -> Audience {
     guard conventions.program == .etch else { return .etcdctl }
-    return output.isRedirected ? .pipe(atTerminal: console.isTerminal) : console.isTerminal ? .person : .script
+    if output.isRedirected { return .pipe(atTerminal: console.isTerminal) }
+    return console.isTerminal ? .person : .script
   }
 }

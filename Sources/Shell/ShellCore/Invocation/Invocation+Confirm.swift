@@ -11,10 +11,10 @@ extension Invocation {
 
   package func confirm(_ question: String) async throws { try await confirm(Question(question)) }
 
-  /// Returns after a yes, and at once in a script or with `--yes`. A no is thrown, so that it also ends the lines that were
-  /// waiting behind this one.
+  /// Returns if the user confirms, and immediately in a script or with `--yes`. Throws if the user declines, which also
+  /// cancels any lines entered together with this one.
   ///
-  /// - Parameter state: told after a no.
+  /// - Parameter state: printed if the user declines.
   package func confirm(_ question: Question, otherwise state: String = Question.declined) async throws {
     if try await isConfirmed(question) { return }
     console.writeErrorLine(state)
@@ -45,7 +45,7 @@ extension Invocation {
       if answer == "l", let listAll = question.listAll {
         try await page(listAll)
       } else {
-        // A stray line is no no either: the rest of its paste would then run.
+        // Ask again instead of assuming no: the line may be part of a paste, whose remaining lines would then run.
         tell(question.listAll == nil ? "answer y or n" : "answer y or n, or l to list all keys")
       }
     }
@@ -81,12 +81,15 @@ extension Invocation {
 }
 
 extension Session {
-  /// A sentence on the keys that end with the node in use; nil if none do.
+  /// A warning about the keys that would be lost by leaving the current node; nil if there are none.
   package func lossOnLeaving() async -> String? {
     guard node.isInMemory else { return nil }
     let all = KeyRange.all
     // An embedded cluster may have no quorum.
-    let request = RangeRequest(all) { ($0.countOnly, $0.serializable) = (true, true) }
+    let request = RangeRequest(all) {
+      $0.countOnly = true
+      $0.serializable = true
+    }
     let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await etcd.range(request) }
     guard let count = found?.count, count > 0 else { return nil }
     return "this loses the in-memory node and its \(keyCount(Int(count)))"

@@ -135,7 +135,7 @@ extension CommandTable.Parsed {
     if viewpoint.directory.isEmpty, !command.parameters.contains(where: { $0.kind == .directory }) { return words }
     // Words after `--` may belong to a program that the command runs.
     let runsProgram = command.parameters.last.map { $0.kind == .text && $0.isRepeated } ?? false
-    let end = runsProgram ? wordsBeforeDashes ?? words.count : words.count
+    let end = runsProgram ? leadingWordCount : words.count
     return words.enumerated().map { index, word in
       guard index < end,
         word.origin != .hereDocument || index < command.parameters.count - 1 || command.maximumWords < .max

@@ -56,7 +56,7 @@ extension Invocation {
     report(fields() + ["text": .text(sentence)]) { console.writeLine(sentence) }
   }
 
-  /// Reports a result that is no sentence. JSON has the fields; in all other formats, `look` writes to the console.
+  /// Reports a result that is not a sentence. JSON has the fields; in all other formats, `look` writes to the console.
   package func report(_ fields: @autoclosure () -> Record, look: () throws -> Void) rethrows {
     guard printsFields else { return try look() }
     if let document { document.add(result: fields()) } else { console.write(fields().jsonLine) }

@@ -73,11 +73,15 @@ package struct Invocation: Sendable {
 
   /// `-w` if given with this command, else the session's.
   package var format: OutputFormat {
-    (flags.isEmpty ? nil : given(GlobalFlags.format)) ?? (console.isPlain ? .simple : session.format)
+    if !flags.isEmpty, let format = given(GlobalFlags.format) { return format }
+    return console.isPlain ? .simple : session.format
   }
 
   /// `--hex` if given with this command, else the session's.
-  package var isHex: Bool { (flags.isEmpty ? nil : given(GlobalFlags.hex)) ?? (!console.isPlain && session.isHex) }
+  package var isHex: Bool {
+    if !flags.isEmpty, let isHex = given(GlobalFlags.hex) { return isHex }
+    return !console.isPlain && session.isHex
+  }
 
   // MARK: Flags
 
@@ -115,7 +119,7 @@ package struct Invocation: Sendable {
   // MARK: Positional words whose kind the parser has already checked
 
   /// The word at `index` as a number. Its parameter must be of kind `integer` or `watch`.
-  package func integer(at index: Int) -> Int64 { try! Numbers.integer(words[index].text) { ShellError($0) } }
+  package func integer(at index: Int) -> Int64 { try! Numbers.integer(words[index].text) { ShellError($0.rawValue) } }
 
   /// The word at `index` as a lease ID. Its parameter must be of kind `lease`.
   package func lease(at index: Int) -> Int64 { Numbers.lease(words[index].text)! }

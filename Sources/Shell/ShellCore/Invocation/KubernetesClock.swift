@@ -22,12 +22,17 @@ package struct KubernetesClock {
   package init?(of etcd: any Etcd) async {
     let found = try? await etcd.range(
       .with {
-        ($0.key, $0.rangeEnd, $0.limit, $0.keysOnly) = (Self.leases.key, Self.leases.end, 1, true)
-        ($0.sortTarget, $0.sortOrder) = (.mod, .descend)
+        $0.key = Self.leases.key
+        $0.rangeEnd = Self.leases.end
+        $0.limit = 1
+        $0.keysOnly = true
+        $0.sortTarget = .mod
+        $0.sortOrder = .descend
       })
     guard let found, let kv = found.kvs.first else { return nil }
     self.etcd = etcd
-    (key, newest) = (kv.key, found.header.revision)
+    key = kv.key
+    newest = found.header.revision
   }
 
   /// The times of the revisions between the renewals that the history still has.
@@ -47,7 +52,8 @@ package struct KubernetesClock {
     let oldest = await etcd.oldestRevision() ?? 1
     // The lease may be younger than the history.
     guard let start = try? await etcd.range(.with { $0.key = key }).kvs.first?.createRevision else { return nil }
-    var (low, high) = (max(oldest, start), newest)
+    var low = max(oldest, start)
+    var high = newest
     while low < high {
       let middle = low + (high - low + 1) / 2
       guard let then = await renewal(upTo: middle) else { return nil }

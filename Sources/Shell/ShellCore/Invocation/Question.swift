@@ -1,8 +1,8 @@
 import GoText
 
-/// A question for consent, with the facts that the answer is about.
+/// A confirmation prompt, with the facts that the user needs to answer it.
 package struct Question: Sendable {
-  /// The usual words after a no.
+  /// The default message after the user declines.
   package static let declined = "nothing was written"
 
   package var text: String
@@ -13,10 +13,13 @@ package struct Question: Sendable {
   /// True if Enter alone means yes, for a question whose yes writes nothing.
   package var isYesByDefault = false
 
-  package init(_ text: String, facts: [String] = []) { (self.text, self.facts) = (text, facts) }
+  package init(_ text: String, facts: [String] = []) {
+    self.text = text
+    self.facts = facts
+  }
 
-  /// Asks in the place of the prompt, for the commands that a full-screen view runs. A key there names nothing, so even the
-  /// write of one key is asked.
+  /// Asks in the place of the prompt, for the commands that a full-screen view runs. A keystroke is easily made
+  /// by accident, so even a single-key write needs confirmation there.
   @TaskLocal package static var askInView: Asker?
 
   /// A class, because optimised code of Swift 6.3 crashes when it binds a task-local value that is an async function.

@@ -63,16 +63,16 @@ struct Spellings: Sendable {
       return (try await invocation.revision(typed, at: word), word)
     }
     guard second.isStart else { return found }
-    throw found == nil
-      ? ShellError.noRevision(word, withTimes: invocation.takesTimes)
-      : ShellError.badArguments("\(invocation.command.name) takes one revision, and this is a second", at: word)
+    if found == nil { throw ShellError.noRevision(word, withTimes: invocation.takesTimes) }
+    throw ShellError.badArguments("\(invocation.command.name) takes one revision, and this is a second", at: word)
   }
 }
 
 extension Invocation {
   /// The positions of the words that aren't for a program that the command runs.
   fileprivate var keyIndices: Range<Int> {
-    0..<(command.syntax == .programAfterDashes ? wordsBeforeDashes ?? words.count : words.count)
+    guard command.syntax == .programAfterDashes, let wordsBeforeDashes else { return words.indices }
+    return 0..<wordsBeforeDashes
   }
 
   fileprivate func flaggedRevision(at word: Word) async throws -> Int64 {
@@ -83,7 +83,8 @@ extension Invocation {
     let number = flags[Revision.start]
     // etcdctl's get sends negative numbers, which etcd ignores.
     if !isExtended, command.effects.contains(.readsKeys) { return number }
-    return number < 0 && number != .min ? try await revision(.before(-number), at: word) : try count(Revision.start)
+    if number < 0, number != .min { return try await revision(.before(-number), at: word) }
+    return try count(Revision.start)
   }
 
   /// Splits a word such as `/app/port@812`. The revision is nil if the word has none, or if the `@` belongs to the key.

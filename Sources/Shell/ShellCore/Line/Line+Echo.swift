@@ -11,7 +11,8 @@ extension Line {
       if word.isVariable { return word.text }
       if secrets.isSecretValue(at: index, of: words) || mask.isPassword(word) { return PasswordMask.mask }
       if word.origin == .hereDocument { return "<<… (\(word.bytes.count) bytes)" }
-      return mask.applied(toWord: word) ?? (word.template == nil ? Quoting.quoted(word) : word.text)
+      if let masked = mask.applied(toWord: word) { return masked }
+      return word.template == nil ? Quoting.quoted(word) : word.text
     }
     if words.count > 1, words[words.count - 2].isKeyword("!") {
       let line = "!" + words[words.count - 1].text

@@ -1,6 +1,6 @@
 import ShellLanguage
 
-/// A statement, read once. Running it, `--check`, `--batch`, the warnings and the highlighter all use this value.
+/// A parsed statement. Running it, `--check`, `--batch`, the warnings and the highlighter all use this value.
 ///
 ///     time let n = ll /app/$env | wc -l        with `alias ll ls -l` and env=prod
 ///
@@ -11,13 +11,13 @@ import ShellLanguage
 package struct Line: Sendable {
   /// The statement as it was typed.
   package let statement: Statement
-  /// The outermost command, or the first mistake.
+  /// The outermost command, or the first error.
   package let command: Result<CommandTable.Parsed, ShellError>
-  /// The number of words from the operator on; 0 without one. Known even if the line has a mistake.
+  /// The number of words in the pipe or redirection, including its operator. Known even if the line has an error.
   package let tailCount: Int
-  /// The variable that the line sets, also if its command has a mistake.
+  /// The variable that the line sets, also if its command has an error.
   package let assignedName: String?
-  let habits: [LintWarning]
+  let warnings: [LintWarning]
   private let isVariableMissing: Bool
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]
@@ -36,11 +36,14 @@ package struct Line: Sendable {
       command = .failure(error)
       tailCount = reader.tailCount ?? statement.words.dropFirst().drop { $0.sign == nil }.count
     }
-    (self.statement, isVariableMissing) = (statement, reader.isVariableMissing)
-    (assignedName, habits, words) = (reader.assignedName, reader.habits, reader.words)
+    self.statement = statement
+    isVariableMissing = reader.isVariableMissing
+    assignedName = reader.assignedName
+    warnings = reader.warnings
+    words = reader.words
   }
 
-  /// Reads a write with only plain words, of which a script may have millions, without a ``LineReader``. Nil for other lines.
+  /// The fast path for a write without variables or operators, of which a script may have millions. Nil for other lines.
   init?(plain statement: Statement, _ table: CommandTable) {
     let words = statement.words
     guard statement.tail == nil, !statement.isBackground, !words.isEmpty,
@@ -49,14 +52,17 @@ package struct Line: Sendable {
     else { return nil }
     let head = CommandTable.Head(parsed: .init(command: found), first: words[0], end: 1)
     do { command = .success(try table.parse(words[1...], after: head)) } catch { command = .failure(error) }
-    (self.statement, self.words, tailCount, assignedName, habits, isVariableMissing) = (
-      statement, words, 0, nil, [], false
-    )
+    self.statement = statement
+    self.words = words
+    tailCount = 0
+    assignedName = nil
+    warnings = []
+    isVariableMissing = false
   }
 
-  /// True if the line has this mistake whatever the values of its variables are.
+  /// True if the line has this error whatever the values of its variables are.
   package func isCertain(_ error: ShellError) -> Bool {
-    isVariableMissing || habits.contains { $0.message == error.message }
+    isVariableMissing || warnings.contains { $0.error == error }
   }
 
   /// The error without the line's passwords.
@@ -67,9 +73,12 @@ package struct Line: Sendable {
 
 extension CommandTable.Parsed {
   /// The command and those that it runs, from the outside in: `time put /a 1`, `put /a 1`.
-  package var layers: [CommandTable.Parsed] { [self] + (command.syntax == .quotation ? [] : inner?.layers ?? []) }
+  package var layers: [CommandTable.Parsed] {
+    guard command.syntax != .quotation, let inner else { return [self] }
+    return [self] + inner.layers
+  }
 
-  /// All that the line may do, with the commands that it runs and their pipes and files.
+  /// Everything that the line may do, including the commands that it runs and their pipes and files.
   package var allEffects: Effects {
     layers.reduce([]) { $0.union($1.effects).union($1.redirection?.effects ?? []) }
   }
@@ -77,12 +86,18 @@ extension CommandTable.Parsed {
 
 extension Word {
   fileprivate var isPlain: Bool {
-    !mayHaveVariables && gluedSign == nil && !(endsBare && bytes.last.map(";|<>".utf8.contains) == true)
+    if mayHaveVariables || attachedOperator != nil { return false }
+    guard endsBare, let last = bytes.last else { return true }
+    return !";|<>".utf8.contains(last)
   }
 
-  /// The operator that the word is unless its command takes it as data. The calling shell has read an argument's quotes.
+  /// The pipe or redirection operator that this word spells; its command may still treat it as text.
+  ///
+  /// Nil for a command-line argument, which must have been quoted to get past the calling shell.
   package var sign: Statement.Tail.Operator? {
-    bytes.count <= 2 && bytes.first.map("|<>".utf8.contains) == true && origin == .bare && endsBare
-      ? Statement.Tail.Operator(rawValue: text) : nil
+    guard bytes.count <= 2, let first = bytes.first, "|<>".utf8.contains(first), origin == .bare, endsBare else {
+      return nil
+    }
+    return Statement.Tail.Operator(rawValue: text)
   }
 }

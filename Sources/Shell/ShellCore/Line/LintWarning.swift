@@ -2,10 +2,10 @@ import EtcdAPI
 import Platform
 import ShellLanguage
 
-/// Something that means one thing to a shell, and another here. A script that has relied on it keeps its result and gets
-/// a warning.
+/// A warning about syntax that means something different in etch than in a Unix shell. By default a script still runs
+/// the line, because it may rely on the result.
 package struct LintWarning: Sendable {
-  /// The places where the line is refused instead.
+  /// When the warning becomes an error.
   package enum Refusal: Sendable { case strictOrTyped, strict, never }
 
   var message: String
@@ -24,27 +24,37 @@ package struct LintWarning: Sendable {
     self.word = word
     self.refusal = refusal
   }
+
+  var error: ShellError { .badArguments(message, remedy: remedy, run: commands, at: word) }
 }
 
 extension Session {
-  private static let warningsMax = 10
+  private static let warningLimit = 10
 
-  /// Warns of a habit, or refuses it.
-  ///
-  /// - Parameter isCounted: false for a warning that is shown however many have come before it.
-  package func object(to habit: LintWarning, isCounted: Bool = true) throws(ShellError) {
-    let error = ShellError.badArguments(habit.message, remedy: habit.remedy, run: habit.commands, at: habit.word)
-    if settings.isStrict && habit.refusal != .never || habit.refusal == .strictOrTyped && isAttended {
-      throw error
+  private func isFatal(_ warning: LintWarning) -> Bool {
+    switch warning.refusal {
+    case .strictOrTyped: settings.isStrict || isAttended
+    case .strict: settings.isStrict
+    case .never: false
     }
+  }
+
+  /// Prints a warning, or throws it if this session treats it as an error.
+  ///
+  /// - Parameter isCounted: false to exempt the warning from the limit on a script's warnings.
+  package func warnOrThrow(_ warning: LintWarning, isCounted: Bool = true) throws(ShellError) {
+    if isFatal(warning) { throw warning.error }
     if isCounted, !isAttended {
       script[\.warningCount] += 1
       let count = script[\.warningCount]
-      if count == Self.warningsMax + 1 { console.writeErrorLine("warning: there are more; --check --strict lists all") }
-      if count > Self.warningsMax { return }
+      if count == Self.warningLimit + 1 {
+        console.writeErrorLine("warning: there are more; --check --strict lists all")
+      }
+      if count > Self.warningLimit { return }
     }
-    let place = input.scriptName.flatMap { name in habit.word.map { "\(name):\($0.line):\($0.column): " } } ?? ""
-    console.writeErrorLine("warning: \(place)\(describe(error))")
+    var location = ""
+    if let name = input.scriptName, let word = warning.word { location = "\(name):\(word.line):\(word.column): " }
+    console.writeErrorLine("warning: \(location)\(describe(warning.error))")
   }
 
   /// Replaces the variables in a word that a command has read from the script's next lines, or warns of them.
@@ -53,56 +63,63 @@ extension Session {
     if settings.isStrict {
       word.openTemplate()
       try variables.replace(in: &word, keepingJSON: true)
-    } else if let habit = LintWarning(keptVariableIn: word, variables, isSecret: true) {
-      try object(to: habit)
+    } else if let warning = LintWarning(unexpandedVariableIn: word, variables, isSecret: true) {
+      try warnOrThrow(warning)
     }
     return word
   }
 }
 
 extension LineReader {
-  /// Looks at a word before its variables are replaced.
+  /// Checks a word before its variables are replaced.
   ///
   /// - Parameter command: nil if the word may be a command's name.
-  mutating func noteHabits(inWordAt index: Int, of command: Command?) {
-    let (word, words, table) = (words[index], words, table)
-    var isSecret: Bool { SecretDetector(table: table).holdsSecret(words.map(\.text)) }
-    let isCompared = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")
-    let takesSigns = isCompared || command?.parameters.contains { $0.kind == .nodeGroups } == true
-    let found =
-      (takesSigns ? nil : LintWarning(gluedSignIn: word, isSecret: isSecret)) ?? LintWarning(expansionIn: word)
-      ?? (settings.isStrict ? nil : LintWarning(keptVariableIn: word, variables, isSecret: isSecret))
-    if let found { return habits.append(found) }
+  mutating func lint(wordAt index: Int, of command: Command?) {
+    if let warning = shellSyntaxWarning(forWordAt: index, of: command) { return warnings.append(warning) }
+    let word = words[index]
     // `$command /a`, `--$flag`
     guard variables.areInUse, let start = word.references.first?.place.lowerBound else { return }
     let isFlag =
       word.looksLikeFlag && !word.bytes[..<start].contains(UInt8(ascii: "=")) && command?.readsFlags != false
       && !words[..<index].contains { $0.text == "--" }
     if index == 0 {
-      habits.append(LintWarning("a variable chooses the command here", remedy: "write the command's name", at: word))
+      warnings.append(LintWarning("a variable chooses the command here", remedy: "write the command's name", at: word))
     } else if isFlag {
       let remedy = "write the flag's name; before a value with a dash, put --"
-      habits.append(LintWarning("a variable chooses the flag here", remedy: remedy, at: word))
+      warnings.append(LintWarning("a variable chooses the flag here", remedy: remedy, at: word))
     }
   }
 
-  /// Looks at a command as a whole.
-  mutating func noteHabits(of parsed: CommandTable.Parsed, _ words: ArraySlice<Word>) {
+  private func shellSyntaxWarning(forWordAt index: Int, of command: Command?) -> LintWarning? {
+    let word = words[index]
+    var isSecret: Bool { SecretDetector(table: table).holdsSecret(words.map(\.text)) }
+    let isComparison = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")
+    let takesNodeGroups = command?.parameters.contains { $0.kind == .nodeGroups } == true
+    if !isComparison, !takesNodeGroups, let warning = LintWarning(attachedOperatorIn: word, isSecret: isSecret) {
+      return warning
+    }
+    if let warning = LintWarning(expansionIn: word) { return warning }
+    if settings.isStrict { return nil }
+    return LintWarning(unexpandedVariableIn: word, variables, isSecret: isSecret)
+  }
+
+  /// Checks a command as a whole.
+  mutating func lint(_ parsed: CommandTable.Parsed, _ words: ArraySlice<Word>) {
     guard let first = words.first, let last = words.last, !first.isArgument else { return }
     // In a transaction a semicolon ends a request.
     if last.endsInSemicolon, parsed.command.readsFlags, parsed.command.syntax != .requests {
       let word = PasswordMask(words.map(\.bytes), table: table).applied(to: last.shown)
-      habits.append(
+      warnings.append(
         LintWarning(
           "\(word) includes its semicolon; a command needs none at its end", remedy: nil, at: last, refusal: .strict))
     }
     for (index, word) in parsed.words.enumerated() where word.endsBare && parsed.command.syntax != .literal {
-      if let habit = LintWarning(innerSignIn: parsed, at: index) { habits.append(habit) }
+      if let warning = LintWarning(embeddedOperatorIn: parsed, at: index) { warnings.append(warning) }
     }
     if words.count == 2, first.bytes.elementsEqual("export".utf8), last.origin != .variable,
       last.text.prefixMatch(of: /[A-Z_][A-Z0-9_]*=/) != nil
     {
-      habits.append(
+      warnings.append(
         LintWarning(
           "export writes the keys below a prefix, and sets no variable",
           remedy: "`connect ENDPOINTS` changes the cluster, and `let NAME = echo VALUE` sets a variable", at: first))
@@ -112,8 +129,8 @@ extension LineReader {
 
 extension LintWarning {
   /// `<file`, `|jq`, `2>/dev/null`
-  fileprivate init?(gluedSignIn word: Word, isSecret: @autoclosure () -> Bool) {
-    guard let sign = word.gluedSign else { return nil }
+  fileprivate init?(attachedOperatorIn word: Word, isSecret: @autoclosure () -> Bool) {
+    guard let sign = word.attachedOperator else { return nil }
     let isKnown = Statement.Tail.Operator(rawValue: sign) != nil
     self.init(
       "\(isSecret() ? "this" : word.shown) is an ordinary word, and no \(sign == "|" ? "pipe" : "redirection")",
@@ -121,23 +138,27 @@ extension LintWarning {
         + "; quote the word to keep it as typed", at: word)
   }
 
-  /// `get /a|jq .port`, `put /a< FILE`. A key may have a sign in it, so only those count that another word depends on.
-  fileprivate init?(innerSignIn parsed: CommandTable.Parsed, at index: Int) {
-    let (word, parameters) = (parsed.words[index], parsed.command.parameters)
+  /// `get /a|jq .port`, `put /a< FILE`. Keys may contain these characters, so the following argument decides.
+  fileprivate init?(embeddedOperatorIn parsed: CommandTable.Parsed, at index: Int) {
+    let word = parsed.words[index]
+    let parameters = parsed.command.parameters
     guard index < parameters.count, word.origin == .bare || !word.valueParts.isEmpty, word.sign == nil,
-      word.gluedSign == nil,
+      word.attachedOperator == nil,
       parameters[index].isKey || [.directory, .file].contains(parameters[index].kind),
       let place = word.bytes.indices.first(where: { place in
         "|<>".utf8.contains(word.bytes[place]) && !word.valueParts.contains { $0.contains(place) }
       })
     else { return nil }
-    let (sign, isFollowed) = (Character(Unicode.Scalar(word.bytes[place])), index + 1 < parsed.words.count)
-    let endsInSign = word.bytes[place...].allSatisfy { $0 == word.bytes[place] }
+    let sign = Character(Unicode.Scalar(word.bytes[place]))
+    let isFollowed = index + 1 < parsed.words.count
+    let endsInOperator = word.bytes[place...].allSatisfy { $0 == word.bytes[place] }
     let next = parameters.dropFirst(index + 1).first
+    // The program's argument would be read as the end of a range.
     let makesRange =
       sign == "|" && next?.isOptional == true && next?.isKey == true
       && !parsed.words.last!.bytes.contains(word.bytes[place])
-    guard parameters[index].kind == .file && sign == "|" || isFollowed && (endsInSign || makesRange) else { return nil }
+    let isPipeInFileName = parameters[index].kind == .file && sign == "|"
+    guard isPipeInFileName || (isFollowed && (endsInOperator || makesRange)) else { return nil }
     self.init(
       "the \(sign) in \(word.shown) is an ordinary character",
       remedy: "put blanks around it; quote the word to keep it as typed",
@@ -158,16 +179,16 @@ extension LintWarning {
     }
   }
 
-  /// A `$NAME` that stays as it is outside strict mode.
-  fileprivate init?(keptVariableIn word: Word, _ variables: Variables, isSecret: @autoclosure () -> Bool) {
+  /// A `$NAME` that is not expanded outside strict mode.
+  fileprivate init?(unexpandedVariableIn word: Word, _ variables: Variables, isSecret: @autoclosure () -> Bool) {
     if word.template == .jsonWithGaps { return nil }
     var opened = word
     opened.openTemplate()
     let known = variables.values
-    let meant = opened.references.map(\.name).first { known[$0] != nil || getenv($0) != nil }
+    let definedName = opened.references.map(\.name).first { known[$0] != nil || getenv($0) != nil }
     if word.template != nil {
-      // JSON and configuration files have their own uses for the sign.
-      guard let name = meant else { return nil }
+      // JSON and configuration files have their own uses for `$`.
+      guard let name = definedName else { return nil }
       let keep = word.origin == .hereDocument ? "<<'EOF' keeps" : "single quotes keep"
       let flags = known[name] == nil ? "--strict -v \(name)" : ":set strict on"
       self.init("$\(name) is not replaced here", remedy: "\(flags) replaces it; \(keep) it as typed", at: word)
@@ -175,18 +196,20 @@ extension LintWarning {
     }
     guard !variables.areInUse, let first = opened.references.first?.name else { return nil }
     // The name may be a part of a password.
-    let name = meant ?? (isSecret() ? "NAME" : first)
+    let name = definedName ?? (isSecret() ? "NAME" : first)
     self.init(
       "$\(name) stays as it is, because the script has no variables",
-      remedy: "start etch with -v \(name)\(meant == nil ? "=VALUE" : ""); single quotes keep it as typed", at: word)
+      remedy: "start etch with -v \(name)\(definedName == nil ? "=VALUE" : ""); single quotes keep it as typed",
+      at: word)
   }
 }
 
 extension Word {
-  /// The sign of a pipe or redirection at the beginning, if no blank follows it. `<b>text</b>` and `>=1.2` have none.
-  var gluedSign: String? {
+  /// The operator at the start of a word such as `|jq` or `<file`. `<b>text</b>` and `>=1.2` have none.
+  var attachedOperator: String? {
     guard origin == .bare, endsBare, bytes.count > 1 else { return nil }
-    let (first, greater) = (bytes[0], UInt8(ascii: ">"))
+    let first = bytes[0]
+    let greater = UInt8(ascii: ">")
     guard first == UInt8(ascii: "<") || first == greater || first == UInt8(ascii: "|") || bytes[1] == greater,
       let (_, sign) = text.prefixMatch(of: /(?:(<(?!.*>)|\||>>?)(?=[\w\/.~$&]))|[12&]>/)?.output
     else { return nil }

@@ -8,16 +8,27 @@ import Synchronization
 package final class Redirection: Sendable {
   /// The file in `put /app < app.json`.
   package let input: Word?
-  /// The line in `get /app | jq .port`, and its sign. For `ls > list`, the line is `cat > list`.
+  /// The line in `get /app | jq .port`, and its operator. For `ls > list`, the line is `cat > list`.
   let output: (line: SystemLine, sign: Word)?
 
-  package init(input: Word) { (self.input, output) = (input, nil) }
+  package init(input: Word) {
+    self.input = input
+    output = nil
+  }
 
-  init(input: Word?, output: SystemLine, sign: Word) { (self.input, self.output) = (input, (output, sign)) }
+  init(input: Word?, output: SystemLine, sign: Word) {
+    self.input = input
+    self.output = (output, sign)
+  }
 
   var effects: Effects {
-    Effects.readsFiles.when(input != nil).union(
-      output.map { $0.sign.sign == .pipe ? .runsPrograms : .writesFiles } ?? [])
+    var effects = Effects.readsFiles.when(input != nil)
+    if output != nil { effects.insert(isPipe ? .runsPrograms : .writesFiles) }
+    return effects
+  }
+
+  private var isPipe: Bool {
+    output?.sign.sign == .pipe
   }
 
   /// - Parameters:
@@ -30,7 +41,8 @@ package final class Redirection: Sendable {
     if let input { session.push(try FileInput(input, outer: session.input)) }
     defer { if input != nil { session.pop() } }
     guard let (line, sign) = self.output else { return try await invoke(output) }
-    let (effects, name) = (parsed.allEffects, sign.sign == .pipe ? "the program" : "the file")
+    let effects = parsed.allEffects
+    let name = isPipe ? "the program" : "the file"
     if try !HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
       try await Self.pipe(effects, to: line, sign, session, output, invoke)
     } else if effects.writes || effects.contains(.runsLines) {
@@ -51,11 +63,11 @@ package final class Redirection: Sendable {
     // middle of a write. A watch ends at once, since its next event may never come.
     let canceller = TaskCanceller<Void, any Error>()
     let isEndless = effects.contains(.keepsRunning)
-    let mayEnd = !effects.writes && (!effects.contains(.runsLines) || isEndless)
-    let sink = ProgramOutput(errors: session.console) { whenLeft in
-      Pager(line.arguments(checkingPipes: isStrict), adding: variables, output: output, whenLeft: whenLeft)
-    } whenLeft: { isUnread in
-      if mayEnd, isUnread || isEndless { canceller.cancel() }
+    let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
+    let sink = ProgramOutput(errors: session.console) { onExit in
+      Pager(line.arguments(checkingPipes: isStrict), adding: variables, output: output, whenLeft: onExit)
+    } onExit: { hasUnreadOutput in
+      if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }
     // A command that fails before it prints anything starts no program, and so leaves its file as it was.
     if isEndless || effects.contains(.waits) { _ = sink.program }
@@ -69,21 +81,21 @@ package final class Redirection: Sendable {
     } onCancel: {
       command.cancel()
     }
-    let hasProgramLeft = command.isCancelled && !Task.isCancelled
+    let hasProgramExited = command.isCancelled && !Task.isCancelled
     console.flush()
     if !sink.hasBegun { try result.get() }
     await sink.program.end()
-    // The program may have left the cursor in the middle of a row, where the prompt does not belong. A row of blanks only
-    // reaches the next one from there.
+    // The program may have left the cursor in the middle of a row, where the prompt does not belong. A full row of
+    // spaces wraps to the next row only in that case.
     if session.mode == .prompt, session.console.isTerminal, output == nil, sign.sign == .pipe,
       let columns = Terminal.size?.columns
     {
       session.console.writeRaw(String(repeating: " ", count: columns) + "\r")
     }
-    if case .failure(let error) = result, !hasProgramLeft { throw error }
+    if case .failure(let error) = result, !hasProgramExited { throw error }
     let status = await sink.program.status
     guard status != ExitStatus.success else { return }
-    // The program has said why, or only means "not found", as grep does.
+    // The program has printed its own error, or its status only means "not found", as grep does.
     if session.mode == .prompt { throw ExitAfterReport(status: status) }
     throw ShellError("exit status \(status)", status: status, at: sign)
   }
@@ -102,11 +114,12 @@ private final class FileInput: LineInput {
   let path: String
   private let file: OneShotInput
   private let outer: any LineInput
-  /// `repeat` reads the value again and again.
+  /// `repeat` reads the value once per run.
   private let value = Mutex<[UInt8]?>(nil)
 
   init(_ name: Word, outer: any LineInput) throws(ShellError) {
-    (path, self.outer) = (name.text, outer)
+    path = name.text
+    self.outer = outer
     do {
       file = OneShotInput(file: InputFile(descriptor: try openForReading(path), name: path, isOwned: true)) {}
     } catch {
@@ -128,33 +141,34 @@ private final class FileInput: LineInput {
   }
 }
 
-/// Gives the output of a command to a program, and its errors to the session's console.
+/// Sends the output of a command to a program, and its errors to the session's console.
 private final class ProgramOutput: Console.Sink {
-  private let hasLeft = Atomic(false)
+  private let hasExited = Atomic(false)
   private let started = Mutex<Pager?>(nil)
   private let errors: Console
-  private let start: @Sendable (_ whenLeft: @escaping @Sendable () -> Void) -> Pager
-  private let whenLeft: @Sendable (_ isUnread: Bool) -> Void
+  private let start: @Sendable (_ onExit: @escaping @Sendable () -> Void) -> Pager
+  private let onExit: @Sendable (_ hasUnreadOutput: Bool) -> Void
 
-  /// - Parameter whenLeft: called when the program ends, and for output that comes after that.
+  /// - Parameter onExit: called when the program ends, and for output that comes after that.
   init(
-    errors: Console, start: @escaping @Sendable (_ whenLeft: @escaping @Sendable () -> Void) -> Pager,
-    whenLeft: @escaping @Sendable (_ isUnread: Bool) -> Void
+    errors: Console, start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> Pager,
+    onExit: @escaping @Sendable (_ hasUnreadOutput: Bool) -> Void
   ) {
-    (self.errors, self.start, self.whenLeft) = (errors, start, whenLeft)
+    self.errors = errors
+    self.start = start
+    self.onExit = onExit
   }
 
   var hasBegun: Bool { started.withLock { $0 != nil } }
 
-  /// Starts at its first use.
+  /// The program, which is started on first use.
   var program: Pager {
     started.withLock { started in
-      let program =
-        started
-        ?? start { [self] in
-          hasLeft.store(true, ordering: .relaxed)
-          whenLeft(false)
-        }
+      if let started { return started }
+      let program = start { [self] in
+        hasExited.store(true, ordering: .relaxed)
+        onExit(false)
+      }
       started = program
       return program
     }
@@ -162,6 +176,6 @@ private final class ProgramOutput: Console.Sink {
 
   func write(_ bytes: [UInt8], toErrors: Bool) {
     if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
-    if hasLeft.load(ordering: .relaxed) { whenLeft(true) } else { program.write(bytes) }
+    if hasExited.load(ordering: .relaxed) { onExit(true) } else { program.write(bytes) }
   }
 }

@@ -2,14 +2,17 @@ import Platform
 import ShellLanguage
 import ShellTerminal
 
-/// A line for the system's shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its pipes and the
+/// A line for the system shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its pipes and the
 /// files that it writes.
 package struct SystemLine: Sendable {
   let text: String
   private(set) var isOnlyFile = false
   private let outline: SystemLineOutline
 
-  package init(_ text: String) { (self.text, outline) = (text, SystemLineOutline(text)) }
+  package init(_ text: String) {
+    self.text = text
+    outline = SystemLineOutline(text)
+  }
 
   /// The line that puts its input into a file.
   init(_ sign: Statement.Tail.Operator, file text: String) {
@@ -22,11 +25,16 @@ package struct SystemLine: Sendable {
   ///
   /// - Parameter onlyReplaced: leaves out those after `>>`.
   func files(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
-    outline.targets.filter { !onlyReplaced || !$0.isAppended }.map { target in
+    let targets = outline.targets.filter { !onlyReplaced || !$0.isAppended }
+    let paths = targets.map { target in
       var word = target.name
-      try? word.replaceVariables { name, _ in variables.values[name] ?? Array(Self.environment(name)?.utf8 ?? "".utf8) }
+      try? word.replaceVariables { name, _ in
+        if let value = variables.values[name] { return value }
+        return Array((Self.environment(name) ?? "").utf8)
+      }
       return String(decoding: HomePath.expanded(word.bytes), as: UTF8.self)
-    }.filter { !$0.hasPrefix("/dev/") }
+    }
+    return paths.filter { !$0.hasPrefix("/dev/") }
   }
 
   /// A variable in the name of such a file that neither etch, the environment nor the line itself sets.
@@ -42,18 +50,14 @@ package struct SystemLine: Sendable {
   /// The arguments that run the line.
   ///
   /// - Parameter checksPipes: fails the line if a program in the middle of a pipe fails. `pipefail` would also fail it for
-  ///   a `grep` without a match and for a program whose reader has had enough, and not every `sh` has it.
+  ///   a `grep` without a match and for a program whose reader exits early, and not every `sh` has it.
   func arguments(checkingPipes checksPipes: Bool) -> [String] {
     guard checksPipes, !outline.pipedCommands.isEmpty else { return ["sh", "-c", text] }
     var bytes = Array(text.utf8)
     let additions = outline.pipedCommands.flatMap { range in
       let command = String(decoding: bytes[range], as: UTF8.self)
-      let answersNo = command.contains(
-        /(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|which|command -v|jq -\w*e\w*)\s|^\s*"?\$/)
-      // Python, xargs and curl report a closed pipe by a status of their own.
-      let isCutOff = String(decoding: bytes[range.upperBound...], as: UTF8.self).contains(
-        /^[^;&]*\|\s*(head\b|grep -\w*[qm])/)
-      let allowed = isCutOff ? "1 23 120 123 125" : answersNo ? "1 123" : ""
+      let rest = String(decoding: bytes[range.upperBound...], as: UTF8.self)
+      let allowed = Self.allowedStatuses(of: command, followedBy: rest)
       let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
       return [
         (range.lowerBound, " { "), (range.upperBound, " || etch_check $? '\(name)' '\(allowed)'; } "),
@@ -61,16 +65,28 @@ package struct SystemLine: Sendable {
     }
     for (index, text) in additions.sorted(by: { $0.0 > $1.0 }) { bytes.insert(contentsOf: text.utf8, at: index) }
     // Each command of a pipe runs in a subshell, which can reach the line's own shell only by a signal.
+    // Status 141 means SIGPIPE.
     let check = """
       trap 'exit 1' USR1; etch_check() { case " 141 $3 " in *" $1 "*) ;; \
       *) echo "$2 has failed with status $1, in the middle of a pipe; (PROGRAM || true) allows that" >&2; kill -USR1 $$;; esac; };
       """
     return ["sh", "-c", check + String(decoding: bytes, as: UTF8.self)]
   }
+
+  /// The exit statuses, separated by spaces, that don't count as a failure of a command in a pipeline.
+  private static func allowedStatuses(of command: String, followedBy rest: String) -> String {
+    // A closed pipe makes Python exit with 1 or 120, curl with 23, and xargs with 123 or 125.
+    let readerExitsEarly = rest.contains(/^[^;&]*\|\s*(head\b|grep -\w*[qm])/)
+    if readerExitsEarly { return "1 23 120 123 125" }
+    // These programs exit with 1 for "no match" or "false", which xargs turns into 123.
+    let isPredicate = command.contains(
+      /(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|which|command -v|jq -\w*e\w*)\s|^\s*"?\$/)
+    return isPredicate ? "1 123" : ""
+  }
 }
 
 extension Invocation {
-  /// Runs a line in the system's shell, which takes over the terminal meanwhile.
+  /// Runs a line in the system shell, which takes over the terminal meanwhile.
   ///
   /// - Parameter arguments: available to the line as `$1` and so on.
   /// - Returns: the exit status.
@@ -81,7 +97,8 @@ extension Invocation {
 }
 
 extension Session {
-  /// The addresses of an embedded node that listens, for programs. etcdctl would refuse its own variable beside the flag.
+  /// The environment variable that gives programs an embedded node's client URLs. It is not ETCDCTL_ENDPOINTS, because
+  /// etcdctl rejects that together with `--endpoints`.
   package var endpointVariables: [(String, String)] {
     let urls = node.urls
     return urls.isEmpty ? [] : [("ETCH_ENDPOINTS", urls.joined(separator: ","))]

@@ -1,16 +1,17 @@
 import ShellLanguage
 
-/// The pipes and the written files in a line of the system's shell. Text in quotes isn't looked into.
+/// The pipes and the written files in a line of the system shell. Text in quotes is skipped.
 struct SystemLineOutline: Sendable {
   /// The commands whose output goes into a pipe, unless the line tests that pipe's status by `if` or `||`.
   private(set) var pipedCommands: [Range<Int>] = []
   /// The words after `>` and `>>`.
   private(set) var targets: [(name: Word, isAppended: Bool)] = []
 
-  /// The position within one pair of parentheses.
+  /// The state within one pair of parentheses.
   private struct Level {
     var listStart: Int
     var commandStart: Int
+    /// True in the condition of an `if`, `while` or `until`, and after `!`.
     var isTested = false
     /// The starts of the loops, conditions and braces that are open.
     var blockStarts: [Int] = []
@@ -19,9 +20,10 @@ struct SystemLineOutline: Sendable {
   init(_ text: String) {
     let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
     var levels = [Level(listStart: 0, commandStart: 0)]
-    var (quote, targetStart): (UInt8?, Int?)
+    var quote: UInt8?
+    var targetStart: Int?
     // A `|` means something else in these, and a function or a here-document would need a real parser.
-    let end = text.firstMatch(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/).map {
+    let unsupportedStart = text.firstMatch(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/).map {
       text.utf8[..<$0.range.lowerBound].count
     }
     var isEscaped = false
@@ -29,8 +31,10 @@ struct SystemLineOutline: Sendable {
       let before = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
       if isEscaped || byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'") {
         isEscaped.toggle()
-      } else if quote != nil || "'\"`".utf8.contains(byte) {
-        quote = quote == byte ? nil : quote ?? byte
+      } else if quote != nil {
+        if byte == quote { quote = nil }
+      } else if "'\"`".utf8.contains(byte) {
+        quote = byte
       } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(before) {
         return
       } else if " \t\n;&|<>()".utf8.contains(byte) {
@@ -41,7 +45,7 @@ struct SystemLineOutline: Sendable {
         }
         if byte == UInt8(ascii: ">") { targetStart = index + 1 }
         if byte == UInt8(ascii: "\n") { return }
-        guard index < end ?? .max else { continue }
+        if let unsupportedStart, index >= unsupportedStart { continue }
         if byte == UInt8(ascii: "(") {
           levels.append(
             Level(listStart: index + 1, commandStart: index + 1, isTested: levels[levels.count - 1].isTested))
@@ -65,19 +69,19 @@ struct SystemLineOutline: Sendable {
     let keywords =
       command.prefixMatch(of: /(?:\s*(?:if|elif|while|until|then|else|do|\{|!)\s)*/)?.output ?? command.prefix(0)
     var start = level.commandStart + keywords.utf8.count
-    let lead =
-      command[keywords.endIndex...].prefixMatch(of: /\s*for\s/).map { command[..<$0.range.upperBound] } ?? keywords
+    var lead = keywords
+    if let loop = command[keywords.endIndex...].prefixMatch(of: /\s*for\s/) { lead = command[..<loop.range.upperBound] }
     for opening in lead.matches(of: /(?:^|\s)(?:if|while|until|for|\{)(?=\s)/) {
       level.blockStarts.append(level.commandStart + command.utf8[..<opening.range.lowerBound].count)
     }
     if command.contains(/^\s*(done|fi|\})(\s|$)/) { start = level.blockStarts.popLast() ?? index }
     if !keywords.isEmpty { level.isTested = keywords.contains(/if|while|until|!/) }
-    let (sign, isDoubled) = (
-      bytes[index], bytes[index + 1] == bytes[index] || index > 0 && bytes[index - 1] == bytes[index]
-    )
-    if sign == UInt8(ascii: "|"), isDoubled {
+    let separator = bytes[index]
+    let isDoubled = bytes[index + 1] == separator || (index > 0 && bytes[index - 1] == separator)
+    if separator == UInt8(ascii: "|"), isDoubled {
+      // `||` handles the failure of everything before it in the list.
       pipedCommands.removeAll { [start = level.listStart] in $0.lowerBound >= start }
-    } else if sign == UInt8(ascii: "|") {
+    } else if separator == UInt8(ascii: "|") {
       // A program whose errors are thrown away is expected to fail.
       if !level.isTested, start < index, !command.contains(/2>\s*\/dev\/null/) { pipedCommands.append(start..<index) }
     } else if !isDoubled {

@@ -21,7 +21,7 @@ package struct HeldWrites {
   /// - Throws: if it would read a file that an earlier step should have written.
   func skips(_ parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) -> Bool {
     let effects = parsed.effects
-    if parsed.command.passesLineOn {
+    if parsed.command.runsSystemLine {
       return try skips(SystemLine(parsed.words[0].text), named: "the program", isKept: isKept)
     }
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
@@ -34,12 +34,12 @@ package struct HeldWrites {
       if script.leftOut.writes(file.text) { throw unwritten(file.shown, at: file) }
       guard script.leftOut.hasPrograms else { continue }
       let message = "\(file.shown) is read as it is now; a program that was left out may change it"
-      try session.object(to: LintWarning(message, remedy: nil, at: file, refusal: .never), isCounted: false)
+      try session.warnOrThrow(LintWarning(message, remedy: nil, at: file, refusal: .never), isCounted: false)
     }
     return false
   }
 
-  /// True if this is a dry run, and it leaves the line of the system's shell out. Says so.
+  /// True if this is a dry run, and it leaves the line of the system shell out. Says so.
   func skips(_ line: SystemLine, named name: String, isKept: Bool) throws(ShellError) -> Bool {
     guard settings.writes.isDryRun else { return false }
     if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {

@@ -20,7 +20,9 @@ package struct Script: Sendable {
   package func run(_ readers: [ScriptReader], showing show: @escaping HeldWrites.ShowDifferences) async -> Int32 {
     session.holdWritesBack()
     let body: @Sendable () async -> Int32 = {
-      await HeldWrites(session: session).settle(after: await finish(after: await run(inOrder: readers)), show)
+      let statusOfLines = await run(inOrder: readers)
+      let status = await finish(after: statusOfLines)
+      return await HeldWrites(session: session).settle(after: status, show)
     }
     let task = session.script.canceller.start {
       // Even a preference of nil would make each `await` take a lock.
@@ -40,7 +42,9 @@ package struct Script: Sendable {
         let own = try await ScriptRunner(session: session, reader: reader).run()
         if status == ExitStatus.success { status = own }
       } catch {
-        return error.isGiven || status == ExitStatus.success ? error.status ?? status : status
+        // A plain `exit` keeps the status of an earlier failure.
+        guard error.isGiven || status == ExitStatus.success else { return status }
+        return error.status ?? status
       }
     }
     return status
@@ -48,7 +52,9 @@ package struct Script: Sendable {
 
   /// - Parameter status: that of the script's lines.
   private func finish(after status: Int32) async -> Int32 {
-    let (isDone, jobs, script) = (status == ExitStatus.success, session.jobs, session.script)
+    let isDone = status == ExitStatus.success
+    let jobs = session.jobs
+    let script = session.script
     do {
       if isDone { await jobs.waitForPrograms() }
       if script.haltReason == nil { try await jobs.catchUp(with: session.etcd) }

@@ -22,11 +22,12 @@ struct ScriptBatch {
   /// The first line that hasn't been sent.
   var next: Statement? { lines.first?.line.statement }
 
-  /// Nil if the line has to run on its own, also if it has a mistake or gets a warning.
+  /// Nil if the line has to run on its own, also if it has an error or gets a warning.
   func write(of line: Line, on output: Console?) async -> Write? {
     let position = session.position
-    let (settings, viewpoint) = (position.settings, position.viewpoint)
-    guard !settings.showsTiming, session.script.unmeantNode == nil, line.habits.isEmpty,
+    let settings = position.settings
+    let viewpoint = position.viewpoint
+    guard !settings.showsTiming, session.script.unmeantNode == nil, line.warnings.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }

@@ -52,7 +52,7 @@ package struct ScriptRunner {
         return outcome.status == ExitStatus.success ? ExitStatus.interrupted : outcome.status
       }
       guard let statement = await nextStatement(&batch, &outcome) else { continue }
-      if !isWarned, let line = reader.foreignLine {
+      if !isWarned, let line = reader.firstNonUTF8Line {
         isWarned = true
         session.console.writeErrorLine(
           "warning: \(reader.name):\(line): not in UTF-8, and taken as it is; if the file has another encoding, save it as UTF-8"
@@ -73,7 +73,7 @@ package struct ScriptRunner {
   /// Nil at the end, and for a line that can't be read. A batch doesn't wait for input that may be long in coming.
   private func nextStatement(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async -> Statement? {
     do {
-      if let statement = try reader.statementAtHand() { return statement }
+      if let statement = try reader.bufferedStatement() { return statement }
       if !batch.isEmpty, let statement = try await reader.statementFromArrivedInput() { return statement }
       await send(&batch, &outcome)
       if !outcome.isOver, let statement = try await reader.nextStatement() { return statement }
@@ -111,7 +111,7 @@ package struct ScriptRunner {
     do {
       try session.jobs.check()
     } catch {
-      guard goesOn else {
+      guard continuesAfterError else {
         end(statement, with: error.adding(cause: Self.notRun), &outcome)
         return false
       }
@@ -160,7 +160,7 @@ package struct ScriptRunner {
       report(ShellError(any: error), in: statement, &outcome)
       showFrame(of: statement, ShellError(any: error))
     }
-    outcome.isOver = !goesOn
+    outcome.isOver = !continuesAfterError
   }
 
   private func report(_ error: ShellError, in statement: Statement, _ outcome: inout Outcome) {
@@ -181,7 +181,7 @@ package struct ScriptRunner {
     session.console.write(frame.jsonLine)
   }
 
-  private var goesOn: Bool { isStartupFile || session.continuesAfterError }
+  private var continuesAfterError: Bool { isStartupFile || session.continuesAfterError }
 
   private func run(_ line: Line) async throws {
     guard let interrupts else { return try await session.run(line, on: output) }

@@ -10,7 +10,7 @@ package final class ScriptState: Sendable {
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
     var warningCount = 0
-    var leftOut = LeftOutSteps()
+    var leftOut = SkippedSteps()
     var unmeantNode: LintWarning?
     /// A read-only context that has the addresses in use, until the first write has warned of it.
     var bypassedContext: String?
@@ -35,12 +35,12 @@ package final class ScriptState: Sendable {
 
   func noteWrite() { written.store(true, ordering: .relaxed) }
 
-  package var leftOut: LeftOutSteps {
+  package var leftOut: SkippedSteps {
     get { self[\.leftOut] }
     set { self[\.leftOut] = newValue }
   }
 
-  /// The objection of the first command that uses the node, unless the session has connected to another one by then.
+  /// The warning for the first command that uses the node, unless the session has connected to another one by then.
   package var unmeantNode: LintWarning? {
     get { state.withLock { $0.unmeantNode } }
     set { self[\.unmeantNode] = newValue }
@@ -48,7 +48,7 @@ package final class ScriptState: Sendable {
 
   func takeBypassedContext() -> String? { state.withLock { $0.bypassedContext.take() } }
 
-  /// Why the script must not go on, not even with `keep-going`: a signal, or a lost lock.
+  /// Why the script must not continue, not even with `keep-going`: a signal, or a lost lock.
   package var haltReason: ShellError? { state.withLock { $0.haltReason } }
 
   /// The message of the last error that was reported.

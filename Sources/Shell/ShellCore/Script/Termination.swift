@@ -11,7 +11,11 @@ enum Termination {
   static let hangup = InterruptSource(SIGHUP) { SignalWatch.endProcess(by: SIGHUP) }
 
   fileprivate static func source(of number: Int32) -> InterruptSource {
-    number == SIGINT ? interrupt : number == SIGTERM ? request : hangup
+    switch number {
+    case SIGINT: interrupt
+    case SIGTERM: request
+    default: hangup
+    }
   }
 
   /// True under `nohup`, and for SIGINT in the background job of a shell script.
@@ -24,7 +28,12 @@ enum Termination {
 
 extension ShellError {
   static func interrupted(by number: Int32) -> ShellError {
-    let name = number == SIGINT ? "SIGINT" : number == SIGTERM ? "SIGTERM" : "SIGHUP"
+    let name =
+      switch number {
+      case SIGINT: "SIGINT"
+      case SIGTERM: "SIGTERM"
+      default: "SIGHUP"
+      }
     return ShellError("interrupted by \(name)", status: ExitStatus.interrupted)
   }
 }

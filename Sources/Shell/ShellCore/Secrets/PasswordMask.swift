@@ -5,6 +5,8 @@ import ShellLanguage
 ///     unknown command "user joe:***"     login does not take "***"     'http://joe:***@host' is not a valid endpoint
 package struct PasswordMask {
   package static let mask = "***"
+  /// No error quotes a large value in full, and searching all of it would be slow.
+  private static let searchedLength = 4096
 
   private var replacements: [(secret: String, shown: String)] = []
   private var passwords: Set<String> = []
@@ -13,8 +15,7 @@ package struct PasswordMask {
 
   package init(_ bytes: some Sequence<[UInt8]>, table: CommandTable) {
     detector = SecretDetector(table: table)
-    // No error quotes a large value in full, and searching it would take long.
-    let words = bytes.map { String(decoding: $0.prefix(4096), as: UTF8.self) }
+    let words = bytes.map { String(decoding: $0.prefix(Self.searchedLength), as: UTF8.self) }
     for (word, next) in zip(words, words.dropFirst() + [""]) {
       for address in word.split(separator: "://").dropFirst() {
         guard let colon = address.firstIndex(of: ":"), let at = address[colon...].lastIndex(of: "@") else { continue }
@@ -82,7 +83,9 @@ package struct PasswordMask {
     replacements.reduce(text) { $0.replacing($1.secret, with: $1.shown) }
   }
 
-  func isPassword(_ word: Word) -> Bool { passwords.contains(String(decoding: word.bytes.prefix(4096), as: UTF8.self)) }
+  func isPassword(_ word: Word) -> Bool {
+    passwords.contains(String(decoding: word.bytes.prefix(Self.searchedLength), as: UTF8.self))
+  }
 
   /// The word as it may be shown; nil if it has no password.
   func applied(toWord word: Word) -> String? {

@@ -127,10 +127,11 @@ package struct SecretDetector: Sendable {
   }
 
   /// True if one of the names was probably meant. Unlike in ``NearMiss/best(for:among:)``, a prefix isn't enough:
-  /// `--dest` is no password.
+  /// `--dest` is not a password.
   private static func isNear(_ typed: Substring, _ names: [String]) -> Bool {
     names.contains { name in
-      let (typed, name) = (Array(typed.utf8), Array(name.utf8))
+      let typed = Array(typed.utf8)
+      let name = Array(name.utf8)
       let allowed = max(1, min(typed.count, name.count) / 3)
       return abs(typed.count - name.count) <= allowed && NearMiss.distance(typed, name) <= allowed
     }

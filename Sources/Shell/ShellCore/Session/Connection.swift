@@ -6,7 +6,7 @@ import ShellLanguage
 package struct Connection: Sendable, Equatable {
   /// Empty if neither the flag nor the variable was given.
   package var endpoints: [String] = [] { didSet { if endpoints != oldValue { roster = nil } } }
-  /// The members that stand in when these endpoints fail. Only a prompt has one.
+  /// The members to fail over to when these endpoints fail. Only a prompt has one.
   package var roster: MemberRoster?
   /// The name of the `context` that the endpoints come from, and what marks its cluster.
   package var context: String? {
@@ -79,7 +79,7 @@ package struct Connection: Sendable, Equatable {
     impliedFlags.append(["--\(GlobalFlags.endpoints.flag.name)"] + endpoints)
   }
 
-  /// Splits a list of endpoints at its commas. Ignores blanks and quotes around each.
+  /// Splits a list of endpoints at its commas. Ignores spaces and quotes around each.
   package static func endpoints(in text: String) -> [String] {
     let isAround: (Character) -> Bool = { $0.isWhitespace || $0 == "\"" || $0 == "'" }
     return text.split(separator: ",").compactMap { part in

@@ -11,10 +11,12 @@ package struct Guards {
   package init(of session: Session) { self.init(session, session.settings, session.viewpoint) }
 
   init(_ session: Session, _ settings: Settings, _ viewpoint: Viewpoint) {
-    (self.session, self.settings, self.viewpoint) = (session, settings, viewpoint)
+    self.session = session
+    self.settings = settings
+    self.viewpoint = viewpoint
   }
 
-  /// Throws the refusals that need no node. `--check` stops here.
+  /// Runs the checks that need no node. `--check` stops here.
   ///
   /// - Parameter isKept: true if `let` keeps the output. Such a program is run for its result, and not for an effect.
   package func checkForm(of parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) {
@@ -29,14 +31,14 @@ package struct Guards {
     }
   }
 
-  /// Throws if the command must not run, and gives its warnings.
+  /// Throws if the command must not run, and prints its warnings.
   func admit(_ parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
     try checkForm(of: parsed, effects, isKept: isKept)
     if parsed.command.place != .anywhere { try checkPlace(of: parsed.command) }
-    if parsed.command.needsNode, let habit = session.script.unmeantNode {
+    if parsed.command.needsNode, let warning = session.script.unmeantNode {
       // A person who repeats the line means it.
       if !settings.isStrict || session.isAttended { session.script.unmeantNode = nil }
-      if session.node.isEmbedded { try session.object(to: habit) }
+      if session.node.isEmbedded { try session.warnOrThrow(warning) }
     }
     if effects.writes, !settings.writes.isDryRun { session.warnOfBypass() }
     if effects.writes || parsed.flags[DryRun.flag] { try checkRange(of: parsed) }
@@ -91,7 +93,7 @@ package struct Guards {
     }
   }
 
-  /// Objects to a write that a variable has made wider than its author meant: `del --prefix /tenants/$name`.
+  /// Warns about or rejects a write that a variable has made wider than its author meant: `del --prefix /tenants/$name`.
   package func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) {
     if parsed.flags.isEmpty, parsed.command.maximumWords < .max { return }
     let command = parsed.command
@@ -100,9 +102,8 @@ package struct Guards {
       let parameter = command.parameters[min(index, command.parameters.count - 1)]
       return parameter.isKey && (isRanged || parameter.isRepeated)
     }.map { parsed.words[$0] }
-    if let word = (isRanged ? words.prefix(1) : words[...]).first(where: {
-      $0.origin == .variable && $0.withoutRevision.isEmpty
-    }) {
+    let sources = isRanged ? words.prefix(1) : words[...]
+    if let word = sources.first(where: { $0.origin == .variable && $0.withoutRevision.isEmpty }) {
       throw .badArguments(
         "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",
         remedy: "check the `let` or -v that sets it", at: word)
@@ -116,7 +117,7 @@ package struct Guards {
           "a variable has only wildcards and slashes"
         } else if isRelative, session.isDirectoryInDoubt {
           "a variable was empty in the last cd"
-        } else if isRelative, word.valueParts.contains(where: { word.bytes[$0].hasStep }) {
+        } else if isRelative, word.valueParts.contains(where: { word.bytes[$0].hasDotSegment }) {
           "a variable has . or .. in it"
         } else {
           String?.none
@@ -125,8 +126,8 @@ package struct Guards {
       let key =
         word.bytes.starts(with: "--".utf8)
         ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
-      try session.object(
-        to: LintWarning(
+      try session.warnOrThrow(
+        LintWarning(
           "\(reason), so \(command.name) applies to \(Quoting.quoted(viewpoint.key(Array(key)))) as a whole",
           remedy: "check the `let` or -v that sets it; if this is meant, write the key without the variable", at: word),
         isCounted: false)
@@ -134,15 +135,16 @@ package struct Guards {
   }
 
   /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health mislead.
-  func checkNodeIsMeant(by parsed: CommandTable.Parsed) throws(ShellError) {
+  func checkNodeIsIntended(by parsed: CommandTable.Parsed) throws(ShellError) {
     guard session.script[\.isNodeUnasked], session.node.isInMemory else { return }
-    let (effects, replaced) = (parsed.effects, parsed.replacedFiles(session.variables).filter(hasContent))
+    let effects = parsed.effects
+    let replaced = parsed.replacedFiles(session.variables).filter(hasContent)
     if session.script.hasWritten {
       // A script may well make a file from keys of its own. One that has only left a mark before its backup looks the same.
       for file in replaced where effects.contains(.backsUp) {
         let message = "no cluster is named, so \(file) is replaced by the keys of a node in memory"
-        try session.object(
-          to: LintWarning(
+        try session.warnOrThrow(
+          LintWarning(
             message, remedy: "give --endpoints or --context; --nodes 1 asks for such a node", refusal: .never),
           isCounted: false)
       }
@@ -183,7 +185,7 @@ extension Word {
 
 extension ArraySlice<UInt8> {
   /// True if a segment of the path is `.` or `..`.
-  fileprivate var hasStep: Bool {
+  fileprivate var hasDotSegment: Bool {
     split(separator: DirectoryPath.separator).contains { $0.count <= 2 && $0.allSatisfy { $0 == UInt8(ascii: ".") } }
   }
 }

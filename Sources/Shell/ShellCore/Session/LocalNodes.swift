@@ -8,11 +8,11 @@ public struct LocalNodes: Sendable {
   public enum Start: Sendable {
     /// No data; kept in memory.
     case empty
-    /// The data in this folder, which is created if necessary.
+    /// The data in this directory, which is created if necessary.
     case folder(String)
-    /// A copy of a backup, kept in memory or in a new folder.
+    /// A copy of a backup, kept in memory or in a new directory.
     case copy(of: BackupSource, folder: String?)
-    /// A cluster with this many nodes, and the data in the folder. Kept in memory if there is no folder.
+    /// A cluster with this many nodes, and the data in the directory. Kept in memory if there is no directory.
     case cluster(nodeCount: Int, folder: String?)
   }
 

@@ -3,7 +3,7 @@ import EtcdAPI
 import EtcdClient
 import Keyspace
 
-// A prompt outlives its endpoints: another member of the cluster stands in for them.
+// When its endpoints fail, an interactive session fails over to another member of the cluster.
 extension Session {
   private var remote: RemoteEtcd? { etcd.unwrapped as? RemoteEtcd }
 

@@ -16,7 +16,7 @@ extension Session {
     }
   }
 
-  /// Guards the cluster that a prompt was started on, once its start file has defined the contexts.
+  /// Guards the cluster that a prompt was started on, once its startup file has defined the contexts.
   package func guardFirstCluster() async {
     if node.isEmbedded || connection.readOnlyContext != nil || guardedClusters.isEmpty { return }
     guardCluster(await ClusterIdentity(of: etcd))

@@ -13,10 +13,10 @@ extension Session {
     return Line(statement, table, settings, variables)
   }
 
-  /// Gives the warnings about a line, and returns its command unless it has a mistake.
+  /// Prints the warnings about a line, and returns its command unless it has an error.
   package func review(_ line: Line) throws(ShellError) -> CommandTable.Parsed {
     if line.assignedName != nil { changeVariables { $0.areInUse = true } }
-    for habit in line.habits { try object(to: habit) }
+    for warning in line.warnings { try warnOrThrow(warning) }
     return try line.command.get()
   }
 
@@ -43,11 +43,12 @@ extension Session {
     var position = position
     if let viewpoint { position.viewpoint = viewpoint }
     let guards = Guards(self, position.settings, position.viewpoint)
-    let (effects, isKept) = (parsed.effects, other?.result != nil)
+    let effects = parsed.effects
+    let isKept = other?.result != nil
     try guards.admit(parsed, effects, isKept: isKept)
     if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) || effects.contains(.readsKeys) && parsed.redirection != nil
     {
-      try guards.checkNodeIsMeant(by: parsed)
+      try guards.checkNodeIsIntended(by: parsed)
     }
     if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
     if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }
@@ -62,7 +63,8 @@ extension Session {
   private func invoke(
     _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on other: Console?
   ) async throws {
-    let (settings, console) = (position.settings, other ?? console)
+    let settings = position.settings
+    let console = other ?? console
     let isPaged =
       conventions.pagesOutput && settings.isPaging && console.isTerminal && !parsed.isBackground && other == nil
     let page = isPaged ? Page(on: console) : nil

@@ -16,7 +16,7 @@ package final class Session: Sendable {
   /// The node in use.
   package struct Node: Sendable {
     package var etcd: any Etcd
-    /// The node's addresses, its folder, or `memory`.
+    /// The node's addresses, its directory, or `memory`.
     package var name: String
     /// A shorter name for the prompt, and its style.
     package var shortName: String
@@ -78,13 +78,13 @@ package final class Session: Sendable {
   package let jobs: Jobs
   private let writeLog = Mutex(WriteLog())
   package let script = ScriptState()
-  /// Starts embedded nodes and restores folders.
+  /// Starts embedded nodes and restores directories.
   package let localNodes: LocalNodes
   /// The file that keeps the lines typed at the prompt.
   package let historyFile: String?
   /// `~/.etchrc`
   package let startupFile: String?
-  /// The user and password from the ETCDCTL_ variables.
+  /// The user and password from the ETCDCTL_ environment variables.
   package let credentials: Connection
   private let connector: @Sendable (Connection) throws -> Node
   private let findContext: ContextFinder
@@ -162,7 +162,8 @@ package final class Session: Sendable {
   /// - Parameter isInDoubt: true if an empty variable may have left out the last part of its name.
   package func changeDirectory(to directory: [UInt8], isInDoubt: Bool = false) {
     state.withLock { state in
-      (state.previousDirectory, state.viewpoint.directory) = (state.viewpoint.directory, directory)
+      state.previousDirectory = state.viewpoint.directory
+      state.viewpoint.directory = directory
       state.isDirectoryInDoubt = isInDoubt
     }
   }
@@ -257,7 +258,11 @@ package final class Session: Sendable {
     let old = oldIdentity.map { (self.connection.context ?? node.name, $0) }
     withWriteLog { $0.switchCluster(from: old, to: (connection.context ?? next.name, identity)) }
     let left = state.withLock { state in
-      defer { (state.node, state.connection, state.outage) = (next, connection, nil) }
+      defer {
+        state.node = next
+        state.connection = connection
+        state.outage = nil
+      }
       state.viewpoint.revision = 0
       // Revision numbers of one cluster mean nothing in another.
       if !isSameCluster { state.revisionTimes = RevisionTimes() }
@@ -272,7 +277,7 @@ package final class Session: Sendable {
   private func leaveCluster() async -> ClusterIdentity? {
     if node.isEmbedded { return nil }
     var identity = await ClusterIdentity(of: etcd)
-    // Another member may stand in for these.
+    // The session may have failed over to another member.
     identity.add(ClusterIdentity(addresses: connection.endpoints))
     if let context = connection.readOnlyContext {
       state.withLock { $0.guardedClusters[context, default: identity].add(identity) }

@@ -20,7 +20,11 @@ package struct Setting: Sendable {
     onOff("pager", "at the prompt, show long output in a pager (PAGER, or less)", \.isPaging),
     Setting(
       name: "readonly", values: ["on", "off"], summary: "refuse every command that may write",
-      read: { $0.isReadOnly ? "on" : "off" }, write: { ($0.isReadOnly, $0.staysReadOnly) = ($1 == "on", $1 == "on") }),
+      read: { $0.isReadOnly ? "on" : "off" },
+      write: {
+        $0.isReadOnly = $1 == "on"
+        $0.staysReadOnly = $1 == "on"
+      }),
     onOff("keep-going", "continue scripts after an error", \.keepsGoing),
     onOff("strict", "refuse what scripts are warned of, and replace variables everywhere, like --strict", \.isStrict),
     onOff("frames", "in scripts, print a line of JSON with the status after each command", \.showsFrames),

@@ -29,7 +29,7 @@ package struct Settings: Sendable {
   package var staysReadOnly = false
   /// Continues a script after an error.
   package var keepsGoing = false
-  /// Refuses the habits of a shell that mean something else here, and replaces variables everywhere.
+  /// Refuses shell syntax that means something else here, and replaces variables everywhere.
   package var isStrict = false
   /// Prints each line of a script before it runs.
   package var echoes = false
@@ -57,7 +57,8 @@ package struct Settings: Sendable {
     // Errors in the command are reported at the alias.
     let placed = meant.map { word in
       var word = word
-      (word.line, word.column) = (first.line, first.column)
+      word.line = first.line
+      word.column = first.column
       return word
     }
     return placed + words.dropFirst()

@@ -18,7 +18,8 @@ package struct Variables: Sendable {
   package init() {}
 
   package mutating func give(_ value: [UInt8], as name: String) {
-    (values[name], areInUse) = (value, true)
+    values[name] = value
+    areInUse = true
     parameters.insert(name)
   }
 
@@ -31,7 +32,8 @@ package struct Variables: Sendable {
     } else {
       openEnded.remove(name)
     }
-    (values[name], areInUse) = (value, true)
+    values[name] = value
+    areInUse = true
     parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
   }
@@ -58,7 +60,7 @@ package struct Variables: Sendable {
     return .badArguments("there is no variable \(name)", remedy: "\(known) To keep the $: \(keep)", at: word)
   }
 
-  /// The variables for the programs that a line of the system's shell starts. One that a program can't be given is left
+  /// The variables for the programs that a line of the system shell starts. One that a program can't be given is left
   /// out, and an error if the line needs it.
   func forPrograms(in line: String) throws(ShellError) -> [(String, String)] {
     var given: [(String, String)] = []

@@ -30,24 +30,24 @@ package struct Viewpoint: Sendable, Equatable {
     // A zero byte is etcd's mark for the first or last possible key.
     if typed.first == Self.separator || typed == [0] { return typed }
     let segments = typed.split(separator: Self.separator, omittingEmptySubsequences: false)
-    guard !directory.isEmpty, let first = segments.first, Self.isStep(first) else { return directory + typed }
-    let path = Self.walk(directory + typed)
+    guard !directory.isEmpty, let first = segments.first, Self.isDotSegment(first) else { return directory + typed }
+    let path = Self.normalized(directory + typed)
     // The top level isn't a directory with a slash: it also contains keys without a leading slash.
-    guard Self.isStep(segments[segments.count - 1]), !path.isEmpty, path != [Self.separator] else { return path }
+    guard Self.isDotSegment(segments[segments.count - 1]), !path.isEmpty, path != [Self.separator] else { return path }
     return path + [Self.separator]
   }
 
   /// The directory that a typed word stands for, with `.` and `..` as in a file system.
   package func directory(_ typed: [UInt8]) -> [UInt8] {
-    Self.walk(typed.first == Self.separator ? typed : directory + typed)
+    Self.normalized(typed.first == Self.separator ? typed : directory + typed)
   }
 
   /// True for `.` and `..`.
-  private static func isStep(_ segment: ArraySlice<UInt8>) -> Bool {
+  private static func isDotSegment(_ segment: ArraySlice<UInt8>) -> Bool {
     segment.count <= 2 && !segment.isEmpty && segment.allSatisfy { $0 == UInt8(ascii: ".") }
   }
 
-  private static func walk(_ path: [UInt8]) -> [UInt8] {
+  private static func normalized(_ path: [UInt8]) -> [UInt8] {
     let start = path.first == Self.separator ? 1 : 0
     var segments: [ArraySlice<UInt8>] = []
     for segment in path[start...].split(separator: Self.separator, omittingEmptySubsequences: false) {

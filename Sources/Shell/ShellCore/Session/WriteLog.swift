@@ -6,15 +6,17 @@ package struct WriteLog: Sendable {
 
   /// The writes to the cluster in use.
   package private(set) var journal = Journal()
-  private var left: [(cluster: Cluster, journal: Journal)] = []
+  private var previousClusters: [(cluster: Cluster, journal: Journal)] = []
   /// The line that runs, or that has started the script that runs; nil if none was typed.
   var line: (number: Int, command: String)?
-  /// The line that an `undo` takes back as a matter of course: the one before it, or before the one just taken back.
+  /// The line that an `undo` is expected to revert: the previous line, or the line before the one just undone.
   package private(set) var expectedLine: Int?
   private var undoneLine: Int?
 
-  /// The names of the other clusters that have writes to take back.
-  package var otherClusters: [String] { left.filter { $0.journal.last(wholeLine: false) != nil }.map(\.cluster.name) }
+  /// The names of the other clusters that have writes to undo.
+  package var otherClusters: [String] {
+    previousClusters.filter { $0.journal.last(wholeLine: false) != nil }.map(\.cluster.name)
+  }
 
   mutating func beginLine(_ command: String) {
     expectedLine = undoneLine.take().map { $0 - 1 } ?? line?.number
@@ -25,12 +27,12 @@ package struct WriteLog: Sendable {
 
   /// - Parameter old: nil for an embedded node, to which there is no way back.
   mutating func switchCluster(from old: Cluster?, to new: Cluster) {
-    if let old { left.append((old, journal)) }
+    if let old { previousClusters.append((old, journal)) }
     // A cluster that didn't answer when it was left has shown no ID.
-    let known = left.lastIndex { cluster, _ in
+    let known = previousClusters.lastIndex { cluster, _ in
       new.identity.isCertainly(cluster.identity) || new.name == cluster.name && new.identity.mayBe(cluster.identity)
     }
-    journal = known.map { left.remove(at: $0).journal } ?? Journal()
+    journal = known.map { previousClusters.remove(at: $0).journal } ?? Journal()
   }
 }
 

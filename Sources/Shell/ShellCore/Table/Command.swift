@@ -140,7 +140,8 @@ package final class Command: Sendable {
       self.plainWrite = plainWrite.map { write in { @Sendable in try await write(try await spellings.reduced($0)) } }
       self.run = { [run] in try await run(try await spellings.reduced($0)) }
     } else {
-      (self.plainWrite, self.run) = (plainWrite, run)
+      self.plainWrite = plainWrite
+      self.run = run
     }
     takesAnyWords = parameters.allSatisfy { $0.kind == .key || $0.kind == .value }
     minimumWords = parameters.count { !$0.isOptional }

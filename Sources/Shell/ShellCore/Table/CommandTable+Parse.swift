@@ -16,7 +16,10 @@ extension CommandTable {
       let inner: Parsed?
       let aliasUse: Statement?
 
-      init(inner: Parsed?, aliasUse: Statement?) { (self.inner, self.aliasUse) = (inner, aliasUse) }
+      init(inner: Parsed?, aliasUse: Statement?) {
+        self.inner = inner
+        self.aliasUse = aliasUse
+      }
     }
 
     /// The command in the last words of a wrapper.
@@ -92,7 +95,7 @@ extension CommandTable {
       // No command needs quotes, so the advice to add some would be of no use: \q
       if let typed = first.verbatim { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
       if !first.isArgument { try first.checkTyping() }
-      if let meant = first.plainFlag { throw Self.noPlainFlag(first, meant) }
+      if let meant = first.plainFlag { throw Self.typographicDash(first, meant) }
       throw unknownCommand(first)
     }
     return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: early, end: position)
@@ -101,7 +104,8 @@ extension CommandTable {
   /// Parses the words after a command's name.
   func parse(_ words: ArraySlice<Word>, after head: Head, globals: [Flag]? = nil) throws(ShellError) -> Parsed {
     var parsed = head.parsed
-    let (command, first) = (parsed.command, head.first)
+    let command = parsed.command
+    let first = head.first
     let rest = head.earlyFlags.isEmpty ? words : (head.earlyFlags + words)[...]
     if command.readsFlags {
       try checkTyping(of: rest, flags: command.flags + (globals ?? commonFlags))

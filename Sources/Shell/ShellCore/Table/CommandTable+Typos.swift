@@ -12,12 +12,12 @@ extension CommandTable {
       if program == .etch, !word.isArgument {
         if !areFlagsOver || word.verbatim != nil { try word.checkTyping() }
       } else if !areFlagsOver, let meant = word.plainFlag, Self.isFlag(meant, among: flags() + GlobalFlags.all) {
-        throw Self.noPlainFlag(word, meant)
+        throw Self.typographicDash(word, meant)
       }
     }
   }
 
-  static func noPlainFlag(_ word: Word, _ meant: String) -> ShellError {
+  static func typographicDash(_ word: Word, _ meant: String) -> ShellError {
     ShellError(
       "\(word.shown) is not a flag: its dash is not a plain one",
       remedy: "did you mean \(meant)? To keep the word as it is, put -- before it", at: word)

@@ -4,11 +4,11 @@ package struct Effects: OptionSet, Sendable {
 
   package init(rawValue: Int) { self.rawValue = rawValue }
 
-  /// Changes keys, so that `undo` can take it back.
+  /// Changes keys, so that `undo` can revert it.
   package static let writesKeys = Effects(rawValue: 1 << 0)
-  /// Changes something that `undo` can't take back: leases, locks, users, members, the history.
+  /// Changes something that `undo` can't revert: leases, locks, users, members, the history.
   package static let administers = Effects(rawValue: 1 << 1)
-  /// Takes back an earlier command.
+  /// Undoes an earlier command.
   package static let undoes = Effects(rawValue: 1 << 2)
   /// Follows from a parameter or a flag that names a file, unless the command writes files.
   package static let readsFiles = Effects(rawValue: 1 << 3)
@@ -17,7 +17,7 @@ package struct Effects: OptionSet, Sendable {
   /// Runs lines that aren't known yet. Each meets the guards when it has been read.
   package static let runsLines = Effects(rawValue: 1 << 5)
   package static let readsInput = Effects(rawValue: 1 << 6)
-  /// Goes on until the user ends it.
+  /// Continues until the user ends it.
   package static let keepsRunning = Effects(rawValue: 1 << 7)
   /// Waits for another client.
   package static let waits = Effects(rawValue: 1 << 8)

@@ -10,7 +10,7 @@ package struct FlagValues: Sendable {
     case bytes([UInt8])
     /// As typed; which key it names depends on the session's directory. See ``resolved(from:)``.
     case key([UInt8])
-    /// A revision that is no number, and the error for it where only numbers are known.
+    /// A revision that is not a number, and the error for it where only numbers are known.
     case revision(TypedRevision, refusal: ShellError)
   }
 
@@ -116,11 +116,11 @@ package struct FlagValues: Sendable {
         return .revision(typed, refusal: refuse(reason, remedy: "expected a number; only a prompt knows times"))
       }
       return .integer(
-        try Numbers.integer(text) { reason in
-          let isTooLarge = reason != Numbers.noNumber
+        try Numbers.integer(text) { problem in
+          let isTooLarge = problem == .outOfRange
           return refuse(
             "strconv.ParseInt: parsing \"\(shown)\": \(isTooLarge ? "value out of range" : "invalid syntax")",
-            remedy: reason)
+            remedy: problem.rawValue)
         })
     case .duration:
       guard let value = Numbers.duration(text) else {

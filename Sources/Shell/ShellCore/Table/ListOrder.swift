@@ -8,7 +8,8 @@ package enum ListOrder: String, FlagChoice {
   package func sorted<Entry>(_ entries: [Entry], by figures: (Entry) -> (name: Data, size: Int, count: Int)) -> [Entry]
   {
     entries.sorted { one, other in
-      let (one, other) = (figures(one), figures(other))
+      let one = figures(one)
+      let other = figures(other)
       if self == .size, one.size != other.size { return one.size > other.size }
       if self == .count, one.count != other.count { return one.count > other.count }
       return one.name.lexicographicallyPrecedes(other.name)

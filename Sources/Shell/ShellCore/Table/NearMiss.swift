@@ -57,8 +57,8 @@ extension CommandTable {
       )
     }
     // People know many names from other programs: keys, cat, ping.
-    let meant = HelpTopics.commands(for: word.text)
-    let names = meant.isEmpty ? near.map { [$0] } ?? [] : meant
+    var names = HelpTopics.commands(for: word.text)
+    if names.isEmpty, let near { names = [near] }
     let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
     return ShellError(
       "unknown command \"\(word.shown)\"",

@@ -112,7 +112,7 @@ extension Parameter {
     }
     switch kind {
     case .integer:
-      _ = try Numbers.integer(word.text) { refuse($0) }
+      _ = try Numbers.integer(word.text) { refuse($0.rawValue) }
     case .watch:
       guard let number = Int64(word.text), number > 0 else { throw refuse("expected the number of a watch") }
     case .lease:

@@ -1,6 +1,6 @@
 import ShellLanguage
 
-/// Cleans up the values of ETCDCTL_ variables, which may come from a file.
+/// Cleans up the values of ETCDCTL_ environment variables, which may come from a file.
 package enum VariableValue {
   /// Removes a carriage return at the end, which is left by a `.env` file saved on Windows, and a pair of quotes around
   /// the value, which Docker's `--env-file` keeps.

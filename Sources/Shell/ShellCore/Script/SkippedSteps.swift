@@ -1,8 +1,8 @@
 import Platform
 import ShellLanguage
 
-/// The steps that a dry run or `--check` has left out. The files that they would have written are not to be trusted.
-package struct LeftOutSteps: Sendable {
+/// The steps that a dry run or `--check` has skipped. The files that they would have written are not to be trusted.
+package struct SkippedSteps: Sendable {
   package private(set) var count = 0
   /// True if one was a program, which may write any file.
   package private(set) var hasPrograms = false
@@ -10,7 +10,7 @@ package struct LeftOutSteps: Sendable {
 
   /// Adds a command with its pipe or file.
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
-    if parsed.command.passesLineOn { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
+    if parsed.command.runsSystemLine { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
     if let line = parsed.redirection?.output?.line { note(line, variables) }
     if parsed.effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { Self.path(of: $0.text) }) }
     hasPrograms = hasPrograms || parsed.effects.contains(.runsPrograms)
