@@ -55,7 +55,8 @@ struct JSONObject: ~Copyable {
 
   /// Writes a string if the bytes are UTF-8, otherwise base64 under another name.
   mutating func text(_ name: String, _ data: Data) {
-    let (count, wasOpen) = (out.bytes.count, isOpen)
+    let count = out.bytes.count
+    let wasOpen = isOpen
     self.name(name)
     if out.text(data, in: .goJSON) { return }
     out.truncate(to: count)

@@ -19,10 +19,12 @@ package struct LineDifference {
   /// - Parameters:
   ///   - old: nil if there was no text, which differs from an empty one.
   package static func lines(from old: Data?, to new: Data?) -> [Line] {
-    let (old, new) = (split(old), split(new))
+    let old = split(old)
+    let new = split(new)
     let head = zip(old, new).prefix { $0 == $1 }.count
     let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0 == $1 }.count
-    let (oldMiddle, newMiddle) = (old[head..<(old.count - tail)], new[head..<(new.count - tail)])
+    let oldMiddle = old[head..<(old.count - tail)]
+    let newMiddle = new[head..<(new.count - tail)]
     var all = old[..<head].map(Line.kept)
     if oldMiddle.count * newMiddle.count <= pairsMax {
       all += merged(Array(oldMiddle), Array(newMiddle))
@@ -44,11 +46,13 @@ package struct LineDifference {
     {
       return (Data(one.utf8), Data(other.utf8))
     }
-    // A change must never look like none, so each form that hides it gives way to a more exact one.
-    for showsManagers in [false, true] {
-      let texts = values.map { value, object in
-        object.map { Data($0.yaml(showsManagers: showsManagers).dropLast()) }
-          ?? value.map { EncryptedValue($0) == nil ? $0 : Data(readable($0).utf8) + (showsManagers ? [0x0a] + $0 : []) }
+    // Different values must never look equal, so try a more exact form if the first one hides the change.
+    for isExact in [false, true] {
+      let texts = values.map { value, object -> Data? in
+        if let object { return Data(object.yaml(showsManagers: isExact).dropLast()) }
+        guard let value, EncryptedValue(value) != nil else { return value }
+        let description = readable(value)
+        return isExact ? Data("\(description)\n".utf8) + value : Data(description.utf8)
       }
       if texts[0] != texts[1] || old == new { return (texts[0], texts[1]) }
     }
@@ -70,7 +74,8 @@ package struct LineDifference {
       }
     }
     var lines: [Line] = []
-    var (oldIndex, newIndex) = (0, 0)
+    var oldIndex = 0
+    var newIndex = 0
     while oldIndex < old.count || newIndex < new.count {
       if removed.contains(oldIndex) {
         lines.append(.removed(old[oldIndex]))
@@ -80,19 +85,21 @@ package struct LineDifference {
         newIndex += 1
       } else {
         lines.append(.kept(old[oldIndex]))
-        (oldIndex, newIndex) = (oldIndex + 1, newIndex + 1)
+        oldIndex += 1
+        newIndex += 1
       }
     }
     return lines
   }
 
-  /// Leaves out lines that are far from every change.
+  /// Omits lines that are far from every change.
   private static func shortened(_ lines: [Line]) -> [Line] {
     let changes = lines.indices.filter { if case .kept = lines[$0] { false } else { true } }
     var shown = Set<Int>()
     for index in changes { shown.formUnion(max(0, index - context)...min(lines.count - 1, index + context)) }
     var result: [Line] = []
-    var (oldNumber, newNumber) = (1, 1)
+    var oldNumber = 1
+    var newNumber = 1
     var isSkipping = false
     for (index, line) in lines.enumerated() {
       if shown.contains(index) {
@@ -103,7 +110,9 @@ package struct LineDifference {
       switch line {
       case .removed: oldNumber += 1
       case .added: newNumber += 1
-      default: (oldNumber, newNumber) = (oldNumber + 1, newNumber + 1)
+      default:
+        oldNumber += 1
+        newNumber += 1
       }
     }
     return result

@@ -36,7 +36,10 @@ public struct RangePart: Sendable, Equatable {
 
   public static let whole = RangePart(isFirst: true, isLast: true)
 
-  public init(isFirst: Bool, isLast: Bool) { (self.isFirst, self.isLast) = (isFirst, isLast) }
+  public init(isFirst: Bool, isLast: Bool) {
+    self.isFirst = isFirst
+    self.isLast = isLast
+  }
 }
 
 /// Writes output in the format that the user chose.

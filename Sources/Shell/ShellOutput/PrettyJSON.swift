@@ -6,6 +6,7 @@ import JSONSyntax
 public struct PrettyJSON {
   /// A value that fits into this many columns is left unchanged.
   static let shortEnough = 80
+  private static let maximumDepth = 100
 
   package enum Spacing: Sendable {
     /// `{"a":1,"b":2}`
@@ -32,7 +33,7 @@ public struct PrettyJSON {
     return text(of: data, spacing: .lines)
   }
 
-  /// Nil if the bytes are no JSON in UTF-8.
+  /// Nil if the bytes are not JSON in UTF-8.
   package static func text(of data: Data, spacing: Spacing) -> String? {
     guard let value = try? JSONScanner.only(ArraySlice(data)) else { return nil }
     var layout = PrettyJSON(spacing: spacing)
@@ -47,7 +48,7 @@ public struct PrettyJSON {
     }
   }
 
-  /// Returns false if the value is nested so deeply that its lines would be mostly blanks.
+  /// Returns false if the value is nested so deeply that its lines would be mostly spaces.
   private mutating func add(_ value: JSONValue, depth: Int) -> Bool {
     switch value {
     case .null: text += "null".utf8
@@ -71,7 +72,7 @@ public struct PrettyJSON {
         add(quoting: name)
         text += (spacing == .none ? ":" : ": ").utf8
       }
-      guard depth < 100 || spacing != .lines, add(item.value, depth: depth + 1) else { return false }
+      guard depth < Self.maximumDepth || spacing != .lines, add(item.value, depth: depth + 1) else { return false }
     }
     if !items.isEmpty { separate(depth, isAfterComma: false) }
     text += closing.utf8

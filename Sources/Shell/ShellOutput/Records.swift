@@ -70,8 +70,8 @@ extension JSONObject {
 
   mutating func fields(_ fields: some Sequence<(String, Records.Field)>) {
     for (name, field) in fields {
-      let isSpelled = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
-      let name = isSpelled ? name : name.lowercased().split(separator: " ").joined(separator: "_")
+      let isJSONName = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
+      let name = isJSONName ? name : name.lowercased().split(separator: " ").joined(separator: "_")
       switch field {
       case .text(let text): string(name, text)
       case .number, .decimal: literal(name, field.text())

@@ -33,7 +33,8 @@ struct RolePage {
   }
 
   private func write(_ permission: AuthPermission, to out: inout ByteWriter) {
-    let (key, end) = (permission.key, permission.rangeEnd)
+    let key = permission.key
+    let end = permission.rangeEnd
     out.text("\t")
     if end.isEmpty {
       bytes(key, to: &out)

@@ -3,7 +3,8 @@ import ShellLanguage
 extension String {
   /// The text without its colours, which take no space.
   package var withoutColors: String {
-    var (kept, isInSequence) = ([UInt8](), false)
+    var kept = [UInt8]()
+    var isInSequence = false
     for byte in utf8 {
       if byte == 0x1b { isInSequence = true }
       if isInSequence { isInSequence = byte != UInt8(ascii: "m") } else { kept.append(byte) }

@@ -2,7 +2,7 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  /// Commands that are younger than `alias`. Aliases of these names keep working, and replace them.
+  /// Commands that were added after `alias`. Aliases of these names keep working, and replace them.
   private static let replaceable = [clear.name, `let`.name]
 
   static let alias = Command(
@@ -19,31 +19,31 @@ extension Command {
   ) { invocation in
     let session = invocation.session
     let words = invocation.words
-    func show(_ name: String, _ meant: [Word]) {
-      let command = meant.map(\.typed).joined(separator: " ")
+    func show(_ name: String, _ expansion: [Word]) {
+      let command = expansion.map(\.typed).joined(separator: " ")
       invocation.reportRow("alias \(name) \(command)", ["alias": .text(name), "command": .text(command)])
     }
     let aliases = session.settings.aliases
     guard let name = words.first else {
-      for (name, meant) in aliases.sorted(by: { $0.key < $1.key }) { show(name, meant) }
+      for (name, expansion) in aliases.sorted(by: { $0.key < $1.key }) { show(name, expansion) }
       return
     }
     guard words.count > 1 else {
-      guard let meant = aliases[name.text] else {
+      guard let expansion = aliases[name.text] else {
         throw ShellError("no alias \(name.shown)", remedy: "alias NAME COMMAND… makes one", at: name)
       }
-      return show(name.text, meant)
+      return show(name.text, expansion)
     }
     let isCommand = session.table.firstWords.contains(name.text) || session.table[name.text] != nil
     if isCommand, !replaceable.contains(name.text) {
       throw ShellError("\(name.shown) is already a command", remedy: "choose another name", at: name)
     }
     // Expanded right away, so that no alias can refer to itself.
-    let meant = session.settings.expanded(Array(words.dropFirst()))
-    guard session.table.firstWords.contains(meant[0].text) || session.table[meant[0].text] != nil else {
-      throw session.table.unknownCommand(meant[0])
+    let expansion = session.settings.expanded(Array(words.dropFirst()))
+    guard session.table.firstWords.contains(expansion[0].text) || session.table[expansion[0].text] != nil else {
+      throw session.table.unknownCommand(expansion[0])
     }
-    session.change { $0.aliases[name.text] = meant }
+    session.change { $0.aliases[name.text] = expansion }
   }
 }
 

@@ -28,7 +28,7 @@ final class CallRecorder: Etcd {
     var onEnd: (@Sendable () -> Void)?
   }
 
-  /// The ID in the answer to a lease request.
+  /// The ID of every granted lease. It is unlikely to occur by chance, so the output can replace it with a description.
   private static let lease: Int64 = 0x7e7c_6c65_6173_6521
 
   private let imitated: (any Etcd)?
@@ -38,7 +38,10 @@ final class CallRecorder: Etcd {
   /// - Parameters:
   ///   - imitated: the node whose endpoints to name; nil ends a command that asks for them.
   ///   - limit: the maximum number of calls, for commands that never stop writing.
-  init(imitating imitated: (any Etcd)?, limit: Int = 10) { (self.imitated, self.limit) = (imitated, limit) }
+  init(imitating imitated: (any Etcd)?, limit: Int = 10) {
+    self.imitated = imitated
+    self.limit = limit
+  }
 
   var all: [Call] { state.withLock { $0.calls } }
 
@@ -49,7 +52,7 @@ final class CallRecorder: Etcd {
 
   /// Runs a command until no more calls are recorded.
   ///
-  /// - Throws: an error before the first call, which is in the command itself. Later ones only mean that there was no answer.
+  /// - Throws: an error that occurs before the first call. Later errors only mean that a call got no response.
   func rehearse(_ command: @escaping @Sendable () async throws -> Void) async throws {
     let canceller = TaskCanceller<Void, any Error>()
     state.withLock { $0 = State(onEnd: canceller.cancel) }
@@ -67,14 +70,14 @@ final class CallRecorder: Etcd {
 
   private func record(_ method: EtcdMethod, _ request: some Message, isLast: Bool) throws(EtcdError) {
     guard let wire: [UInt8] = try? request.serializedBytes() else { throw .unanswered }
-    let (isTaken, onEnd) = state.withLock { state in
+    let (isRecorded, onEnd) = state.withLock { state in
       if state.isOver { return (false, nil as (@Sendable () -> Void)?) }
       state.calls.append(Call(method: method, wire: wire))
       state.isOver = isLast || state.calls.count == limit
       return (true, state.isOver ? state.onEnd : nil)
     }
     onEnd?()
-    if isLast || !isTaken { throw .unanswered }
+    if isLast || !isRecorded { throw .unanswered }
   }
 
   func call<Request: Message, Response: Message>(
@@ -84,7 +87,10 @@ final class CallRecorder: Etcd {
     switch request {
     case let request as TxnRequest: return Self.success(of: request) as! Response
     case let request as LeaseGrantRequest:
-      return LeaseGrantResponse.with { ($0.id, $0.ttl) = (Self.lease, request.ttl) } as! Response
+      return LeaseGrantResponse.with {
+        $0.id = Self.lease
+        $0.ttl = request.ttl
+      } as! Response
     default: return Response()
     }
   }

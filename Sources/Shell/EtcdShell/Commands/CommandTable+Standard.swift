@@ -32,7 +32,7 @@ extension CommandTable {
     .set, .mk, .update, .rm, .mkdir, .rmdir, .clusterHealth,
   ])
 
-  /// etcdutl's commands, which work on files and folders that no node has open.
+  /// etcdutl's commands, which work on files and directories that no node has open.
   static let etcdutl = CommandTable(
     [
       .backup, .checkV2Store, .completion, .defrag, .hashFile, .migrate, .snapshotRestore, .snapshotSaveElsewhere,

@@ -21,7 +21,9 @@ extension Command {
     }
     try await invocation.confirmLeaving()
     var connection = invocation.session.connection
-    (connection.endpoints, connection.context, connection.readOnlyContext) = (endpoints, nil, nil)
+    connection.endpoints = endpoints
+    connection.context = nil
+    connection.readOnlyContext = nil
     if invocation.isGiven(GlobalFlags.user) { connection.password = nil }
     try connection.apply(invocation.flags)
     invocation.protectInheritedCredentials(of: &connection)

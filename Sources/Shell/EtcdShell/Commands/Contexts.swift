@@ -6,7 +6,7 @@ extension Command {
   static let context = Command(
     "context", group: .session, summary: "Names a cluster, with its endpoints and credentials",
     parameters: [Parameter("name", .text)],
-    flags: ClusterMarks.all + GlobalFlags.connection.filter { $0.name != GlobalFlags.context.flag.name },
+    flags: ContextFlags.all + GlobalFlags.connection.filter { $0.name != GlobalFlags.context.flag.name },
     details: """
       Takes the connection flags of etch itself. With --readonly, sessions on this cluster refuse commands that may write,
       until `:set readonly off`. Define contexts in ~/.etchrc: then `use NAME` connects to the cluster in every session,
@@ -35,13 +35,14 @@ extension Command {
     let contexts = try session.contexts()
     guard let word = invocation.words.first else {
       // Scripts may count the columns.
-      let hasMarks = invocation.audience == .person
-      var records = Records(["context", "endpoints", "user"] + (hasMarks ? ["read-only"] : []))
+      let showsReadOnly = invocation.audience == .person
+      var records = Records(["context", "endpoints", "user"] + (showsReadOnly ? ["read-only"] : []))
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
-        records.rows.append(
-          [
-            .text(name), .text(context.placeText), context.user.map { .text($0) } ?? .nothing,
-          ] + (hasMarks ? [context.readOnlyContext == nil ? .nothing : .flag(true)] : []))
+        var row: [Records.Field] = [
+          .text(name), .text(context.endpointsText), context.user.map { .text($0) } ?? .nothing,
+        ]
+        if showsReadOnly { row.append(context.readOnlyContext == nil ? .nothing : .flag(true)) }
+        records.rows.append(row)
       }
       try invocation.show(records)
       for failure in contexts.failures { invocation.console.writeErrorLine(failure.text(forPerson: true)) }
@@ -55,7 +56,7 @@ extension Command {
 }
 
 /// The flags of `context` that mark a cluster.
-private enum ClusterMarks {
+private enum ContextFlags {
   static let isReadOnly = Flag.bool("readonly", "begin sessions on this cluster read-only")
   static let color = Flag.choice(
     "color", of: Connection.ClusterColor.self, "show the cluster's name at the prompt on this background"
@@ -70,7 +71,8 @@ extension Connection {
     self.init()
     try apply(flags)
     context = name.text
-    (readOnlyContext, color) = (flags[ClusterMarks.isReadOnly] ? name.text : nil, flags[ClusterMarks.color])
+    readOnlyContext = flags[ContextFlags.isReadOnly] ? name.text : nil
+    color = flags[ContextFlags.color]
     if !namesNodes {
       throw .badArguments("the context \(name.shown) has no endpoint", remedy: "give it --endpoints", at: name)
     }
@@ -91,7 +93,7 @@ extension Connection {
   }
 
   /// The endpoints, or the domain to look them up in.
-  fileprivate var placeText: String {
+  fileprivate var endpointsText: String {
     discovery.domain.isEmpty ? endpoints.joined(separator: ",") : "SRV \(discovery.domain)"
   }
 }

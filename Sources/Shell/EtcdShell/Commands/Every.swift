@@ -82,7 +82,9 @@ struct RefreshedOutput: ScreenView {
     case .key(.scalar("q")), .key(.scalar("\u{3}")), .key(.scalar("\u{1b}")): isFinished = true
     case .key, .time: break
     case .size(let columns, let rows): size = (columns, rows)
-    case .answer(let answer): (output, isRunning) = (answer, false)
+    case .answer(let answer):
+      output = answer
+      isRunning = false
     }
     if isRunning { return [] }
     isRunning = true

@@ -6,7 +6,8 @@ extension Command {
     details: "A session has set those of the connection at its start. `context` and `use` change them.",
     examples: ["options"], place: .offline
   ) { invocation in
-    let (table, isOneShot) = (invocation.session.table, invocation.session.mode == .oneShot)
+    let table = invocation.session.table
+    let isOneShot = invocation.session.mode == .oneShot
     var text = "With every command\n" + HelpPage.table(of: isOneShot ? table.globalFlags : GlobalFlags.everywhere)
     if isOneShot, table.program == .etch {
       text += "\nTo start a prompt or a script\n" + HelpPage.table(of: GlobalFlags.program)

@@ -14,8 +14,9 @@ extension Command {
     let word = invocation.words[0]
     let session = invocation.session
     let reader = try session.reader(sourcing: word)
-    // The lines print in the format of this one.
-    let (before, format) = (session.settings.format, invocation.given(GlobalFlags.format))
+    // The -w flag of `source` applies to the commands in the file.
+    let before = session.settings.format
+    let format = invocation.given(GlobalFlags.format)
     if let format { session.change { $0.format = format } }
     defer { if format != nil { session.change { $0.format = before } } }
     let status = try await ScriptRunner(
@@ -29,8 +30,13 @@ extension Command {
 }
 
 extension Session {
+  /// Deeper nesting is assumed to be endless recursion.
+  private static let sourceDepthLimit = 20
+
   func reader(sourcing file: Word) throws(ShellError) -> ScriptReader {
-    guard inputDepth < 20 else { throw ShellError("\(file.shown) sources itself: 20 files are already open", at: file) }
+    guard inputDepth < Self.sourceDepthLimit else {
+      throw ShellError("\(file.shown) sources itself: \(Self.sourceDepthLimit) files are already open", at: file)
+    }
     var path = file.text
     if access(path, F_OK) != 0, !path.hasPrefix("/"), let script = input.scriptName,
       let slash = script.lastIndex(of: "/"),

@@ -35,7 +35,7 @@ enum Banner {
     return "etch \(Version.etch) on \(place)\n\(door)help lists the commands, Tab completes, Ctrl-D exits\n"
   }
 
-  /// Even without `--nodes`, a data folder may contain a cluster.
+  /// Even without `--nodes`, a data directory may contain a cluster.
   private static func place(of node: Session.Node, _ launch: Launch) -> String {
     let count = node.lab?.members.count ?? 0
     let nodes = "a cluster of \(count) \(count == 1 ? "node" : "nodes") in this process"

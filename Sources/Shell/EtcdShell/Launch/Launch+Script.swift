@@ -30,13 +30,16 @@ extension Launch {
     for text in flags.all(GlobalFlags.variable) { try define(text, environment) }
     settings.isStrict = flags[GlobalFlags.strict]
     settings.echoes = flags[GlobalFlags.echo]
-    let (isAtomic, runsKeptPrograms) = (flags[GlobalFlags.atomic], flags[GlobalFlags.runsKeptPrograms])
+    let isAtomic = flags[GlobalFlags.atomic]
+    let runsKeptPrograms = flags[GlobalFlags.runsKeptPrograms]
     if flags[GlobalFlags.dryRun] {
       settings.writes = .dryRun(isAtomic: isAtomic, runsKeptPrograms: runsKeptPrograms)
     } else if runsKeptPrograms {
       throw .badArguments("--run-let needs --dry-run")
+    } else if isAtomic {
+      settings.writes = .atomic
     } else {
-      settings.writes = isAtomic ? .atomic : flags[GlobalFlags.batch] ? .batched : .direct
+      settings.writes = flags[GlobalFlags.batch] ? .batched : .direct
     }
     onlyChecks = flags[GlobalFlags.check]
     if settings.writes.isAtomic, settings.keepsGoing {
@@ -45,22 +48,26 @@ extension Launch {
     if settings.writes.isDryRun, case .copy(_, let folder?) = node {
       throw .badArguments("a dry run does not restore a snapshot to \(folder)", remedy: "leave out --data-dir")
     }
-    let isScript = if case .script = way { true } else { false }
-    if case .prompt = way, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {
+    let isScript = if case .script = mode { true } else { false }
+    if case .prompt = mode, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {
       throw .badArguments("--\(flag.name) needs a script", remedy: "for example etch --\(flag.name) -f FILE")
     }
     guard node == .memory, listenURLs.isEmpty else { return }
-    // The banner of a prompt says where it is, and variables may be meant for its `connect`.
+    // Environment variables count only for a script. A prompt's banner names its node, and they may be for `connect`.
     let endpoints = GlobalFlags.endpoints.flag.variable
-    let hint =
-      GlobalFlags.identity.first(where: flags.isGiven).map { "--\($0.name) is given" }
-      ?? GlobalFlags.identity.first { isScript && inherited.isGiven($0) }.map { "\($0.variable) is set" }
-      ?? (isScript && environment[endpoints] != nil ? "\(endpoints) is empty" : nil)
-    unmeantNode = hint.map { hint in
-      LintWarning(
-        "\(hint), but no cluster is named: this is a new, empty node in memory",
-        remedy: isScript ? "give --endpoints or --context" : "connect ENDPOINTS, or repeat the line to stay here")
+    let evidence: String
+    if let flag = GlobalFlags.identity.first(where: flags.isGiven) {
+      evidence = "--\(flag.name) is given"
+    } else if isScript, let flag = GlobalFlags.identity.first(where: inherited.isGiven) {
+      evidence = "\(flag.variable) is set"
+    } else if isScript, environment[endpoints] != nil {
+      evidence = "\(endpoints) is empty"
+    } else {
+      return
     }
+    unmeantNode = LintWarning(
+      "\(evidence), but no cluster is named: this is a new, empty node in memory",
+      remedy: isScript ? "give --endpoints or --context" : "connect ENDPOINTS, or repeat the line to stay here")
   }
 
   /// Reads `NAME=VALUE` or `NAME`.

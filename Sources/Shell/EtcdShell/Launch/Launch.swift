@@ -3,7 +3,7 @@ import ShellLanguage
 
 /// The parsed command line: where the commands come from, and which node runs them.
 struct Launch: Sendable {
-  enum Way: Sendable {
+  enum Mode: Sendable {
     case prompt
     case script([ScriptSource])
     case oneShot([Word])
@@ -15,14 +15,14 @@ struct Launch: Sendable {
   enum Node: Sendable, Equatable {
     case memory
     case durable(folder: String)
-    /// Starts with a copy of a snapshot, in memory or in a new folder.
+    /// Starts with a copy of a snapshot, in memory or in a new directory.
     case copy(snapshot: String, folder: String?)
-    /// Several nodes in this process, in memory or each in its own folder below this one.
+    /// Several nodes in this process, in memory or each in its own directory below this one.
     case cluster(nodeCount: Int, folder: String?)
     case remote
   }
 
-  var way = Way.prompt
+  var mode = Mode.prompt
   var node = Node.memory
   /// The addresses at which other clients can reach an embedded node.
   var listenURLs: [String] = []
@@ -77,12 +77,13 @@ struct Launch: Sendable {
       flags = try V2GlobalFlags.read(words[...], &position)
       rest = Array(words[position...])
     } else if program == .etch, let script = try Self.scriptFlags(in: words, table) {
-      (flags, rest) = (script, [])
+      flags = script
+      rest = []
     } else {
       let known = program == .etch ? GlobalFlags.launch + GlobalFlags.all : GlobalFlags.all
       rest = try Self.readLeadingFlags(words, known, table, into: &flags)
     }
-    if !rest.isEmpty, !isVersion2 { try Self.liftConnectionFlags(&rest, self.table, &flags) }
+    if !rest.isEmpty, !isVersion2 { try Self.extractConnectionFlags(&rest, self.table, &flags) }
 
     try Self.addWatchedKey(&rest, environment, self.table)
 
@@ -100,11 +101,11 @@ struct Launch: Sendable {
     settings.isReadOnly = settings.staysReadOnly || connection.readOnlyContext != nil
     try apply(variables)
     try apply(flags)
-    try chooseWay(flags, rest)
+    try chooseMode(flags, rest)
     try chooseNode(flags)
     try applyScriptFlags(flags, variables, environment)
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
-    if case .prompt = way {} else { connection.reportsProblems = true }
+    if case .prompt = mode {} else { connection.reportsProblems = true }
   }
 
   /// Reads the flags before the first other word.
@@ -145,14 +146,14 @@ struct Launch: Sendable {
     }
   }
 
-  private mutating func chooseWay(_ flags: FlagValues, _ rest: [Word]) throws(ShellError) {
+  private mutating func chooseMode(_ flags: FlagValues, _ rest: [Word]) throws(ShellError) {
     let sources = ScriptSource.all(in: flags)
     if program != .etch {
       if flags[GlobalFlags.version] {
-        way = .oneShot([Word("version")])
+        mode = .oneShot([Word("version")])
         return
       }
-      way = .oneShot(rest.isEmpty || flags[GlobalFlags.help] ? [Word("help")] + rest : rest)
+      mode = .oneShot(rest.isEmpty || flags[GlobalFlags.help] ? [Word("help")] + rest : rest)
       return
     }
     if rest.first?.text == "serve" {
@@ -160,7 +161,7 @@ struct Launch: Sendable {
         "`serve` must come first, followed by its flags", remedy: "for example etch serve --data-dir DIR")
     }
     if rest.map(\.text) == ["manual"] {
-      way = .manual
+      mode = .manual
       return
     }
     if !sources.isEmpty, !rest.isEmpty {
@@ -169,13 +170,13 @@ struct Launch: Sendable {
         remedy: "a command's own flags follow it: etch get -c …")
     }
     if flags[GlobalFlags.help], rest.isEmpty {
-      way = .usage
+      mode = .usage
     } else if flags[GlobalFlags.version] {
-      way = .oneShot([Word("version")])
+      mode = .oneShot([Word("version")])
     } else if !rest.isEmpty {
-      way = .oneShot(flags[GlobalFlags.help] ? [Word("help")] + rest : rest)
+      mode = .oneShot(flags[GlobalFlags.help] ? [Word("help")] + rest : rest)
     } else if !sources.isEmpty || !isInteractive {
-      way = .script(sources.isEmpty ? [.standardInput] : sources)
+      mode = .script(sources.isEmpty ? [.standardInput] : sources)
     }
   }
 
@@ -222,7 +223,7 @@ struct Launch: Sendable {
     if !listenURLs.isEmpty { return }
     if connection.namesNodes {
       node = .remote
-    } else if case .oneShot = way {
+    } else if case .oneShot = mode {
       connection.useDefaultEndpoints()
       node = .remote
     }
@@ -230,7 +231,7 @@ struct Launch: Sendable {
 
   /// Moves connection flags out of the command's words. etcdctl accepts them anywhere on the line, but the command
   /// doesn't know them.
-  private static func liftConnectionFlags(
+  private static func extractConnectionFlags(
     _ words: inout [Word], _ table: CommandTable, _ flags: inout FlagValues
   ) throws(ShellError) {
     let first = words[0].text
@@ -310,12 +311,16 @@ struct Launch: Sendable {
 
   /// The single command; nil if there is none, or if it has a mistake.
   private var command: CommandTable.Parsed? {
-    if case .oneShot(let words) = way { try? Line(Statement(words: words), table, settings).command.get() } else { nil }
+    if case .oneShot(let words) = mode {
+      try? Line(Statement(words: words), table, settings).command.get()
+    } else {
+      nil
+    }
   }
 
   /// Whether standard input holds the script, or something that the command reads.
   var readsStandardInput: Bool {
-    switch way {
+    switch mode {
     case .script(let sources): sources.contains(.standardInput)
     default: command?.allEffects.contains(.readsInput) ?? false
     }
@@ -324,7 +329,7 @@ struct Launch: Sendable {
   /// True if the command uses no node, so that a missing certificate or password doesn't matter. A line that cannot be
   /// parsed won't run at all.
   var needsNoNode: Bool {
-    guard case .oneShot = way else { return false }
+    guard case .oneShot = mode else { return false }
     guard let parsed = command else { return true }
     return parsed.command.place == .offline
       || parsed.command.place == .nodeOrFile && parsed.effects.usesFiles

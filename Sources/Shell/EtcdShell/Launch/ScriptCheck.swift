@@ -8,8 +8,8 @@ import ShellTerminal
 /// Each line is read. Its command then runs as far as its first request, because only the command knows which of its flags
 /// go together, and how it reads its files and further lines. A command that would write a file or run a program doesn't run.
 struct ScriptCheck {
-  /// Stands for the result of a `let`. It is also a number, a time and the ID of a lease.
-  private static let unknown = Array("1".utf8)
+  /// Replaces the result of a `let`. It is valid as a number, a duration and a lease ID.
+  private static let placeholderValue = Array("1".utf8)
 
   private let session: Session
   private let etcd = CallRecorder(imitating: nil, limit: 1)
@@ -35,8 +35,8 @@ struct ScriptCheck {
   func run(_ readers: [ScriptReader]) async -> Int32 {
     var status = ExitStatus.success
     for reader in readers {
-      let own = await run(reader)
-      if status == ExitStatus.success { status = own }
+      let scriptStatus = await run(reader)
+      if status == ExitStatus.success { status = scriptStatus }
     }
     return status
   }
@@ -58,7 +58,8 @@ struct ScriptCheck {
         }
         if error is ExitAfterReport { continue }
         let error = ShellError(any: line?.masked(error, session.table) ?? error)
-        let (row, column) = (error.line ?? statement?.line ?? 1, error.column ?? statement?.words.first?.column ?? 1)
+        let row = error.line ?? statement?.line ?? 1
+        let column = error.column ?? statement?.words.first?.column ?? 1
         console.writeErrorLine("\(reader.name):\(row):\(column): \(session.describe(error))")
         // A file that can't be read has no next line.
         if statement == nil, error.status == ExitStatus.io { return status }
@@ -69,33 +70,36 @@ struct ScriptCheck {
   /// Throws the line's first mistake.
   private func check(_ line: Line) async throws {
     let variables = session.variables
-    let guessed = session.settings.expanded(line.statement.words).filter { word in
+    let placeholderWords = session.settings.expanded(line.statement.words).filter { word in
       var word = word
       word.openTemplate()
       return word.references.contains { variables.values[$0.name] != nil && !variables.parameters.contains($0.name) }
     }
     // A mistake in a `let` is reported once, and not again for its variable.
     defer {
-      if let name = line.assignedName { session.changeVariables { $0.keep(Self.unknown, revision: 1, as: name) } }
+      if let name = line.assignedName {
+        session.changeVariables { $0.keep(Self.placeholderValue, revision: 1, as: name) }
+      }
     }
     var mistakes: [any Error] = []
     do { _ = try session.review(line) } catch { mistakes.append(error) }
-    // A refused command still reads its further lines, which are no commands.
-    do { try await check(try line.command.get(), line.statement, isGuessed: !guessed.isEmpty) } catch {
+    // A refused command still reads its further lines, which must not be checked as commands.
+    do { try await check(try line.command.get(), line.statement, usesPlaceholders: !placeholderWords.isEmpty) } catch {
       mistakes.append(error)
     }
-    let unguessed = mistakes.first { mistake in
+    let certainMistake = mistakes.first { mistake in
       guard let error = mistake as? ShellError, !line.isCertain(error) else { return true }
       // A made-up value may have caused it.
-      return !guessed.contains { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }
+      return !placeholderWords.contains { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }
     }
-    if let unguessed { throw unguessed }
+    if let certainMistake { throw certainMistake }
   }
 
-  private func check(_ outer: CommandTable.Parsed, _ statement: Statement, isGuessed: Bool) async throws {
+  private func check(_ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool) async throws {
     let layers = outer.layers
     var parsed = layers[layers.count - 1]
-    let (effects, leftOut) = (parsed.effects, session.script.leftOut)
+    let effects = parsed.effects
+    let leftOut = session.script.leftOut
     defer { for layer in layers { session.script.leftOut.add(layer, session.variables) } }
     let isKept = layers.dropLast().contains { $0.command.syntax == .assignment }
     for layer in layers { try Guards(of: session).checkForm(of: layer, isKept: isKept) }
@@ -103,9 +107,10 @@ struct ScriptCheck {
     let files = layers.flatMap(\.filesToRead)
     let isFileUnknown =
       !files.isEmpty
-      && (isGuessed || leftOut.hasPrograms || files.contains { leftOut.writes($0.text) || $0.text.hasPrefix("/dev/") })
+      && (usesPlaceholders || leftOut.hasPrograms
+        || files.contains { leftOut.writes($0.text) || $0.text.hasPrefix("/dev/") })
     if effects.contains([.runsLines, .readsFiles]) {
-      if isFileUnknown, (try? session.reader(sourcing: parsed.words[0])) == nil || isGuessed { return }
+      if isFileUnknown, (try? session.reader(sourcing: parsed.words[0])) == nil || usesPlaceholders { return }
       let status = await run(try session.reader(sourcing: parsed.words[0]))
       if status != ExitStatus.success { throw ExitAfterReport(status: status) }
       return

@@ -29,7 +29,7 @@ enum ScriptSource: Sendable, Equatable {
   func open(_ console: Console) throws(ShellError) -> ScriptReader {
     switch self {
     case .file(let path): return try ScriptReader.file(path)
-    case .lines(let lines): return ScriptReader(name: "-c", text: Array(lines.joined(separator: [10])))
+    case .lines(let lines): return ScriptReader(name: "-c", text: Array(lines.joined(separator: [UInt8(ascii: "\n")])))
     case .standardInput:
       let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
       return ScriptReader(name: "stdin", size: ScriptReader.size(of: STDIN_FILENO)) { _ in

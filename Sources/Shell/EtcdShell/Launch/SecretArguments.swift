@@ -16,7 +16,8 @@ public enum SecretArguments {
     var awaiting: String?
     var takesAccount = false
     for (index, bytes) in arguments.enumerated().dropFirst() {
-      var (flag, value) = (awaiting, bytes[...])
+      var flag = awaiting
+      var value = bytes[...]
       awaiting = nil
       if flag == nil, bytes.first == UInt8(ascii: "-") {
         let (name, joined) = split(bytes)
@@ -25,7 +26,8 @@ public enum SecretArguments {
           awaiting = name
           continue
         }
-        (flag, value) = (name, joined)
+        flag = name
+        value = joined
       }
       let text = String(decoding: value, as: UTF8.self)
       let colon = value.firstIndex(of: UInt8(ascii: ":"))

@@ -88,7 +88,7 @@ extension Shell {
     return named.isEmpty ? nil : named
   }
 
-  /// Knows the first revision of an embedded node before anything is written to it.
+  /// Records the first revision of an embedded node before anything is written to it.
   private func start(_ monitor: ClusterMonitor) async -> Task<Void, Never> {
     if monitor.session.node.isEmbedded { await monitor.noteRevision() }
     return Task { await monitor.run() }

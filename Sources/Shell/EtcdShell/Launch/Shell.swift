@@ -38,24 +38,24 @@ public struct Shell: Sendable {
   }
 
   private func run(_ launch: Launch, _ console: Console, _ environment: [String: String]) async throws -> Int32 {
-    switch launch.way {
+    switch launch.mode {
     case .usage:
       let page = UsagePage(table: launch.table)
       console.write(console.isTerminal ? page.briefText : page.text)
     case .manual: console.write(ShellManual(table: launch.table).text)
-    default: return try await converse(launch, console, environment)
+    default: return try await runSession(launch, console, environment)
     }
     console.flush()
     return ExitStatus.success
   }
 
-  private func converse(
+  private func runSession(
     _ launch: Launch, _ console: Console, _ environment: [String: String]
   ) async throws -> Int32 {
     var launch = launch
     // All files are opened first: one that is missing must not leave half of the work done.
     let readers =
-      if case .script(let sources) = launch.way { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
+      if case .script(let sources) = launch.mode { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
     if launch.onlyChecks, !readers.isEmpty { return await ScriptCheck(launch, console).run(readers) }
     var launchArguments = launch.node == .remote ? nil : launch.nodeArguments
     if launch.node == .remote, launch.needsNoNode {
@@ -66,12 +66,12 @@ public struct Shell: Sendable {
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withPassword(isInputTaken: launch.readsStandardInput)
         .withDiscoveredEndpoints()
-      if case .prompt = launch.way { launch.connection = launch.connection.followingMembers() }
+      if case .prompt = launch.mode { launch.connection = launch.connection.followingMembers() }
     }
     var node = try await open(launch, console)
     node.launchArguments = launchArguments
     return await withTaskExecutorPreference(node.executor) { [launch, node] in
-      switch launch.way {
+      switch launch.mode {
       case .usage, .manual: preconditionFailure("needs no node")
       case .oneShot(let words):
         await runOneShot(words, session(node, launch, console, .oneShot, Self.standardInput(console)))

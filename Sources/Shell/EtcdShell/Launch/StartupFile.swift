@@ -22,7 +22,8 @@ struct StartupFile: Sendable {
     var position = 0
     var tokenizer = Tokenizer()
     while true {
-      var (name, line) = (String?.none, 1)
+      var name: String?
+      var line = 1
       do throws(ShellError) {
         var next = try bytes.withUnsafeBufferPointer { buffer throws(ShellError) in
           try tokenizer.next(buffer, &position)
@@ -39,10 +40,14 @@ struct StartupFile: Sendable {
         // `context --help` parses as `help`.
         guard parsed.command.name == Command.context.name else { continue }
         let word = parsed.words[0]
-        contexts.lines[word.text] = .success(try Connection(context: parsed.flags, at: word))
+        contexts.definitions[word.text] = .success(try Connection(context: parsed.flags, at: word))
       } catch {
         let failure = error.rewording { "\(path):\(error.line ?? line):\(error.column ?? 1): \($0)" }
-        if let name { contexts.lines[name] = .failure(failure) } else { contexts.failure = contexts.failure ?? failure }
+        if let name {
+          contexts.definitions[name] = .failure(failure)
+        } else {
+          contexts.failure = contexts.failure ?? failure
+        }
       }
     }
   }
@@ -62,7 +67,7 @@ extension Session {
   /// The contexts from `~/.etchrc`, and those defined in this session, which take precedence.
   func contexts() throws(ShellError) -> Contexts {
     var contexts = try startupFile.map(StartupFile.init)?.contexts(table) ?? Contexts()
-    for (name, connection) in settings.contexts { contexts.lines[name] = .success(connection) }
+    for (name, connection) in settings.contexts { contexts.definitions[name] = .success(connection) }
     return contexts
   }
 }
@@ -70,22 +75,22 @@ extension Session {
 /// The contexts that a session knows. An invalid definition doesn't affect the others.
 struct Contexts {
   /// The last definition of each name, or the reason why it can't be read.
-  var lines: [String: Result<Connection, ShellError>] = [:]
+  var definitions: [String: Result<Connection, ShellError>] = [:]
   /// The first error in a line that might have defined a context.
   var failure: ShellError?
 
-  var known: [String: Connection] { lines.compactMapValues { try? $0.get() } }
+  var known: [String: Connection] { definitions.compactMapValues { try? $0.get() } }
 
   /// The errors in lines that define no context, or might have.
   var failures: [ShellError] {
-    let named = lines.sorted { $0.key < $1.key }.compactMap {
+    let named = definitions.sorted { $0.key < $1.key }.compactMap {
       if case .failure(let error) = $0.value { error } else { nil }
     }
     return named + (failure.map { [$0] } ?? [])
   }
 
   func connection(named word: Word) throws(ShellError) -> Connection {
-    if let line = lines[word.text] { return try line.get() }
+    if let definition = definitions[word.text] { return try definition.get() }
     throw .noContext(word, among: self)
   }
 }

@@ -19,13 +19,13 @@ struct ClusterMonitor: Sendable {
   /// certificate may have expired.
   var looksPerConnection = 60
   /// A page of metrics costs a member far more than the rest of a poll.
-  private static let looksPerMetrics = 30
+  private static let pollsPerMetrics = 30
 
   /// Runs until its task is cancelled.
   func run() async {
     while !Task.isCancelled {
       let connection = session.connection
-      if session.node.isEmbedded { await noteRevision() } else { await look(after: connection) }
+      if session.node.isEmbedded { await noteRevision() } else { await poll(connection) }
       try? await Task.sleep(for: pause)
     }
   }
@@ -45,26 +45,27 @@ struct ClusterMonitor: Sendable {
   }
 
   /// Polls the nodes until the session connects to others.
-  private func look(after connection: Connection) async {
+  private func poll(_ connection: Connection) async {
     guard let etcd = open(connection) else { return }
     let examiner = session.examiner(through: etcd)
     var notices = Notices()
     var last: Observation?
-    var looks = 0
+    var pollCount = 0
     var failover = session.failover?.url
     let learning = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
-      let seen = await examiner.look(.routine, after: looks % Self.looksPerMetrics == 0 ? nil : last)
+      let observation = await examiner.look(.routine, after: pollCount % Self.pollsPerMetrics == 0 ? nil : last)
       if session.connection != connection { break }
-      report(notices.sentences(after: Diagnosis(seen)))
-      noteNewest(of: seen.reached.map(\.revision))
+      report(notices.sentences(after: Diagnosis(observation)))
+      noteNewest(of: observation.reached.map(\.revision))
       show(notices.outage)
-      await session.follow(seen, of: connection)
+      await session.follow(observation, of: connection)
       if session.connection != connection { break }
       failover = reportFailover(after: failover)
-      (last, looks) = (seen, looks + 1)
-      if looks % looksPerConnection == 0, connection.usesTLS, !seen.reached.isEmpty {
+      last = observation
+      pollCount += 1
+      if pollCount % looksPerConnection == 0, connection.usesTLS, !observation.reached.isEmpty {
         report(notices.sentences(afterNewConnection: await failureOfNewConnection(connection)))
       }
       try? await Task.sleep(for: pause)
@@ -73,7 +74,7 @@ struct ClusterMonitor: Sendable {
     await etcd.close()
   }
 
-  /// - Returns: the address of the member that stands in now.
+  /// - Returns: the address of the member that the session has failed over to, if any.
   private func reportFailover(after last: String?) -> String? {
     let failover = session.failover
     if failover?.url == last { return last }

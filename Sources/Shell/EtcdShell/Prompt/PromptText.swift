@@ -28,19 +28,21 @@ struct PromptText {
   private var place: String {
     guard let quorum = node.lab?.quorum else {
       if node.isEmbedded { return paint("etch:\(node.shortName)", Self.good) }
-      let mark =
-        outage.map { paint($0, Self.bad) } ?? failover.map { paint("via \($0.escapingControls)", Self.doubtful) }
-      return paint(node.shortName, node.style) + (mark.map { " " + $0 } ?? "")
+      let name = paint(node.shortName, node.style)
+      if let outage { return name + " " + paint(outage, Self.bad) }
+      if let failover { return name + " " + paint("via \(failover.escapingControls)", Self.warning) }
+      return name
     }
     let count = "\(quorum.reachableCount)/\(quorum.voterCount)"
     guard quorum.isReached else { return paint("etch:no quorum \(count)", Self.bad) }
-    guard let leader = quorum.leader else { return paint("etch:no leader \(count)", Self.doubtful) }
-    let isWhole = quorum.reachableCount == quorum.voterCount
-    return paint("etch:\(leader)", Self.good) + " " + paint(count, isWhole ? Self.good : Self.doubtful)
+    guard let leader = quorum.leader else { return paint("etch:no leader \(count)", Self.warning) }
+    let areAllReachable = quorum.reachableCount == quorum.voterCount
+    return paint("etch:\(leader)", Self.good) + " " + paint(count, areAllReachable ? Self.good : Self.warning)
   }
 
+  // SGR codes for bold green, yellow and red.
   private static let good = "1;32"
-  private static let doubtful = "1;33"
+  private static let warning = "1;33"
   private static let bad = "1;31"
 
   private func paint(_ text: String, _ sgr: String) -> String { isColored ? "\u{1b}[\(sgr)m\(text)\u{1b}[m" : text }

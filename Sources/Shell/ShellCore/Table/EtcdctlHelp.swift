@@ -120,9 +120,10 @@ package struct EtcdctlHelp {
   /// Writes two columns. The second starts at the first tab stop after all of the first.
   private static func columns(_ rows: [(String, String)]) -> String {
     func width(_ text: String) -> Int { text.hasPrefix("\t") ? text.count - 1 : text.count }
-    let stop = (rows.map { width($0.0) }.max() ?? 0) / 8 + 1
+    let tabWidth = 8
+    let stop = (rows.map { width($0.0) }.max() ?? 0) / tabWidth + 1
     return rows.map { left, right in
-      left + String(repeating: "\t", count: stop - width(left) / 8) + right + "\n"
+      left + String(repeating: "\t", count: stop - width(left) / tabWidth) + right + "\n"
     }.joined()
   }
 

@@ -96,7 +96,9 @@ package final class TypedFlag<Value: Sendable>: CommandFlag {
   package let read: @Sendable (FlagValues.Value) -> Value
 
   fileprivate init(flag: Flag, fallback: Value, read: @escaping @Sendable (FlagValues.Value) -> Value) {
-    (self.flag, self.fallback, self.read) = (flag, fallback, read)
+    self.flag = flag
+    self.fallback = fallback
+    self.read = read
   }
 
   fileprivate func with(_ role: Flag.Role) -> TypedFlag { changed { $0.role = role } }

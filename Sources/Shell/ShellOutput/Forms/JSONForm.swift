@@ -29,7 +29,8 @@ struct JSONForm {
         var status = entry.status
         // etch sends the fields of etcd 3.6 even where it answers as 3.5.
         if !entry.isDetailed {
-          (status.storageVersion, status.dbSizeQuota) = ("", 0)
+          status.storageVersion = ""
+          status.dbSizeQuota = 0
           status.clearDowngradeInfo()
         }
         json.object("Status") { $0.fields(of: status) }

@@ -67,7 +67,8 @@ struct TerminalForm: KeyLines {
   /// A value for the middle of a line: as stored if it is text, otherwise laid out.
   private func short(_ value: Data) -> String {
     let text = Quoting.pastable(value, keepsLines: true)
-    return text.isEmpty ? "''" : style.decodes && text.hasPrefix("$'") ? readable(value).escapingControls : text
+    if text.isEmpty { return "''" }
+    return style.decodes && text.hasPrefix("$'") ? readable(value).escapingControls : text
   }
 
   private func key(_ key: Data, to out: inout ByteWriter) {
@@ -107,7 +108,7 @@ struct TerminalForm: KeyLines {
       })
   }
 
-  /// Writes columns of equal width, two spaces apart, without trailing blanks. Leaves out empty columns. If a row doesn't
+  /// Writes columns of equal width, two spaces apart, without trailing spaces. Omits empty columns. If a row doesn't
   /// fit on the terminal, long keys go last and run on in the next line. Otherwise each field gets its own line.
   private func aligned(_ table: OutputTable, to out: inout ByteWriter) {
     let filled = table.headings.indices.filter { column in

@@ -6,7 +6,10 @@ import StoredValues
 package struct ColoredValue {
   package typealias Line = [(text: Substring, style: String)]
 
-  private static let (name, text, scalar) = ("34", "32", "33")
+  // SGR codes for blue, green and yellow.
+  private static let name = "34"
+  private static let text = "32"
+  private static let scalar = "33"
 
   /// Without control characters.
   package let lines: [Line]
@@ -22,13 +25,18 @@ package struct ColoredValue {
   }
 
   private static func json(_ line: Substring) -> Line {
-    var (pieces, rest) = (Line(), line)
+    var pieces = Line()
+    var rest = line
     while let first = rest.first {
       let isPunctuation = " \t{}[],:".contains(first)
       let piece = first == "\"" ? quoted(rest) : rest.prefix { " \t{}[],:".contains($0) == isPunctuation && $0 != "\"" }
       rest = rest[piece.endIndex...]
       let isName = rest.first { $0 != " " } == ":"
-      pieces.append((piece, isPunctuation ? "" : first != "\"" ? scalar : isName ? name : text))
+      if first == "\"" {
+        pieces.append((piece, isName ? name : text))
+      } else {
+        pieces.append((piece, isPunctuation ? "" : scalar))
+      }
     }
     return pieces
   }
@@ -65,8 +73,9 @@ package struct ColoredValue {
       }
       let beginsBlock = rest.first == "|" || rest.first == ">"
       blockColumn = beginsBlock ? column : nil
+      if beginsBlock || rest.first == "{" || rest.first == "[" { return pieces + [(rest, "")] }
       let isScalar = Double(rest) != nil || ["true", "false", "null"].contains(rest)
-      return pieces + [(rest, beginsBlock || rest.first == "{" || rest.first == "[" ? "" : isScalar ? scalar : text)]
+      return pieces + [(rest, isScalar ? scalar : text)]
     }
   }
 }

@@ -75,7 +75,9 @@ package struct ValueChange {
       if isNew, let writer = object.writer(since: nil) { notes.append("by \(writer.escapingControls)") }
       return
     }
-    let text = EncryptedValue(value) == nil ? Self.oneLine(value.prefix(4 * width + 4)) : readable(value)
+    // Enough to overflow the line, since a character has at most 4 bytes in UTF-8.
+    let byteLimit = 4 * (width + 1)
+    let text = EncryptedValue(value) == nil ? Self.oneLine(value.prefix(byteLimit)) : readable(value)
     let shown = text.truncated(to: width - 4)
     parts = [[("= " + shown, "")]]
     if shown != text { notes = [size] }
@@ -114,12 +116,19 @@ package struct ValueChange {
 
   private func pieces(of change: FieldChange) -> [Piece] {
     let name = change.name.escapingControls.replacing("\n", with: "\\n")
-    let (old, new) = (change.old.map(Self.text), change.new.map(Self.text))
-    var lead = (old == nil ? "+ " : new == nil ? "- " : "") + (name.isEmpty ? "" : name + " ")
+    let old = change.old.map(Self.text)
+    let new = change.new.map(Self.text)
+    var lead = name.isEmpty ? "" : name + " "
+    if old == nil {
+      lead = "+ " + lead
+    } else if new == nil {
+      lead = "- " + lead
+    }
     var room = width - 2 - lead.columnCount
     // After a long name, the values get a line of their own.
     if room < min(width / 2, [old, new].compactMap(\.self).joined(separator: " → ").columnCount) {
-      (lead, room) = (lead.dropLast() + "\n    ", width - 4)
+      lead = lead.dropLast() + "\n    "
+      room = width - 4
     }
     if let old, let new { return [(lead, "")] + Self.arrow(from: old, to: new, within: room) }
     return [(lead + (old ?? new ?? "").truncated(to: room), old == nil ? TerminalStyle.good : TerminalStyle.bad)]
@@ -166,12 +175,14 @@ package struct ValueChange {
   /// Two texts that are too wide are shown from just before their first difference.
   private static func arrow(from old: String, to new: String, within columns: Int) -> [Piece] {
     var texts = [old, new]
-    let half = (columns - 3) / 2
-    if old.utf8.count + new.utf8.count > columns - 3, old.columnCount + new.columnCount > columns - 3 {
+    let arrow = " → "
+    let room = columns - arrow.count
+    let half = room / 2
+    if old.utf8.count + new.utf8.count > room, old.columnCount + new.columnCount > room {
       let shared = zip(old, new).prefix { $0 == $1 }.count
       let skipped = min(shared - half / 3, max(old.count, new.count) - half + 1)
       texts = texts.map { (skipped > 1 ? "…" + $0.dropFirst(skipped) : $0).truncated(to: half) }
     }
-    return [(texts[0], TerminalStyle.bad), (" → ", ""), (texts[1], TerminalStyle.good)]
+    return [(texts[0], TerminalStyle.bad), (arrow, ""), (texts[1], TerminalStyle.good)]
   }
 }

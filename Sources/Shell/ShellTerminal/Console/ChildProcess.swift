@@ -51,6 +51,7 @@ package enum ChildProcess {
             while waitpid(pid, &status, 0) < 0, errno == EINTR {}
             return status
           }
+          // The macros WTERMSIG and WEXITSTATUS are not available in Swift.
           let signal = status & 0x7f
           continuation.resume(returning: signal == 0 ? (status >> 8) & 0xff : 128 + signal)
         }
@@ -62,8 +63,8 @@ package enum ChildProcess {
 
   /// Waits without reaping the process, so that its ID stays reserved.
   private static func waitForEnd(of pid: pid_t) {
-    var facts = siginfo_t()
-    while waitid(P_PID, id_t(pid), &facts, WEXITED | WNOWAIT) < 0, errno == EINTR {}
+    var info = siginfo_t()
+    while waitid(P_PID, id_t(pid), &info, WEXITED | WNOWAIT) < 0, errno == EINTR {}
   }
 
   package enum Input {
@@ -78,8 +79,8 @@ package enum ChildProcess {
   /// True if the program exists, in PATH or at this path.
   static func isInstalled(_ program: String) -> Bool {
     if program.contains("/") { return access(program, X_OK) == 0 }
-    let folders = getenv("PATH").map { String(cString: $0) } ?? ""
-    return folders.split(separator: ":").contains { access("\($0)/\(program)", X_OK) == 0 }
+    let directories = getenv("PATH").map { String(cString: $0) } ?? ""
+    return directories.split(separator: ":").contains { access("\($0)/\(program)", X_OK) == 0 }
   }
 
   struct Pipe {
@@ -90,7 +91,8 @@ package enum ChildProcess {
       var ends: [Int32] = [0, 0]
       precondition(pipe(&ends) == 0, "no pipe for a program's output: \(String(cString: strerror(errno)))")
       for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-      (read, write) = (ends[0], ends[1])
+      read = ends[0]
+      write = ends[1]
     }
   }
 

@@ -32,7 +32,7 @@ package final class Console: Sendable {
   private let passesControls: Bool
   private let buffer = Mutex<[UInt8]>([])
   /// Output held back while another program has the terminal; nil if none has.
-  private let kept = Mutex<[(bytes: [UInt8], toErrors: Bool)]?>(nil)
+  private let heldOutput = Mutex<[(bytes: [UInt8], toErrors: Bool)]?>(nil)
   private static let bufferSize = 64 << 10
 
   /// - Parameter passesControls: writes control characters as they are, like etcdctl.
@@ -101,7 +101,8 @@ package final class Console: Sendable {
 
   /// Wraps a text for people between words, at the width of the terminal.
   package func fitted(_ text: String) -> String {
-    isTerminal ? Terminal.size.map { text.wrapped(to: $0.columns) } ?? text : text
+    guard isTerminal, let size = Terminal.size else { return text }
+    return text.wrapped(to: size.columns)
   }
 
   /// Writes to standard error without escaping, such as a progress bar that is redrawn in place.
@@ -129,19 +130,19 @@ package final class Console: Sendable {
   }
 
   private func send(_ bytes: [UInt8], toErrors: Bool) {
-    let isKept = kept.withLock { kept in
-      kept?.append((bytes, toErrors))
-      return kept != nil
+    let isHeld = heldOutput.withLock { heldOutput in
+      heldOutput?.append((bytes, toErrors))
+      return heldOutput != nil
     }
-    if !isKept { sink.write(bytes, toErrors: toErrors) }
+    if !isHeld { sink.write(bytes, toErrors: toErrors) }
   }
 
   /// Lends the terminal to another program. Output, such as that of background watches, is held back until the terminal
   /// is taken back.
-  package func lendTerminal() { kept.withLock { $0 = $0 ?? [] } }
+  package func lendTerminal() { heldOutput.withLock { $0 = $0 ?? [] } }
 
   package func takeTerminalBack() {
-    let waiting = kept.withLock { $0.take() }
+    let waiting = heldOutput.withLock { $0.take() }
     for (bytes, toErrors) in waiting ?? [] { sink.write(bytes, toErrors: toErrors) }
   }
 }

@@ -11,13 +11,17 @@ package final class JSONDocument: Sendable {
   private let isArray: Bool
   private let state = Mutex<(hasRows: Bool, result: Record?)>((false, nil))
 
-  package init(on console: Console, isArray: Bool) { (self.console, self.isArray) = (console, isArray) }
+  package init(on console: Console, isArray: Bool) {
+    self.console = console
+    self.isArray = isArray
+  }
 
   package var isBegun: Bool { state.withLock { $0.hasRows || $0.result != nil } }
 
   package func add(row json: some Sequence<UInt8>) {
     state.withLock { state in
-      console.write(Array((state.hasRows ? "," : isArray ? "[" : "{\"rows\":[").utf8) + json)
+      let opening = isArray ? "[" : "{\"rows\":["
+      console.write(Array((state.hasRows ? "," : opening).utf8) + json)
       state.hasRows = true
     }
   }

@@ -43,7 +43,12 @@ package final class KeptResult: Console.Sink {
   }
 
   /// Takes a key's value, byte for byte.
-  package func take(_ kv: KeyValue) { state.withLock { ($0.value, $0.revision) = ([UInt8](kv.value), kv.modRevision) } }
+  package func take(_ kv: KeyValue) {
+    state.withLock {
+      $0.value = [UInt8](kv.value)
+      $0.revision = kv.modRevision
+    }
+  }
 
   /// Takes the ID or the revision from a response that is about to be printed.
   package func take(_ output: CommandOutput, in format: OutputFormat) {

@@ -7,6 +7,8 @@ package final class Pager: Sendable {
   private let input: Int32
   /// Writes block until the user scrolls, so they run on a separate queue.
   private let queue = DispatchQueue(label: "etch.pager")
+  /// The status that shells report for a program that could not be started.
+  private static let commandNotFound: Int32 = 127
 
   /// The program in PAGER, otherwise `less`; nil if it isn't installed.
   package static func program() -> [String]? {
@@ -35,7 +37,7 @@ package final class Pager: Sendable {
         program, adding: options + variables, printingOn: output, withErrors: false, input: .pipe(pipe.read),
         endsWhenCancelled: false)
       whenLeft()
-      return status ?? 127
+      return status ?? Self.commandNotFound
     }
   }
 
