@@ -1,0 +1,74 @@
+import Foundation
+import GoText
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+
+/// Follows the tutorials that start real servers. A page's `bash` and `shell-session` blocks run in one Bash process.
+@Suite("The manual's tutorials", .timeLimit(.minutes(20)))
+struct TutorialTests {
+  @Test("A cluster grows to five nodes and survives the loss of two, which then catch up")
+  func fiveNodes() async throws { try await follow("getting-started.md") }
+
+  @Test("A server is secured with TLS, users and roles", .needsOpenSSL)
+  func access() async throws { try await follow("access.md") }
+
+  /// Defines `step COMMAND LINE…`, which expects the lines in any order; `…` matches any text. Only a command that
+  /// shows an error may fail. Client commands are retried, because starting a server or electing a leader takes time.
+  private static let prelude = #"""
+    set -e
+    trap 'kill -9 $(cat ./*.pid 2>/dev/null) 2>/dev/null || true' EXIT
+    attempt() {
+      local line pattern
+      eval "$1" > step.out 2>&1 || [[ $* == *Error:* ]] || return 1
+      for pattern in "${@:2}"; do
+        pattern=${pattern//'['/'[[]'}
+        while IFS= read -r line; do [[ $line == ${pattern//…/*} ]] && continue 2; done < step.out
+        return 1
+      done
+    }
+    step() {
+      local deadline=$((SECONDS + 120))
+      until attempt "$@"; do
+        if [[ $1 != etch* ]] || ((SECONDS > deadline)); then
+          printf '%s\n' "$@" 'but the output was:' "$(cat step.out)"
+          exit 1
+        fi
+        sleep 0.2
+      done
+    }
+    """#
+
+  private func follow(_ page: String) async throws {
+    let directory = TemporaryFolder()
+    try FileManager.default.createSymbolicLink(atPath: directory.file("etch"), withDestinationPath: Program.etch)
+    var script = ""
+    for case .code(let language, let lines) in ManualDocument.named(page).blocks {
+      if language == "bash" { script += "\n" + lines.joined(separator: "\n") }
+      guard language == "shell-session" else { continue }
+      for line in lines {
+        if line.hasPrefix("$ ") {
+          script += "\nstep " + shellQuoted(line.dropFirst(2).utf8)
+        } else {
+          script += " " + shellQuoted(line.utf8)
+        }
+      }
+    }
+    try #require(script.contains("\nstep "))
+    // A debug build takes seconds to check a password on a busy machine.
+    let setup = "cd '\(directory.path)' || exit; export HOME=$PWD PATH=$PWD:$PATH ETCDCTL_COMMAND_TIMEOUT=60s"
+    let file = try directory.write("\(setup)\n\(Self.prelude)\(withFreePorts(script))\n", to: "tutorial.sh")
+    let output = try await Program.run("bash", [file], timeout: .seconds(900))
+    #expect(output.status == 0, "in \(directory.path): \(output)")
+  }
+
+  private func withFreePorts(_ script: String) -> String {
+    var ports: [Substring: UInt16] = [:]
+    return script.replacing(/2\d3(?:79|80)/) { match in
+      let port = ports[match.output] ?? FreePort.pick()
+      ports[match.output] = port
+      return String(port)
+    }
+  }
+}
