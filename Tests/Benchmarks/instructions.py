@@ -66,7 +66,7 @@ class Count:
 
 COUNTS = [
     Count("A piped `put` of a new key in memory", piped_put, budget=43_000),
-    Count("A put of a new key that `etch serve` answers, 1 x 1", served_put, budget=125_000),
+    Count("A put of a new key in `etch serve`, 1 x 1", served_put, budget=125_000),
     Count("A script of one `put` in memory, from start to exit", start, budget=17_500_000),
 ]
 

@@ -8,13 +8,13 @@ from rows import Figures, Result
 
 # The tables.
 ONE_NODE, WATCHES, THREE_MEMBERS, RECOVERY, MEMORY = "One node", "Watches", "Three members", "Restart and failover", "Memory"
-LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large jobs of the server", "The shell", "The shell with many keys", "Health checks"
-FAR, INSTRUCTIONS, DISK = "The shell at a distance", "Instructions", "The limits of the machine"
+LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large server workloads", "The shell", "The shell with many keys", "Health checks"
+FAR, INSTRUCTIONS, DISK = "The shell with network latency", "Instructions", "Hardware limits"
 
 # The columns that several sections have.
-RATE, CPU, P99 = "Requests a second", "µs of the servers' CPU for one", "p99, ms"
-SECONDS, MILLISECONDS, MEGABYTES, SYNCS = "Time, s", "Time, ms", "MB", "Syncs a second"
-ETCD_CPU, SHELL_CPU, PEAK = "etcd's CPU, s", "The shell's CPU, s", "Peak of memory, MB"
+RATE, CPU, P99 = "Requests per second", "Server CPU per operation, µs", "p99, ms"
+SECONDS, MILLISECONDS, MEGABYTES, SYNCS = "Time, s", "Time, ms", "MB", "Syncs per second"
+ETCD_CPU, SHELL_CPU, PEAK = "etcd's CPU, s", "The shell's CPU, s", "Peak memory, MB"
 # In no table: the share of the time in which the load generator worked.
 GENERATOR = "LoadBench's share of a core"
 
@@ -25,31 +25,35 @@ Tests/Benchmarks/figures.py --etch .build/packages/bin/etch --etcd "$(.ci/newest
 ```"""
 
 METHOD = """\
-The figures are medians of {rounds} rounds, in which the programs take turns. Each round checks that its work was done. A cell
-with three numbers has the figure of etch, that of its peer, and the first divided by the second. The peer is etcd, unless the row
-names another. The machine's speed varies, so compare within a cell. Values have 100 bytes, unless the row says otherwise. A
-server syncs every write to disk before it acknowledges it. "10 x 1" means 10 connections with one request in flight on each."""
+Each figure is the median of {rounds} rounds. The programs take turns, and each round verifies that the work was done. Values are
+100 bytes long unless the row says otherwise. Both servers sync every write to disk before they acknowledge it."""
+
+NOTATION = """\
+A cell with three numbers shows etch's result, the baseline's result, and the ratio of the two. The baseline is etcd unless the
+row names another after "vs.". The machine's speed varies over time, so compare numbers only within a cell. "10 x 1" means 10
+connections, each with one request in flight."""
 
 # The tables in their order, each with the text before it.
 TABLES = {
-    ONE_NODE: "The ranges are linearizable reads of one key.",
-    WATCHES: "The rate and the CPU are those of full load. The delay, from the sending of a put to the arrival of its event, is "
-             "that at 20 puts a second to the one key, and at 1,000 to the many.",
-    THREE_MEMBERS: "The load goes to the leader, and the CPU is that of all members. The ranges are linearizable.",
-    RECOVERY: "During a failover, 8 clients write to the other members, and try again after an error or 200 ms.",
+    ONE_NODE: "Each range request is a linearizable read of one key.",
+    WATCHES: "Throughput and CPU time are measured at full load. The delay is the time from sending a put to receiving its event. "
+             "It is measured at 20 puts per second in the first row, and at 1,000 in the second.",
+    THREE_MEMBERS: "All requests go to the leader, and range requests are linearizable. CPU time is the total for all members.",
+    RECOVERY: "In the failover test, 8 clients write to the followers. Each retries after an error or a timeout of 200 ms.",
     MEMORY: "",
     LARGE_JOBS: "",
     SHELL: "",
-    MANY_KEYS: "The server is etcd. `Tests/Benchmarks/scaling.py` checks for every command that reads or writes many keys "
-               "whether ten times the keys cost at most twelve times the CPU. Not all pass. etcd's cost often grows a "
-               "little faster, with etcdctl too, and [far faster for history](time-travel.md#limits).",
-    FAR: "The server is etcd, behind a relay that adds 50 ms to each round trip and doesn't limit the rate. The unsorted records "
-         "have only a key and a value. `--batch` gets the same keys as lines of `put`.",
-    HEALTH: "The cluster is three members of etcd, and its CPU includes what it needs when idle. Five of the seconds of "
-            "`health` are its time of watching.",
-    INSTRUCTIONS: "valgrind counts them once, without those of the kernel. `Tests/Benchmarks/instructions.py` fails if a count "
-                  "is over its budget.",
-    DISK: "A single writer cannot be faster than the disk's syncs; several writers share a sync.",
+    MANY_KEYS: "These tests run against an etcd server. A separate script, `Tests/Benchmarks/scaling.py`, checks that each bulk "
+               "command uses at most twelve times as much CPU for ten times as many keys. Some commands miss this target. "
+               "etcd's own CPU time often grows slightly faster than that, even with etcdctl, and it grows much faster when "
+               "[reading history](time-travel.md#limits).",
+    FAR: "These tests reach an etcd server through a relay that adds 50 ms to each round trip, without limiting bandwidth. Each "
+         "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` commands.",
+    HEALTH: "These tests run against a three-member etcd cluster. CPU time includes the cluster's idle load. The time for "
+            "`health` includes its five-second sampling period.",
+    INSTRUCTIONS: "These are user-space instruction counts from a single run under valgrind. `Tests/Benchmarks/instructions.py` "
+                  "fails if a count exceeds its budget.",
+    DISK: "The disk's sync rate limits the throughput of a single writer. Concurrent writers can exceed it by sharing a sync.",
 }
 
 
@@ -101,9 +105,9 @@ def generator_limit(results: list[Result]) -> str:
     if not shares:
         return ""
     share, busiest = max(shares, key=lambda pair: pair[0])
-    return (f"The load generator, LoadBench, has one thread and shares the cores with the servers, so it would be the limit if "
-            f"it worked all the time. It worked at most {share:.0%} of the time ({busiest.name}). With one request in flight, "
-            f"its work is part of the time of each.")
+    return (f"The load generator, LoadBench, is single-threaded and shares the CPU with the servers, so it can become the "
+            f"bottleneck. Its highest utilisation was {share:.0%}, in the test \"{busiest.name}\". When only one request is in "
+            f"flight, the measured time includes LoadBench's own processing.")
 
 
 def paragraph(text: str) -> str:
@@ -111,11 +115,11 @@ def paragraph(text: str) -> str:
 
 
 def markdown(conditions: Conditions, results: list[Result]) -> str:
-    run = (f"These commands wrote this page on {conditions.date}, in one run of {conditions.minutes:.0f} minutes"
-           f"{' that was resumed' if conditions.is_resumed else ''}. The machine: {conditions.machine}. "
-           f"The programs: {conditions.versions}.")
-    parts = ["# Benchmarks", "All performance figures, with the commands and the hardware.", paragraph(run), COMMANDS,
-             paragraph(METHOD.format(rounds=conditions.rounds))]
+    run = (f"These results were measured on {conditions.date} with {conditions.versions}. The machine had {conditions.machine}. "
+           f"The following commands generated this page in {conditions.minutes:.0f} minutes"
+           f"{', in a run that was interrupted and resumed' if conditions.is_resumed else ''}:")
+    parts = ["# Benchmarks", "Performance measurements, and how to reproduce them.", paragraph(run), COMMANDS,
+             paragraph(METHOD.format(rounds=conditions.rounds)), paragraph(NOTATION)]
     for title, text in TABLES.items():
         if rows := [result for result in results if result.table == title]:
             parts += [f"## {title}", paragraph(text), table(rows)]

@@ -8,9 +8,9 @@ FILE, TITLE = ROOT / "README.md", "## Figures\n"
 
 # The README's name for a line; the table and the name of its row on the page; and its columns with their units.
 LINES = [
-    ("`get k`, from start to exit", page.SHELL, "`get k` from start to exit, beside etcdctl's", {page.MILLISECONDS: " ms"}),
+    ("`get k`, from start to exit", page.SHELL, "`get k` from start to exit vs. etcdctl", {page.MILLISECONDS: " ms"}),
     ("`get --prefix` of 1,000,000 keys: time, and the client's memory", page.MANY_KEYS,
-     "`get --prefix` of 1,000,000 keys, beside etcdctl's", {page.SECONDS: " s", page.PEAK: " MB"}),
+     "`get --prefix` of 1,000,000 keys vs. etcdctl", {page.SECONDS: " s", page.PEAK: " MB"}),
     ("Puts a second from 100 clients, synced to disk", page.ONE_NODE, "put, 100 x 1", {page.RATE: ""}),
     ("Restart with 1,000,000 keys", page.RECOVERY, "Restart with 1,000,000 keys, until a read is answered", {page.SECONDS: " s"}),
     ("The next write after the leader of five members was killed", page.RECOVERY,

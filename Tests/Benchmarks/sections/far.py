@@ -13,7 +13,7 @@ from relay import start_relay
 from rows import Figures, Row, Section, once
 
 ROUND_TRIP = 0.05
-TAB = ["Round trips until the first candidate", "Until the whole list", "Again, with nothing changed"]
+TAB = ["Round trips until the first candidate", "Round trips until the list is complete", "Round trips for a repeated Tab"]
 
 
 def tab(command: Command, directory: str, first: str, last: str) -> Figures:
@@ -43,9 +43,9 @@ def rows(section: Section) -> Iterator[list[Row]]:
     stream = ["--stream"] if b"--stream" in run([programs.etcdctl, "get", "--help"]).output else []
     get = partial(read, "etcdctl", "get", *stream, "--prefix")
     peer = " ".join(["etcdctl get", *stream, "--prefix"])
-    yield [Row(FAR, f"`get --prefix` of {keys:,} keys, beside `{peer}`", [SECONDS, ETCD_CPU, PEAK],
+    yield [Row(FAR, f"`get --prefix` of {keys:,} keys vs. `{peer}`", [SECONDS, ETCD_CPU, PEAK],
                partial(read, "etch", "get", "--prefix"), get),
-           Row(FAR, f"`export` of {keys:,} keys, beside `{peer}`", [SECONDS], partial(read, "etch", "export"), get)]
+           Row(FAR, f"`export` of {keys:,} keys vs. `{peer}`", [SECONDS], partial(read, "etch", "export"), get)]
     directories = -(-keys // 10_000)
     first, last = "000/", f"{directories - 1:03}/"
     # Tab would insert the start that all names share, instead of listing them.
@@ -62,6 +62,6 @@ def rows(section: Section) -> Iterator[list[Row]]:
         return {SECONDS: done.seconds}
 
     for table, is_far in ((FAR, True), (MANY_KEYS, False)):
-        yield [Row(table, f"`import` of {records:,} {kind}, beside `--batch`", [SECONDS],
+        yield [Row(table, f"`import` of {records:,} {kind} vs. `--batch`", [SECONDS],
                    partial(write, extension, is_sorted, is_far), partial(write, "etch", is_sorted, is_far))
                for kind, extension, is_sorted in (("exported keys", "ndjson", True), ("unsorted records", "jsonl", False))]

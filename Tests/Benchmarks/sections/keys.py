@@ -13,7 +13,7 @@ from rows import Figures, Row, Section, Trial, once
 
 from .node import call_row
 
-FIRST_LINE = "First line after, s"
+FIRST_LINE = "Time to first line, s"
 
 
 def client(programs: Programs, etcd: Callable[[], Cluster], command: str, shows: str | bytes, times: int = 1) -> Trial:
@@ -41,9 +41,9 @@ def many(section: Section) -> Iterator[list[Row]]:
         "export": client(programs, pair.etcd, f"etch export {PREFIX}", VALUE, keys),
     }
     yield [
-        Row(MANY_KEYS, f"`get --prefix` of {keys:,} keys, beside etcdctl's", [SECONDS, PEAK, FIRST_LINE],
+        Row(MANY_KEYS, f"`get --prefix` of {keys:,} keys vs. etcdctl", [SECONDS, PEAK, FIRST_LINE],
             client(programs, pair.etcd, f"etch get --prefix {PREFIX}", VALUE, keys), get),
-        *(Row(MANY_KEYS, f"`{name}` of {keys:,} keys, beside etcdctl's `get --prefix`", [ETCD_CPU], trial, get)
+        *(Row(MANY_KEYS, f"`{name}` of {keys:,} keys vs. etcdctl's `get --prefix`", [ETCD_CPU], trial, get)
           for name, trial in ours.items())]
     directories = -(-keys // 10_000)
     yield [Row(MANY_KEYS, f"`ls` of {directories} directories that hold {keys:,} keys", [SECONDS],
@@ -66,7 +66,7 @@ def many(section: Section) -> Iterator[list[Row]]:
     yield [Row(RECOVERY, f"Restart with {keys:,} keys, until a read is answered", [SECONDS], *pair.trials(restart))]
     for kind, count in (("put", 10_000), ("range", 20_000)):
         yield [call_row(section, ONE_NODE, f"{kind} among {keys:,} keys", pair, kind, keys, count, 10)]
-    yield [Row(MEMORY, f"Memory with {keys:,} keys, after a restart and load on them; read once", [MEGABYTES],
+    yield [Row(MEMORY, f"Memory with {keys:,} keys, after a restart and a load test (measured once)", [MEGABYTES],
                *pair.trials(memory), rounds=1)]
 
 
@@ -75,7 +75,7 @@ def files(section: Section) -> Iterator[list[Row]]:
     small, large = section.shared("etcd", keys=few), section.shared("etcd", keys=keys)
 
     as_json = client(programs, small, f"etcdctl get --prefix {PREFIX} -w json", base64.b64encode(VALUE.encode()), few)
-    yield [Row(MANY_KEYS, f"`{command}` of {few:,} keys, beside `etcdctl get -w json`", [SECONDS],
+    yield [Row(MANY_KEYS, f"`{command}` of {few:,} keys vs. `etcdctl get -w json`", [SECONDS],
                client(programs, small, f"etch {command} {PREFIX}", VALUE, few), as_json)
            for command in ("get --prefix -w ndjson", "export")]
 
@@ -94,5 +94,5 @@ def files(section: Section) -> Iterator[list[Row]]:
         return figures
 
     get = client(programs, large, f"etch get --prefix {PREFIX}", VALUE, keys)
-    yield [Row(MANY_KEYS, f"`{name}` of an export of {keys:,} keys, beside etch's own `get --prefix`", [SHELL_CPU], trial, get)
+    yield [Row(MANY_KEYS, f"`{name}` of an export of {keys:,} keys vs. etch's own `get --prefix`", [SHELL_CPU], trial, get)
            for name, trial in (("import", import_keys), ("diff --with", diff))]

@@ -20,4 +20,4 @@ def rows(section: Section) -> Iterator[list[Row]]:
                 os.fdatasync(file)
             return {SYNCS: count / (time.perf_counter() - begun)}
 
-    yield [Row(DISK, "fdatasync of 256 bytes, one after the other", [SYNCS], sync)]
+    yield [Row(DISK, "fdatasync of 256 bytes, sequential", [SYNCS], sync)]

@@ -16,7 +16,7 @@ from writers import Writers
 
 from .node import call_row
 
-ANSWERS = "Until it answers a read, s"
+ANSWERS = "Time to first read, s"
 
 
 def three(section: Section) -> Iterator[list[Row]]:
@@ -102,5 +102,5 @@ def catch_up(section: Section) -> Iterator[list[Row]]:
                 behind.kill()
         return come_back
 
-    yield [Row(LARGE_JOBS, f"One of three members starts and catches up {revisions:,} revisions", [SECONDS, ANSWERS],
+    yield [Row(LARGE_JOBS, f"One of three members starts and catches up on {revisions:,} revisions", [SECONDS, ANSWERS],
                trial("etch"), trial("etcd"))]

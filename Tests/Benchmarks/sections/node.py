@@ -10,7 +10,7 @@ from processes import require, resident_megabytes, run
 from programs import Load
 from rows import Figures, Pair, Row, Section, once
 
-EVENTS, DELAY = "Events a second", "Delay p99, ms"
+EVENTS, DELAY = "Events per second", "Delay p99, ms"
 
 
 def costs(cluster: Cluster, load: Callable[[Member], Load]) -> Figures:
@@ -99,7 +99,7 @@ def watches(section: Section) -> Iterator[list[Row]]:
 def large_values(section: Section) -> Iterator[list[Row]]:
     programs = section.programs
     puts, stored = section.scaled(50_000), section.scaled(800_000)
-    slowest, reads, delay, size = "Slowest, ms", "Reads a second", "A watch's longest delay meanwhile, ms", "Size, MB"
+    slowest, reads, delay, size = "Slowest put, ms", "Reads per second", "Longest watch delay during the reads, ms", "Size, MB"
 
     def put(name: str) -> Figures:
         with programs.cluster(name) as cluster:

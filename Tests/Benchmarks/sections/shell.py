@@ -15,7 +15,7 @@ from rows import Figures, Row, Section, Trial, once
 
 from .keys import client
 
-PUTS = "Puts a second"
+PUTS = "Puts per second"
 
 
 def scripts(section: Section) -> Iterator[list[Row]]:
@@ -34,7 +34,7 @@ def scripts(section: Section) -> Iterator[list[Row]]:
     def get(name: str) -> Figures:
         return start_to_exit(remote(name, "get", key(0)), key(0))
 
-    yield [Row(SHELL, "`get k` from start to exit, beside etcdctl's", [MILLISECONDS],
+    yield [Row(SHELL, "`get k` from start to exit vs. etcdctl", [MILLISECONDS],
                partial(get, "etch"), partial(get, "etcdctl"))]
     yield [Row(SHELL, "`etch -c 'put a 1'` on a fresh embedded node", [MILLISECONDS],
                lambda: start_to_exit([programs.etch, "-c", "put a 1"], "OK"))]
@@ -58,10 +58,10 @@ def scripts(section: Section) -> Iterator[list[Row]]:
     many, some, few = section.scaled(100_000), section.scaled(5_000), section.scaled(50)
     to_etcd = piped(some, lambda: remote("etch"))
     yield [Row(SHELL, f"{many:,} piped puts to a node in memory", [PUTS], piped(many, lambda: [programs.etch]))]
-    yield [Row(SHELL, f"{some:,} piped puts to a node in a folder, each synced", [PUTS],
+    yield [Row(SHELL, f"{some:,} piped puts to a node with a data directory, each synced", [PUTS],
                piped(some, lambda: [programs.etch, "--data-dir", programs.folder()]))]
-    yield [Row(SHELL, f"{some:,} piped puts to etcd, beside LoadBench, 1 x 1", [PUTS], to_etcd, generator),
-           Row(SHELL, f"{some:,} piped puts to etcd, beside an etcdctl for each", [PUTS], to_etcd, processes)]
+    yield [Row(SHELL, f"{some:,} piped puts to etcd vs. LoadBench, 1 x 1", [PUTS], to_etcd, generator),
+           Row(SHELL, f"{some:,} piped puts to etcd vs. one etcdctl process per put", [PUTS], to_etcd, processes)]
 
     batch = piped(many, lambda: [*programs.client("etch", slow_link()), "--batch"])
 
@@ -71,7 +71,7 @@ def scripts(section: Section) -> Iterator[list[Row]]:
         etcd().leader().require_keys(PREFIX, many)
         return figures
 
-    yield [Row(SHELL, f"{many:,} piped puts with `--batch` over 20 ms of round trip, beside {few} without it", [PUTS, PEAK],
+    yield [Row(SHELL, f"{many:,} piped puts with `--batch` and a 20 ms round trip vs. {few} without it", [PUTS, PEAK],
                batched, piped(few, lambda: programs.client("etch", slow_link())))]
 
 
@@ -79,7 +79,7 @@ def health(section: Section) -> Iterator[list[Row]]:
     keys = section.scaled(1_000_000)
     etcd = section.shared("etcd", size=3, keys=keys)
     for ours, theirs in (("status", "endpoint status"), ("health", "endpoint hashkv")):
-        yield [Row(HEALTH, f"`{ours}`, beside `etcdctl {theirs}` of all members, with {keys:,} keys", [SECONDS, ETCD_CPU],
+        yield [Row(HEALTH, f"`{ours}` vs. `etcdctl {theirs}` of all members, with {keys:,} keys", [SECONDS, ETCD_CPU],
                    client(section.programs, etcd, f"etch {ours}", "is healthy"),
                    client(section.programs, etcd, f"etcdctl {theirs} --cluster", "\n", 3))]
 
