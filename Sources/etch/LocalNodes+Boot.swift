@@ -34,7 +34,8 @@ extension LocalNodes {
     guard names.contains("snap"), names.contains("wal"), !names.contains("member") else { return }
     let parent = PosixDisk.folder(of: folder.hasSuffix("/") ? String(folder.dropLast()) : folder)
     guard try FolderStorage.isInitialized(parent) else { return }
-    throw EtcdError(.invalidArgument, "\(folder) is a part of a data folder", remedy: "use --data-dir \(parent)")
+    throw EtcdError(
+      .invalidArgument, "\(folder) is a subdirectory of a data directory", remedy: "use --data-dir \(parent)")
   }
 }
 
@@ -55,7 +56,7 @@ extension LocalNodes.Node {
     if case .inMemory = durability { _ = Unmanaged.passRetained(booted) }
     var node = try await opened(booted, at: urls)
     node.notice = booted.brokenLogCopy.map {
-      "cut off an incomplete write at the end of the log; \($0) is a copy from before"
+      "removed an incomplete write from the end of the WAL; the original file is saved as \($0)"
     }
     return node
   }

@@ -23,7 +23,7 @@ extension LocalNodes.Node {
     var node = LocalNodes.Node(cluster, urls: cluster.urls)
     node.lab = cluster
     if let count, let folder, count != cluster.nodeCount {
-      node.notice = "\(folder) holds a cluster of \(cluster.nodeCount) nodes; --nodes \(count) is ignored"
+      node.notice = "\(folder) already contains a cluster of \(cluster.nodeCount) nodes; --nodes \(count) is ignored"
     }
     return node
   }

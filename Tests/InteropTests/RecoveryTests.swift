@@ -32,7 +32,7 @@ import Testing
     let before = try await sh(listing, member.dataDirectory).text
     let read = try await InteropTests.etch(
       "--from-snapshot", member.dataDirectory, "get", "--prefix", "/", "-w", "ndjson")
-    #expect(read.text == keys && read.errorText.contains("from its log"), "\(read)")
+    #expect(read.text == keys && read.errorText.contains("from its WAL"), "\(read)")
     let saved = try await sh(#""$0" --from-snapshot "$1/member/" snapshot save saved.db"#, member.dataDirectory)
     try #require(saved.status == 0, "\(saved)")
     #expect(try await sh(listing, member.dataDirectory).text == before)

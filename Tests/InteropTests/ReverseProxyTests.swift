@@ -61,7 +61,7 @@ struct ReverseProxyTests {
     // Without a quorum, the write waits.
     members[1].kill()
     let put = try await etch("--endpoints", proxy.clientURL, "--debug", "put", "a", "1")
-    #expect(put.errorText.contains("its own time limit ran out (HTTP status 504)"), "\(put)")
+    #expect(put.errorText.contains("the proxy timed out while waiting for etcd (HTTP status 504)"), "\(put)")
     #expect(put.errorText.contains("check whether the write was applied"), "\(put)")
     #expect(put.errorText.ranges(of: "KV/Put").count == 1, "\(put)")
   }

@@ -18,6 +18,6 @@ struct StreamedRangeTests {
     #expect(try await old.etch("get", "--stream", "--prefix", "a").text == "a\n1\n", "a plain range is scanned")
     let refused = try await old.etch("get", "--stream", "a")
     #expect(
-      refused.status == 1 && refused.errorText.contains("does not know /etcdserverpb.KV/RangeStream"), "\(refused)")
+      refused.status == 1 && refused.errorText.contains("does not support /etcdserverpb.KV/RangeStream"), "\(refused)")
   }
 }

@@ -3,36 +3,49 @@ import EtcdAPI
 // Why a server at an advertised address is not used.
 extension ConnectionFailure {
   static let unresponsive = ConnectionFailure(
-    cause: "the server is connected but doesn't respond: it may be frozen, overloaded or disconnected",
-    remedy: "check its log", kind: .unresponsive)
+    cause: """
+      the connection is open, but the server doesn't respond: it may be frozen, overloaded or cut off from the \
+      network
+      """,
+    remedy: "check the server's log", kind: .unresponsive)
 
   static func otherCluster(id: UInt64) -> ConnectionFailure {
     ConnectionFailure(
-      cause: "another cluster answers there",
-      remedy: "give an address that reaches this member with --endpoints, or correct its --advertise-client-urls",
+      cause: "the server at this address belongs to a different cluster",
+      remedy: """
+        use --endpoints to specify an address that reaches this member, or correct the member's \
+        --advertise-client-urls
+        """,
       kind: .otherCluster(id: id))
   }
 
   static func notAMember(at endpoint: Endpoint) -> ConnectionFailure {
-    unverified(endpoint, because: "the server there is not in the cluster's member list")
+    unverified(endpoint, because: "the server at this address is not in the cluster's member list")
   }
 
   static func unidentified(at endpoint: Endpoint) -> ConnectionFailure {
-    unverified(endpoint, because: "the server there doesn't show its cluster ID without a login")
+    unverified(
+      endpoint,
+      because: "the server at this address can't be verified, because it reports its cluster ID only after a login")
   }
 
   static func unproven(at endpoint: Endpoint) -> ConnectionFailure {
     unverified(
       endpoint,
-      because:
-        "the server there is not known to be in step with this cluster, and may belong to another with the same IDs")
+      because: """
+        etch could not confirm that the server at this address is in sync with this cluster; it may belong to a \
+        different cluster with the same IDs
+        """
+    )
   }
 
   static func plaintext(at endpoint: Endpoint) -> ConnectionFailure {
     ConnectionFailure(
-      cause: "its address has no TLS, so no credentials were sent",
-      remedy:
-        "give that member an https client URL; to send your credentials unencrypted, add \(endpoint.text) to --endpoints",
+      cause: "the member's address doesn't use TLS, so no credentials were sent",
+      remedy: """
+        configure the member with an https client URL; to send your credentials unencrypted, add \(endpoint.text) \
+        to --endpoints
+        """,
       kind: .unverified)
   }
 

@@ -11,18 +11,18 @@ struct ConnectionFailure: Error, Equatable, Sendable {
   var kind = EtcdError.ConnectionProblem.network
 
   /// For an endpoint that didn't respond before the caller's deadline.
-  static let silent = ConnectionFailure(cause: "no response in time", remedy: Remedy.reach)
+  static let silent = ConnectionFailure(cause: "the connection timed out", remedy: Remedy.reach)
 
   static func wrongScheme(_ endpoint: Endpoint, serverUsesTLS: Bool) -> ConnectionFailure {
     let address = endpoint.authority
     return serverUsesTLS
       ? ConnectionFailure(
         cause: "the server expects TLS, but this client used plain text",
-        remedy: "write https://\(address), with --cacert unless the system trusts its authority",
+        remedy: "use https://\(address), and add --cacert if the server's CA is not in the system trust store",
         kind: .protocolMismatch)
       : ConnectionFailure(
         cause: "the server expects plain text, but this client used TLS",
-        remedy: "write http://\(address)", kind: .protocolMismatch)
+        remedy: "use http://\(address)", kind: .protocolMismatch)
   }
 
   /// Combines the failures of all endpoints into one error.
@@ -57,10 +57,10 @@ extension IOError {
 }
 
 private enum Remedy {
-  static let start = "start etcd there, or give the endpoints of a running one with --endpoints"
+  static let start = "start etcd at this address, or use --endpoints to connect to a running cluster"
   static let reach = "check that the host is up and no firewall blocks it, or use another endpoint"
   static let clientURL =
-    "give etcd's client URL (usually port 2379), not its peer URL (2380) or metrics URL"
+    "use etcd's client URL (usually port 2379), not its peer URL (2380) or metrics URL"
 }
 
 extension ConnectionFailure {
@@ -73,14 +73,17 @@ extension ConnectionFailure {
     case .unreachable(let error):
       self.init(cause: "the connection failed: \(error)", remedy: Remedy.reach)
     case .nameNotResolved(let host, _):
-      self.init(cause: "the name '\(host)' can't be resolved", remedy: "check the name, or give the IP address")
+      self.init(cause: "the name '\(host)' can't be resolved", remedy: "check the host name, or use the IP address")
     case .timedOut(isConnected: false):
-      self.init(cause: "no response to the connection in time", remedy: Remedy.reach)
+      self.init(cause: "the connection attempt timed out", remedy: Remedy.reach)
     case .timedOut(isConnected: true):
       self.init(
-        cause: "it accepted the connection but sent nothing",
-        remedy: "it may have no quorum, or be frozen: check its log; "
-          + "if it is another service, give etcd's client URL", kind: .handshakeTimeout)
+        cause: "the server accepted the connection but sent nothing",
+        remedy: """
+          check the server's log: it may have no quorum, or be frozen. If the port belongs to another service, use \
+          etcd's client URL instead
+          """,
+        kind: .handshakeTimeout)
     case .tlsFailed(let refusal as CertificateRefusal, _):
       self.init(cause: refusal.cause, remedy: refusal.remedy, kind: .certificate)
     case .tlsFailed(let error, peerCertificate: .some) where "\(error)".contains("ALERT"):
@@ -89,21 +92,28 @@ extension ConnectionFailure {
     case .tlsFailed(let error as IOError, _):
       self.init(
         cause: "the connection broke during the TLS handshake: \(error.plainReason)",
-        remedy: "it may be starting or stopping: check its log")
+        remedy: "check the server's log: it may be starting or stopping")
     case .tlsFailed(let error, _):
       self.init(tlsError: "\(error)")
     case .closedDuringHandshake where tls.isUsed(for: endpoint):
       self.init(closedAfterTLS: tls.ownCertificate)
     case .closedDuringHandshake:
       self.init(
-        cause: "it closed the connection immediately",
-        remedy: "if this is a forwarded port, check that etcd runs behind it; otherwise \(Remedy.clientURL)")
+        cause: "the server closed the connection immediately",
+        remedy:
+          "if this is a forwarded port, check that etcd is running at the other end; otherwise \(Remedy.clientURL)")
     case .notHTTP2(let firstBytes):
       let text = String(decoding: firstBytes.readableBytesView.prefix { !"\r\n".utf8.contains($0) }, as: UTF8.self)
       self.init(
         cause: text.hasPrefix("HTTP/1")
-          ? "it uses HTTP/1 instead of gRPC ('\(text)'): a peer or metrics port, or another service"
-          : "its response isn't from etcd; it begins with \(Self.quoted(Array(firstBytes.readableBytesView.prefix(24))))",
+          ? """
+          the server responded with HTTP/1 instead of gRPC ('\(text)'), so this may be a peer port, a metrics port \
+          or another service
+          """
+          : """
+          the response isn't from etcd; it begins with \
+          \(Self.quoted(Array(firstBytes.readableBytesView.prefix(24))))
+          """,
         remedy: Remedy.clientURL, kind: .protocolMismatch)
     case .cancelled:
       self = .silent
@@ -115,15 +125,16 @@ extension ConnectionFailure {
     if ["PROTOCOL_VERSION", "UNSUPPORTED_PROTOCOL"].contains(where: text.contains) {
       self.init(
         cause: "the server and this client have no TLS version in common; this client supports 1.2 and 1.3",
-        remedy: "upgrade the server, or enable one of these versions there", kind: .protocolMismatch)
+        remedy: "enable TLS 1.2 or 1.3 on the server, or upgrade the server", kind: .protocolMismatch)
     } else if text.contains("HANDSHAKE_FAILURE") {
       self.init(
         cause: "the server and this client have no cipher suite in common",
-        remedy: "enable more of them on the server (etcd's --cipher-suites)", kind: .protocolMismatch)
+        remedy: "enable more cipher suites on the server (etcd's --cipher-suites)", kind: .protocolMismatch)
     } else if text.contains("ALERT_INTERNAL_ERROR") {
       self.init(
         cause: "the server can't load its certificate for the TLS handshake",
-        remedy: "check on the server that the files of its certificate and key can be read, and belong together",
+        remedy:
+          "check that the server's certificate and key files are readable, and that the key matches the certificate",
         kind: .serverCertificateMissing)
     } else {
       self.init(cause: "the TLS handshake failed: \(TLSFailure.reason(in: text))", remedy: Remedy.clientURL)
@@ -135,14 +146,16 @@ extension ConnectionFailure {
   private init(closedAfterTLS own: ParsedCertificate?) {
     guard let own else {
       self.init(
-        cause: "it closed the connection right after the TLS handshake",
-        remedy: "check its log, or give etcd's client URL")
+        cause: "the server closed the connection right after the TLS handshake",
+        remedy: "check the server's log, and make sure that the endpoint is etcd's client URL")
       return
     }
     self.init(
-      cause: "it closed the connection right after the TLS handshake: it may have rejected the client certificate "
-        + "'\(own.subject)', which may be revoked, or have a name that the server doesn't allow",
-      remedy: "check its log, or give another certificate with --cert and --key", kind: .certificate)
+      cause: """
+        the server closed the connection right after the TLS handshake: it may have rejected the client \
+        certificate '\(own.subject)' because the certificate is revoked or its name is not allowed
+        """,
+      remedy: "check the server's log, or use a different certificate with --cert and --key", kind: .certificate)
   }
 
   /// Explains the server's alert. Alerts are too vague to go by, so this client verifies its own certificate.
@@ -150,24 +163,30 @@ extension ConnectionFailure {
     guard let own = tls.ownCertificate else {
       self.init(
         cause: "the server requires a client certificate, but none was given",
-        remedy: "give one signed by the server's authority, with --cert and --key")
+        remedy: "use --cert and --key to specify a client certificate signed by a CA that the server trusts")
       return
     }
     let changed =
-      tls.reloadError.map { "; its files have changed since, but \($0.message): \($0.cause ?? "")" } ?? ""
+      tls.reloadError.map {
+        "; the TLS files have changed, but reloading them failed: \($0.message): \($0.cause ?? "")"
+      } ?? ""
     let refused = "the server refused the client certificate '\(own.subject)'"
     switch tls.refusalOfOwnCertificate {
     case nil:
       self.init(
-        cause: "\(refused): it may be revoked, have a name that the server doesn't allow, or be signed by an authority "
-          + "('\(own.issuer)') that the server doesn't trust" + changed,
-        remedy: "read the cause in the server's log, or give another certificate with --cert and --key")
+        cause: """
+          \(refused): it may be revoked, have a name that the server doesn't allow, or be signed by a CA \
+          ('\(own.issuer)') that the server doesn't trust\(changed)
+          """,
+        remedy: "check the server's log for the reason, or use a different certificate with --cert and --key")
     case let refusal? where refusal.isUntrusted:
       self.init(
-        cause: "\(refused): it is signed by '\(own.issuer)'" + changed,
-        remedy:
-          "give one signed by the server's authority, with --cert and --key; the file of --cert must also hold any "
-          + "intermediate authorities. The server's log names the cause")
+        cause: "\(refused): it is signed by '\(own.issuer)', which the server may not trust" + changed,
+        remedy: """
+          use --cert and --key to specify a client certificate signed by a CA that the server trusts. Include any \
+          intermediate CAs in the --cert file. The server's log has the exact reason
+          """
+      )
     case let refusal?:
       self.init(cause: "the server refused this client: " + refusal.cause + changed, remedy: refusal.remedy)
     }

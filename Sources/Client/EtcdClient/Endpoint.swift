@@ -26,12 +26,13 @@ struct Endpoint: Sendable, Hashable {
     let (scheme, rest) = Endpoint.split(text)
     switch scheme {
     case "unix", "unixs":
-      guard !rest.isEmpty else { throw Endpoint.invalid(text, "it has no socket file") }
+      guard !rest.isEmpty else { throw Endpoint.invalid(text, "the path of the socket file is missing") }
       address = .unix(path: String(rest))
       security = scheme == "unixs" ? .tls : .asConfigured
     case nil, "http", "https":
       if let separator = rest.first(where: { $0.isWhitespace || $0 == ";" }) {
-        throw Endpoint.invalid(text, "commas separate endpoints, not \(separator == ";" ? "semicolons" : "blanks")")
+        throw Endpoint.invalid(
+          text, "endpoints must be separated by commas, not \(separator == ";" ? "semicolons" : "spaces")")
       }
       // gRPC has no use for a path, and etcdctl ignores it, too.
       let authority = scheme == nil ? rest : rest.prefix { $0 != "/" }
@@ -42,7 +43,7 @@ struct Endpoint: Sendable, Hashable {
       default: security = .plaintext
       }
     case let scheme?:
-      throw Endpoint.invalid(text, "its scheme '\(scheme)' is not http, https, unix or unixs")
+      throw Endpoint.invalid(text, "the scheme '\(scheme)' is not http, https, unix or unixs")
     }
   }
 
@@ -65,7 +66,9 @@ struct Endpoint: Sendable, Hashable {
     var host = authority
     var port = ""[...]
     if authority.hasPrefix("[") {
-      guard let close = authority.firstIndex(of: "]") else { throw invalid(text, "its '[' has no ']'") }
+      guard let close = authority.firstIndex(of: "]") else {
+        throw invalid(text, "the IPv6 address has no closing ']'")
+      }
       host = authority[authority.index(after: authority.startIndex)..<close]
       port = authority[authority.index(after: close)...]
       guard port.isEmpty || port.hasPrefix(":") else { throw invalid(text, "']' must be followed by ':' and a port") }
@@ -75,13 +78,13 @@ struct Endpoint: Sendable, Hashable {
       host = authority[..<colon]
       port = authority[colon...]
     }
-    guard !host.isEmpty else { throw invalid(text, "it has no host") }
+    guard !host.isEmpty else { throw invalid(text, "the host is missing") }
     guard !host.contains("@") else {
       throw invalid(text, "'\(host)' is not a valid host")
     }
     guard !port.isEmpty else { return .host(String(host), port: defaultPort) }
     guard let number = UInt16(port.dropFirst()), number > 0 else {
-      throw invalid(text, "its port '\(port.dropFirst())' is not a number from 1 to 65535")
+      throw invalid(text, "the port '\(port.dropFirst())' is not a number from 1 to 65535")
     }
     return .host(String(host), port: Int(number))
   }
@@ -91,10 +94,14 @@ struct Endpoint: Sendable, Hashable {
     if let colon = rest.firstIndex(of: ":"), let at = rest[colon...].lastIndex(of: "@") {
       return EtcdError(
         .invalidArgument, "'\(text[...colon])***\(text[at...])' is not a valid endpoint",
-        cause: "it contains a user and a password", remedy: "give them with --user")
+        cause: "an endpoint can't contain a user name and password", remedy: "pass the credentials with --user")
     }
     return EtcdError(
       .invalidArgument, "'\(text)' is not a valid endpoint", cause: cause,
-      remedy: "write HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix:///PATH, several separated by commas")
+      remedy: """
+        use HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix:///PATH, and separate multiple endpoints with \
+        commas
+        """
+    )
   }
 }

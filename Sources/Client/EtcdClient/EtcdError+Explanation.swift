@@ -27,7 +27,8 @@ extension EtcdError {
     case .local(.notGRPC, _):
       self = .notEtcd(status, code, facts)
     case .local:
-      self = EtcdError(code, status.message, cause: "the call to \(facts.endpoint) ended with its connection")
+      self = EtcdError(
+        code, status.message, cause: "the request to \(facts.endpoint) was interrupted when its connection closed")
     }
   }
 
@@ -35,13 +36,14 @@ extension EtcdError {
     EtcdError(
       .unavailable, "the connection to \(facts.endpoint) broke before the response arrived", cause: status.message,
       remedy: facts.isWrite
-        ? "check whether the write was applied before retrying" : "try again, or give more endpoints")
+        ? "check whether the write was applied before retrying"
+        : "try again, or list more members in --endpoints so that etch can fail over")
   }
 
   private static func notEtcd(_ status: GRPCStatus, _ code: Code, _ facts: CallFacts) -> EtcdError {
     EtcdError(
       code, "\(facts.endpoint) is not etcd", cause: status.message,
-      remedy: "give a client URL of an etcd server, 3.4 or later")
+      remedy: "use the client URL of a server that runs etcd 3.4 or later")
   }
 
   /// Explains an HTTP status that a proxy in front of etcd sends; nil for others.
@@ -53,23 +55,31 @@ extension EtcdError {
         remedy: (facts.isWrite ? "check whether the write was applied before retrying; " : "") + remedy)
     }
     return switch status {
-    case 502: unanswered("its connection to the member failed or broke", "check the members behind it, and its log")
-    case 503: unanswered("it has no member that is up", "check the members behind it, and its log")
-    case 504: unanswered("its own time limit ran out", "check the members behind it, or raise its limit")
+    case 502:
+      unanswered(
+        "the proxy's connection to the member failed or broke", "check the proxy's log and the members behind the proxy"
+      )
+    case 503:
+      unanswered("none of the members behind the proxy is up", "check the proxy's log and the members behind the proxy")
+    case 504:
+      unanswered(
+        "the proxy timed out while waiting for etcd",
+        "check the members behind the proxy, or increase the proxy's timeout")
     case 413:
       // The code and the last words are those of etcd's own refusal, by which callers know to send less.
       EtcdError(
         .invalidArgument, "\(proxy) refused the call: request is too large",
-        cause: "it has a size limit of its own (HTTP status 413); nothing was applied",
-        remedy: "store less in one value or transaction, or raise that limit (client_max_body_size in nginx)")
+        cause: "the request exceeds the proxy's size limit (HTTP status 413); nothing was applied",
+        remedy: "use smaller values or transactions, or raise the proxy's limit (client_max_body_size in nginx)")
     case 429:
       EtcdError(
-        code, "\(proxy) refused the call", cause: "it limits the rate of requests (HTTP status 429)",
+        code, "\(proxy) refused the call", cause: "the proxy's rate limit was exceeded (HTTP status 429)",
         remedy: "try again later")
     case 401, 403:
       EtcdError(
-        code, "\(facts.endpoint) refused the call", cause: "the refusal is not from etcd (HTTP status \(status))",
-        remedy: "if it is a proxy, check its access rules; otherwise give a client URL of an etcd server")
+        code, "\(facts.endpoint) refused the call",
+        cause: "the request was rejected by a server other than etcd (HTTP status \(status))",
+        remedy: "if the endpoint is a proxy, check its access rules; otherwise use the client URL of an etcd server")
     default: nil
     }
   }
@@ -87,33 +97,43 @@ extension EtcdError {
     let key = message.hasPrefix("grpc: received message larger than max") ? EtcdError.requestTooLarge.message : message
     if self.is(.invalidAuthToken), facts.user == nil {
       return explained(
-        cause: "the token has expired, or the server's key doesn't fit its signature",
-        remedy: "give a new one with --auth-jwt-token")
+        cause: "the token has expired, or its signature doesn't match the server's key",
+        remedy: "pass a new token with --auth-jwt-token")
     }
     if self.is(.downgradeUnsupported) { return .downgradeUnsupported }
+    if self.is(.noSpace) {
+      return .quotaExceeded(
+        cause: "the database reached its quota (--quota-backend-bytes), so the cluster accepts no more writes")
+    }
     if let (cause, remedy) = EtcdError.explanations[key] { return explained(cause: cause, remedy: remedy) }
     switch facts.user {
     case _ where self.is(.userEmpty):
       return explained(
         cause: "authentication is enabled at \(facts.endpoint), but no user was given",
-        remedy: "give --user NAME[:PASSWORD]")
+        remedy: "log in with --user NAME[:PASSWORD]")
     case let user? where self.is(.authFailed):
       return explained(
-        cause: "user '\(user)' doesn't exist or has another password",
-        remedy: "check the name and the password of --user")
+        cause: "user '\(user)' doesn't exist, or the password is wrong",
+        remedy: "check the user name and password passed to --user")
     case let user? where self.is(.permissionDenied):
       return explained(
-        cause: "no role of user '\(user)' permits this",
-        remedy: "as root, see `user get \(user)` and `role grant-permission`, or give another --user")
+        cause: "user '\(user)' has no role that permits this request",
+        remedy: """
+          use a different --user, or log in as root, check the user's roles with `user get`, and grant access with \
+          `role grant-permission`
+          """
+      )
     case nil where self.is(.permissionDenied):
       return explained(
-        cause: "authentication is enabled, and neither a certificate nor a token names a user with this permission",
-        remedy: "give --user NAME[:PASSWORD]; the user of a certificate is its common name")
+        cause:
+          "authentication is enabled, and no client certificate or token identifies a user who has this permission",
+        remedy:
+          "log in with --user NAME[:PASSWORD], or use a client certificate whose common name (CN) is the user name")
     // gRPC says "unknown method" or "unknown service". A server that knows the call refuses it in other words.
     case _ where code == .unimplemented && message.hasPrefix("unknown "):
       return explained(
-        cause: "\(facts.endpoint) does not know \(facts.method.path)",
-        remedy: "is it etcd, 3.4 or later? Newer calls need a newer server")
+        cause: "\(facts.endpoint) does not support \(facts.method.path)",
+        remedy: "check that the server runs etcd 3.4 or later; some requests need a newer release")
     case _ where code == .deadlineExceeded || message == "context deadline exceeded":
       // The server reports the deadline that we sent, with various codes.
       return EtcdError.unanswered(facts)
@@ -122,63 +142,63 @@ extension EtcdError {
   }
 
   private static let explanations: [String: (cause: String, remedy: String)] = [
-    streamWithOrder.message: ("the server sends a stream in the order of its keys", "leave out --stream"),
+    streamWithOrder.message: ("streamed results are always sorted by key", "omit --stream"),
     streamWithFilter.message: (
-      "the server sends all keys of a range in a stream", "leave out --stream"
+      "streamed results can't be filtered by revision", "omit --stream"
     ),
     noLeader.message: (
       "the member responds, but its cluster has no leader: too few members are up and connected",
-      "start the missing members; see `endpoint status --cluster`"
+      "start the members that are down; see `endpoint status --cluster`"
     ),
     timeout.message: (
       "the member responds, but its cluster didn't commit the request in time: it has no leader, or is overloaded",
       "see `endpoint status --cluster` and the members' logs"
     ),
     timeoutDueToLeaderFailure.message: (
-      "the leader failed during the request", "check whether a write was applied, then try again"
+      "the leader failed during the request", "if the request was a write, check whether it was applied; then try again"
     ),
     timeoutDueToConnectionLost.message: (
       "the member lost its connection to the leader during the request",
-      "check whether a write was applied, then try again"
+      "if the request was a write, check whether it was applied; then try again"
     ),
     leaderChanged.message: ("another member became leader during the request", "try again"),
-    noSpace.message: (
-      "the backend file reached its quota (--quota-backend-bytes), so the cluster accepts no more writes",
-      Remedy.noSpace
-    ),
     corrupt.message: (
-      "a member found that its data differs from the others', and raised the CORRUPT alarm",
+      "a member detected that the members' data is inconsistent, and raised the CORRUPT alarm",
       Remedy.differingData()
     ),
     compacted.message: (
-      "the requested revision was compacted", "use a later revision, or omit it to read the newest"
+      "the requested revision was compacted", "use a later revision, or omit the revision to read the latest data"
     ),
     futureRevision.message: (
       "the requested revision doesn't exist yet, or hasn't reached this member",
-      "use an earlier revision, or omit it to read the newest"
+      "use an earlier revision, or omit the revision to read the latest data"
     ),
     requestTooLarge.message: (
       "requests are limited by the server's --max-request-bytes, 1.5 MiB by default",
-      "store less in one value or transaction"
+      "use smaller values or transactions"
     ),
     tooManyOps.message: (
       "transactions are limited by the server's --max-txn-ops, 128 operations by default",
-      "raise that limit, or use several transactions if they need not succeed together"
+      "raise the server's --max-txn-ops, or split the transaction if it doesn't have to be atomic"
     ),
-    leaseNotFound.message: ("the lease expired, was revoked, or never existed", "`lease list` shows the existing ones"),
-    authNotEnabled.message: ("authentication is disabled in this cluster", "leave out --user"),
+    leaseNotFound.message: (
+      "the lease expired, was revoked, or never existed", "use `lease list` to see the existing leases"
+    ),
+    authNotEnabled.message: ("authentication is disabled in this cluster", "omit --user"),
     invalidAuthToken.message: (
-      "the server no longer accepts its token: it expired, or the server was restarted", "try again"
+      "the authentication token is no longer valid: it expired, or the server was restarted", "try again"
     ),
     memberNotEnoughStarted.message: (
-      "after this change, fewer than half of the members would be up", "start the members that are down first"
+      "after this change, too few members would be running to form a quorum", "start the members that are down first"
     ),
     notSupportedForLearner.message: (
       "the member is a learner, which only supports serializable reads",
-      "use a voting member's endpoint, or promote this one with `member promote`"
+      "use a voting member's endpoint, or promote the learner with `member promote`"
     ),
     tooManyRequests.message: ("the server has too many unapplied requests", "try again later"),
-    stopped.message: ("the member is shutting down", "try again, or give more endpoints"),
+    stopped.message: (
+      "the member is shutting down", "try again, or list more members in --endpoints so that etch can fail over"
+    ),
   ]
 }
 

@@ -29,7 +29,8 @@ struct FailoverEndpoints: Sendable {
   ) async throws(ConnectionFailure) -> GRPCConnection {
     if roster.strangers.contains(endpoint.text) {
       throw ConnectionFailure(
-        cause: "another cluster answers there", remedy: "to use that cluster: connect \(endpoint.text)")
+        cause: "the server at this address belongs to a different cluster",
+        remedy: "to switch to that cluster, use `connect` with this address")
     }
     guard given.contains(endpoint) || endpoints.contains(endpoint) else { throw .silent }
     return try await dialer.connect(to: endpoint, in: roster.cluster, progress: progress)

@@ -20,7 +20,7 @@ extension EtcdError {
   static func undecodable(_ error: any Error, from endpoint: Endpoint) -> EtcdError {
     EtcdError(
       .internal, "the response of \(endpoint.text) can't be decoded", cause: "\(error)",
-      remedy: "is it etcd, 3.4 or later?")
+      remedy: "check that the server runs etcd 3.4 or later")
   }
 }
 

@@ -21,7 +21,7 @@ struct MetricsRequest {
     let page = try await target.dial(on: dialer.loop, timeout: timeout).flatMap { channel in
       let body = channel.eventLoop.makePromise(of: ByteBuffer.self)
       let timer = channel.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
-        body.fail(Failure(description: "no complete response in time"))
+        body.fail(Failure(description: "the request timed out before the response was complete"))
       }
       do {
         let pipeline = channel.pipeline.syncOperations

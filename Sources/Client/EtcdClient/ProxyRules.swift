@@ -33,7 +33,8 @@ struct ProxyRules: Sendable {
       // Any part of the value may be a password.
       throw EtcdError(
         .invalidArgument, "HTTPS_PROXY is not the URL of a proxy",
-        remedy: "set it to http://[USER:PASSWORD@]HOST:PORT, with %XX for special characters, or unset it")
+        remedy:
+          "set HTTPS_PROXY to http://[USER:PASSWORD@]HOST:PORT, with special characters percent-encoded, or unset it")
     }
     return proxy
   }

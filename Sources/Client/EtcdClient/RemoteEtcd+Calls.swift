@@ -187,7 +187,7 @@ extension RemoteEtcd {
         path: RPCs.status.path, metadata: authenticator.metadata?.fields ?? [], message: ByteBuffer(),
         timeout: Self.statusTimeout)
       guard let status = try? StatusResponse.decoded(from: answer, of: live.endpoint) else {
-        return ("the server responds, but not like etcd", false)
+        return ("the server sent a response that is not valid for etcd", false)
       }
       return status.leader == 0
         ? ("the member is up, but its cluster has no leader: too few members are up and connected", false)
@@ -197,7 +197,7 @@ extension RemoteEtcd {
       let isReceiving = await live.connection.receivedBytes - before > Self.idleTrafficBytesMax
       let cause =
         isReceiving
-        ? "data is still arriving: the link may be too slow for this much"
+        ? "data is still arriving: the network may be too slow for a response of this size"
         : ConnectionFailure.unresponsive.cause
       return (cause, !Task.isCancelled)
     }

@@ -34,7 +34,7 @@ public final class RemoteEtcd: Etcd {
   /// - Parameter shared: another client's dialer, which knows the endpoints that the user has given.
   init(_ configuration: Configuration, sharing shared: MemberDialer?) throws(EtcdError) {
     guard !configuration.endpoints.isEmpty else {
-      throw EtcdError(.invalidArgument, "no endpoint is given", remedy: "give one with --endpoints")
+      throw EtcdError(.invalidArgument, "no endpoint is given", remedy: "specify an endpoint with --endpoints")
     }
     var parsed: [Endpoint] = []
     for text in configuration.endpoints {
@@ -46,7 +46,9 @@ public final class RemoteEtcd: Etcd {
     // of them end the process if they can't be opened.
     let descriptorsNeeded = 12
     if (0..<descriptorsNeeded).contains(sysconf(Int32(_SC_OPEN_MAX))) {
-      throw EtcdError(.resourceExhausted, "too many open files", remedy: "raise the limit with `ulimit -n 1024`")
+      throw EtcdError(
+        .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
+        run: [.system("ulimit -n 1024")])
     }
     let tls = try TLSSetup(configuration.tls, for: parsed)
     let dialer = Dialer(

@@ -38,9 +38,9 @@ public struct ServiceDiscovery: Sendable, Equatable {
     throw EtcdError(
       .unavailable, "cannot discover etcd in the domain \(domain)",
       cause: wasAnswered
-        ? "it has no SRV record _etcd-client-ssl\(suffix)._tcp or _etcd-client\(suffix)._tcp"
-        : "the DNS server didn't answer",
-      remedy: "check the domain and its records, or give the addresses with --endpoints")
+        ? "the domain has no SRV record _etcd-client-ssl\(suffix)._tcp or _etcd-client\(suffix)._tcp"
+        : "the DNS server didn't respond",
+      remedy: "check the domain and its SRV records, or specify the addresses with --endpoints")
   }
 
   /// The hosts and ports of a service, by priority; nil if the DNS server didn't answer.

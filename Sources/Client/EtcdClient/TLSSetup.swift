@@ -89,7 +89,7 @@ final class TLSSetup: Sendable {
     if options?.skipsVerification != true, let trusted = contents.authorities {
       verifier = CertificateVerifier(of: "the server", for: .serverAuth, trusting: trusted)
       verifier?.host = expectedName(of: endpoint)
-      verifier?.remedyForHost = "use one of these names in the endpoint or with --server-name"
+      verifier?.remedyForHost = "use one of the certificate's names in the endpoint or with --server-name"
     }
     target.tls = TLSSide(http == .two ? contents.context : TLSSetup.made(configuration), verifier: verifier)
     target.serverHostname = nameToSend(to: endpoint)
@@ -191,8 +191,8 @@ final class TLSSetup: Sendable {
       configuration.certificateChain = ownChain.map { .certificate($0) }
       configuration.privateKey = .privateKey(key)
     case (nil, nil): break
-    case (_?, nil): throw incomplete("a certificate was given without its key", "give --key as well")
-    case (nil, _?): throw incomplete("a key was given without its certificate", "give --cert as well")
+    case (_?, nil): throw incomplete("a certificate was given without its key", "specify the private key with --key")
+    case (nil, _?): throw incomplete("a key was given without its certificate", "specify the certificate with --cert")
     }
     do {
       let context = try NIOSSLContext(configuration: configuration)
@@ -200,8 +200,8 @@ final class TLSSetup: Sendable {
         configuration: configuration, context: context, authorities: authorities, ownChain: ownChain)
     } catch {
       throw incomplete(
-        "\(options.keyFile ?? "the key") does not belong to \(options.certificateFile ?? "the certificate")",
-        "give a certificate and its own key")
+        "\(options.keyFile ?? "the key") does not match \(options.certificateFile ?? "the certificate")",
+        "pass a matching certificate and private key to --cert and --key")
     }
   }
 

@@ -20,20 +20,25 @@ struct ClusterDirectory: Sendable {
       let names = String(decoding: try disk.read(list, limit: .small), as: UTF8.self).split(separator: "\n").map(
         String.init)
       return names.isEmpty ? nil : names
-    } catch { throw EtcdError("cannot read the cluster's folder", error) }
+    } catch {
+      throw EtcdError("cannot read the cluster's folder", plainly: "cannot read the cluster's data directory", error)
+    }
   }
 
   func setNames(_ names: [String]) throws(EtcdError) {
     do throws(DiskError) {
       try disk.createDirectory(path)
       try disk.replace(list, with: Array((names.joined(separator: "\n") + "\n").utf8))
-    } catch { throw EtcdError("cannot write the cluster's folder", error) }
+    } catch {
+      throw EtcdError(
+        "cannot write the cluster's folder", plainly: "cannot write to the cluster's data directory", error)
+    }
   }
 
   /// Whether the directory belongs to a single node.
   func holdsSingleNode() throws(EtcdError) -> Bool {
     do throws(DiskError) { return try disk.exists("\(path)/member") } catch {
-      throw EtcdError("cannot read the folder", error)
+      throw EtcdError("cannot read the data directory", error)
     }
   }
 
@@ -45,6 +50,9 @@ struct ClusterDirectory: Sendable {
       while try disk.exists("\(path)/\(name).removed-\(number)") { number += 1 }
       try disk.rename("\(path)/\(name)", to: "\(path)/\(name).removed-\(number)")
       try disk.syncDirectory(path)
-    } catch { throw EtcdError("cannot set aside the folder of \(name)", error) }
+    } catch {
+      throw EtcdError(
+        "cannot set aside the folder of \(name)", plainly: "cannot rename the old data directory of \(name)", error)
+    }
   }
 }

@@ -50,7 +50,7 @@ extension EmbeddedCluster {
       let isCutOff = board.read { state in
         state.quorum.leader.map { $0 != name && !state.faults.areConnected(name, $0) } ?? false
       }
-      if isCutOff { throw EtcdError.cutOff.explained(remedy: "lab heal") }
+      if isCutOff { throw EtcdError.cutOff.explained(run: ["lab heal"]) }
     }
     return try await process.calls.wait(until: deadline) { begin(process.node, $0) }
   }
@@ -81,9 +81,9 @@ extension EmbeddedCluster {
         try await board.change(from: quorum, until: deadline)
       } catch {
         guard error == .timeout else { throw error }
-        throw EtcdError.noLeader.explained(
-          cause: "no leader was elected within \(timeout.components.seconds) seconds",
-          remedy: faults.isEmpty ? "try again" : "lab heal")
+        let failure = EtcdError.noLeader.explained(
+          cause: "no leader was elected within \(timeout.components.seconds) seconds")
+        throw faults.isEmpty ? failure.explained(remedy: "try again") : failure.explained(run: ["lab heal"])
       }
     }
   }
@@ -106,28 +106,28 @@ extension EmbeddedCluster {
   /// Names the cause, and the command that restores the quorum: starting a node, or healing the network.
   func lossOfQuorum() -> EtcdError {
     let (quorum, slots, voters) = board.read { ($0.quorum, $0.slots, $0.membership.voters) }
-    let remedy: String
+    let error = EtcdError(.unavailable, "no quorum: \(quorum)")
     if slots.count(where: { $0.active != nil && voters.contains($0.name) }) >= quorum.neededCount {
-      remedy = "lab heal"
-    } else if let paused = slots.first(where: \.isPaused) {
-      remedy = "lab resume \(paused.name)"
-    } else {
-      let names = slots.map(\.name)
-      let down = slots.first { $0.process == nil }?.name ?? voters.first { !names.contains($0) }
-      remedy = "lab start \(down ?? "NODE")"
+      return error.explained(run: ["lab heal"])
     }
-    return EtcdError(.unavailable, "no quorum: \(quorum)", remedy: remedy)
+    if let paused = slots.first(where: \.isPaused) {
+      return error.explained(run: ["lab resume \(paused.name)"])
+    }
+    let names = slots.map(\.name)
+    let down = slots.first { $0.process == nil }?.name ?? voters.first { !names.contains($0) }
+    guard let down else { return error.explained(remedy: "start a stopped node with `lab start NODE`") }
+    return error.explained(run: ["lab start \(down)"])
   }
 
   /// - Parameter mayHaveEffect: whether the request may still be applied after it has failed.
   private func explained(_ error: EtcdError, mayHaveEffect: Bool) -> EtcdError {
     guard error.code == .unavailable || error.code == .deadlineExceeded else { return error }
     if !quorum.isReached {
-      let cause = mayHaveEffect ? "the request was under way, and may still have effect" : nil
+      let cause = mayHaveEffect ? "the request had already been sent, and may still take effect" : nil
       return lossOfQuorum().explained(cause: cause)
     }
-    guard error.remedy == nil, mayHaveEffect else { return error }
-    return error.explained(remedy: "it may still have been applied; check before retrying")
+    guard error.remedy == nil, error.commands.isEmpty, mayHaveEffect else { return error }
+    return error.explained(remedy: "the request may still have been applied; check before retrying")
   }
 
   /// Finds a node by its name or a client URL that its member has published.
@@ -140,6 +140,7 @@ extension EmbeddedCluster {
     }
     if let member { return member }
     throw EtcdError(
-      .invalidArgument, "no node is at \(endpoint)", remedy: "there are \(endpoints.joined(separator: ", "))")
+      .invalidArgument, "no node is at \(endpoint)", plainly: "no node has the endpoint \(endpoint)",
+      remedy: "use one of these endpoints: \(endpoints.joined(separator: ", "))")
   }
 }

@@ -84,14 +84,15 @@ extension EmbeddedCluster: Lab {
   func running(_ name: String) throws(EtcdError) -> NodeProcess {
     let slot = try slot(name)
     guard let process = slot.process else { throw .stopped(name) }
-    if slot.isPaused { throw EtcdError(.unavailable, "\(name) is paused", remedy: "lab resume \(name)") }
+    if slot.isPaused { throw EtcdError(.unavailable, "\(name) is paused", run: ["lab resume \(name)"]) }
     return process
   }
 
   private func slot(_ name: String) throws(EtcdError) -> ClusterRegistry.NodeSlot {
     let (slot, names) = board.read { ($0[name], $0.slots.map(\.name)) }
     if let slot { return slot }
-    throw EtcdError(.notFound, "there is no node \(name)", remedy: "there are \(names.joined(separator: ", "))")
+    throw EtcdError(
+      .notFound, "there is no node \(name)", remedy: "use one of these nodes: \(names.joined(separator: ", "))")
   }
 
   /// Called when a node has stopped by itself, with the reason.
@@ -115,14 +116,15 @@ extension EmbeddedCluster: Lab {
     let slot = board.read { $0[name] }
     if slot?.process != nil {
       throw EtcdError(
-        .failedPrecondition, "\(name) is already running", remedy: slot?.isPaused == true ? "lab resume \(name)" : nil)
+        .failedPrecondition, "\(name) is already running", run: slot?.isPaused == true ? ["lab resume \(name)"] : [])
     }
     if slot != nil { return try await start(name, .alone) }
 
     guard let member = board.read({ $0.membership.unstarted(for: name) }) else {
       throw EtcdError(
         .notFound, "there is no member \(name)",
-        remedy: "add it first: member add \(name) \(InitialMember(named: name).peerURLs[0])")
+        remedy: "add the member to the cluster first",
+        run: ["member add \(name) \(InitialMember(named: name).peerURLs[0])"])
     }
     guard let clusterID = board.read({ state in state.slots.lazy.compactMap(\.process).first?.node.clusterID }) else {
       throw EtcdError(
@@ -153,7 +155,7 @@ extension EmbeddedCluster: Lab {
 
 extension EtcdError {
   static func stopped(_ name: String) -> EtcdError {
-    EtcdError(.unavailable, "\(name) is stopped", remedy: "lab start \(name)")
+    EtcdError(.unavailable, "\(name) is stopped", run: ["lab start \(name)"])
   }
 }
 

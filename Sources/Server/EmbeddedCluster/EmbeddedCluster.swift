@@ -66,7 +66,7 @@ public final class EmbeddedCluster: Sendable {
     if found == nil, try folder.holdsSingleNode() {
       throw EtcdError(
         .failedPrecondition, "\(folder.path) holds the data of a single node",
-        remedy: "start it without --nodes, or name another folder")
+        remedy: "omit --nodes, or use a different data directory")
     }
     let names = found ?? (1...configuration.nodeCount).map { "node-\($0)" }
     // Refuse invalid settings before creating anything.

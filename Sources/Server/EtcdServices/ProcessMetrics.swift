@@ -6,7 +6,7 @@ import Metrics
 /// Linux's /proc lack some of them.
 public enum ProcessMetrics {
   public static func register(in metrics: MetricRegistry) {
-    metrics.computed(.counter, "process_cpu_seconds_total", "CPU time used, also in the kernel.") {
+    metrics.computed(.counter, "process_cpu_seconds_total", "User and system CPU time used, in seconds.") {
       var usage = rusage()
       getrusage(ownUsage, &usage)
       return seconds(usage.ru_utime) + seconds(usage.ru_stime)

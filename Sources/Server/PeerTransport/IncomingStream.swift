@@ -165,7 +165,7 @@ final class IncomingStream: ResponseReceiver {
         ["remote-peer-server-version": "\(head.headers["x-server-version"].first ?? "")"])
     default: break
     }
-    failed(PeerFailure("it answered \(head.status.code): \(reason)"))
+    failed(PeerFailure("the peer responded with HTTP status \(head.status.code): \(reason)"))
   }
 }
 

@@ -45,7 +45,8 @@ final class MessagePosts {
       switch result {
       case .success(let response) where response.status == 204: member.posted(size: size)
       case .success(let response) where response.status == 403: member.toldOfRemoval()
-      case .success(let response): failed(url, PeerFailure("it answered \(response.status): \(response.text)"))
+      case .success(let response):
+        failed(url, PeerFailure("the peer responded with HTTP status \(response.status): \(response.text)"))
       case .failure(let failure): failed(url, failure)
       }
       if let next = waiting.popFirst() { post(next) }

@@ -44,9 +44,10 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
 
   private init(tlsError text: String) {
     if text.contains("WRONG_VERSION_NUMBER") || text.contains("HTTP_REQUEST") {
-      self.init("it doesn't use TLS: write http:// in its URL")
+      self.init("the peer doesn't use TLS, so its URL must begin with http://")
     } else if text.contains("ALERT") {
-      self.init("it ended the TLS handshake (\(TLSFailure.reason(in: text))); its log names the cause")
+      self.init(
+        "the peer ended the TLS handshake (\(TLSFailure.reason(in: text))); check the peer's log for the reason")
     } else {
       self.init("TLS failed: \(TLSFailure.reason(in: text))")
     }

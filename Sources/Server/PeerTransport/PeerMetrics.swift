@@ -41,14 +41,14 @@ struct PeerMetrics: Sendable {
       .doubling(from: 0.0001, count: 16))
 
     let long = [Double].doubling(from: 0.1, count: 10)
-    snapshotsSent = counters("snapshot_send_success", "Snapshots that a peer has taken.", "To")
-    snapshotsBeingSent = gauges("snapshot_send_inflights_total", "Snapshots on their way to a peer.", "To")
+    snapshotsSent = counters("snapshot_send_success", "Snapshots sent successfully to a peer.", "To")
+    snapshotsBeingSent = gauges("snapshot_send_inflights_total", "Snapshots being sent to a peer.", "To")
     snapshotSendFailures = counters("snapshot_send_failures", "Snapshots that could not be sent.", "To")
     snapshotSendTimes = times(
       "snapshot_send_total_duration_seconds", "The time to send a snapshot to a peer.", "To", long)
-    snapshotsReceived = counters("snapshot_receive_success", "Snapshots that have arrived whole.", "From")
+    snapshotsReceived = counters("snapshot_receive_success", "Snapshots received successfully.", "From")
     snapshotsBeingReceived = gauges(
-      "snapshot_receive_inflights_total", "Snapshots that are arriving.", "From")
+      "snapshot_receive_inflights_total", "Snapshots being received.", "From")
     snapshotReceiveFailures = counters(
       "snapshot_receive_failures", "Snapshots that could not be received.", "From")
     snapshotReceiveTimes = times(

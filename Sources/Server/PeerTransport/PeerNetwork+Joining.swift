@@ -26,7 +26,7 @@ extension PeerNetwork {
         continue
       }
       guard case .members(let clusterID, let members) = cluster, !members.isEmpty else {
-        failures.append("\(text): it knows no members")
+        failures.append("\(text): the peer returned an empty member list")
         continue
       }
       if case .versions(_, let version) = version { try Self.checkCompatibility(with: version, of: text) }
@@ -37,7 +37,7 @@ extension PeerNetwork {
     throw EtcdError(
       .unavailable,
       "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs",
-      cause: failures.isEmpty ? "no other member is named" : failures.joined(separator: "; "),
+      cause: failures.isEmpty ? "--initial-cluster lists no other member" : failures.joined(separator: "; "),
       remedy: "list the peer URLs of running members in --initial-cluster")
   }
 
@@ -49,6 +49,6 @@ extension PeerNetwork {
       .failedPrecondition, "incompatible with current running cluster",
       cause: "the cluster at \(url) has version \(version), and this member supports at most "
         + "\(newest.major).\(newest.minor)",
-      remedy: "join a cluster of that release, or an older one")
+      remedy: "join a cluster whose version this member supports")
   }
 }

@@ -69,7 +69,7 @@ public final class PeerNetwork: Sendable {
     if usesTLS, tls == nil {
       throw EtcdError(
         .invalidArgument, "cannot listen on TLS: KeyFile and CertFile are not presented",
-        remedy: "give --peer-cert-file and --peer-key-file, or listen at an http URL")
+        remedy: "specify --peer-cert-file and --peer-key-file, or listen on an http URL")
     }
     var limits = ServerLimits()
     limits.maxBodySize = PeerRouter.maxQuestionSize

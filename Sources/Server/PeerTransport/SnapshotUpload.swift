@@ -50,7 +50,7 @@ final class SnapshotUpload {
   }
 
   private func connect(_ file: StreamedCheckpoint) {
-    guard let url = remote.urls.current else { return end(PeerFailure("its peer URLs are not known")) }
+    guard let url = remote.urls.current else { return end(PeerFailure("the member's peer URLs are not known")) }
     context.caller.dialer.connect(to: url) { [self] result in
       switch result {
       case .success(let connection) where context.isClosed:
@@ -143,8 +143,9 @@ extension SnapshotUpload: ResponseReceiver {
     case .noContent?: end(nil)
     case .forbidden?:
       remote.toldOfRemoval()
-      end(PeerFailure("it answered that this member was removed"))
-    case let status: end(PeerFailure("it answered \(status?.code ?? 0): \(String(buffer: reason))"))
+      end(PeerFailure("the peer reported that this member was removed"))
+    case let status:
+      end(PeerFailure("the peer responded with HTTP status \(status?.code ?? 0): \(String(buffer: reason))"))
     }
   }
 }

@@ -108,8 +108,8 @@ struct StreamDecoder {
 extension StreamDecoder.Malformed: CustomStringConvertible {
   var description: String {
     switch self {
-    case .unknownMark(let mark): "what comes is not etcd's stream: it has \(mark) where a message begins"
-    case .tooLarge(let size): "a message of \(size) bytes is larger than any that is sent"
+    case .unknownMark(let mark): "the data is not an etcd peer stream: unknown message type \(mark)"
+    case .tooLarge(let size): "a message of \(size) bytes exceeds the size limit"
     case .unreadable: "a message cannot be read"
     }
   }

@@ -118,7 +118,7 @@ public struct ClientPorts: Sendable {
       guard number < urls.count else {
         throw EtcdError(
           .invalidArgument, "--listen has no address for node \(number + 1)",
-          remedy: "give an address for each node, or only the first: the others then use the next ports")
+          remedy: "specify an address for each node, or a single address to put the nodes on consecutive ports")
       }
       return [urls[number]]
     }
@@ -126,7 +126,7 @@ public struct ClientPorts: Sendable {
     guard let url = try? EtcdURL(first), let next = url.atPort(after: number) else {
       throw EtcdError(
         .invalidArgument, "there is no port for node \(number + 1) after \(first)",
-        remedy: "give an address for each node, separated by commas")
+        remedy: "specify an address for each node, separated by commas")
     }
     return [next]
   }
@@ -136,7 +136,7 @@ public struct ClientPorts: Sendable {
     var values = FlagValues()
     for flag in [FlagTable.listenClientURLs, FlagTable.advertiseClientURLs] {
       if let problem = flag.problem(with: text) {
-        throw EtcdError(.invalidArgument, problem, remedy: "give an address such as http://127.0.0.1:2379")
+        throw EtcdError(.invalidArgument, problem, remedy: "use an address such as http://127.0.0.1:2379")
       }
       values.set(flag, to: text, from: .commandLine)
     }
@@ -144,7 +144,8 @@ public struct ClientPorts: Sendable {
     if let url = settings.listenClientURLs.first(where: \.scheme.isTLS) {
       throw EtcdError(
         .invalidArgument, "\(url.text): the shell's own node doesn't support TLS",
-        remedy: "give an http URL, or use `etch serve` with --cert-file and --key-file")
+        plainly: "\(url.text): the embedded node doesn't support TLS",
+        remedy: "use an http URL, or run `etch serve` with --cert-file and --key-file")
     }
     return settings
   }
@@ -176,7 +177,7 @@ extension ServerSettings {
     guard let settings else {
       throw EtcdError.refusal(
         "TLS key/cert (--cert-file, --key-file) must be provided for client url \(url.text) with HTTPS scheme",
-        remedy: "give both, or listen at an http URL")
+        remedy: "specify --cert-file and --key-file, or listen on an http URL")
     }
     return try ReloadingTLS(settings, logger: logger)
   }

@@ -8,5 +8,9 @@ extension EtcdError {
 
   static let advertiseClientURLsMissing = refusal(
     "--advertise-client-urls is required when --listen-client-urls is set explicitly",
-    remedy: "give the URLs that clients should use, for example those of --listen-client-urls")
+    remedy: """
+      set --advertise-client-urls to the URLs that clients should use, which are often the same as \
+      --listen-client-urls
+      """
+  )
 }

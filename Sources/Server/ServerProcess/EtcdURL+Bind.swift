@@ -41,16 +41,19 @@ extension EtcdURL {
     } catch let error as IOError {
       let reason = String(cString: strerror(error.errnoCode))
       throw EtcdError.refusal(
-        "listen \(port == nil ? "unix" : "tcp") \(address): bind: \(reason.prefix(1).lowercased())\(reason.dropFirst())",
+        """
+        listen \(port == nil ? "unix" : "tcp") \(address): bind: \
+        \(reason.prefix(1).lowercased())\(reason.dropFirst())
+        """,
         remedy: remedy(error.errnoCode))
     }
   }
 
   private func remedy(_ number: Int32) -> String? {
     switch number {
-    case EADDRINUSE: "choose another address; a server may already be running at this one"
-    case EADDRNOTAVAIL: "choose an address of this machine"
-    case EACCES: "choose a port above 1023, or a folder that this user may write to"
+    case EADDRINUSE: "choose another address, or check whether a server is already listening on this address"
+    case EADDRNOTAVAIL: "choose an address that is assigned to this machine"
+    case EACCES: "choose a port above 1023 or, for a Unix socket, a directory that the current user can write to"
     default: nil
     }
   }

@@ -1,3 +1,4 @@
+import GoText
 import Logging
 import Platform
 
@@ -10,6 +11,6 @@ func checkPermissions(of folder: String, _ logger: Logger) {
     "check file permission",
     metadata: [
       "error": "directory \"\(folder)\" exists with the permissions \(mode), so other users may read the data",
-      "remedy": "if nothing but this server uses the folder: chmod 700 '\(folder)'",
+      "remedy": "if only this server uses the directory, run: chmod 700 \(shellQuoted(folder.utf8))",
     ])
 }

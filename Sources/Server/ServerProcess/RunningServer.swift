@@ -68,8 +68,11 @@ struct RunningServer {
       guard cluster.members.count == others.count + 1 else {
         throw EtcdError.refusal(
           "error validating peerURLs: member count is unequal",
-          remedy: "the cluster has \(cluster.members.count) members, but --initial-cluster names \(others.count + 1): "
-            + "use the list that `member add` printed")
+          remedy: """
+            the cluster has \(cluster.members.count) members, but --initial-cluster lists \(others.count + 1): use \
+            the list that `member add` printed
+            """
+        )
       }
       let own = Set(settings.advertisePeerURLs.map(\.text))
       try checkNewness(of: cluster.members.first { Set($0.peerUrls) == own })
@@ -83,8 +86,11 @@ struct RunningServer {
     guard let member, !member.clientUrls.isEmpty else { return }
     throw EtcdError.refusal(
       "member \(String(member.id, radix: 16)) has already been bootstrapped",
-      remedy: "start it with its old data folder; if that is lost and the other members have a quorum, "
-        + "remove the member, add it again, and start it with the flags that `member add` prints")
+      remedy: """
+        restart the member with its original data directory. If that directory is lost and the other members have \
+        a quorum, remove the member, add it again, and start it with the flags that `member add` prints
+        """
+    )
   }
 
   private static func environment(
@@ -96,7 +102,8 @@ struct RunningServer {
       // Like etcd, shut down gracefully when the member was removed from the cluster.
       if error.is(.memberRemoved) { return termination.memberWasRemoved() }
       // Exit at once, without answering: clients see their connections break, and switch to another member.
-      Termination.end(with: ServeCommand.report(error, "the member cannot go on", logger, level: .critical))
+      Termination.end(
+        with: ServeCommand.report(error, "the member stopped because of a fatal error", logger, level: .critical))
     }
     return environment
   }

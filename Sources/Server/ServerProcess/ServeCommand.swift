@@ -41,7 +41,7 @@ public struct ServeCommand: Sendable {
     if let proxy = arguments.first, ["gateway", "grpc-proxy"].contains(proxy) {
       print("Error: etcd \(proxy) is not supported: etch is a server, not a proxy", to: STDERR_FILENO)
       print(
-        "Give clients the client URLs of all members, separated by commas, or run etcd's own \(proxy).",
+        "Configure clients with the client URLs of all members, separated by commas, or run etcd's own \(proxy).",
         to: STDERR_FILENO)
       return 1
     }
@@ -150,7 +150,8 @@ public struct ServeCommand: Sendable {
     let name = log.isDebug ? "debug" : log.level
     guard let level = Logger.Level(zapName: name) else {
       throw EtcdError.refusal(
-        "unrecognized level: \(GoValue.quoted(name))", remedy: "give debug, info, warn, error, panic or fatal")
+        "unrecognized level: \(GoValue.quoted(name))",
+        remedy: "set --log-level to debug, info, warn, error, panic or fatal")
     }
     let outputs = log.oldOutputs.isEmpty ? log.outputs : log.oldOutputs
     let sink = try LogSink(outputs: outputs.isEmpty ? ["default"] : outputs, rotation: log.rotation)
@@ -196,9 +197,10 @@ public struct ServeCommand: Sendable {
   ) -> Int32 {
     var metadata: Logger.Metadata = [:]
     if let error = error as? EtcdError {
-      metadata["error"] = "\(error.message)"
+      metadata["error"] = "\(error.plainMessage ?? error.message)"
       metadata["cause"] = error.cause.map { "\($0)" }
       metadata["remedy"] = error.remedy.map { "\($0)" }
+      if !error.commands.isEmpty { metadata["run"] = "\(error.commands.map(\.text).joined(separator: "; "))" }
     } else {
       metadata["error"] = "\(error)"
     }

@@ -49,7 +49,7 @@ extension ServerSettings {
     if certificate.isEmpty || key.isEmpty {
       throw .refusal(
         "KeyFile and CertFile must both be present[key: \(key), cert: \(certificate)]",
-        remedy: "give --\(prefix)cert-file and --\(prefix)key-file together")
+        remedy: "specify both --\(prefix)cert-file and --\(prefix)key-file")
     }
     var settings = TLSSettings(certificateFile: certificate, keyFile: key, for: flags.ports)
     settings.trustedCAFile = flags.caFile
@@ -65,7 +65,11 @@ extension ServerSettings {
       throw .refusal(
         "--\(prefix)auto-tls can't check client certificates, which --\(prefix)client-cert-auth or "
           + "--\(prefix)trusted-ca-file requires",
-        remedy: "give --\(prefix)cert-file and --\(prefix)key-file instead, or leave the others out")
+        remedy: """
+          use --\(prefix)cert-file and --\(prefix)key-file instead of --\(prefix)auto-tls, or stop requiring \
+          client certificates
+          """
+      )
     }
     let urls = ports == .clients ? listenClientURLs + listenClientHTTPURLs : listenPeerURLs
     return try TLSSettings.generated(
@@ -77,7 +81,7 @@ extension ServerSettings {
   private func version(_ name: String, of flag: String) throws(EtcdError) -> TLSVersion? {
     if name.isEmpty { return nil }
     guard let version = TLSSettings.version(name) else {
-      throw .refusal("unexpected TLS version \(GoValue.quoted(name))", remedy: "give --\(flag) TLS1.2 or TLS1.3")
+      throw .refusal("unexpected TLS version \(GoValue.quoted(name))", remedy: "set --\(flag) to TLS1.2 or TLS1.3")
     }
     return version
   }
@@ -86,7 +90,8 @@ extension ServerSettings {
     guard let names else { return [] }
     // An unset variable in a script gives an empty flag. With it, etcd admits nobody, and no list would admit everybody.
     if names.isEmpty {
-      throw .refusal("--\(flag) has no name", remedy: "give the names, or leave the flag out to allow all")
+      throw .refusal(
+        "--\(flag) contains no names", remedy: "list the allowed names, or omit the flag to allow any name")
     }
     return names
   }

@@ -74,7 +74,7 @@ struct ServerSettings: Sendable {
     }
     node.autoCompaction = try autoCompaction()
     if log.logger != "zap", log.logger != "capnslog" {
-      throw .refusal("unknown logger option \(GoValue.quoted(log.logger))", remedy: "leave --logger out")
+      throw .refusal("unknown logger option \(GoValue.quoted(log.logger))", remedy: "omit --logger")
     }
     http.certificatesNameUsers = clients.requiresCertificate
     // As in etcd, 0 for either leaves the defaults of both.
@@ -91,7 +91,7 @@ struct ServerSettings: Sendable {
     }
     if enablesV2, v2Deprecation != "not-yet" {
       throw .refusal(
-        "--enable-v2 and --v2-deprecation=\(v2Deprecation) are mutually exclusive", remedy: "leave --enable-v2 out")
+        "--enable-v2 and --v2-deprecation=\(v2Deprecation) are mutually exclusive", remedy: "omit --enable-v2")
     }
   }
 
@@ -105,7 +105,8 @@ struct ServerSettings: Sendable {
     let addresses = Set(listenClientURLs.map(\.address)) + listenMetricsURLs.filter { $0.port != 0 }.map(\.address)
     if let twice = addresses.first(where: { address in addresses.count { $0 == address } > 1 }) {
       throw .refusal(
-        "\(twice) is used by more than one listener", remedy: "give each of --listen-metrics-urls its own port")
+        "\(twice) is used by more than one listener",
+        remedy: "use a separate port for each URL in --listen-metrics-urls")
     }
     for (flag, urls) in [
       ("initial-advertise-peer-urls", advertisePeerURLs), ("advertise-client-urls", advertiseClientURLs),
@@ -141,7 +142,9 @@ struct ServerSettings: Sendable {
   private func autoCompaction() throws(EtcdError) -> AutoCompaction {
     let mode = compactionMode
     guard ["", "periodic", "revision"].contains(mode) else {
-      throw .refusal("unknown auto-compaction-mode \(GoValue.quoted(mode))", remedy: "give periodic or revision")
+      throw .refusal(
+        "unknown auto-compaction-mode \(GoValue.quoted(mode))",
+        remedy: "set --auto-compaction-mode to periodic or revision")
     }
     let retention = compactionRetention.isEmpty ? "0" : compactionRetention
     if let number = Int64(retention), number >= 0 {
@@ -154,15 +157,17 @@ struct ServerSettings: Sendable {
     let duration: Duration
     do throws(GoValue.DurationProblem) { duration = try GoValue.duration(retention) } catch {
       throw .refusal(
-        "error parsing CompactionRetention: \(error.text)", remedy: "for example 1h, 30m, or 5 for 5 hours")
+        "error parsing CompactionRetention: \(error.text)",
+        remedy: "use a duration such as 1h or 30m, or a number of hours")
     }
     if mode == "revision" {
       throw .refusal(
         "error parsing CompactionRetention: \(GoValue.quoted(retention)) isn't a number of revisions",
-        remedy: "give a whole number, or --auto-compaction-mode periodic")
+        remedy: "specify a whole number, or use --auto-compaction-mode periodic")
     }
     if duration < .zero {
-      throw .refusal("error parsing CompactionRetention: the time is negative", remedy: "for example 1h")
+      throw .refusal(
+        "error parsing CompactionRetention: the time is negative", remedy: "use a positive duration such as 1h")
     }
     return duration == .zero ? .off : .periodic(duration)
   }

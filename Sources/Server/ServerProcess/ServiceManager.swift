@@ -24,7 +24,9 @@ struct ServiceManager {
     var address = sockaddr_un()
     address.sun_family = sa_family_t(AF_UNIX)
     let path = Array(socketPath.utf8)
-    guard path.count < MemoryLayout.size(ofValue: address.sun_path) else { return "its path is too long" }
+    guard path.count < MemoryLayout.size(ofValue: address.sun_path) else {
+      return "the path in NOTIFY_SOCKET is too long"
+    }
     withUnsafeMutableBytes(of: &address.sun_path) { buffer in
       buffer.copyBytes(from: path)
       if path[0] == UInt8(ascii: "@") { buffer[0] = 0 }

@@ -35,7 +35,7 @@ extension EtcdError {
     case .exists: self = .leaseExists
     case .timeToLiveTooLarge:
       self = .leaseTTLTooLarge.explained(
-        remedy: "grant \(LeaseBook.maximumTimeToLive) seconds at most")
+        remedy: "use a TTL of at most \(LeaseBook.maximumTimeToLive) seconds")
     }
   }
 }

@@ -45,7 +45,7 @@ extension ClusterState {
     try checkPeerURLs(of: member)
     if member.isLearner && membership.members.count(where: \.isLearner) >= maxLearners {
       throw .tooManyLearners.explained(
-        remedy: "promote or remove a learner first, or start all members with --max-learners")
+        remedy: "promote or remove a learner first, or restart all members with a higher --max-learners")
     }
     membership.put(member)
   }

@@ -22,12 +22,12 @@ extension EtcdError {
     switch error {
     case .compacted(let oldest):
       self = .compacted.explained(
-        cause: "history up to revision \(oldest) was compacted, and revision \(revision) is needed",
+        cause: "revision \(revision) was requested, but the history up to revision \(oldest) was compacted",
         remedy: "use a revision after \(oldest)")
     case .future(let current):
       self = .futureRevision.explained(
-        cause: "the store is at revision \(current), and revision \(revision) has not happened yet",
-        remedy: "use a revision up to \(current)")
+        cause: "revision \(revision) doesn't exist yet; the current revision is \(current)",
+        remedy: "use revision \(current) or earlier")
     }
   }
 }

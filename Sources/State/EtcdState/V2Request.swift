@@ -95,7 +95,7 @@ public struct V2Request {
     case ("SYNC", _), ("QGET", _): return nil
     default: break
     }
-    throw .v2Keys(in: "the cluster").explained(cause: "its log contains \(method) \(path)")
+    throw .v2Keys(in: "the cluster").explained(cause: "the Raft log contains the v2 request \(method) \(path)")
   }
 
   /// True unless the request changes nothing, or publishes a member's attributes or the cluster version.
@@ -110,7 +110,10 @@ extension EtcdError {
   public static func v2Keys(in place: String) -> EtcdError {
     EtcdError(
       .unimplemented, "\(place) has keys in etcd's v2 store, which etch would lose",
-      remedy: "run this member with etcd 3.5 or older. Only if no client needs these keys, let "
-        + "`etch serve --v2-deprecation write-only-drop-data` delete them for good")
+      remedy: """
+        run this member with etcd 3.5 or older. If no client needs the v2 keys, you can delete them permanently \
+        with `etch serve --v2-deprecation write-only-drop-data`
+        """
+    )
   }
 }

@@ -17,8 +17,10 @@ extension BoltError: CustomStringConvertible {
     }
   }
 
-  public static let damageRemedy =
-    "keep the file, which was not changed; use another snapshot, or see `help recovery` to get its keys out"
+  public static let damageRemedy = """
+    keep the file, which was not changed; use another snapshot, or see `help recovery` to recover keys from the \
+    damaged file
+    """
 
   public var remedy: String? {
     switch self {

@@ -63,12 +63,13 @@ public struct DiskError: Error, Sendable, Equatable {
   /// How to resolve the error, if known.
   public var remedy: String? {
     switch reason {
-    case .full: "free some space on the file system of \(path), but delete nothing in a data folder"
-    case .notPermitted: "run etch as the owner of the folder, or choose one that this user may write to"
+    case .full: "free some space on the file system that contains \(path), but don't delete files from a data directory"
+    case .notPermitted: "run etch as the directory's owner, or choose a directory that the current user can write to"
     case .missing: operation == .open ? "check the path" : nil
-    case .locked: "choose another folder, or reach the server that uses this one with --endpoints"
+    case .locked:
+      "choose another data directory, or use --endpoints to connect to the server that is using this directory"
     case .deviceFailed: "check the kernel log; the disk may be failing"
-    case .tooManyFiles: "raise the limit of open files (ulimit -n)"
+    case .tooManyFiles: "raise the limit on open files (ulimit -n)"
     case .tooLarge: "check that this is the right file"
     case .other: nil
     }

@@ -9,7 +9,7 @@ extension Etcd {
       guard let leader = await leaderEndpoint() else {
         throw error.explained(
           cause: "only the leader can transfer leadership, and it can't be reached from here",
-          remedy: "see `status`, and give the leader's address with --endpoints")
+          remedy: "find the leader with `status`, and pass its address to --endpoints")
       }
       return try await call(RPCs.moveLeader, request, at: leader)
     }

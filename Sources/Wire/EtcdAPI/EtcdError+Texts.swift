@@ -101,5 +101,5 @@ extension EtcdError {
   public static let downgradeUnsupported = EtcdError(
     .unimplemented, "etcdserver: this node cannot be downgraded",
     cause: "a cluster can't be downgraded while any of its members runs etch",
-    remedy: "first move those members to the cluster's current release of etcd: see `help clusters`")
+    remedy: "first switch the members that run etch to the cluster's current etcd release; see `help clusters`")
 }

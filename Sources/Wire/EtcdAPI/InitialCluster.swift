@@ -43,10 +43,10 @@ public struct InitialCluster: Sendable {
     guard let own = initialMembers.first(where: { $0.name == name }) else {
       throw Self.refusal(
         "couldn't find local name \(GoValue.quoted(name)) in the initial cluster configuration",
-        "--initial-cluster names every member, this one among them: --initial-cluster \(name)=URL,…")
+        "list every member in --initial-cluster, including this member: --initial-cluster \(name)=URL,…")
     }
     let advertised = advertised.map(\.text)
-    let sameURLs = "give --initial-cluster and --initial-advertise-peer-urls the same URLs for \(name)"
+    let sameURLs = "use the same URLs for \(name) in --initial-cluster and --initial-advertise-peer-urls"
     let unadvertised = own.peerURLs.filter { !advertised.contains($0) }
     if !unadvertised.isEmpty {
       throw Self.refusal(
@@ -62,7 +62,7 @@ public struct InitialCluster: Sendable {
     let all = initialMembers.flatMap(\.peerURLs)
     if Set(all).count < all.count {
       throw Self.refusal(
-        "initial cluster \(Self.text(initialMembers)) has duplicate url", "give each member its own URLs")
+        "initial cluster \(Self.text(initialMembers)) has duplicate url", "use different peer URLs for each member")
     }
   }
 

@@ -19,11 +19,11 @@ struct TLSMaterial: Sendable {
     warning = Self.validityProblem(of: chain).map { "\(certificateFile): \($0)" }
     if !settings.verifiesClients, let flag = settings.flagOnClientCertificates {
       throw Self.unfit(
-        "\(flag) checks clients' certificates, but the server requests none",
-        "give \(settings.flag("trusted-ca-file")), or leave it out")
+        "\(flag) applies to client certificates, but the server doesn't request them",
+        "add \(settings.flag("trusted-ca-file")), or remove \(flag)")
     }
     if let oldest = Self.number(settings.maximumVersion), oldest < Self.number(settings.minimumVersion)! {
-      throw Self.unfit("--tls-max-version is older than --tls-min-version", "leave --tls-max-version out")
+      throw Self.unfit("--tls-max-version is older than --tls-min-version", "raise or remove --tls-max-version")
     }
 
     var configuration = TLSConfiguration.server(chain: chain, key: key, verifiesClients: settings.verifiesClients)
@@ -62,7 +62,7 @@ struct TLSMaterial: Sendable {
     } catch {
       throw unfit(
         "\(keyFile) is not the key of the certificate in \(certificateFile)",
-        "give a certificate and its own key")
+        "specify a matching certificate and private key")
     }
   }
 
@@ -94,7 +94,7 @@ struct TLSMaterial: Sendable {
       guard let suite = TLSSettings.knownCipherSuites[name] else {
         throw unfit(
           "unexpected TLS cipher suite \"\(name)\"",
-          "choose among " + TLSSettings.knownCipherSuites.keys.sorted().joined(separator: ", "))
+          "use one of these cipher suites: " + TLSSettings.knownCipherSuites.keys.sorted().joined(separator: ", "))
       }
       return suite
     }

@@ -21,7 +21,7 @@ extension TLSSettings {
       guard (1...1000).contains(years) else {
         throw EtcdError(
           .invalidArgument, "cannot generate a certificate that is valid for \(years) years",
-          remedy: "give --self-signed-cert-validity a number from 1 to 1000")
+          remedy: "set --self-signed-cert-validity to a number from 1 to 1000")
       }
       logger.warning(
         "automatically generate certificates", metadata: ["path": "\(folder)", "valid-years": "\(years)"])

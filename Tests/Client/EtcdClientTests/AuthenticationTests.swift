@@ -29,7 +29,7 @@ struct AuthenticationTests {
     let denied = await failure { () async throws(EtcdError) in try await ann.put(PutRequest("/bob/a", "1")) }
     #expect(denied?.message == "etcdserver: permission denied")
     #expect(denied?.code == .permissionDenied)
-    #expect(denied?.cause == "no role of user 'ann' permits this")
+    #expect(denied?.cause == "user 'ann' has no role that permits this request")
     #expect(denied?.remedy?.contains("role grant-permission") == true)
     let watch = await failure { () async throws(EtcdError) in try await ann.watch(WatchCreateRequest(prefix: "/bob/")) }
     #expect(watch?.message == "etcdserver: permission denied")
@@ -41,11 +41,11 @@ struct AuthenticationTests {
     let nobody = try RemoteEtcd(server.clientURL)
     let needed = await failure { () async throws(EtcdError) in try await nobody.put(PutRequest("/a", "1")) }
     #expect(needed?.message == "etcdserver: user name is empty")
-    #expect(needed?.remedy == "give --user NAME[:PASSWORD]")
+    #expect(needed?.remedy == "log in with --user NAME[:PASSWORD]")
     let impostor = try client(server, "ann", "guess")
     let wrong = await failure { () async throws(EtcdError) in try await impostor.put(PutRequest("/ann/a", "1")) }
     #expect(wrong?.message == "etcdserver: authentication failed, invalid user ID or password")
-    #expect(wrong?.cause == "user 'ann' doesn't exist or has another password")
+    #expect(wrong?.cause == "user 'ann' doesn't exist, or the password is wrong")
   }
 
   @Test("A token that was issued elsewhere needs no user and password", arguments: RealEtcd.installed)
@@ -59,7 +59,7 @@ struct AuthenticationTests {
     let stranger = try RemoteEtcd(server.clientURL) { $0.token = "x" }
     let refusal = await failure { () async throws(EtcdError) in try await stranger.put(PutRequest("/ann/a", "1")) }
     #expect(refusal?.message == "etcdserver: invalid auth token")
-    #expect(refusal?.remedy == "give a new one with --auth-jwt-token")
+    #expect(refusal?.remedy == "pass a new token with --auth-jwt-token")
   }
 
   @Test("A token that the server has lost is renewed automatically", arguments: RealEtcd.installed)

@@ -33,16 +33,16 @@ struct EndpointTests {
   @Test(
     "The error for an invalid endpoint contains it and the reason",
     arguments: [
-      ("", "it has no host"), ("http://", "it has no host"), (":2379", "it has no host"),
-      ("host:0", "its port '0' is not a number from 1 to 65535"),
-      ("host:65536", "its port '65536' is not a number from 1 to 65535"),
-      ("host:client", "its port 'client' is not a number from 1 to 65535"),
-      ("ftp://host:1", "its scheme 'ftp' is not http, https, unix or unixs"),
-      ("[::1:2379", "its '[' has no ']'"), ("[::1]2379", "']' must be followed by ':' and a port"),
-      ("unix://", "it has no socket file"), ("root@host:1", "'root@host' is not a valid host"),
-      ("a:1 b:1", "commas separate endpoints, not blanks"),
-      ("http://a:1/ http://b:1", "commas separate endpoints, not blanks"),
-      ("a:1;b:1", "commas separate endpoints, not semicolons"),
+      ("", "the host is missing"), ("http://", "the host is missing"), (":2379", "the host is missing"),
+      ("host:0", "the port '0' is not a number from 1 to 65535"),
+      ("host:65536", "the port '65536' is not a number from 1 to 65535"),
+      ("host:client", "the port 'client' is not a number from 1 to 65535"),
+      ("ftp://host:1", "the scheme 'ftp' is not http, https, unix or unixs"),
+      ("[::1:2379", "the IPv6 address has no closing ']'"), ("[::1]2379", "']' must be followed by ':' and a port"),
+      ("unix://", "the path of the socket file is missing"), ("root@host:1", "'root@host' is not a valid host"),
+      ("a:1 b:1", "endpoints must be separated by commas, not spaces"),
+      ("http://a:1/ http://b:1", "endpoints must be separated by commas, not spaces"),
+      ("a:1;b:1", "endpoints must be separated by commas, not semicolons"),
     ])
   func mistakes(text: String, cause: String) {
     #expect(throws: EtcdError.self) { try Endpoint(text) }

@@ -17,7 +17,8 @@ struct ErrorTests {
     #expect(error?.code == .unavailable)
     #expect(error?.message == "cannot reach etcd at 127.0.0.1:\(port)")
     #expect(error?.cause == "connection refused: no server is listening there")
-    #expect(error?.remedy == "start etcd there, or give the endpoints of a running one with --endpoints")
+    #expect(error?.remedy == "start etcd at this address, or use --endpoints to connect to a running cluster")
+    #expect(error?.connectionProblem == .refused)
   }
 
   @Test("For several endpoints, the error has a reason for each")
@@ -31,8 +32,16 @@ struct ErrorTests {
         == "cannot reach etcd at any of 127.0.0.1:\(a), http://127.0.0.1:\(silent.port), \(c):2379")
     #expect(
       error?.cause == "127.0.0.1:\(a): connection refused: no server is listening there; "
-        + "http://127.0.0.1:\(silent.port): it accepted the connection but sent nothing; "
+        + "http://127.0.0.1:\(silent.port): the server accepted the connection but sent nothing; "
         + "\(c):2379: the name '\(c)' can't be resolved")
+  }
+
+  @Test("A server that accepts the connection but sends nothing")
+  func silentServer() async throws {
+    let silent = SilentListener()
+    let error = await get(try RemoteEtcd("127.0.0.1:\(silent.port)", command: .seconds(2)))
+    #expect(error?.connectionProblem == .handshakeTimeout)
+    withExtendedLifetime(silent) {}
   }
 
   @Test("A missing socket file")
@@ -51,8 +60,13 @@ struct ErrorTests {
     #expect(error?.message == "cannot reach etcd at 127.0.0.1:\(port)")
     #expect(
       error?.cause
-        == "it uses HTTP/1 instead of gRPC ('HTTP/1.1 400 Bad Request'): a peer or metrics port, or another service")
+        == """
+        the server responded with HTTP/1 instead of gRPC ('HTTP/1.1 400 Bad Request'), so this may be a peer port, \
+        a metrics port or another service
+        """
+    )
     #expect(error?.remedy?.contains("not its peer URL (2380) or metrics URL") == true)
+    #expect(error?.connectionProblem == .protocolMismatch)
     // The peer port of 3.4 and 3.5 also serves etcd's API, as etcdctl shows.
     let atPeerPort = await get(try RemoteEtcd("127.0.0.1:\(server.peerPort)"))
     #expect(atPeerPort?.remedy == (release == .v37 ? error?.remedy : nil))
@@ -64,8 +78,9 @@ struct ErrorTests {
     let relay = try await Relay(to: 1)
     try await relay.cut()
     let error = await get(try RemoteEtcd("127.0.0.1:\(relay.port)"))
-    #expect(error?.cause == "it closed the connection immediately")
-    #expect(error?.remedy?.contains("check that etcd runs behind it") == true)
+    #expect(error?.cause == "the server closed the connection immediately")
+    #expect(error?.remedy?.contains("check that etcd is running at the other end") == true)
+    #expect(error?.connectionProblem == .network)
     withExtendedLifetime(relay) {}
   }
 
@@ -83,7 +98,7 @@ struct ErrorTests {
     #expect(try await etcd.range(RangeRequest("a", serializable: true)).values == ["1"])
     let watch = await failure { () async throws(EtcdError) in try await etcd.watch(WatchCreateRequest(prefix: "/")) }
     #expect(watch?.message == "etcdserver: no leader")
-    #expect(watch?.remedy == "start the missing members; see `endpoint status --cluster`")
+    #expect(watch?.remedy == "start the members that are down; see `endpoint status --cluster`")
   }
 
   @Test("A frozen server", .needsEtcd, arguments: RealEtcd.installed)
@@ -101,7 +116,13 @@ struct ErrorTests {
     let read = await get(clients[0])
     #expect(read?.code == .deadlineExceeded)
     #expect(read?.message == "no answer from \(server.clientURL) within 0.25s")
-    #expect(read?.cause == "the server is connected but doesn't respond: it may be frozen, overloaded or disconnected")
+    #expect(
+      read?.cause
+        == """
+        the connection is open, but the server doesn't respond: it may be frozen, overloaded or cut off from the \
+        network
+        """
+    )
     #expect(read?.remedy == "allow more time with --command-timeout")
     let write = await failure { () async throws(EtcdError) in try await clients[1].put(PutRequest("a", "2")) }
     #expect(write?.remedy?.hasPrefix("check whether the write was applied") == true)
@@ -140,7 +161,7 @@ struct ErrorTests {
       }
     }
     #expect(error?.message == "etcdserver: mvcc: database space exceeded")
-    #expect(error?.remedy == "`fix nospace` frees space: it compacts the history, defragments, and disarms the alarm")
+    #expect(error?.commands == ["fix nospace"])
   }
 
   @Test("A missing lease", .needsEtcd35)
@@ -169,9 +190,9 @@ struct ErrorTests {
     var error: EtcdError?
     try await eventually {
       error = await get(etcd)
-      return error?.cause != "connection refused: no server is listening there"
+      return error?.connectionProblem != .refused
     }
     #expect(error?.message == "127.0.0.1:\(port) is not etcd")
-    #expect(error?.remedy == "give a client URL of an etcd server, 3.4 or later")
+    #expect(error?.remedy == "use the client URL of a server that runs etcd 3.4 or later")
   }
 }

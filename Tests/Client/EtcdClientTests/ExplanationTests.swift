@@ -27,7 +27,8 @@ struct ExplanationTests {
   func broken() {
     let status = GRPCStatus(
       .unavailable, "the connection was lost", origin: .local(.connectionClosed, mayHaveBeenProcessed: true))
-    #expect(EtcdError(status, read).remedy == "try again, or give more endpoints")
+    #expect(
+      EtcdError(status, read).remedy == "try again, or list more members in --endpoints so that etch can fail over")
     #expect(EtcdError(status, write).remedy == "check whether the write was applied before retrying")
     #expect(EtcdError(status, write).cause == "the connection was lost")
   }
@@ -50,13 +51,13 @@ struct ExplanationTests {
   @Test("The error for an unknown method names it")
   func unimplemented() {
     let error = EtcdError(GRPCStatus(.unimplemented, "unknown service etcdserverpb.KV"), read)
-    #expect(error.cause == "host:2379 does not know /etcdserverpb.KV/Range")
+    #expect(error.cause == "host:2379 does not support /etcdserverpb.KV/Range")
   }
 
   @Test(
     "A server that refuses a call is not said to lack it", arguments: [EtcdError.streamWithOrder, .streamWithFilter])
   func refused(refusal: EtcdError) {
-    #expect(EtcdError(GRPCStatus(.unimplemented, refusal.message), read).remedy == "leave out --stream")
+    #expect(EtcdError(GRPCStatus(.unimplemented, refusal.message), read).remedy == "omit --stream")
     #expect(EtcdError(GRPCStatus(.unimplemented, "etcdserver: this node takes no further members"), read).cause == nil)
   }
 

@@ -67,7 +67,8 @@ struct MemberFailoverTests {
       $0.userIsIgnored = { Issue.record("the other cluster has got the password") }
     }
     let refusal = await failure { () async throws(EtcdError) in try await etcd.put(PutRequest("a", "1")) }
-    #expect(refusal?.cause?.contains("\(other.clientURL): another cluster answers there") == true)
+    #expect(
+      refusal?.cause?.contains("\(other.clientURL): the server at this address belongs to a different cluster") == true)
     #expect(await failure { () async throws(EtcdError) in try await etcd.status(.init(), at: other.clientURL) } != nil)
     #expect(try await RemoteEtcd(other.clientURL).range(RangeRequest("a")).kvs.isEmpty)
   }

@@ -42,7 +42,9 @@ struct TLSTests {
 
     let none = await put(try client(server.clientURL))
     #expect(none?.cause == "the server requires a client certificate, but none was given")
-    #expect(none?.remedy == "give one signed by the server's authority, with --cert and --key")
+    #expect(
+      none?.remedy == "use --cert and --key to specify a client certificate signed by a CA that the server trusts")
+    #expect(none?.connectionProblem == .certificate)
 
     let strange = try client(server.clientURL) {
       $0.certificateFile = certificates.strangeClient.certificate
@@ -50,7 +52,11 @@ struct TLSTests {
     }
     #expect(
       await put(strange)?.cause
-        == "the server refused the client certificate 'strangeclient': it is signed by 'etch test otherauthority'")
+        == """
+        the server refused the client certificate 'strangeclient': it is signed by 'etch test otherauthority', \
+        which the server may not trust
+        """
+    )
   }
 
   @Test("The error for an unknown authority names it", arguments: RealEtcd.installed)
@@ -60,7 +66,8 @@ struct TLSTests {
       try client(server.clientURL) { $0.caFile = certificates.otherAuthority.certificate })
     #expect(
       error?.cause == "the server's certificate 'server' is signed by 'etch test authority', which is not trusted here")
-    #expect(error?.remedy?.contains("give its certificate with --cacert") == true)
+    #expect(error?.remedy?.contains("pass its certificate with --cacert") == true)
+    #expect(error?.connectionProblem == .certificate)
     #expect(await put(try RemoteEtcd(server.clientURL))?.cause == error?.cause)
   }
 
@@ -137,7 +144,7 @@ struct TLSTests {
     }
     #expect(await put(etcd)?.cause?.hasSuffix("'expiredclient' expired on 2021-01-01") == true)
     try folder.write("", to: "own.pem")
-    #expect(await put(etcd)?.cause?.hasSuffix("own.pem': it is empty") == true)
+    #expect(await put(etcd)?.cause?.hasSuffix("own.pem': the file is empty") == true)
     try install(certificates.client)
     #expect(await put(etcd) == nil)
   }
@@ -159,6 +166,7 @@ struct TLSTests {
     let server = try await RealEtcd.start(release, .init(server: certificates.expired))
     let error = await put(try client(server.clientURL))
     #expect(error?.cause == "the server's certificate 'expired' expired on 2021-01-01")
+    #expect(error?.connectionProblem == .certificate)
     #expect(await put(try client(server.clientURL) { $0.skipsVerification = true }) == nil)
   }
 
@@ -181,12 +189,14 @@ struct TLSTests {
       release, .init(server: certificates.server, clientAuthority: certificates.authority))
     let plain = await put(try RemoteEtcd("http://\(secure.clientAddress)"))
     #expect(plain?.cause == "the server expects TLS, but this client used plain text")
-    #expect(plain?.remedy?.hasPrefix("write https://\(secure.clientAddress)") == true)
+    #expect(plain?.remedy?.hasPrefix("use https://\(secure.clientAddress)") == true)
+    #expect(plain?.connectionProblem == .protocolMismatch)
 
     let open = try await RealEtcd.start(release)
     let encrypted = await put(try client("https://\(open.clientAddress)"))
     #expect(encrypted?.cause == "the server expects plain text, but this client used TLS")
-    #expect(encrypted?.remedy == "write http://\(open.clientAddress)")
+    #expect(encrypted?.remedy == "use http://\(open.clientAddress)")
+    #expect(encrypted?.connectionProblem == .protocolMismatch)
   }
 
   @Test("Unusable files are reported before connecting")
@@ -207,7 +217,7 @@ struct TLSTests {
     #expect(error { $0.caFile = certificates.server.key }?.message == "cannot use '\(certificates.server.key)'")
     for (file, cause) in [
       ("/nowhere/ca.pem", "No such file or directory"), ("/tmp", "Is a directory"),
-      (certificates.server.key, "it contains a private key, but no certificate"),
+      (certificates.server.key, "the file contains a private key, but no certificate"),
     ] {
       #expect(error { $0.caFile = file }?.cause == cause)
     }
@@ -215,14 +225,15 @@ struct TLSTests {
       $0.certificateFile = certificates.client.certificate
       $0.keyFile = certificates.client.certificate
     }
-    #expect(swapped?.cause == "it contains a certificate, but no private key")
-    #expect(error { $0.certificateFile = certificates.client.certificate }?.remedy == "give --key as well")
-    #expect(error { $0.keyFile = certificates.client.key }?.remedy == "give --cert as well")
+    #expect(swapped?.cause == "the file contains a certificate, but no private key")
+    #expect(
+      error { $0.certificateFile = certificates.client.certificate }?.remedy == "specify the private key with --key")
+    #expect(error { $0.keyFile = certificates.client.key }?.remedy == "specify the certificate with --cert")
     let mismatch = error {
       $0.certificateFile = certificates.client.certificate
       $0.keyFile = certificates.server.key
     }
-    #expect(mismatch?.cause?.contains("does not belong to") == true)
+    #expect(mismatch?.cause?.contains("does not match") == true)
   }
 
   @Test("A watch survives a restart over TLS", .needsEtcd35)

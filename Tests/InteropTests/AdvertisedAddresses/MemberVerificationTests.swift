@@ -42,7 +42,7 @@ struct MemberVerificationTests {
       stranger.memberID += 1
       try await server.enableAuthentication(rootPassword: "secret")
       let causes = [
-        (nil, "without a login"), (stranger, "not in the cluster's member list"), (twin, "another with the same IDs"),
+        (nil, "only after a login"), (stranger, "not in the cluster's member list"), (twin, "a different cluster with the same IDs"),
       ]
       for (identity, cause) in causes {
         recorder.identify(as: identity)
@@ -59,7 +59,7 @@ struct MemberVerificationTests {
     let server = try await RealEtcd.startTwin(release, ["--advertise-client-urls", twin.clientURL])
     for flags in [[], root] {
       let output = try await server.etch(flags + ["defrag", "--cluster"])
-      #expect(output.status == 1 && output.errorText.contains("another with the same IDs"), "\(output)")
+      #expect(output.status == 1 && output.errorText.contains("a different cluster with the same IDs"), "\(output)")
     }
     #expect(try await etch("--endpoints", "localhost:\(twin.clientPort)", "defrag", "--cluster").status == 0)
   }
@@ -69,7 +69,7 @@ struct MemberVerificationTests {
     try await RecordingServer.run { recorder in
       let server = try await RealEtcd.start(.etch, .init(arguments: ["--advertise-client-urls", recorder.url]))
       #expect(try await server.etch("defrag", "--cluster").status == 1)
-      #expect(try await server.etch("endpoint", "health", "--cluster").errorText.contains("another cluster answers"))
+      #expect(try await server.etch("endpoint", "health", "--cluster").errorText.contains("belongs to a different cluster"))
       #expect(Set(recorder.calls.map(\.path)) == [RPCs.memberList.path])
     }
   }
@@ -87,7 +87,7 @@ struct MemberVerificationTests {
       recorder.identify(as: try await header(at: cluster.members[2].url))
       try await cluster.enableAuthentication(tls)
       let status = try await cluster.etch(tls + root + ["status"], until: "cluster is healthy")
-      #expect(status.text.contains("its address has no TLS, so no credentials were sent"), "\(status)")
+      #expect(status.text.contains("the member's address doesn't use TLS, so no credentials were sent"), "\(status)")
       #expect(recorder.leaks == [])
     }
   }
@@ -102,7 +102,7 @@ struct MemberVerificationTests {
       try prompt.wait(for: "> ")
       prompt.type("connect \(recorder.url)\r")
       try await eventually {
-        prompt.output.contains("has no TLS") && !recorder.calls.isEmpty || !recorder.leaks.isEmpty
+        prompt.output.contains("doesn't use TLS") && !recorder.calls.isEmpty || !recorder.leaks.isEmpty
       }
       #expect(recorder.leaks == [])
 
@@ -124,7 +124,7 @@ struct MemberVerificationTests {
       let error = await #expect(throws: EtcdError.self) {
         try await etcd.client(for: [server.clientURL, recorder.url]).put(PutRequest("a", "1"))
       }
-      #expect(error?.cause?.contains("another cluster answers there") == true && recorder.leaks == [])
+      #expect(error?.cause?.contains("the server at this address belongs to a different cluster") == true && recorder.leaks == [])
     }
   }
 }

@@ -76,7 +76,7 @@ struct ChainTrait: Sendable {
         chain.path[0].isTrusted = true
         chain.lateChanges.append((0, { ($0.issuer, $0.signer) = ($0.subject, $0.key) }))
       }),
-    Self("forged") { $0.isForged = true }.refused(at: .shown, "is signed by another authority named"),
+    Self("forged") { $0.isForged = true }.refused(at: .shown, "the CA of that name on this side has a different key"),
     Self("revoked") { $0.isRevoked = true }.refused(at: .shown, "is revoked (serial 01"),
     Self("revoked and shown", at: .root) { ($0.isRevoked, $0.isShown) = (true, true) }.refused("'root' is revoked"),
     Self("an expired twin", at: .authorities, chain: { $0.twins.append(($1, { $0.notAfter = Date() - 3600 })) }),
@@ -112,7 +112,7 @@ struct ChainTrait: Sendable {
     Self("a path length without CA:TRUE", at: .leaf, X.basic, E.sequence(E.number(0))),
     Self("CA:TRUE", at: .leaf, X.basic, E.sequence(E.flag(true))),
     Self("path length 0", at: .authorities, X.basic, E.sequence(E.flag(true), E.number(0)))
-      .refused(at: .root, "allows 0 intermediate authorities below it, and the chain has 1"),
+      .refused(at: .root, "allows 0 intermediate CAs below it, but the chain has 1"),
     Self("path length 1", at: .authorities, X.basic, E.sequence(E.flag(true), E.number(1))),
     Self("version 1", at: .authorities) { $0.version = 1 }.refused(at: .intermediate, "it lacks CA:TRUE"),
     Self("version 1", at: .leaf) { $0.version = 1 }.refused("is valid for no host"),
@@ -136,7 +136,7 @@ struct ChainTrait: Sendable {
 
   private static let dates: [Self] = [
     Self("expired") { $0.notAfter = Date() - 3600 }.refused("expired on"),
-    Self("not yet valid") { $0.notBefore = Date() + 7200 }.refused("is valid only from"),
+    Self("not yet valid") { $0.notBefore = Date() + 7200 }.refused("is not valid until"),
     Self("valid until 9999") { $0.notAfter = Date(timeIntervalSince1970: 253_402_300_799) },
     Self("valid since 1960") { $0.notBefore = Date(timeIntervalSince1970: -300_000_000) },
   ]
@@ -160,7 +160,7 @@ struct ChainTrait: Sendable {
       Self(
         "forged under P-224", at: .shown, chain: { ($0.path[$1].isForged, $0.path[$1 + 1].key.kind) = (true, .p224) }
       )
-      .refused("another authority named"),
+      .refused("has a different key"),
       Self("SHA-384") { $0.hash = .sha384 },
       Self("SHA-1") { $0.hash = .sha1 }.refused(at: .shown, "is signed with SHA-1"),
       Self("SHA-224") { $0.hash = .sha224 }.refused(at: .shown, "is signed with SHA-224"),
@@ -168,7 +168,7 @@ struct ChainTrait: Sendable {
       rsa("RSA with SHA-1") { $0.hash = .sha1 }.refused(at: .shown, "is signed with SHA-1"),
       rsa("RSA with MD5") { $0.hash = .md5 }.refused(at: .shown, "is signed with MD5"),
       rsa("RSA-PSS") { $0.pssSalt = 32 },
-      rsa("RSA-PSS, forged") { ($0.pssSalt, $0.isForged) = (32, true) }.refused(at: .shown, "another authority named"),
+      rsa("RSA-PSS, forged") { ($0.pssSalt, $0.isForged) = (32, true) }.refused(at: .shown, "has a different key"),
       rsa("RSA-PSS with a short salt") { $0.pssSalt = 21 }.refused(at: .shown, "an algorithm that etcd doesn't accept"),
     ]
 

@@ -57,7 +57,7 @@ struct SystemAuthorityTests {
     let server = try await RealEtcd.start(.v35, .init(server: certificates.server))
     let get = try await etchWithoutAuthorities("--endpoints", server.clientURL, "get", "a")
     #expect(get.status != 0)
-    #expect(get.errorText.contains("there are no certificate authorities on this machine"), "\(get)")
+    #expect(get.errorText.contains("no CA certificates are installed on this machine"), "\(get)")
     #expect(get.errorText.contains("or give --cacert"), "\(get)")
     let careless = try await etchWithoutAuthorities(
       "--endpoints", server.clientURL, "--insecure-skip-tls-verify", "put", "a", "1")
@@ -70,6 +70,6 @@ struct SystemAuthorityTests {
     let server = try await RealEtcd.start(.v35, .init(arguments: ["--advertise-client-urls", secure]))
     let status = try await etchWithoutAuthorities("--endpoints", server.clientURL, "endpoint", "status", "--cluster")
     #expect(status.status == 1)
-    #expect(status.errorText.contains("there are no certificate authorities on this machine"), "\(status)")
+    #expect(status.errorText.contains("no CA certificates are installed on this machine"), "\(status)")
   }
 }

@@ -149,7 +149,7 @@ import Testing
     try await cluster.perform(.kill(leader))
     let error = await #expect(throws: EtcdError.self) { try await write.value }
     #expect(error?.cause == "\(leader) was killed")
-    #expect(error?.remedy == "it may still have been applied; check before retrying")
+    #expect(error?.remedy == "the request may still have been applied; check before retrying")
     await cluster.close()
   }
 
@@ -217,7 +217,7 @@ import Testing
     #expect(error?.message == "\(folder.file("single")) holds the data of a single node")
   }
 
-  @Test("A call to a node that can't answer fails at once, with a remedy")
+  @Test("A call to a node that can't answer fails at once, and suggests a command")
   func refusals() async throws {
     let cluster = try await EmbeddedCluster.boot(.init(nodeCount: 3))
     try await put("1", on: cluster)
@@ -230,7 +230,7 @@ import Testing
         _ = try await cluster.range(RangeRequest("k"), at: endpoint)
         return nil
       } catch {
-        return error.remedy
+        return error.commands.first?.text
       }
     }
     #expect(await refusal(at: others[1]) == "lab resume \(others[1])")

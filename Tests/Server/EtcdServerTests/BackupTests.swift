@@ -57,7 +57,7 @@ import WAL
     #expect(throws: EtcdError.self) { try Backup("/d", on: disk) }
     let backup = try Backup("/d", on: disk, salvages: true)
     #expect(try keys(backup) == ["a", "z"])
-    #expect(backup.notes.contains("lost from the log: entry 2"), "\(backup.notes)")
+    #expect(backup.notes.contains("entries missing from the WAL: 2"), "\(backup.notes)")
     #expect(backup.notes.contains { $0.hasSuffix("1 key: \"lock\"") }, "\(backup.notes)")
   }
 

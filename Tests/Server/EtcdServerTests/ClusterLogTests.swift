@@ -87,6 +87,6 @@ import WAL
     let backend = Self.membership(voters: [1])
     #expect(try open(after: [], backend: backend, hasMarker: true).voters == [1, 2])
     let error = try #require(throws: EtcdError.self) { try open(after: [], backend: backend, hasMarker: false) }
-    #expect(error.cause == "the log in /d/member/wal counts member 2, whose URLs are stored nowhere")
+    #expect(error.cause == "the WAL in /d/member/wal lists member 2, but no URLs are stored for that member")
   }
 }

@@ -178,19 +178,21 @@ import Testing
       error.description == """
         cannot open the data folder /data
           cause:  cannot create the folder /data/member/snap: Permission denied
-          remedy: run etch as the owner of the folder, or choose one that this user may write to
+          remedy: run etch as the directory's owner, or choose a directory that the current user can write to
         """)
     disk.isReadOnly = false
     let node = try Self.boot(on: disk)
     error = try #require(throws: EtcdError.self) { try Self.boot(on: disk) }
     #expect(error.code == .failedPrecondition)
     #expect(error.cause == "/data/member/lock is in use by process 4711")
-    #expect(error.remedy == "choose another folder, or reach the server that uses this one with --endpoints")
+    #expect(
+      error.remedy
+        == "choose another data directory, or use --endpoints to connect to the server that is using this directory")
     for index in 0..<200 { try await Self.put("k\(index)", String(repeating: "x", count: 300), on: node) }
     await node.close()
     for path in disk.paths where path.hasSuffix(".wal") { try disk.remove(path) }
     error = try #require(throws: EtcdError.self) { try Self.boot(on: disk) }
-    #expect(error.cause == "it has /data/member/snap/db, but no log in /data/member/wal")
+    #expect(error.cause == "the database /data/member/snap/db exists, but there is no WAL in /data/member/wal")
   }
 
   @Test("A failed checkpoint is in the status's errors until one succeeds")
@@ -234,6 +236,6 @@ import Testing
     #expect(error.code == .failedPrecondition)
     #expect(
       error.cause?.hasPrefix(
-        "its log is that of member 8e9e05c52164694d, but its checkpoint is of a cluster with members ") == true)
+        "the WAL belongs to member 8e9e05c52164694d, but the database belongs to a cluster with members ") == true)
   }
 }

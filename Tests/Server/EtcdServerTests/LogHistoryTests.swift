@@ -55,7 +55,7 @@ import WAL
     try history.add(LogRecord(.snapshot, try snapshot.serializedBytes()))
     try history.add(LogRecord(.state, try state.serializedBytes()))
     let error = #expect(throws: EtcdError.self) { try history.finish() }
-    #expect(error?.cause == "it continues after a snapshot at entry 9, which is missing")
+    #expect(error?.cause == "the WAL continues from a snapshot at entry 9, but that snapshot is missing")
   }
 
   @Test("GHSA-m332-53r6-2w93, CVE-2020-15112: an entry far after the others is refused")

@@ -99,7 +99,7 @@ import Testing
     try await EtcdNode.boot(configuration).close()
     configuration.walFolder = folder.file("w")
     #expect { try EtcdNode.boot(configuration) } throws: { error in
-      (error as? EtcdError)?.remedy?.contains("move the log's files to") == true
+      (error as? EtcdError)?.remedy?.contains("move the WAL files to") == true
     }
     try FileManager.default.moveItem(atPath: folder.file("d/member/wal"), toPath: folder.file("w"))
     try await EtcdNode.boot(configuration).close()

@@ -193,11 +193,11 @@ import Testing
   @Test(
     "With invalid --auth-token options the node doesn't start",
     arguments: [
-      ("nonsense", "there is no such kind of token"), ("", "there is no such kind of token"),
-      ("jwt", "sign-method is missing"), ("jwt,sign-method=none", "there is no sign-method none"),
+      ("nonsense", "the token type is unknown"), ("", "the token type is unknown"),
+      ("jwt", "sign-method is missing"), ("jwt,sign-method=none", "unknown sign-method none"),
       ("jwt,sign-method=RS256", "neither priv-key nor pub-key is given"),
       ("jwt,sign-method=HS256", "priv-key is missing or empty"),
-      ("jwt,sign-method=HS256,ttl=soon", "ttl=soon is not a time"),
+      ("jwt,sign-method=HS256,ttl=soon", "ttl=soon is not a valid duration"),
       ("jwt,sign-method=HS256,sign-method=HS256", "sign-method is given twice"),
       ("jwt,HS256", "\"HS256\" is not of the form name=value"),
     ])

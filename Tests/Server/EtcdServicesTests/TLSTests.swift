@@ -194,7 +194,7 @@ struct TLSTests {
   func clientCertificates() async throws {
     func refusedThoughValid(_ name: String) -> String {
       "the server refused the client certificate '\(name)': it may be revoked, have a name that the server doesn't allow, "
-        + "or be signed by an authority ('etch test authority') that the server doesn't trust"
+        + "or be signed by a CA ('etch test authority') that the server doesn't trust"
     }
     for version in [TLSVersion.tlsv12, .tlsv13] {
       func allowed(_ change: @escaping (inout TLSSettings) -> Void = { _ in }) -> TLSSettings {
@@ -212,7 +212,8 @@ struct TLSTests {
         logged: "the client's certificate 'expiredclient' expired on 2021-01-01")
       try await refused(
         allowed(), tls(certificates.strangeClient),
-        error: "the server refused the client certificate 'strangeclient': it is signed by 'etch test otherauthority'",
+        error: "the server refused the client certificate 'strangeclient': it is signed by 'etch test otherauthority', "
+          + "which the server may not trust",
         logged: "the client's certificate 'strangeclient' is signed by 'etch test otherauthority'")
       for list in [certificates.revocationList, certificates.binaryRevocationList] {
         try await refused(
@@ -290,7 +291,7 @@ struct TLSTests {
     #expect(try await put(secured.url, tls(certificates.client)) == nil)
     try await secured.log.wait(
       for: "warning failed to reload TLS files; still using the previous ones error=cannot use "
-        + "'\(folder.file("cert.pem"))': it contains no certificate in PEM form")
+        + "'\(folder.file("cert.pem"))': the file contains no certificate in PEM format")
     // A revocation doesn't wait for the renewal.
     #expect(try await put(secured.url, tls(certificates.revokedClient)) == nil)
     try folder.write(String(contentsOfFile: certificates.revocationList, encoding: .utf8), to: "crl.pem")
@@ -318,13 +319,13 @@ struct TLSTests {
     let glued = certificate.trimmingCharacters(in: .newlines) + certificate
     #expect(try PEMFile(Array(glued.utf8)).certificates().count == 2)
     #expect(problem(certificate + key) == "none")
-    #expect(problem("") == "it is empty")
-    #expect(problem("0\u{1}\u{2}") == "it is binary, perhaps DER; `openssl` converts it to PEM")
-    #expect(problem("text") == "it contains no private key in PEM form")
-    #expect(problem(key.replacing("M", with: "?")) == "its private key is damaged")
+    #expect(problem("") == "the file is empty")
+    #expect(problem("0\u{1}\u{2}") == "the file is binary, perhaps DER; convert it to PEM with `openssl`")
+    #expect(problem("text") == "the file contains no private key in PEM format")
+    #expect(problem(key.replacing("M", with: "?")) == "the private key in the file is damaged")
     #expect(
       problem("-----BEGIN ENCRYPTED PRIVATE KEY-----\nMII=\n-----END ENCRYPTED PRIVATE KEY-----\n")
-        == "its private key has a passphrase; `openssl pkey` removes it")
+        == "the private key is protected by a passphrase; remove the passphrase with `openssl pkey`")
   }
 
   @Test("Reports invalid settings at the start")
@@ -344,23 +345,27 @@ struct TLSTests {
         == "cannot use '/nowhere/a.pem': No such file or directory")
     #expect(
       problem(settings(.init(certificate: server.key, key: server.key)))
-        == "cannot use '\(server.key)': it contains a private key, but no certificate")
+        == "cannot use '\(server.key)': the file contains a private key, but no certificate")
     #expect(
       problem(settings(.init(certificate: server.certificate, key: server.certificate)))
-        == "cannot use '\(server.certificate)': it contains a certificate, but no private key")
+        == "cannot use '\(server.certificate)': the file contains a certificate, but no private key")
     #expect(
       problem(settings(.init(certificate: server.certificate, key: certificates.client.key)))
         == "the TLS options are invalid: \(certificates.client.key) is not the key of the certificate in "
         + server.certificate)
     #expect(
       problem(mutual { $0.revocationFile = server.certificate })
-        == "cannot use '\(server.certificate)': it contains no revocation list in PEM or DER form, or a damaged one")
+        == """
+        cannot use '\(server.certificate)': the file contains no valid certificate revocation list (CRL) in PEM or \
+        DER format
+        """
+    )
     #expect(
       problem(mutual { $0.cipherSuites = ["TLS_NOPE"] })
         == "the TLS options are invalid: unexpected TLS cipher suite \"TLS_NOPE\"")
     #expect(
       problem(settings { $0.allowedHostnames = ["a"] }).contains(
-        "--client-cert-allowed-hostname checks clients' certificates"))
+        "--client-cert-allowed-hostname applies to client certificates"))
     #expect(
       problem(
         settings {

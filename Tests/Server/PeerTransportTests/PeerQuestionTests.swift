@@ -219,9 +219,9 @@ struct PeerQuestionTests {
     let reasons = try #require(error?.cause).components(separatedBy: "; ")
     #expect(reasons.count == 5)
     #expect(reasons[0] == "http://127.0.0.1:\(dead): connection refused")
-    #expect(reasons[1] == "\(alone.url): it knows no members")
+    #expect(reasons[1] == "\(alone.url): the peer returned an empty member list")
     #expect(reasons[2].contains("the member is starting"))
-    #expect(reasons[3].hasPrefix("\(secure): it doesn't use TLS"), "\(reasons[3])")
+    #expect(reasons[3].hasPrefix("\(secure): the peer doesn't use TLS"), "\(reasons[3])")
     #expect(reasons[4] == "there: URL scheme must be http, https, unix, or unixs: there")
     await starting.close()
   }

@@ -143,7 +143,7 @@ struct PeerTLSTests {
     }
     #expect(
       problem(settings { $0.keyFile = "/none" })
-        == "No such file or directory give --peer-key-file a PEM file that this user can read")
+        == "No such file or directory set --peer-key-file to a PEM file that the current user can read")
     #expect(
       problem(
         settings {
@@ -151,7 +151,7 @@ struct PeerTLSTests {
           $0.requiresClientCertificate = false
           $0.allowedCommonNames = ["x"]
         }
-      ).hasPrefix("--peer-cert-allowed-cn checks clients' certificates"))
+      ).hasPrefix("--peer-cert-allowed-cn applies to client certificates"))
     let plain = try PeerNetwork(PeerNetwork.Configuration(peerURLs: []))
     await #expect(throws: EtcdError.self) { try await plain.listen(at: .host("127.0.0.1", port: 0), usesTLS: true) }
   }

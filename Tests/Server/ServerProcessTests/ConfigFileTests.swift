@@ -196,7 +196,10 @@ struct ConfigFileTests {
       ("name: |a", "etcd.yml:1:8: did not find expected comment or line break while scanning a block scalar"),
       (
         "data-dir: >\n  a\n",
-        "etcd.yml:1:11: the value of data-dir has a line break; if it is the last one, write >- instead of > or |"
+        """
+        etcd.yml:1:11: the value of data-dir has a line break; to remove a trailing line break, use >- instead of \
+        > or |
+        """
       ),
       ("name: !a b", "etcd.yml:1:7: the tag !a is unknown; a value that begins with ! needs quotes"),
       ("name: a\n\twal-dir: b", "etcd.yml:2:1: the line is indented with a tab; use spaces"),
@@ -231,7 +234,7 @@ struct ConfigFileTests {
         "client-transport-security: a",
         "etcd.yml:1:28: expected the keys of client-transport-security, indented below it"
       ),
-      ("name:\n  first: a", "etcd.yml:2:3: name takes one value, not keys"),
+      ("name:\n  first: a", "etcd.yml:2:3: name takes one value, not a mapping"),
     ])
   func refusals(_ text: String, _ expected: String) {
     #expect(refusal(text) == expected)

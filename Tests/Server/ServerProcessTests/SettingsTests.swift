@@ -26,7 +26,7 @@ struct SettingsTests {
   func noNames(list: String) throws {
     let settings = try settings("--peer-cert-file", "a", "--peer-key-file", "b", "--peer-cert-allowed-cn", list)
     let error = #expect(throws: EtcdError.self) { try settings.peerTLS(LogLines().logger) }
-    #expect(error?.message == "--peer-cert-allowed-cn has no name")
+    #expect(error?.message == "--peer-cert-allowed-cn contains no names")
   }
 
   @Test("The default data folder is named after the member")
@@ -110,8 +110,8 @@ struct SettingsTests {
   func unsupported() {
     #expect(
       refusal("--discovery", "http://a:1")
-        == "--discovery http://a:1 is not supported: there is no discovery")
-    #expect(refusal("--proxy", "on") == "--proxy on is not supported: there is no v2 proxy")
+        == "--discovery http://a:1 is not supported: etch has no cluster discovery")
+    #expect(refusal("--proxy", "on") == "--proxy on is not supported: etch has no v2 proxy")
     #expect(refusal("--proxy", "off") == nil)
     #expect(refusal("--pre-vote=F", "--discovery=") == nil)
   }

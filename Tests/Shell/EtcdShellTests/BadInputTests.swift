@@ -38,8 +38,8 @@ struct BadInputTests {
       "a value of 10 MiB", Array("put a ".utf8) + [UInt8](repeating: 0x78, count: 10 << 20), 1,
       """
       line:1:1: etcdserver: request is too large
-        cause:  the request has 10485761 bytes; the limit is 1572864
-        remedy: split it, or store large values elsewhere and keep only their location in etcd
+        cause:  the request is 10485761 bytes; the limit is 1572864
+        remedy: split the request, or store large values elsewhere and keep only their location in etcd
 
       """
     ),

@@ -29,7 +29,7 @@ struct ConnectionTests {
       let arguments = ["etcdctl"] + line.split(separator: " ").map(String.init) + ["get", "/none"]
       let (status, errors) = try await run(arguments)
       #expect(status == (isPlaintext ? 0 : 1), "\(line): \(errors)")
-      #expect(errors.contains("remedy: write http") == !isPlaintext, "\(line): \(errors)")
+      #expect(errors.contains("remedy: use http") == !isPlaintext, "\(line): \(errors)")
       let real = try await Program.run(
         RealEtcd.program("etcdctl")!,
         Array(arguments.dropFirst()) + ["--command-timeout=\(isPlaintext ? "30s" : "500ms")"],

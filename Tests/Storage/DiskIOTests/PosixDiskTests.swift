@@ -60,7 +60,9 @@ import Testing
       let own = Int(ProcessInfo.processInfo.processIdentifier)
       #expect(refusal.reason == .locked(processID: own))
       #expect(refusal.description == "\(folder.file("a")) is in use by process \(own)")
-      #expect(refusal.remedy == "choose another folder, or reach the server that uses this one with --endpoints")
+      #expect(
+        refusal.remedy
+          == "choose another data directory, or use --endpoints to connect to the server that is using this directory")
     #endif
     first.close()
     try second.lock()

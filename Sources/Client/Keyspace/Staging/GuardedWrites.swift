@@ -57,7 +57,7 @@ package struct GuardedWrites: Sendable {
     }
     if size > Self.bytesMax {
       throw .requestTooLarge.explained(
-        cause: "the script has read more than \(conditions.count) keys, and each needs a condition")
+        cause: "the script read more than \(conditions.count) keys, and the transaction needs a condition for each key")
     }
     try rights.check(conditions: conditions, operations: operations)
     try await rights.checkLeases(of: operations, on: overlay.base)

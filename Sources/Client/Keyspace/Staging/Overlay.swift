@@ -153,7 +153,10 @@ struct Overlay: Sendable {
         $0.deleted = Int64(old.count)
         $0.prevKvs = request.prevKv ? old : []
       }
-    case .requestTxn, nil: throw EtcdError(.unimplemented, "nested transactions cannot be held back")
+    case .requestTxn, nil:
+      throw EtcdError(
+        .unimplemented, "nested transactions cannot be held back",
+        plainly: "nested transactions are not supported in an atomic script or a dry run")
     }
     return result
   }

@@ -48,7 +48,7 @@ package final class OverlayEtcd: EtcdWrapper {
     case is LeaseGrantRequest where !takesLeases, is LeaseRevokeRequest where !takesLeases:
       throw EtcdError(
         .failedPrecondition, "a transaction cannot grant or revoke a lease",
-        remedy: "grant it beforehand, and attach keys with --lease")
+        remedy: "grant the lease before running the script, and attach keys to it with --lease")
     case let request as LeaseGrantRequest:
       response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.grant(request) }
     case let request as LeaseRevokeRequest:
@@ -74,6 +74,7 @@ package final class OverlayEtcd: EtcdWrapper {
     if isWritten {
       throw EtcdError(
         .failedPrecondition, "there is no history of writes that are held back",
+        plainly: "cannot show the history of keys with uncommitted writes",
         remedy: "read the history before the script writes these keys")
     }
     let stream = try await base.watch(request)
@@ -127,7 +128,7 @@ package final class OverlayEtcd: EtcdWrapper {
       return try await withOverlay(body)
     } catch {
       guard error.is(.compacted) else { throw error }
-      throw error.explained(cause: "the history was compacted while the script ran", remedy: "run it again")
+      throw error.explained(cause: "the history was compacted while the script ran", remedy: "run the script again")
     }
   }
 

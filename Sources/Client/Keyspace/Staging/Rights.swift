@@ -62,7 +62,7 @@ enum Rights: Sendable {
   }
 
   private static func refusal(of user: String, _ what: String) -> EtcdError {
-    .permissionDenied.explained(cause: "the roles of \(user) do not permit \(what)")
+    .permissionDenied.explained(cause: "the roles of user \(user) do not permit \(what)")
   }
 }
 

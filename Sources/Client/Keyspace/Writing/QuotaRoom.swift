@@ -19,9 +19,10 @@ struct QuotaRoom: Sendable {
     var room = QuotaRoom()
     let cost = operations.reduce(0) { $0 + $1.quotaCost }
     guard cost > smallCost, let left = await room.remainingBytes(on: etcd), cost >= left else { return }
-    throw .noSpace.explained(
-      cause: "etcd counts \(sizeText(cost)) for these writes, and has room for \(sizeText(left)) below its quota",
-      remedy: left == 0 ? Remedy.noSpace : "write fewer keys at once, or raise --quota-backend-bytes")
+    let cause =
+      "etcd estimates that these writes need \(sizeText(cost)), but only \(sizeText(left)) of its quota is left"
+    if left == 0 { throw .quotaExceeded(cause: cause) }
+    throw .noSpace.explained(cause: cause, remedy: "write fewer keys at once, or raise --quota-backend-bytes")
   }
 
   /// The number of operations to send together; at least one.

@@ -150,8 +150,9 @@ extension EtcdNode {
   }
 
   private static let staysAlone = EtcdError(
-    .unimplemented, "etcdserver: this node takes no further members", cause: "it has no address for peers",
-    remedy: "start it with etch serve, or start a cluster with etch --nodes 3")
+    .unimplemented, "etcdserver: this node takes no further members",
+    plainly: "members cannot be added to a standalone embedded node", cause: "the node doesn't listen on a peer URL",
+    remedy: "run the node with `etch serve`, or start an embedded cluster with `etch --nodes 3`")
 
   func withoutRevision<Response: ResponseWithHeader>(_ response: Response) -> Response {
     var response = response

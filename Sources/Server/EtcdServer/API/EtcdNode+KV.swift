@@ -147,7 +147,7 @@ extension TxnRequest {
 extension EtcdError {
   static func requestTooLarge(byteCount: Int, limit: Int) -> EtcdError {
     .requestTooLarge.explained(
-      cause: "the request has \(byteCount) bytes; the limit is \(limit)",
-      remedy: "split it, or store large values elsewhere and keep only their location in etcd")
+      cause: "the request is \(byteCount) bytes; the limit is \(limit)",
+      remedy: "split the request, or store large values elsewhere and keep only their location in etcd")
   }
 }

@@ -109,7 +109,7 @@ extension EtcdNode {
       let state = try stateMachine.snapshot()
       try state.checkAdministrator(caller)
       guard raftStatus.role == .leader else {
-        throw .notLeader.explained(remedy: "ask the leader; member list shows which one that is")
+        throw .notLeader.explained(remedy: "send the request to the leader; `status` shows which member is the leader")
       }
       guard let member = state.membership[request.targetID], !member.isLearner else { throw .badLeaderTransferee }
     } catch {

@@ -44,6 +44,6 @@ extension WatchCreateRequest {
 
 extension EtcdError {
   static let emptyWatchRange = EtcdError(
-    .invalidArgument, "mvcc: watcher range is empty", cause: "its end is not after its key",
-    remedy: "give an end that sorts after the key")
+    .invalidArgument, "mvcc: watcher range is empty", cause: "the end of the range doesn't sort after its start key",
+    remedy: "specify a range end that sorts after the start key")
 }

@@ -34,7 +34,7 @@ struct MembershipChangeCheck {
     let rest = voters.filter { $0.id != id }
     if rest.isEmpty {
       throw .memberNotEnoughStarted.explained(
-        cause: "it is the only member", remedy: "to stop the node, end its process")
+        cause: "a cluster's only member can't be removed", remedy: "to stop the node, end its process")
     }
     let quorum = rest.count / 2 + 1
     if startedCount(rest) < quorum { throw notEnoughStarted }
@@ -50,7 +50,8 @@ struct MembershipChangeCheck {
     let readyShare = 0.9
     if Double(match) < readyShare * Double(raftStatus.lastIndex) {
       throw .memberLearnerNotReady.explained(
-        cause: "it has \(match) of \(raftStatus.lastIndex) log entries", remedy: "wait until it has caught up")
+        cause: "the learner has replicated \(match) of \(raftStatus.lastIndex) log entries",
+        remedy: "wait until the learner has caught up with the leader")
     }
     if isStrict && startedCount(voters) + 1 < (voters.count + 1) / 2 + 1 { throw notEnoughStarted }
   }
@@ -59,13 +60,15 @@ struct MembershipChangeCheck {
     let waiting = members.filter(\.name.isEmpty).flatMap(\.peerUrls).joined(separator: ", ")
     return .memberNotEnoughStarted.explained(
       cause: waiting.isEmpty ? nil : "the members that were added at \(waiting) have never started",
-      remedy: "start them first, or remove them")
+      remedy: "first start or remove the members that have not started")
   }
 
   private var unsteady: EtcdError {
     .unhealthy.explained(
-      cause:
-        "\(steadyCount) of \(voters.count) members have been connected for \(Self.steadyTime.components.seconds) s",
-      remedy: "wait a few seconds after a member has started; start those that are down")
+      cause: """
+        only \(steadyCount) of \(voters.count) members have been connected for at least \
+        \(Self.steadyTime.components.seconds) seconds
+        """,
+      remedy: "start any members that are down, then wait a few seconds and try again")
   }
 }

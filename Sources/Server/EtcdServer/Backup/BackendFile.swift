@@ -19,9 +19,11 @@ struct BackendFile {
   func hasDigest() throws(EtcdError) -> Bool {
     let digest: SnapshotDigest
     do throws(DiskError) { digest = try SnapshotDigest(of: file) } catch { throw Self.failure(error) }
-    if digest == .wrong { throw damage("it does not match its SHA-256: it is damaged or was cut short") }
-    if transactions.isEmpty { throw damage("it is not a snapshot of etcd, or its beginning is damaged") }
-    if digest == .missing, size % 512 != 0 { throw damage("it was cut short within a page, after \(size) bytes") }
+    if digest == .wrong { throw damage("the file does not match its SHA-256 checksum: it is damaged or truncated") }
+    if transactions.isEmpty { throw damage("the file is not an etcd snapshot, or its header is damaged") }
+    if digest == .missing, size % 512 != 0 {
+      throw damage("the file is truncated in the middle of a page, after \(size) bytes")
+    }
     return digest == .right
   }
 
@@ -56,7 +58,7 @@ struct BackendFile {
     }
     throw EtcdError(
       .failedPrecondition, "a running etcd keeps changing \(file.path)",
-      remedy: "connect to it with --endpoints, or take a `snapshot save`")
+      remedy: "connect to the running server with --endpoints, or take a snapshot with `snapshot save`")
   }
 
   private var transactions: [UInt64] { (try? BoltReader.transactions(of: file)) ?? [] }

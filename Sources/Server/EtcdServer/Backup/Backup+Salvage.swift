@@ -24,7 +24,7 @@ extension Backup {
     } else if let file {
       let salvaged = try SalvagedCheckpoint(file)
       if log.hasEverything(upTo: salvaged.checkpoint.position.index) {
-        notes.append("the log goes back to the cluster's first entry, so the database isn't needed")
+        notes.append("the WAL contains the cluster's entire history, so the database isn't needed")
       } else if salvaged.knowsPosition {
         replay = LogReplay(onto: salvaged.checkpoint, isWhole: false)
         notes += salvaged.notes
@@ -33,13 +33,13 @@ extension Backup {
         state = salvaged.checkpoint.state
         // With no key to overwrite, the whole log can do no harm.
         if state.store.keyCount > 0 {
-          return notes.append("left out the log: it is unknown where the database ends in it")
+          return notes.append("skipped the WAL, because the last entry applied to the database is unknown")
         }
       }
     }
     replay.apply(log.entries, committedUpTo: log.commit)
     state = replay.state
     notes += replay.notes
-    if log.endsInDamage { notes.append("the end of the log is damaged, so the latest writes may be missing") }
+    if log.endsInDamage { notes.append("the end of the WAL is damaged, so the latest writes may be missing") }
   }
 }

@@ -27,7 +27,7 @@ public struct Backup: Sendable {
       notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
     }
     if !notes.isEmpty, !state.alarms.alarms.isEmpty {
-      notes.append("an alarm is raised, and a snapshot of this copy keeps it: see `alarm list`")
+      notes.append("this copy has an active alarm, which any snapshot of it will also contain; see `alarm list`")
     }
   }
 
@@ -58,8 +58,11 @@ public struct Backup: Sendable {
     state = try file.checkpoint().state
     try file.checkLastTransaction()
     notes.append(
-      "\(path) has no SHA-256, like the database in a data folder; "
-        + "name that folder to get the writes that only its log has")
+      """
+      \(path) has no SHA-256 checksum, so it may be the database file of a data directory; specify that directory \
+      instead to include the latest writes from its WAL
+      """
+    )
   }
 
   private mutating func read(_ folder: MemberDirectory) throws(EtcdError) {
@@ -73,11 +76,11 @@ public struct Backup: Sendable {
     let (history, isTorn) = try folder.history(after: checkpoint.position)
     var replay = LogReplay(onto: checkpoint)
     replay.apply(history.entries, committedUpTo: history.hardState.commit)
-    if let index = replay.lost.first?.lowerBound { throw damage("entry \(index) of its log cannot be read") }
+    if let index = replay.lost.first?.lowerBound { throw damage("WAL entry \(index) cannot be read") }
     state = replay.state
     let entries = counted(history.entries.count, "entry", "entries")
-    notes.append("read \(folder.path): \(file == nil ? "" : "its database, and ")\(entries) from its log")
-    if isTorn { notes.append("left out an incomplete write at the end of the log") }
+    notes.append("read \(folder.path): \(file == nil ? "" : "its database, and ")\(entries) from its WAL")
+    if isTorn { notes.append("skipped an incomplete write at the end of the WAL") }
     notes += replay.notes
   }
 }

@@ -44,22 +44,26 @@ struct LogReplay {
   /// Sentences for a reader of the state.
   var notes: [String] {
     var notes: [String] = []
-    if !lost.isEmpty { notes.append("lost from the log: entry \(listed(lost.map(\.text)))") }
+    if !lost.isEmpty { notes.append("entries missing from the WAL: \(listed(lost.map(\.text)))") }
     if hasRenumbered, let lastExactRevision {
-      notes.append("the writes after revision \(lastExactRevision) may have had other revisions in the cluster")
+      notes.append(
+        "the writes after revision \(lastExactRevision) may have had different revision numbers in the original cluster"
+      )
     }
     if !uncertainKeys.isEmpty {
       let keys = uncertainKeys.map { String(decoding: $0, as: UTF8.self).debugDescription }.sorted()
-      notes.append("left out writes that depend on what is lost, to \(counted(keys.count, "key")): \(listed(keys))")
+      notes.append(
+        "skipped writes that depend on lost data; this affects \(counted(keys.count, "key")): \(listed(keys))")
     }
     if let (count, revision) = uncommitted {
       let effect =
-        revision == state.store.revision ? "no key changed by that" : "`at \(revision)` shows the keys without that"
+        revision == state.store.revision
+        ? "this changed no keys" : "use `at \(revision)` to see the keys without these changes"
       notes.append(
-        "applied \(counted(count, "entry", "entries")) at the end of the log that the member didn't know to be committed; "
+        "applied \(counted(count, "entry", "entries")) from the end of the WAL that may not have been committed; "
           + effect)
     }
-    if hasV2Writes { notes.append("left out the keys of etcd's v2 store") }
+    if hasV2Writes { notes.append("skipped the keys in etcd's v2 store") }
     return notes
   }
 

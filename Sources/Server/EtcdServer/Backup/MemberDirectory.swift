@@ -13,7 +13,10 @@ struct MemberDirectory {
   var walDirectory: String { "\(member)/wal" }
 
   var missingLogNote: String {
-    "\(walDirectory) has no log, so the latest writes may be missing; if it is elsewhere, see `help recovery`"
+    """
+    \(walDirectory) has no WAL files, so the latest writes may be missing; if the WAL is stored elsewhere, see \
+    `help recovery`
+    """
   }
 
   /// Nil if the path names no directory.
@@ -30,9 +33,10 @@ struct MemberDirectory {
     let inner = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
     let meant = names.contains("db") || names.contains { $0.hasSuffix(".wal") } ? ["\(base)/.."] : inner
     throw EtcdError(
-      .invalidArgument, "\(path) is not the data folder of a member",
-      cause: "it has neither member/snap/db nor member/wal",
-      remedy: meant.isEmpty ? "name a snapshot, or the folder that is etcd's --data-dir" : "try \(listed(meant))")
+      .invalidArgument, "\(path) is not the data folder of a member", plainly: "\(path) is not an etcd data directory",
+      cause: "the directory contains neither member/snap/db nor member/wal",
+      remedy: meant.isEmpty
+        ? "specify a snapshot file, or the directory that etcd uses as its --data-dir" : "try \(listed(meant))")
   }
 
   /// The newest backend file; nil if the member has written none.
@@ -56,7 +60,7 @@ struct MemberDirectory {
       switch find {
       case .record(let record, let path, let offset):
         if let index = record.restoredIndex, index > position.index {
-          throw damage("it was restored from a snapshot, whose keys only its database had")
+          throw damage("the member was restored from a snapshot, so its keys can't be rebuilt from the WAL alone")
         }
         do throws(InvalidRecord) {
           try history.add(record)
@@ -68,7 +72,7 @@ struct MemberDirectory {
       case .tornEnd: isTorn = true
       }
     }
-    do throws(EtcdError) { try history.finish() } catch { throw damage("its log is incomplete: \(error.cause ?? "")") }
+    do throws(EtcdError) { try history.finish() } catch { throw damage("the WAL is incomplete: \(error.cause ?? "")") }
     return (history, isTorn)
   }
 

@@ -32,15 +32,25 @@ struct SalvagedCheckpoint {
 
     if !gaps.isEmpty {
       notes.append(
-        "damaged pages held writes of revision \(listed(gaps.map(\.text))): "
-          + "a key that was written then may be missing or have an older value, and a deleted one may be back")
+        """
+        the damaged pages contained the writes of revision \(listed(gaps.map(\.text))): the affected keys may be \
+        missing or have older values, and deleted keys may reappear
+        """
+      )
     }
-    if buckets.damaged.contains(.lease) { notes.append("leases are lost, if there were any; their keys won't expire") }
+    if buckets.damaged.contains(.lease) {
+      notes.append("leases could not be recovered; any keys that had a lease will no longer expire")
+    }
     if !buckets.damaged.isDisjoint(with: [.auth, .authUsers, .authRoles]) {
-      notes.append("users and roles are lost, if there were any; check them and `auth status` before you restore this")
+      notes.append(
+        """
+        users and roles could not be recovered; check `user list`, `role list` and `auth status` before you \
+        restore from this copy
+        """
+      )
     }
     if !pages.verifiesPages {
-      notes.append("the pages have no checksums, so a changed byte within a key or value goes unnoticed")
+      notes.append("the database pages have no checksums, so corruption inside a key or value can't be detected")
     }
   }
 

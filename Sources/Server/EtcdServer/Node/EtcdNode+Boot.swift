@@ -42,11 +42,20 @@ extension EtcdNode {
   ) throws(EtcdError) -> EtcdNode {
     if case .folder(let folder) = configuration.durability {
       let metrics = NodeMetrics()
-      let (storage, recovered) = try FolderStorage.open(
-        folder, walFolder: configuration.walFolder, on: environment.disk, runtime: environment.runtime,
-        identity: try configuration.identity, dropsV2Keys: configuration.dropsV2Keys,
-        checkpointEntryCount: configuration.snapshotCount,
-        logger: configuration.logger, metrics: metrics)
+      let identity = try configuration.identity
+      let storage: FolderStorage
+      let recovered: RecoveredState
+      do throws(EtcdError) {
+        (storage, recovered) = try FolderStorage.open(
+          folder, walFolder: configuration.walFolder, on: environment.disk, runtime: environment.runtime,
+          identity: identity, dropsV2Keys: configuration.dropsV2Keys,
+          checkpointEntryCount: configuration.snapshotCount,
+          logger: configuration.logger, metrics: metrics)
+      } catch {
+        var failure = error
+        failure.plainMessage = error.plainMessage ?? "cannot open the data directory \(folder)"
+        throw failure
+      }
       return try recover(configuration, on: storage, recovered, in: environment, metrics: metrics)
     }
     return try begin(
@@ -69,9 +78,13 @@ extension EtcdNode {
     guard links == nil, members.map(\.id) != [memberID] else { return }
     throw EtcdError(
       .failedPrecondition, "etcdserver: the folder belongs to a cluster of several members",
-      cause: "its members are \(members.map { StoredMember.key(of: $0.id) }.joined(separator: ", "))",
-      remedy: "connect to the cluster with --endpoints, or start this member with `etch serve` and its usual flags. "
-        + "--from-snapshot reads its keys. If the others are gone for good, see `help incidents`")
+      plainly: "the data directory belongs to a cluster of several members",
+      cause: "the cluster's members are \(members.map { StoredMember.key(of: $0.id) }.joined(separator: ", "))",
+      remedy: """
+        connect to the cluster with --endpoints, or start this member with `etch serve` and its usual flags. To \
+        only read its keys, use --from-snapshot. If the other members are permanently lost, see `help incidents`
+        """
+    )
   }
 
   /// Creates a node in memory from a state that has no members yet.

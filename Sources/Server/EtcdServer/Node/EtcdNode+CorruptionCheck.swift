@@ -26,8 +26,8 @@ extension EtcdNode {
       let names = different.map { StoredMember.key(of: $0.member) }.joined(separator: ", ")
       throw EtcdError(
         .dataLoss, "\(id) found data inconsistency with peers",
-        cause: "at revision \(own.header.revision) its keys differ from those of \(names)",
-        remedy: "the others may be the wrong ones; " + Remedy.differingData(at: own.header.revision))
+        cause: "at revision \(own.header.revision), this member's keys differ from those of \(names)",
+        remedy: "the corrupt data may be on the other members; " + Remedy.differingData(at: own.header.revision))
     }
     logger.info("initial corruption checking passed; no corruption", metadata: ["local-member-id": "\(id)"])
   }

@@ -81,7 +81,11 @@ extension EtcdNode {
     if isKnown { return }
     let error = EtcdError.memberRemoved.explained(
       cause: "member \(StoredMember.key(of: memberID)) was removed by `member remove` or --force-new-cluster",
-      remedy: "keep its data folder until you know that this was intended; a new member needs a new folder")
+      remedy: """
+        keep the member's data directory until you have confirmed that the removal was intended; to rejoin, the \
+        member needs an empty data directory
+        """
+    )
     logger.warning("\(error.message)", metadata: ["local-member-id": "\(StoredMember.key(of: memberID))"])
     // The other members have yet to learn from this one that the removal is committed.
     runtime.after(configuration.electionTimeout) { [ended] in ended(error) }

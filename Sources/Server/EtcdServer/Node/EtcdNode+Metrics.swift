@@ -19,7 +19,10 @@ extension EtcdNode {
       node in
       Double(node.stateMachine.position.index)
     }
-    of(.gauge, "etcd_debugging_auth_revision", "Grows with each change of users and roles.") { node in
+    of(
+      .gauge, "etcd_debugging_auth_revision",
+      "The revision of the auth store, which increases with each change to users or roles."
+    ) { node in
       Double(node.stateMachine.authRevision)
     }
     store()
@@ -28,16 +31,16 @@ extension EtcdNode {
   }
 
   private func standingInCluster() {
-    of(.gauge, "etcd_server_has_leader", "1 if this member knows a leader.") { node in
+    of(.gauge, "etcd_server_has_leader", "1 if this member has a leader.") { node in
       node.raftStatus.leader == 0 ? 0 : 1
     }
-    of(.gauge, "etcd_server_is_leader", "1 if this member leads.") { node in
+    of(.gauge, "etcd_server_is_leader", "1 if this member is the leader.") { node in
       node.raftStatus.role == .leader ? 1 : 0
     }
-    of(.gauge, "etcd_server_is_learner", "1 if this member has no vote yet.") { node in
+    of(.gauge, "etcd_server_is_learner", "1 if this member is a learner.") { node in
       node.raftStatus.isLearner ? 1 : 0
     }
-    metrics.registry.computedSamples(.gauge, "etcd_network_known_peers", "1 for each member that this one knows.") {
+    metrics.registry.computedSamples(.gauge, "etcd_network_known_peers", "1 for each member known to this member.") {
       [weak self] in
       guard let self else { return [] }
       let local = Label("Local", StoredMember.key(of: memberID))
@@ -59,18 +62,19 @@ extension EtcdNode {
       _ = metrics.registry.counter(name, help)
     }
     labelled(
-      "etcd_server_version", "Its label has the release of etcd that etch follows.",
+      "etcd_server_version", "The etcd release that etch is compatible with, as a label.",
       "server_version"
     ) { _ in EtcdRelease.version }
     labelled(
-      "etcd_server_go_version", "Its label says that etch is not written in Go.", "server_go_version"
+      "etcd_server_go_version", "A placeholder for the Go version, because etch is not written in Go.",
+      "server_go_version"
     ) { _ in "none (Swift)" }
     labelled(
       "etcd_cluster_version",
-      "Its label has the version that the members have agreed on.", "cluster_version"
+      "The cluster version, as a label.", "cluster_version"
     ) { node in node.clusterVersion.split(separator: ".").prefix(2).joined(separator: ".") }
     labelled(
-      "etcd_server_id", "Its label has this member's ID.",
+      "etcd_server_id", "This member's ID, as a label.",
       "server_id"
     ) { node in String(node.memberID, radix: 16) }
   }
@@ -102,7 +106,7 @@ extension EtcdNode {
     of(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Watches that are behind the newest revision.") { node in
       Double(node.stateMachine.unsyncedWatchCount)
     }
-    of(.gauge, "etcd_debugging_mvcc_pending_events_total", "Events that wait for their watch to take them.") { node in
+    of(.gauge, "etcd_debugging_mvcc_pending_events_total", "Events waiting to be sent to watchers.") { node in
       Double(node.stateMachine.queuedEventCount)
     }
   }
@@ -116,7 +120,7 @@ extension EtcdNode {
       Double(node.replicator?.lastCheckpoint.failureCount ?? 0)
     }
     of(
-      .gauge, "etch_checkpoint_duration_seconds", "How long the last checkpoint took, beside the writes that went on."
+      .gauge, "etch_checkpoint_duration_seconds", "The duration of the last checkpoint. Checkpoints don't block writes."
     ) { node in Double((node.replicator?.lastCheckpoint.duration ?? .zero) / .seconds(1)) }
   }
 

@@ -115,7 +115,7 @@ extension EtcdNode {
         return awaitFirstLeader()
       }
       logger.warning(
-        "found no leader; clients can read what this member has",
+        "found no leader; serving only this member's local data",
         metadata: ["local-member-id": "\(StoredMember.key(of: memberID))"])
       openToClients()
     }

@@ -17,9 +17,12 @@ extension NodeConfiguration {
         guard let own = members.first(where: { Set($0.peerUrls) == Set(peerURLs) }) else {
           throw EtcdError(
             .failedPrecondition, "the cluster has no member with the peer URLs \(peerURLs.joined(separator: ","))",
-            cause: "it has \(members.map { $0.peerUrls.joined(separator: ",") }.joined(separator: " "))",
-            remedy: "check --initial-advertise-peer-urls; if it was never added: "
-              + "member add \(name) \(peerURLs.joined(separator: ","))")
+            cause: """
+              the cluster's peer URLs are \
+              \(members.map { $0.peerUrls.joined(separator: ",") }.joined(separator: " "))
+              """,
+            remedy: "check --initial-advertise-peer-urls; if this member was never added to the cluster, add it first",
+            run: ["member add \(name) \(peerURLs.joined(separator: ","))"])
         }
         identity.nodeID = own.id
         identity.clusterID = clusterID

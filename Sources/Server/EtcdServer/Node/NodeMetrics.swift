@@ -73,14 +73,14 @@ public final class NodeMetrics: Sendable {
     eventsSent = registry.counter("etcd_debugging_mvcc_events_total", "Events sent to watches.")
     putBytes = registry.gauge(
       "etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of keys and values in all puts.")
-    watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Open streams of watches.")
+    watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.")
     watchResponseTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
-      "The time to encode and queue a response with events; the mean, for those that a stream sends in a row.",
+      "The time to encode and queue a watch response with events, averaged over each batch of responses.",
       bounds: Self.sync)
     watchEventTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
-      "The time to encode and queue a response, divided by its events.", bounds: Self.sync)
+      "The time to encode and queue a watch response, per event.", bounds: Self.sync)
     watchControlTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
       "The time to encode and queue a response without events.", bounds: Self.sync)
@@ -90,31 +90,32 @@ public final class NodeMetrics: Sendable {
 
     leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases created.")
     leasesRevoked = registry.counter(
-      "etcd_debugging_lease_revoked_total", "Leases that have ended, by request or by expiry.")
+      "etcd_debugging_lease_revoked_total", "Leases that were revoked or expired.")
     leasesRenewed = registry.counter(
-      "etcd_debugging_lease_renewed_total", "Renewals of leases while this member led.")
+      "etcd_debugging_lease_renewed_total", "Lease renewals handled by this member as leader.")
     leasesExpired = registry.counter(
-      "etcd_debugging_server_lease_expired_total", "Leases whose time ran out.")
+      "etcd_debugging_server_lease_expired_total", "Leases that expired.")
     leaseTimesToLive = registry.histogram(
-      "etcd_debugging_lease_ttl_total", "The times to live of new leases, in seconds.",
+      "etcd_debugging_lease_ttl_total", "The TTLs of new leases, in seconds.",
       bounds: .doubling(from: 1, count: 24))
 
     leaderChanges = registry.counter(
-      "etcd_server_leader_changes_seen_total", "Times that this member has learned of a new leader.")
+      "etcd_server_leader_changes_seen_total", "Leader changes seen by this member.")
     logSync = registry.histogram(
       "etcd_disk_wal_fsync_duration_seconds", "The time to sync the write-ahead log.", bounds: Self.sync)
     logWrite = registry.histogram(
       "etcd_disk_wal_write_duration_seconds", "The time to write a batch to the log, without syncing it.",
       bounds: Self.sync)
     let rangeTimes = registry.histograms(
-      "etcd_server_range_duration_seconds", "The time to answer a range, with the wait for the leader's confirmation.",
+      "etcd_server_range_duration_seconds",
+      "The duration of range requests, including the wait for the leader's confirmation.",
       labels: ["success"], bounds: .doubling(from: 0.0001, count: 20))
     (rangeTime, failedRangeTime) = (rangeTimes["true"], rangeTimes["false"])
     logBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes appended to the write-ahead log.")
     failedProposals = registry.counter(
-      "etcd_server_proposals_failed_total", "Proposals that were refused or given up.")
+      "etcd_server_proposals_failed_total", "Proposals that were rejected or abandoned.")
     pendingProposals = registry.gauge(
-      "etcd_server_proposals_pending", "Proposals that wait for Raft to take them.")
+      "etcd_server_proposals_pending", "Proposals waiting to be accepted by Raft.")
     slowApplies = registry.counter(
       "etcd_server_slow_apply_total",
       "Requests that took longer than --warning-apply-duration.")
@@ -129,7 +130,7 @@ public final class NodeMetrics: Sendable {
       "etcd_mvcc_hash_duration_seconds", "The time to hash the whole database.", bounds: Self.long)
     openReads = registry.gauge(
       "etcd_mvcc_db_open_read_transactions",
-      "Reads under way that have a snapshot of the state to themselves.")
+      "Reads in progress that hold their own snapshot of the store.")
     // Alerts use this for the time that the backend blocks writes. Here, only applying commands does, not writing the
     // file.
     commitTime = registry.histogram(
@@ -138,7 +139,7 @@ public final class NodeMetrics: Sendable {
       bounds: Self.sync)
     defragmentations = registry.gauge(
       "etcd_disk_defrag_inflight",
-      "Defragmentations under way. They don't block requests."
+      "Defragmentations in progress. They don't block requests."
     )
     defragmentationTime = registry.histogram(
       "etcd_disk_backend_defrag_duration_seconds", "The time to defragment.",
@@ -160,7 +161,7 @@ public final class NodeMetrics: Sendable {
       "1 while this member installs a snapshot that the leader sent.")
     promotions = registry.counter(
       "etcd_server_learner_promote_successes",
-      "Learners that this member has made voters.")
+      "Learners promoted by this member.")
     failedPromotions = registry.counters(
       "etcd_server_learner_promote_failures",
       "Promotions that this member has refused, by reason.",

@@ -10,12 +10,13 @@ extension Refusal {
       .noLeader.explained(cause: Self.quorumCause(stateMachine, links), remedy: "start the members that are down")
     case .lost:
       .leaderChanged.explained(
-        cause: "another member was elected first; the request had no effect", remedy: "repeat it")
-    case .unknown: .timeout.explained(cause: "it is not known whether the request has had an effect")
+        cause: "another member became leader before the request was committed, so the request had no effect",
+        remedy: "try again")
+    case .unknown: .timeout.explained(cause: "the request may or may not have been applied")
     case .leaderFailed:
-      .timeoutDueToLeaderFailure.explained(cause: "it is not known whether the request has had an effect")
+      .timeoutDueToLeaderFailure.explained(cause: "the request may or may not have been applied")
     case .tooMany: .tooManyRequests
-    case .impossible: .memberNotEnoughStarted.explained(cause: "no voter would remain")
+    case .impossible: .memberNotEnoughStarted.explained(cause: "the cluster would have no voting members left")
     case .removed: .stopped.explained(cause: "the member was removed from the cluster")
     }
   }

@@ -174,7 +174,7 @@ extension Replicator.Deciding {
       } else {
         let entry = try AppliedEntry(item.entry, hashingPasswordsWith: stateMachine.credentials.hash)
         if entry.announcesDowngrade {
-          logger.warning("passing over the announcement of a downgrade, which this member does not support")
+          logger.warning("ignoring a cluster downgrade request, because this member does not support downgrades")
         }
         entries.append(entry)
       }
@@ -241,7 +241,7 @@ extension EtcdError {
   fileprivate static func logLost(last: UInt64, acknowledged index: UInt64) -> EtcdError {
     EtcdError(
       .dataLoss, "the member has lost a part of its log",
-      cause: "it had acknowledged entries up to \(index), but its log ends at \(last)",
+      cause: "the member had acknowledged entries up to \(index), but its log ends at \(last)",
       remedy: Remedy.replaceMember)
   }
 }

@@ -47,9 +47,7 @@ extension AlarmRequest {
 
 extension EtcdError {
   static func noSpace(_ quota: Quota) -> EtcdError {
-    .noSpace.explained(
-      cause: "the database is limited to \(quota.limit ?? 0) bytes (--quota-backend-bytes)",
-      remedy: Remedy.noSpace)
+    .quotaExceeded(cause: "the database is limited to \(quota.limit ?? 0) bytes (--quota-backend-bytes)")
   }
 }
 

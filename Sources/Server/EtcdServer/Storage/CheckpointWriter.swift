@@ -100,7 +100,7 @@ final class CheckpointWriter: Sendable {
       return nil
     case .failure(let error):
       logger.warning(
-        "failed to save checkpoint; the log is kept until one can be saved",
+        "failed to save checkpoint; keeping the WAL until a checkpoint succeeds",
         metadata: ["error": "\(error.message)", "cause": "\(error.cause ?? "")", "remedy": "\(error.remedy ?? "")"])
       return error
     }

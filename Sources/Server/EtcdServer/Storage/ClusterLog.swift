@@ -102,7 +102,8 @@ struct ClusterLog {
     backend: Backend, v2Store: V2Store?
   ) throws(MembershipConflict) -> (membership: Membership, refusedPromotions: Set<UInt64>) {
     guard isComplete else {
-      throw MembershipConflict("lacks entries between \(snapshot.index) and \(position), so the members are unknown")
+      throw MembershipConflict(
+        "is missing the entries between \(snapshot.index) and \(position), so the cluster's membership is unknown")
     }
     let (stored, flagged) = (backend.membership, v2Store?.membership)
     guard let start = snapshot.hasConfState ? try? flagged?.following(snapshot.confState) : flagged else {
@@ -153,7 +154,8 @@ struct ClusterLog {
   /// The voters and learners at the position, if the v2 store doesn't have them.
   private func confState(knowing backend: Membership) throws(MembershipConflict) -> RaftConfState {
     guard snapshot.hasConfState else {
-      throw MembershipConflict("names a snapshot at entry \(snapshot.index), whose .snap file is missing or damaged")
+      throw MembershipConflict(
+        "refers to a snapshot at entry \(snapshot.index), whose .snap file is missing or damaged")
     }
     var (voters, learners) = (Set(snapshot.confState.voters), Set(snapshot.confState.learners))
     // The log also has changes that were refused. The backend file shows which.

@@ -5,7 +5,7 @@ import WAL
 
 extension EtcdError {
   /// - Parameter message: the operation that failed.
-  public init(_ message: String, _ error: DiskError) {
+  public init(_ message: String, plainly plainMessage: String? = nil, _ error: DiskError) {
     let code: Code =
       switch error.reason {
       case .full, .tooManyFiles, .tooLarge: .resourceExhausted
@@ -13,7 +13,7 @@ extension EtcdError {
       case .locked: .failedPrecondition
       case .missing, .deviceFailed, .other: .unavailable
       }
-    self.init(code, message, cause: "\(error)", remedy: error.remedy)
+    self.init(code, message, plainly: plainMessage, cause: "\(error)", remedy: error.remedy)
   }
 
   init(_ message: String, _ error: LogError) {

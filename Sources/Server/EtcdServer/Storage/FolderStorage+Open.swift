@@ -47,13 +47,18 @@ extension FolderStorage {
     var checkpoint = try readCheckpoint(folder, message, on: disk)
     if !hasLog, walFolder != nil, try holdsLog(ownWALDirectory, message, on: disk) {
       throw EtcdError(
-        .failedPrecondition, message, cause: "its log is in \(ownWALDirectory), not in \(walDirectory)",
-        remedy: "omit --wal-dir, or move the log's files to \(walDirectory) while the member is stopped")
+        .failedPrecondition, message, cause: "the WAL is in \(ownWALDirectory), not in \(walDirectory)",
+        remedy: "omit --wal-dir, or move the WAL files to \(walDirectory) while the member is stopped")
     }
     if !hasLog && checkpoint != nil {
       throw EtcdError(
-        .dataLoss, message, cause: "it has \(checkpointPath(folder)), but no log in \(walDirectory)",
-        remedy: "if the log is elsewhere, give `etch serve` its --wal-dir. Otherwise: \(Remedy.damagedDataDirectory)")
+        .dataLoss, message,
+        cause: "the database \(checkpointPath(folder)) exists, but there is no WAL in \(walDirectory)",
+        remedy: """
+          if the WAL is stored elsewhere, pass its directory to `etch serve` with --wal-dir. Otherwise: \
+          \(Remedy.damagedDataDirectory)
+          """
+      )
     }
     var history = LogHistory(after: checkpoint?.position ?? LogPosition(), folder: walDirectory)
     var clusterLog = ClusterLog(upTo: history.position.index)
@@ -72,10 +77,14 @@ extension FolderStorage {
       _ = try? history.add(metadata)
     }
     guard let found = history.identity else {
-      throw EtcdError(.dataLoss, message, cause: "the log in \(walDirectory) doesn't name its member")
+      throw EtcdError(.dataLoss, message, cause: "the WAL in \(walDirectory) has no member ID")
     }
     let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.readV2Store(in: folder, on: disk) }
-    if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty { throw .v2Keys(in: "the data folder \(folder)") }
+    if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty {
+      var refusal = EtcdError.v2Keys(in: "the data folder \(folder)")
+      refusal.plainMessage = EtcdError.v2Keys(in: "the data directory \(folder)").message
+      throw refusal
+    }
     var isMisleading = clusterLog.misleadsEtcd
     if let stored = checkpoint?.state.membership {
       // etcd 3.4 leaves the members of the old cluster in a file that it restores.
@@ -90,7 +99,7 @@ extension FolderStorage {
         if members != stored { isMisleading = true }
       } catch {
         throw EtcdError(
-          .dataLoss, message, cause: "the log in \(walDirectory) \(error.what)", remedy: Remedy.damagedDataDirectory)
+          .dataLoss, message, cause: "the WAL in \(walDirectory) \(error.what)", remedy: Remedy.damagedDataDirectory)
       }
     }
     let checkpoints = CheckpointWriter(
@@ -139,9 +148,11 @@ extension FolderStorage {
     let members = membership.members.map { StoredMember.key(of: $0.id) }.joined(separator: ", ")
     throw EtcdError(
       .failedPrecondition, message,
-      cause: "its log is that of member \(StoredMember.key(of: identity.nodeID)), "
-        + "but its checkpoint is of a cluster with members \(members)",
-      remedy: "put the log and the checkpoint of the same member together")
+      cause: """
+        the WAL belongs to member \(StoredMember.key(of: identity.nodeID)), but the database belongs to a cluster \
+        with members \(members)
+        """,
+      remedy: "use a WAL and a database that come from the same member")
   }
 
   private static func readCheckpoint(
@@ -187,7 +198,9 @@ extension FolderStorage {
   ) throws(EtcdError) -> LogWriter {
     // A new directory had no lock yet when it was found empty.
     if try holdsLog(walDirectory, message, on: disk) {
-      throw EtcdError(.failedPrecondition, message, cause: "another process has just created it", remedy: "try again")
+      throw EtcdError(
+        .failedPrecondition, message, cause: "another process created the data directory at the same time",
+        remedy: "try again")
     }
     return try logCall(message) { () throws(LogError) in
       try LogWriter.create(walDirectory, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize)

@@ -113,7 +113,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       }
       let writer = try logCall(message) { () throws(LogError) in try recovered.resume() }
       if let copy = recovered.brokenCopy {
-        logger.warning("cut off an incomplete write at the end of the log", metadata: ["copy": "\(copy)"])
+        logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
       log = .open(writer)
       return writer

@@ -70,7 +70,7 @@ struct LogHistory {
   mutating func finish() throws(EtcdError) {
     let end = max(lastIndex ?? 0, snapshot.index)
     guard position.index <= end else {
-      throw damaged("it ends at entry \(end), but the checkpoint holds entries up to \(position.index)")
+      throw damaged("the WAL ends at entry \(end), but the database contains entries up to \(position.index)")
     }
     if earlierEntries.last?.index != position.index { earlierEntries = [] }
     var earlierBytes = 0
@@ -82,17 +82,18 @@ struct LogHistory {
     // A checkpoint contains only committed entries, even if the log doesn't say so yet.
     hardState.commit = max(hardState.commit, position.index)
     guard hardState.commit <= max(end, position.index) else {
-      throw damaged("it ends at entry \(end), but entries up to \(hardState.commit) were committed")
+      throw damaged("the WAL ends at entry \(end), but entries up to \(hardState.commit) were committed")
     }
     // etcd marks a received snapshot as committed before the file is in place.
     if position.index < snapshot.index, snapshot.index <= hardState.commit {
       let offset = snapshot.index - position.index - 1
       guard offset < UInt64(entries.count), entries[Int(offset)].term == snapshot.term else {
-        throw damaged("it continues after a snapshot at entry \(snapshot.index), which is missing")
+        throw damaged("the WAL continues from a snapshot at entry \(snapshot.index), but that snapshot is missing")
       }
     }
     if let last = entries.last, last.term > hardState.term {
-      throw damaged("entry \(last.index) is of term \(last.term), but the term was \(hardState.term)")
+      throw damaged(
+        "entry \(last.index) has term \(last.term), but the member's last recorded term is \(hardState.term)")
     }
   }
 

@@ -16,7 +16,7 @@ extension Membership {
     var counted: [Member] = []
     for id in confState.voters + confState.learners {
       guard var member = self[id] else {
-        throw MembershipConflict("counts member \(StoredMember.key(of: id)), whose URLs are stored nowhere")
+        throw MembershipConflict("lists member \(StoredMember.key(of: id)), but no URLs are stored for that member")
       }
       member.isLearner = !confState.voters.contains(id)
       counted.append(member)

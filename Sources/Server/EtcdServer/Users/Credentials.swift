@@ -38,7 +38,7 @@ struct Credentials: Sendable {
     case "jwt": tokens = .web(try WebTokens(Self.settings(fields.dropFirst(), in: option)))
     default:
       throw .invalidAuthOptions(
-        option, cause: "there is no such kind of token",
+        option, cause: "the token type is unknown",
         remedy: "use simple, or jwt,pub-key=FILE,priv-key=FILE,sign-method=RS256,ttl=10m")
     }
   }
@@ -55,7 +55,7 @@ struct Credentials: Sendable {
         throw .invalidAuthOptions(option, cause: "\"\(field)\" is not of the form name=value", remedy: nil)
       }
       if settings.updateValue(pair[1], forKey: pair[0]) != nil {
-        throw .invalidAuthOptions(option, cause: "\(pair[0]) is given twice", remedy: "give it once")
+        throw .invalidAuthOptions(option, cause: "\(pair[0]) is given twice", remedy: "specify each option only once")
       }
     }
     return settings

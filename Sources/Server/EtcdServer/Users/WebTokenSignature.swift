@@ -54,26 +54,29 @@ struct WebTokenSignature: Sendable {
         let given = try publicText.map(makePublic)
         guard let ownKey else {
           guard let given else {
-            throw refuse("neither priv-key nor pub-key is given", "give priv-key=FILE, or pub-key=FILE to verify only")
+            throw refuse(
+              "neither priv-key nor pub-key is given",
+              "specify priv-key=FILE, or pub-key=FILE if this member only verifies tokens")
           }
           return (nil, given)
         }
         if let given, bytes(given) != bytes(derive(ownKey)) {
           throw refuse(
-            "public and private keys don't match", "omit pub-key, or give the one that belongs to the private key")
+            "public and private keys don't match",
+            "omit pub-key, or specify the public key that matches the private key")
         }
         return (ownKey, derive(ownKey))
       } catch let error as EtcdError {
         throw error
       } catch {
-        throw refuse("a key file cannot be read as PEM: \(error)", "make one with openssl genpkey")
+        throw refuse("a key file cannot be read as PEM: \(error)", "generate a key with `openssl genpkey`")
       }
     }
 
     switch method {
     case .hs256, .hs384, .hs512:
       guard let privateKey, !privateKey.isEmpty else {
-        throw refuse("priv-key is missing or empty", "give priv-key=FILE, a file with the secret")
+        throw refuse("priv-key is missing or empty", "specify priv-key=FILE, where FILE contains the shared secret")
       }
       key = .hmac(SymmetricKey(data: privateKey))
     case .rs256, .rs384, .rs512, .ps256, .ps384, .ps512:

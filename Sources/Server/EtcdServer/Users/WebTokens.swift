@@ -22,13 +22,15 @@ struct WebTokens: Sendable {
       EtcdError(.invalidArgument, "auth: invalid auth options for JSON Web Tokens", cause: cause, remedy: remedy)
     }
     let methods = WebTokenSignature.Method.allCases.map(\.rawValue).joined(separator: ", ")
-    guard let name = settings["sign-method"] else { throw refuse("sign-method is missing", "give one of \(methods)") }
+    guard let name = settings["sign-method"] else {
+      throw refuse("sign-method is missing", "set sign-method to one of \(methods)")
+    }
     guard let method = WebTokenSignature.Method(rawValue: name) else {
-      throw refuse("there is no sign-method \(name)", "give one of \(methods)")
+      throw refuse("unknown sign-method \(name)", "set sign-method to one of \(methods)")
     }
     if let ttl = settings["ttl"] {
       guard let duration = try? GoValue.duration(ttl), duration > .zero else {
-        throw refuse("ttl=\(ttl) is not a time", "give one such as 10m or 1h30m")
+        throw refuse("ttl=\(ttl) is not a valid duration", "use a duration such as 10m or 1h30m")
       }
       lifetime = duration
     } else {

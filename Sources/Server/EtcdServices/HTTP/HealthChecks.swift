@@ -35,7 +35,7 @@ struct HealthChecks: Sendable {
     self.node = node
     let metrics = node.metrics.registry
     successes = metrics.counter("etcd_server_health_success", "Requests to /health that found the member healthy.")
-    failures = metrics.counter("etcd_server_health_failures", "Requests to /health that found a fault.")
+    failures = metrics.counter("etcd_server_health_failures", "Requests to /health that found the member unhealthy.")
     results = metrics.gauges(
       "etcd_server_healthcheck", "1 if a check of /livez or /readyz passed the last time.", labels: ["type", "name"])
     counts = metrics.counters(

@@ -16,7 +16,7 @@ enum ConfigFileReader {
     func position(_ place: Document.Place?) -> String { name + (place.map { ":\($0.line):\($0.column)" } ?? "") }
     func refusal(_ place: Document.Place?, _ text: String) -> EtcdError { .refusal("\(position(place)): \(text)") }
     guard let text = decode(bytes) else {
-      throw .refusal("\(name): the file isn't text in UTF-8 or UTF-16", remedy: "save it as UTF-8")
+      throw .refusal("\(name): the file isn't UTF-8 or UTF-16 text", remedy: "save the file as UTF-8")
     }
     let node: Document
     do throws(Document.Flaw) { node = try Document(configuration: text) } catch {
@@ -72,8 +72,11 @@ enum ConfigFileReader {
         Document.Place(line: number + 1, column: 1), "the file has environment variables instead of YAML"
       )
       .explained(
-        remedy: "write name: VALUE for ETCD_NAME=VALUE, or pass the file to systemd's EnvironmentFile= "
-          + "or docker's --env-file instead of --config-file")
+        remedy: """
+          change each ETCD_NAME=VALUE line to `name: VALUE`, or pass the file to systemd's EnvironmentFile= or \
+          docker's --env-file instead of --config-file
+          """
+      )
     }
     return nil
   }
@@ -140,7 +143,7 @@ enum ConfigFileReader {
     if member.value.meaning == .null { return nil }
     let place = member.value.place
     switch member.value.content {
-    case .map: throw refusal(place, "\(member.name) takes one value, not keys")
+    case .map: throw refusal(place, "\(member.name) takes one value, not a mapping")
     case .list(let items):
       guard [.list, .names, .urls, .origins].contains(flag.kind) else {
         throw refusal(place, "\(member.name) takes one value, not a list")
@@ -148,7 +151,7 @@ enum ConfigFileReader {
       var words: [String] = []
       for item in items {
         guard item.meaning != .null, let word = item.string, flag.kind != .names || !word.isEmpty else {
-          throw refusal(place, "\(member.name) takes a list of words")
+          throw refusal(place, "\(member.name) takes a list of strings")
         }
         words.append(word)
       }
@@ -158,7 +161,8 @@ enum ConfigFileReader {
       switch flag.kind {
       case .text where text.contains(where: \.isNewline), .names where text.contains(where: \.isNewline):
         throw refusal(
-          place, "the value of \(member.name) has a line break; if it is the last one, write >- instead of > or |")
+          place,
+          "the value of \(member.name) has a line break; to remove a trailing line break, use >- instead of > or |")
       case .bool: return (truthValues[text.lowercased()] ?? text, place)
       // etcd's config file accepts durations only in nanoseconds. The notation of the flags works here as well.
       case .duration where Int64(text) != nil: return (text == "0" ? text : "\(text)ns", place)

@@ -51,7 +51,7 @@ enum EnvironmentReader {
     }
     if value.endIndex != text.endIndex {
       log(
-        .warning, "ignoring quotes or a line end around the value of an environment variable",
+        .warning, "ignoring quotes or a line break around the value of an environment variable",
         ["environment-variable": "\(variable)"])
     }
     return String(value)

@@ -16,9 +16,9 @@ enum FeatureGates {
     "LeaseCheckpointPersist": .flag("experimental-enable-lease-checkpoint-persist"),
     "StopGRPCServiceOnDefrag": .flag("experimental-stop-grpc-service-on-defrag"),
     "TxnModeWriteWithSharedBuffer": .flag("experimental-txn-mode-write-with-shared-buffer"),
-    "AllAlpha": .fixed(because: "features are enabled one by one"),
-    "AllBeta": .fixed(because: "features are enabled one by one"),
-    "FastLeaseKeepAlive": .fixed(because: "leases are always renewed at once"),
+    "AllAlpha": .fixed(because: "features must be enabled individually"),
+    "AllBeta": .fixed(because: "features must be enabled individually"),
+    "FastLeaseKeepAlive": .fixed(because: "leases are always renewed immediately"),
     "PriorityRequest": .fixed(because: "requests are processed in the order of their arrival"),
     "SetMemberLocalAddr": .fixed(because: "the operating system chooses the local address"),
   ]

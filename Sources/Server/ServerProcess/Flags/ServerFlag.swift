@@ -79,8 +79,8 @@ package struct ServerFlag: Sendable {
   var explanation: String {
     switch effect {
     case .used: summary
-    case .none(let reason): "\(summary) (accepted without effect: \(reason))"
-    case .refused(let reason, _): "\(summary) (refused: \(reason))"
+    case .none(let reason): "\(summary) (accepted but ignored: \(reason))"
+    case .refused(let reason, _): "\(summary) (not supported: \(reason))"
     }
   }
 

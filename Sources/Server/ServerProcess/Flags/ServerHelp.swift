@@ -3,6 +3,11 @@ struct ServerHelp {
   /// The command that started the server: `etcd` or `etch serve`.
   var command: String
 
+  static let environmentNote = """
+    Each flag can also be set with an environment variable, such as ETCD_DATA_DIR
+    for --data-dir. If both are set, the flag takes precedence.
+    """
+
   var usage: String {
     """
     Usage:
@@ -11,7 +16,8 @@ struct ServerHelp {
         Start a server.
 
       \(command) --config-file FILE
-        Start a server with the settings of a file; other flags and variables are ignored.
+        Start a server with the settings in a YAML file. Other flags and
+        environment variables are ignored.
 
       \(command) --version
         Print the version.
@@ -24,7 +30,7 @@ struct ServerHelp {
 
   var text: String {
     var text = usage
-    text += "\nEach flag is also a variable, such as ETCD_DATA_DIR for --data-dir. A flag overrides its variable.\n"
+    text += "\n\(Self.environmentNote)\n"
     for section in FlagTable.sections {
       let flags = section.flags.filter { $0.kind != .ignored }
       text += "\n\(section.title):\n"

@@ -11,13 +11,13 @@ struct ServerManual {
     page.section("DESCRIPTION")
     page.paragraphs(
       """
-      Serves etcd's gRPC API, its JSON gateway, health checks and metrics, and takes part in clusters with etcd 3.4 and 3.5. \
-      It reads and writes etcd's data folders.
+      etch serve provides etcd's gRPC API, JSON gateway, health checks and metrics. It can be a member of a cluster \
+      with etcd 3.4 and 3.5, and it reads and writes etcd's data directories.
 
-      It runs in the foreground and logs to standard error. SIGTERM and SIGINT shut it down gracefully; a second signal \
-      ends it at once. As a service of systemd (Type=notify) it reports when it is ready.
+      The server runs in the foreground and logs to standard error. SIGTERM and SIGINT shut it down gracefully; a \
+      second signal stops it immediately. When run as a systemd service (Type=notify), it reports when it is ready.
 
-      Started under the name etcd, the program takes these flags without the word serve.
+      If the program is invoked as etcd, for example through a symbolic link, it behaves like etch serve.
       """)
     for section in FlagTable.sections {
       page.section("FLAGS: \(section.title.uppercased())")
@@ -27,8 +27,7 @@ struct ServerManual {
       }
     }
     page.section("ENVIRONMENT")
-    page.paragraphs(
-      "Each flag is also a variable, such as ETCD_DATA_DIR for --data-dir. A flag overrides its variable.")
+    page.paragraphs(ServerHelp.environmentNote)
     page.section("EXIT STATUS")
     page.item("0", "The server was shut down.")
     page.item("1", "The server could not start.")

@@ -26,7 +26,7 @@ extension ConnectionProblem: CustomStringConvertible {
     switch self {
     case .tlsFailed(let error): "TLS handshake failed: \(error)"
     case .protocolViolated(let error): "the client violated HTTP/2: \(error)"
-    case .handshakeTimedOut: "the client made no request in time"
+    case .handshakeTimedOut: "timed out waiting for the client's first request"
     case .keepAliveTimedOut: "the client did not answer a keep-alive PING"
     }
   }

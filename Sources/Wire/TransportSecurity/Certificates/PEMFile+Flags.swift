@@ -19,6 +19,6 @@ extension PEMFile {
     }
     throw EtcdError(
       .invalidArgument, "cannot use '\(file)'", cause: cause,
-      remedy: "give \(flag) a PEM file that this user can read")
+      remedy: "set \(flag) to a PEM file that the current user can read")
   }
 }

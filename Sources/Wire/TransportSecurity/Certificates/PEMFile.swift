@@ -30,7 +30,8 @@ public struct PEMFile {
   public func privateKey() throws(Problem) -> NIOSSLPrivateKey {
     if let key = try? NIOSSLPrivateKey(bytes: Array(text.utf8), format: .pem) { return key }
     if text.contains("ENCRYPTED") {
-      throw Problem(description: "its private key has a passphrase; `openssl pkey` removes it")
+      throw Problem(
+        description: "the private key is protected by a passphrase; remove the passphrase with `openssl pkey`")
     }
     // Like Go, try every form of key, whatever its label says.
     for label in ["PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"] {
@@ -44,18 +45,20 @@ public struct PEMFile {
   }
 
   private func problem(wanted: String, _ one: String) -> Problem {
-    if text.isEmpty { return Problem(description: "it is empty") }
+    if text.isEmpty { return Problem(description: "the file is empty") }
     // DER begins with a SEQUENCE, as does PKCS#12.
     if text.utf8.first == 0x30, !text.contains("-----BEGIN ") {
-      return Problem(description: "it is binary, perhaps DER; `openssl` converts it to PEM")
+      return Problem(description: "the file is binary, perhaps DER; convert it to PEM with `openssl`")
     }
     let contents = [
-      ("CERTIFICATE REQUEST-----", "a request for a certificate"), ("CERTIFICATE-----", "a certificate"),
+      ("CERTIFICATE REQUEST-----", "a certificate signing request"), ("CERTIFICATE-----", "a certificate"),
       ("PRIVATE KEY-----", "a private key"), ("PUBLIC KEY-----", "a public key"),
     ]
     if let found = contents.first(where: { text.contains($0.0) })?.1 {
-      return Problem(description: found == one ? "its \(wanted) is damaged" : "it contains \(found), but no \(wanted)")
+      return Problem(
+        description: found == one
+          ? "the \(wanted) in the file is damaged" : "the file contains \(found), but no \(wanted)")
     }
-    return Problem(description: "it contains no \(wanted) in PEM form")
+    return Problem(description: "the file contains no \(wanted) in PEM format")
   }
 }

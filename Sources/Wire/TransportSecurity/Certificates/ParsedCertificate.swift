@@ -61,7 +61,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   /// Why Go doesn't read this certificate, such as `has a negative serial number`; nil if it does.
   var defect: String? {
     if serial.first ?? 0 >= 0x80 { return "has a negative serial number" }
-    if !hasOneAlgorithm { return "names two different algorithms for its signature" }
+    if !hasOneAlgorithm { return "specifies two different signature algorithms" }
     if !subjectName.isReadable || !issuerName.isReadable { return "has a subject or issuer that isn't valid text" }
     return key.defect ?? extensions.defect
   }
@@ -69,7 +69,7 @@ public struct ParsedCertificate: Sendable, Equatable {
   /// A text such as `expired on 2021-01-31` or `is valid only from 2031-01-31`; nil if the certificate is valid now.
   func validityProblem(at now: Date = Date()) -> String? {
     if now > notAfter { return "expired on \(Self.day(notAfter))" }
-    if now < notBefore { return "is valid only from \(Self.day(notBefore))" }
+    if now < notBefore { return "is not valid until \(Self.day(notBefore))" }
     return nil
   }
 

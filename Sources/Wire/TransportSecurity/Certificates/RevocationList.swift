@@ -12,7 +12,7 @@ struct RevocationList: Sendable {
 
   /// - Throws: an error that names the file, if it can't be used.
   init(file: String, from flag: String) throws(EtcdError) {
-    var cause = "it contains no revocation list in PEM or DER form, or a damaged one"
+    var cause = "the file contains no valid certificate revocation list (CRL) in PEM or DER format"
     do throws(DiskError) {
       if let list = RevocationList(try PosixDisk().read(file, limit: .standard)) {
         self = list
@@ -23,7 +23,7 @@ struct RevocationList: Sendable {
     }
     throw EtcdError(
       .invalidArgument, "cannot use '\(file)'", cause: cause,
-      remedy: "give \(flag) a complete list that this user can read")
+      remedy: "set \(flag) to a complete CRL file that the current user can read")
   }
 
   /// Reads a list in DER, or one or more lists in PEM.

@@ -14,7 +14,7 @@ public struct CertificateVerifier: Sendable {
   /// The host that was dialled, as the user gave it; never the address that it resolved to.
   public var host: String?
   /// What else to do about a certificate for another host, besides replacing it.
-  public var remedyForHost = "use one of these names in the URL"
+  public var remedyForHost = "use one of the certificate's names in the URL"
   /// The certificate must contain one of the host names, and have one of the common names. Empty lists allow all.
   var allowedHostnames = AllowList()
   var allowedCommonNames = AllowList()
@@ -25,7 +25,7 @@ public struct CertificateVerifier: Sendable {
 
     fileprivate var text: String { names.map { "'\($0)'" }.joined(separator: " or ") }
     fileprivate var remedy: String {
-      "use a certificate with an allowed name, or add its name to \(flag) if it is yours"
+      "use a certificate with an allowed name or, if you trust this certificate, add its name to \(flag)"
     }
   }
 
@@ -42,13 +42,13 @@ public struct CertificateVerifier: Sendable {
     let certificates = shown.compactMap(ParsedCertificate.init)
     guard let leaf = certificates.first, certificates.count == shown.count else {
       throw CertificateRefusal(
-        cause: "\(owner) shows a certificate that isn't valid DER", remedy: "have the certificate issued again")
+        cause: "\(owner) presented a certificate that isn't valid DER", remedy: "reissue the certificate")
     }
     do throws(ChainProblem) {
       if let problem = problemOfRevocations {
         throw ChainProblem(
           leaf, "may be revoked: \(problem.message): \(problem.cause ?? "")",
-          remedy: "put a complete revocation list there")
+          remedy: "replace the CRL file with a complete, valid CRL")
       }
       let rules = ChainRules(usage: usage, revocations: revocations, now: Date())
       for certificate in certificates { try rules.checkShown(certificate) }
@@ -63,7 +63,8 @@ public struct CertificateVerifier: Sendable {
 
   private func checkNames(of leaf: ParsedCertificate) throws(ChainProblem) {
     if let host, !AllowedName(host).isIn(leaf) {
-      let replace = "replace '\(leaf.subject)' with a certificate that has '\(host)' among its alternative names"
+      let replace =
+        "replace '\(leaf.subject)' with a certificate that has '\(host)' among its subject alternative names (SANs)"
       throw ChainProblem(
         leaf, leaf.mismatch(with: "'\(host)'"), remedy: leaf.hosts.isEmpty ? replace : "\(remedyForHost), or \(replace)"
       )

@@ -21,7 +21,8 @@ struct ChainRules {
     if let problem = certificate.validityProblem(at: now) {
       throw ChainProblem(
         certificate, problem,
-        remedy: (now < certificate.notBefore ? "wait until then" : "renew '\(certificate.subject)'")
+        remedy: (now < certificate.notBefore
+          ? "wait until the certificate becomes valid" : "renew '\(certificate.subject)'")
           + ", or correct this machine's clock")
     }
     if !certificate.extensions.allow(usage) {
@@ -47,8 +48,10 @@ struct ChainRules {
       try checkKey(of: issuer)
       if certificate.signature.isValid(for: certificate.signedBytes, by: issuer.key) { continue }
       var problem = ChainProblem(
-        certificate, "is signed by another authority named '\(issuer.subject)' than the one that is known here",
-        remedy: "use the same '\(issuer.subject)' on both sides, or " + replace(certificate, "from the known authority")
+        certificate,
+        "is signed by a CA named '\(issuer.subject)', but the CA of that name on this side has a different key",
+        remedy: "use the same CA certificate '\(issuer.subject)' on both sides, or "
+          + replace(certificate, "from the trusted CA")
       )
       problem.isUntrusted = true
       throw problem
@@ -65,12 +68,13 @@ struct ChainRules {
       let isAuthority = extensions.isAuthority ?? (!authority.isVersion3 && index == chain.count - 1)
       guard isAuthority, extensions.keyMaySignCertificates else {
         throw ChainProblem(
-          authority, "may not sign certificates: it lacks \(isAuthority ? "the key usage keyCertSign" : "CA:TRUE")",
-          remedy: replace(leaf, "from a certificate authority"))
+          authority,
+          "is not allowed to sign certificates: it lacks \(isAuthority ? "the key usage keyCertSign" : "CA:TRUE")",
+          remedy: replace(leaf, "issued by a valid CA"))
       }
       if let limit = extensions.pathLength, index - 1 > limit {
         throw ChainProblem(
-          authority, "allows \(limit) intermediate authorities below it, and the chain has \(index - 1)",
+          authority, "allows \(limit) intermediate CAs below it, but the chain has \(index - 1)",
           remedy: replace(leaf, "with a shorter chain"))
       }
       guard let constraints = extensions.nameConstraints else { continue }
@@ -84,13 +88,14 @@ struct ChainRules {
     }
     guard CertificatePolicies.areMet(in: chain) else {
       throw ChainProblem(
-        leaf, "lacks a certificate policy that its chain requires", remedy: replace(leaf, "with such a policy"))
+        leaf, "lacks a certificate policy that its chain requires",
+        remedy: replace(leaf, "that has the required policy"))
     }
   }
 
   private func checkForm(of certificate: ParsedCertificate) throws(ChainProblem) {
     if let defect = certificate.defect {
-      throw ChainProblem(certificate, defect, remedy: replace(certificate, "without this fault"))
+      throw ChainProblem(certificate, defect, remedy: replace(certificate, "that doesn't have this defect"))
     }
   }
 

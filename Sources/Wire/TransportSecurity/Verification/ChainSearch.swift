@@ -56,9 +56,9 @@ struct ChainSearch {
   private func unknownIssuer(of certificate: ParsedCertificate) -> ChainProblem {
     var problem = ChainProblem(
       certificate, "is signed by '\(certificate.issuer)', which is not trusted here",
-      remedy: "if '\(certificate.issuer)' is yours, give its certificate with \(trusted.flag)"
+      remedy: "if you trust the CA '\(certificate.issuer)', pass its certificate with \(trusted.flag)"
         + (certificate.isSelfIssued
-          ? "" : "; an intermediate authority belongs in the file of the certificate it signed"))
+          ? "" : "; if it is an intermediate CA, append it to the certificate file instead"))
     problem.isUntrusted = true
     return problem
   }

@@ -28,7 +28,10 @@ struct PeerAddress: Sendable {
     if certificate.hosts.isEmpty || name.isIn(certificate) { return loop.makeSucceededVoidFuture() }
     let refusal = ChainProblem(
       certificate, certificate.mismatch(with: "\(name.text), from which \(owner) connects"),
-      remedy: "if that address is yours, replace '\(certificate.subject)' with a certificate that contains it"
+      remedy: """
+        if you expect connections from that address, replace '\(certificate.subject)' with a certificate that \
+        lists the address as a SAN
+        """
     ).refusal(of: certificate, shownBy: owner)
     let names = certificate.hosts.compactMap { if case .dnsName(let name) = $0 { name } else { nil } }
     if names.isEmpty { return loop.makeFailedFuture(refusal) }

@@ -46,8 +46,12 @@ public struct TrustedCAs: Sendable {
     guard system.forServers.isEmpty else { return system }
     throw EtcdError(
       .invalidArgument, "no certificate can be verified",
-      cause: "there are no certificate authorities on this machine",
-      remedy: "install them (usually the package ca-certificates), name their file in SSL_CERT_FILE, or give \(flag)")
+      cause: "no CA certificates are installed on this machine",
+      remedy: """
+        install the system CA bundle (usually the package ca-certificates), or specify a CA bundle with \
+        SSL_CERT_FILE or \(flag)
+        """
+    )
   }
 }
 

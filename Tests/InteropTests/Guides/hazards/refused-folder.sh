@@ -27,7 +27,7 @@ stop n3
 
 dd if=/dev/zero of=n3/member/snap/db bs=4096 count=2 conv=notrunc
 before=$(fingerprint n3)
-refuse 'if the other members have a quorum, replace this one' etcd "${flags[@]}"
+refuse 'if the other members have a quorum, replace this member' etcd "${flags[@]}"
 [ "$(fingerprint n3)" = "$before" ] || fail 'the folder was changed'
 await 'removed from cluster' etcdctl member remove "$(id n3)"
 mv n3 n3.old

@@ -46,7 +46,7 @@ struct OverlayTests {
     _ = try await node.compact(.with { $0.revision = revision })
     let commit = await #expect(throws: EtcdError.self) { try await overlay.transaction() }
     let dryRun = await #expect(throws: EtcdError.self) { try await overlay.differences() }
-    #expect(commit?.remedy == "run it again" && dryRun?.remedy == "run it again")
+    #expect(commit?.remedy == "run the script again" && dryRun?.remedy == "run the script again")
     await node.close()
   }
 }
