@@ -1,3 +1,5 @@
+import EtcdAPI
+
 extension Diagnosis {
   /// Says how many more failures the cluster can tolerate; nil if it is unhealthy, or if a voter's state is unknown.
   package var spareText: String? {
@@ -15,12 +17,12 @@ extension Diagnosis {
     return "\(tolerance) only if \(list(names)) reach each other, which can't be seen from here"
   }
 
-  package var text: String { text(withEndpoints: false) }
+  package var text: String { text(withEndpoints: false, formatter: \.plainLine) }
 
   /// The verdict, each finding with its remedy, and the checks that could not be run.
   ///
   /// If `withEndpoints` is true, a finding about a member includes its endpoint, to match a table that has no names.
-  package func text(withEndpoints: Bool) -> String {
+  package func text(withEndpoints: Bool, formatter: SuggestedCommand.Formatter) -> String {
     var lines = [headline]
     var remaining = findings[...]
     while let finding = remaining.popFirst() {
@@ -37,7 +39,7 @@ extension Diagnosis {
       }
       if finding.severity <= .warning { text = "\(finding.severity): \(text)" }
       lines.append("  \(text)")
-      lines += finding.advice.map { "    \($0)" }
+      lines += finding.advice(formatter: formatter).map { "    \($0)" }
     }
     lines += omissions.sentences.map { "  \($0)" }
     return lines.joined(separator: "\n")
@@ -56,8 +58,8 @@ extension Diagnosis {
 
 extension Finding {
   /// The lines that a report prints below the finding's text.
-  package var advice: [String] {
-    let commandLines = commands.map { "run: \($0)" }
+  fileprivate func advice(formatter: SuggestedCommand.Formatter) -> [String] {
+    let commandLines = commands.map(formatter)
     guard let remedy else { return commandLines }
     return ["remedy: \(remedy)"] + commandLines
   }
@@ -65,4 +67,9 @@ extension Finding {
   fileprivate func canBeGrouped(with other: Finding) -> Bool {
     groupText != nil && groupText == other.groupText && remedy == other.remedy && commands == other.commands
   }
+}
+
+extension SuggestedCommand {
+  /// The labelled command, for a report that is not tied to a session.
+  fileprivate var plainLine: String { Label.run.rawValue + textWithEndpoints }
 }

@@ -1,3 +1,5 @@
+import EtcdAPI
+
 /// A problem that a cluster has, or will soon have.
 package struct Finding: Sendable, Equatable {
   /// Programs depend on these names. The order is that of a report: causes before their effects.
@@ -107,12 +109,12 @@ package struct Finding: Sendable, Equatable {
   package var measure: Measure?
   package var remedy: String?
   /// The commands that carry out the remedy, in order. They are safe to run in the observed state.
-  package var commands: [String]
+  package var commands: [SuggestedCommand]
   var groupText: GroupText?
 
   init(
     _ code: Code, _ severity: Severity, of member: String? = nil, _ text: String, _ measure: Measure? = nil,
-    remedy: String? = nil, run commands: [String] = []
+    remedy: String? = nil, run commands: [SuggestedCommand] = []
   ) {
     self.code = code
     self.severity = severity

@@ -117,7 +117,7 @@ package struct Notices {
       let isConfirmed = isAboutDatabase || previousSubjects.contains(subject)
       guard isConfirmed, !announced.contains(subject) else { continue }
       announced.append(subject)
-      if finding.commands.first?.hasPrefix(SpaceRepair.command) == true {
+      if finding.commands.first?.text == SpaceRepair.command.text {
         notices.append("\(finding.text): see `fix nospace`")
       } else {
         notices.append("\(finding.text): see `status`")
@@ -148,6 +148,7 @@ package struct Notices {
     guard let failure else { return ["new connections are possible again"] }
     var notice = "new connections fail, although this one still works: \(failure.reason)"
     if let remedy = failure.remedy { notice += "\n  remedy: \(remedy)" }
+    for command in failure.commands { notice += "\n  \(command.promptLine)" }
     return [notice]
   }
 }

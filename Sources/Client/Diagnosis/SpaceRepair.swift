@@ -6,7 +6,7 @@ package struct SpaceRepair: Sendable {
   /// The timeout for compaction and defragmentation, which process the whole database.
   package static let timeout = Duration.seconds(600)
   package static let timeoutFlag = "--command-timeout 10m"
-  static let command = "fix nospace"
+  static let command: SuggestedCommand = "fix nospace"
   /// etcd's default limit. With a small quota, one such request can raise the alarm long before the database is full.
   private static let requestSizeMax: Int64 = 1536 << 10
 

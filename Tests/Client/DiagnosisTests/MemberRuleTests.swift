@@ -233,4 +233,24 @@ struct MemberRuleTests {
     }
     #expect(scene.findings == ["certificate-expired c", "member-down c", "certificate-ending c"])
   }
+
+  @Test("The formatter receives a command's endpoints separately from its text")
+  func commandEndpoints() {
+    var scene = Scene()
+    for name in ["a", "c"] { scene.stop(name) }
+    scene.cutOff("b")
+    scene["b"].endpoint = "[::1]:2379"
+    let report = scene.diagnosis.text(withEndpoints: false) { "\($0.endpoints.joined()) runs \($0.text)" }
+    #expect(report.contains("\n    [::1]:2379 runs snapshot save survivor.db\n"))
+    #expect(scene.diagnosis.text.contains("\n    run: snapshot save survivor.db --endpoints '[::1]:2379'\n"))
+  }
+
+  @Test("The finding about a stopped lab node offers the lab's command")
+  func labCommand() {
+    var scene = Scene().with { $0.stop("c") }
+    scene["c"].failure = EtcdError(.unavailable, "c is stopped", run: ["lab start c"])
+    var observation = scene.observation
+    observation.labQuorum = LabQuorum(voterCount: 3, reachableCount: 2)
+    #expect(Diagnosis(observation).findings.flatMap(\.commands) == ["lab start c"])
+  }
 }

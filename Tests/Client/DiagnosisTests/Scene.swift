@@ -112,7 +112,7 @@ struct Scene {
   /// `member-down c`
   var findings: [String] { diagnosis.findings.map { $0.code.rawValue + ($0.member.map { " \($0)" } ?? "") } }
   var advice: String { diagnosis.findings.compactMap(\.remedy).joined(separator: "\n") }
-  var commands: [String] { diagnosis.findings.flatMap(\.commands) }
+  var commands: [String] { diagnosis.findings.flatMap(\.commands).map(\.textWithEndpoints) }
 }
 
 /// The lines of one of etcd's histograms.

@@ -32,8 +32,8 @@ package struct Replacement: Sendable {
     if let existing = observation.members.first(where: { $0.name == name }), new == nil {
       throw Self.refusal(
         "there is a member \(name) already",
-        remedy:
-          "choose another name, or move it with `member replace \(observation.word(for: existing)) \(Self.text(urls))`")
+        remedy: "choose another name, or move the existing member to the new URL with the following command",
+        run: ["member replace \(observation.word(for: existing)) \(Self.text(urls))"])
     }
     try Self.checkQuorum(observation)
     if new == nil, let unavailable = observation.absences() {
@@ -119,7 +119,8 @@ package struct Replacement: Sendable {
     if isURLGiven, isIntact, condition == .serving {
       throw Self.refusal(
         "\(member.title) is at \(Self.text(urls)) already, and works",
-        remedy: "to give it new data all the same, leave out the URL: member replace \(observation.word(for: member))")
+        remedy: "to give it new data all the same, leave out the URL",
+        run: ["member replace \(observation.word(for: member))"])
     }
     old = member
     removesFirst = true
@@ -179,13 +180,15 @@ package struct Replacement: Sendable {
       "there is no member \(nameOrID)", cause: "the members are \(list(observation.members.map(\.title)))")
     if let urls {
       return error.explained(
-        remedy: "if it has been removed already, go on with `member add \(nameOrID) \(text(urls)) --wait`")
+        remedy: "if the member was already removed, continue by adding its replacement",
+        run: ["member add \(nameOrID) \(text(urls)) --wait"])
     }
     if let learner = observation.members.first(where: \.isLearner) {
       let name = learner.name.needsNoQuoting ? learner.name : nameOrID
       let urls = text(learner.peerUrls)
       return error.explained(
-        remedy: "if the learner at \(urls) is to take its place, go on with `member add \(name) \(urls) --wait`")
+        remedy: "if the learner at \(urls) is meant to replace \(nameOrID), finish adding that learner",
+        run: ["member add \(name) \(urls) --wait"])
     }
     return error.explained(remedy: "if it has been removed already, go on with `member add \(nameOrID) URL --wait`")
   }
@@ -207,8 +210,10 @@ package struct Replacement: Sendable {
     refusal("\(text(member.peerUrls)) belongs to \(member.title)", remedy: "give another URL")
   }
 
-  private static func refusal(_ message: String, cause: String? = nil, remedy: String = "see `status`") -> EtcdError {
-    EtcdError(.failedPrecondition, message, cause: cause, remedy: remedy)
+  private static func refusal(
+    _ message: String, cause: String? = nil, remedy: String = "see `status`", run commands: [SuggestedCommand] = []
+  ) -> EtcdError {
+    EtcdError(.failedPrecondition, message, cause: cause, remedy: remedy, run: commands)
   }
 
   private static func text(_ urls: [String]) -> String { urls.joined(separator: ",") }

@@ -10,20 +10,20 @@ extension Observation {
   }
 
   /// Removes the faults that were injected in the lab; empty for a real cluster.
-  var labHealCommands: [String] { isLab ? ["lab heal"] : [] }
+  var labHealCommands: [SuggestedCommand] { isLab ? ["lab heal"] : [] }
 
   /// Runs a more thorough check; empty if this observation comes from that check.
-  var healthCommands: [String] { window == nil ? ["health"] : [] }
+  var healthCommands: [SuggestedCommand] { window == nil ? ["health"] : [] }
 
   /// Empty unless every member can be reached, and can safely be taken down.
-  var defragmentationCommands: [String] {
+  var defragmentationCommands: [SuggestedCommand] {
     guard members.allSatisfy({ condition(of: $0) == .serving }) else { return [] }
     guard hasNoSpare || members.allSatisfy({ objection(toStopping: $0) == nil }) else { return [] }
     return ["defrag --rolling"]
   }
 
   /// Empty unless all other members are healthy, connected to each other, and enough for quorum.
-  func replacementCommands(for member: Member) -> [String] {
+  func replacementCommands(for member: Member) -> [SuggestedCommand] {
     let others = members.filter { $0.id != member.id }
     guard keepsQuorum(afterRemoving: member), others.allSatisfy(works),
       brokenLinks.allSatisfy({ $0.contains(member.id) })
@@ -32,7 +32,7 @@ extension Observation {
   }
 
   /// Transfers leadership to the candidate with the lowest latency; empty if no candidate can reach all other voters.
-  func leadershipTransferCommands(to candidates: [Probe]) -> [String] {
+  func leadershipTransferCommands(to candidates: [Probe]) -> [SuggestedCommand] {
     func latency(_ probe: Probe) -> Double { peerLatency(at: probe) ?? .infinity }
     let withBrokenLinks = Set<UInt64?>(brokenLinks.joined().map(Optional.some))
     let connected = candidates.filter { !withBrokenLinks.contains($0.id) }
@@ -50,8 +50,7 @@ extension Observation {
     let argument = endpoints.joined(separator: ",")
     guard argument.filter({ $0 != "[" && $0 != "]" }).needsNoQuoting else { return finding }
     var finding = finding
-    let quoted = argument.contains("[") ? "'\(argument)'" : argument
-    finding.commands = finding.commands.map { "\($0) --endpoints \(quoted)" }
+    for index in finding.commands.indices { finding.commands[index].endpoints = endpoints }
     return finding
   }
 

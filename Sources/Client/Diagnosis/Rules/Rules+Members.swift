@@ -11,7 +11,7 @@ extension Rules {
       return [
         Finding(
           .notPermitted, .unknown, of: names.only, "\(list(names)) \(verb) to be checked: \(error.reason)",
-          remedy: error.remedy)
+          remedy: error.remedyWithCommands)
       ]
     }
     guard observation.members.isEmpty, let learner = observation.reached.first(where: \.isLearner) else { return [] }
@@ -56,7 +56,7 @@ extension Rules {
 
   private static func unresponsive(
     _ code: Finding.Code, _ severity: Finding.Severity, _ probe: Probe, reason: String, remedy: String?,
-    run commands: [String] = []
+    run commands: [SuggestedCommand] = []
   ) -> Finding {
     Finding(
       code, severity, of: probe.name, "\(probe.nameAndEndpoint) does not answer: \(reason)",
@@ -68,7 +68,7 @@ extension Rules {
     let mayBeHealthy = observation.isAtPrompt || observation.probes.contains(where: \.isInaccessible)
     let severity: Finding.Severity = mayBeHealthy ? .unknown : .unhealthy
     return unresponsive(
-      .noAnswer, severity, probe, reason: failureReason(probe, observation), remedy: probe.failure?.remedy)
+      .noAnswer, severity, probe, reason: failureReason(probe, observation), remedy: probe.failure?.remedyWithCommands)
   }
 
   /// The remedy doesn't suggest a restart, because a member that was removed must not be started again.
@@ -83,17 +83,17 @@ extension Rules {
 
   private static func down(_ probe: Probe, _ observation: Observation) -> Finding {
     var reason = failureReason(probe, observation)
-    func finding(remedy: String?, run commands: [String] = []) -> Finding {
+    func finding(remedy: String?, run commands: [SuggestedCommand] = []) -> Finding {
       unresponsive(.memberDown, .degraded, probe, reason: reason, remedy: remedy, run: commands)
     }
-    if observation.isLab { return finding(remedy: "start it", run: [probe.failure?.remedy].compactMap(\.self)) }
+    if observation.isLab { return finding(remedy: "start it", run: probe.failure?.commands ?? []) }
     if probe.mayRespondLater {
       return finding(
         remedy: "it may be frozen, out of file descriptors, or waiting for its peers after a start: see its log")
     }
     if observation.isConnected(probe.member) == true {
       reason += "; its peers are connected to it"
-      if probe.failure?.connectionProblem?.involvesCertificate == true, let remedy = probe.failure?.remedy {
+      if probe.failure?.connectionProblem?.involvesCertificate == true, let remedy = probe.failure?.remedyWithCommands {
         return finding(remedy: remedy)
       }
       return finding(remedy: "it runs, so check this address, and the way there")
@@ -105,12 +105,14 @@ extension Rules {
         "\(probe.name) is not connected to \(peers), and not reachable from here",
         remedy: "see whether it runs, and whether it and \(peers) reach each other at their peer URLs")
     }
-    if let failure = probe.failure, failure.connectionProblem != .refused { return finding(remedy: failure.remedy) }
+    if let failure = probe.failure, failure.connectionProblem != .refused {
+      return finding(remedy: failure.remedyWithCommands)
+    }
     // Replacing a member discards its data, so that command is only mentioned and not offered as the one to run.
     guard let member = probe.member, let replacement = observation.replacementCommands(for: member).first else {
       return finding(remedy: "start it with the folder that it has")
     }
-    return finding(remedy: "start it; only if its folder is lost: `\(replacement)`")
+    return finding(remedy: "start it; only if its folder is lost: `\(replacement.text)`")
   }
 
   private static func unknown(_ probe: Probe, _ observation: Observation) -> Finding {
@@ -150,5 +152,15 @@ extension Rules {
     return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map {
       Finding(.memberError, .degraded, of: probe.name, "\(probe.name) reports: \($0)", remedy: "see its log")
     }
+  }
+}
+
+extension EtcdError {
+  /// The remedy, with its commands in the text. Unlike a finding's commands, they aren't meant for healthy endpoints.
+  fileprivate var remedyWithCommands: String? {
+    if commands.isEmpty { return remedy }
+    let quoted = commands.map { "`\($0.textWithEndpoints)`" }.joined(separator: ", then ")
+    guard let remedy else { return "run \(quoted)" }
+    return "\(remedy): \(quoted)"
   }
 }

@@ -125,7 +125,7 @@ extension Rules {
     let problem = compactedRevision > 0 ? "has not been compacted for a day" : "was never compacted"
     let revisionsPerKey = Double(revisions) / Double(max(1, keyCount))
     let kept = min(revisions / 10, keptRevisionsMax)
-    let compaction = "compaction \(revision - kept) --physical \(SpaceRepair.timeoutFlag)"
+    let compaction: SuggestedCommand = "compaction \(revision - kept) --physical \(syntax: SpaceRepair.timeoutFlag)"
     return [
       Finding(
         .uncompactedHistory, .warning,

@@ -159,7 +159,7 @@ extension [Finding] {
 }
 
 extension Observation {
-  fileprivate var commandsForUnknownCause: [String] { isLab ? labHealCommands : healthCommands }
+  fileprivate var commandsForUnknownCause: [SuggestedCommand] { isLab ? labHealCommands : healthCommands }
 
   /// How many seconds longer the typical request takes than the network and this client's own delays explain.
   fileprivate func excessLatency(at probe: Probe) -> Double {
