@@ -8,13 +8,13 @@ extension Diagnosis {
     }
     let tolerance =
       switch bestCase {
-      case 0: "no more members may fail"
-      case 1: "1 more member may fail"
-      default: "\(bestCase) more members may fail"
+      case 0: "the cluster cannot tolerate another member failure"
+      case 1: "the cluster can tolerate 1 more failure"
+      default: "the cluster can tolerate \(bestCase) more failures"
       }
     if spareMembers != nil { return tolerance }
     let names = Set(observation.uncheckedLinks.joined()).map(observation.name(of:)).sorted()
-    return "\(tolerance) only if \(list(names)) reach each other, which can't be seen from here"
+    return "\(tolerance) only if \(proseList(names)) can reach each other, which cannot be checked from this machine"
   }
 
   package var text: String { text(withEndpoints: false, formatter: \.plainLine) }
@@ -31,7 +31,7 @@ extension Diagnosis {
       var text = finding.text
       if !similar.isEmpty, let groupText = finding.groupText {
         let names = ([finding] + similar).compactMap(\.member)
-        text = groupText.beforeNames + list(names) + groupText.afterNames
+        text = groupText.beforeNames + proseList(names) + groupText.afterNames
       } else if withEndpoints, let probe = observation.probes.first(where: { $0.name == finding.member }),
         !text.contains(probe.endpoint)
       {

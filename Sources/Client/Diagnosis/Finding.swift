@@ -105,7 +105,10 @@ package struct Finding: Sendable, Equatable {
   package var severity: Severity
   /// Nil if the finding concerns the whole cluster.
   package var member: String?
-  package var text: String
+  package let text: String
+  /// The wording for an error. `cluster-health` fails with it if its lines about the members don't explain the verdict.
+  /// Scripts may match that error, so a clearer ``text`` for such a finding is passed as `plainly`.
+  package let message: String
   package var measure: Measure?
   package var remedy: String?
   /// The commands that carry out the remedy, in order. They are safe to run in the observed state.
@@ -113,13 +116,14 @@ package struct Finding: Sendable, Equatable {
   var groupText: GroupText?
 
   init(
-    _ code: Code, _ severity: Severity, of member: String? = nil, _ text: String, _ measure: Measure? = nil,
-    remedy: String? = nil, run commands: [SuggestedCommand] = []
+    _ code: Code, _ severity: Severity, of member: String? = nil, _ message: String, plainly text: String? = nil,
+    _ measure: Measure? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = []
   ) {
     self.code = code
     self.severity = severity
     self.member = member
-    self.text = text
+    self.text = text ?? message
+    self.message = message
     self.measure = measure
     self.remedy = remedy
     self.commands = commands

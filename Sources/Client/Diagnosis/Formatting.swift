@@ -20,6 +20,12 @@ func whole(_ value: Double) -> Int64 { Int64(figure: value) }
 /// `a, b, c`
 func list(_ items: [String]) -> String { items.joined(separator: ", ") }
 
+/// `a, b and c`
+func proseList(_ items: [String], conjunction: String = "and") -> String {
+  guard items.count > 1, let last = items.last else { return list(items) }
+  return "\(list(items.dropLast())) \(conjunction) \(last)"
+}
+
 /// Quotes a key if it contains unusual characters.
 func keyText(_ key: Data) -> String {
   let text = String(decoding: key, as: UTF8.self)

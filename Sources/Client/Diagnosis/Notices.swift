@@ -15,15 +15,15 @@ package struct Notices {
 
   /// The findings that are announced, each with the notice for its resolution.
   private static let resolutions: [Finding.Code: String] = [
-    .noSpaceAlarm: "the alarm NOSPACE is cleared: writes are accepted again",
-    .corruptAlarm: "the alarm CORRUPT is cleared",
-    .quota: "the databases have room again",
-    .memberCutOff: "is no longer cut off",
-    .memberStalled: "is no longer stalled",
-    .defragmenting: "has finished defragmenting",
-    .foreignCluster: "no longer answers for another cluster",
-    .twoLeaders: "there are no longer two leaders",
-    .dataDiffers: "no longer shows different revisions",
+    .noSpaceAlarm: "the NOSPACE alarm was cleared: writes are accepted again",
+    .corruptAlarm: "the CORRUPT alarm was cleared",
+    .quota: "the databases are no longer close to their quota",
+    .memberCutOff: "is no longer cut off from the leader",
+    .memberStalled: "is serving requests again",
+    .defragmenting: "finished defragmenting",
+    .foreignCluster: "no longer reports a different cluster ID",
+    .twoLeaders: "the cluster no longer has two leaders",
+    .dataDiffers: "no longer reports inconsistent revisions",
   ]
   /// A normal election can leave a single poll without a leader, which isn't worth a notice.
   private static let leaderlessPollsBeforeNotice = 2
@@ -51,11 +51,11 @@ package struct Notices {
       let condition = observation.condition(of: probe)
       if condition == .down, downSince[probe.endpoint] == nil {
         downSince[probe.endpoint] = probe.time
-        let reason = probe.failure?.reason ?? "another member has its address"
-        sentences.append("\(probe.endpoint) does not answer: \(reason)")
+        let reason = probe.failure?.reason ?? "a different member is now using this address"
+        sentences.append("\(probe.endpoint) is not responding: \(reason)")
       } else if condition.isRunning, let since = downSince.removeValue(forKey: probe.endpoint) {
         hasMemberReturned = true
-        let state = condition == .unreachable ? "is connected to its peers" : "answers"
+        let state = condition == .unreachable ? "is connected to its peers" : "is responding"
         sentences.append("\(probe.endpoint) \(state) again after \((probe.time - since).components.seconds) s")
       }
     }
@@ -81,7 +81,7 @@ package struct Notices {
     if diagnosis.findings.contains(where: { $0.code == .noQuorum || $0.code == .noLeader }) {
       leaderlessPolls += 1
       guard leaderlessPolls == Self.leaderlessPollsBeforeNotice else { return nil }
-      return "there is no leader: writes wait until more than half of the members are up"
+      return "there is no leader: writes are blocked until a majority of the members can elect one"
     }
     let wasLeaderless = isLeaderless
     leaderlessPolls = 0
@@ -89,19 +89,19 @@ package struct Notices {
     let statuses = observation.serving.compactMap(\.status).filter { $0.leader != 0 }
     guard let status = statuses.max(by: { $0.raftTerm < $1.raftTerm }) else {
       guard wasLeaderless, !observation.serving.isEmpty else { return nil }
-      return "there is a leader: writes continue"
+      return "a leader was elected: writes are accepted again"
     }
     let previous = leadership
     leadership = .init(member: status.leader, term: status.raftTerm)
     let name = observation.name(of: status.leader)
-    if wasLeaderless { return "\(name) is the leader: writes continue (term \(status.raftTerm))" }
+    if wasLeaderless { return "\(name) is the leader: writes are accepted again (term \(status.raftTerm))" }
     guard let previous else { return nil }
     if previous.member != status.leader {
       return "\(name) is the new leader, replacing \(observation.name(of: previous.member)) (term \(status.raftTerm))"
     }
     // A new term with the same leader suggests a restart. If a poll saw the member down, that was already announced.
     guard previous.term < status.raftTerm, !hasMemberReturned else { return nil }
-    return "\(name) was elected again (term \(status.raftTerm))"
+    return "\(name) was re-elected as leader (term \(status.raftTerm))"
   }
 
   private mutating func findingNotices(_ diagnosis: Diagnosis) -> [String] {
@@ -118,9 +118,9 @@ package struct Notices {
       guard isConfirmed, !announced.contains(subject) else { continue }
       announced.append(subject)
       if finding.commands.first?.text == SpaceRepair.command.text {
-        notices.append("\(finding.text): see `fix nospace`")
+        notices.append("\(finding.text); run `fix nospace` to fix this")
       } else {
-        notices.append("\(finding.text): see `status`")
+        notices.append("\(finding.text); see `status` for details")
       }
     }
     let resolved = announced.filter { !current.contains($0) }
@@ -146,7 +146,7 @@ package struct Notices {
     if failure?.reason == newConnectionFailure { return [] }
     newConnectionFailure = failure?.reason
     guard let failure else { return ["new connections are possible again"] }
-    var notice = "new connections fail, although this one still works: \(failure.reason)"
+    var notice = "new connections fail, although the current connection still works: \(failure.reason)"
     if let remedy = failure.remedy { notice += "\n  remedy: \(remedy)" }
     for command in failure.commands { notice += "\n  \(command.promptLine)" }
     return [notice]

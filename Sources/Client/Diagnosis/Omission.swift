@@ -35,13 +35,14 @@ extension Omission.Check {
   fileprivate func title(for members: [String]) -> String {
     let subject: String
     switch self {
-    case .member: return list(members)
-    case .metrics: subject = "disk, links, requests, history and watchers"
-    case .contents: subject = "what fills the store"
-    case .churn: subject = "which keys change most"
+    case .member: return proseList(members)
+    case .metrics: subject = "the disk, network, requests, history and watchers"
+    case .contents: subject = "which keys use the most space"
+    case .churn: subject = "which keys change most often"
+    case .hashes: subject = "whether all members have the same data"
     default: subject = "the \(rawValue)"
     }
     if members.isEmpty { return subject }
-    return "\(subject) of \(list(members))"
+    return "\(subject) of \(proseList(members))"
   }
 }

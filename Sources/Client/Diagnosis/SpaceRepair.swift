@@ -23,26 +23,31 @@ package struct SpaceRepair: Sendable {
     let unreachable = observation.probes(.unreachable, .unknown).map(\.name)
     if !unreachable.isEmpty {
       throw Self.refusal(
-        cause: "\(list(unreachable)) can't be reached from here, and would stay full",
-        remedy: "give an address for each member with --endpoints, or run this where their client URLs work")
+        cause: "\(proseList(unreachable)) cannot be reached from this machine, and every member must be defragmented",
+        remedy: """
+          pass an address for each member with --endpoints, or run the command on a machine that can reach all client \
+          URLs
+          """)
     }
     if let learner = Self.fullLearners(observation).first {
       throw Self.refusal(
-        cause: "the learner \(learner.title) would stay full", remedy: Self.learnerRemedy(learner, observation))
+        cause: "the database of the learner \(learner.title) would stay full",
+        remedy: Self.learnerRemedy(learner, observation))
     }
     if let contents = observation.contents, let quota = observation.fullest?.quota,
       Double(contents.bytes) >= Double(quota) * Limits.quotaFault
     {
-      throw Self.refusal(cause: "a compaction would not make room", remedy: Self.keysRemedy(contents))
+      throw Self.refusal(cause: "compacting the history would not free enough space", remedy: Self.keysRemedy(contents))
     }
     guard let revision = observation.serving.compactMap(\.revision).min() else {
-      throw Self.refusal(cause: "no member tells its revision")
+      throw Self.refusal(cause: "no member reported its current revision")
     }
     self.revision = revision
     defragmentation = DefragmentationPlan(observation)
     var warnings = defragmentation.warnings
     if defragmentation.leftOut.contains(where: { !$0.isLearner }) {
-      warnings.append("if the alarm returns with a member that is left out, run `fix nospace` again")
+      warnings.append(
+        "a skipped member may raise the NOSPACE alarm when it rejoins; if it does, run `fix nospace` again")
     }
     self.warnings = warnings
   }
@@ -65,7 +70,8 @@ package struct SpaceRepair: Sendable {
     if diagnosis.observation.isRaised(.corrupt) {
       throw EtcdError(
         .failedPrecondition, "the alarm CORRUPT is raised, too, and must be resolved first",
-        cause: "no alarm was disarmed", remedy: Remedy.differingData())
+        plainly: "the CORRUPT alarm is also raised and must be resolved first; no alarm was disarmed",
+        remedy: Remedy.differingData())
     }
     let obstacle = diagnosis.findings.first { finding in
       switch finding.code {
@@ -79,8 +85,9 @@ package struct SpaceRepair: Sendable {
     throw refusal(cause: obstacle.text)
   }
 
-  private static func refusal(cause: String, remedy: String = "see `status`") -> EtcdError {
-    EtcdError(.failedPrecondition, "cannot make room", cause: cause, remedy: remedy)
+  private static func refusal(cause: String, remedy: String = "see `status` for details") -> EtcdError {
+    EtcdError(
+      .failedPrecondition, "cannot make room", plainly: "cannot free database space", cause: cause, remedy: remedy)
   }
 
   /// Includes the learners whose size or quota is unknown.
@@ -91,8 +98,9 @@ package struct SpaceRepair: Sendable {
   static func learnerRemedy(_ learner: Member, _ observation: Observation) -> String {
     let argument = observation.word(for: learner)
     return """
-      etcd can't defragment the learner \(learner.title), which would raise the alarm again. First `member promote \
-      \(argument)`, or `member remove \(argument)` and add it again afterwards
+      etcd cannot defragment a learner, so \(learner.title) would raise the NOSPACE alarm again. Before freeing space, \
+      either promote it with `member promote \(argument)`, or remove it with `member remove \(argument)` and add it \
+      back later
       """
   }
 
@@ -101,15 +109,15 @@ package struct SpaceRepair: Sendable {
     if let contents = observation.contents, let quota = observation.fullest?.quota, contents.bytes > quota / 2 {
       return keysRemedy(contents)
     }
-    return "restart the members with a larger --quota-backend-bytes; `du` shows how much of the space the keys take"
+    return "restart the members with a larger --quota-backend-bytes; `du` shows how much space the keys use"
   }
 
   /// The remedy for a database that is filled by current keys rather than by history.
   package static func keysRemedy(_ contents: Contents?) -> String {
-    let largest = contents?.largest.map { " (\($0))" } ?? "; `du` shows where"
+    let largest = contents?.largest.map { " (\($0))" } ?? " (see `du`)"
     return """
-      the keys themselves take the space\(largest). Delete some, which works during the alarm, and run `fix nospace`; \
-      or restart the members with a larger --quota-backend-bytes
+      most of the space is used by current keys\(largest). Delete keys that you no longer need and run `fix nospace`, \
+      or restart the members with a larger --quota-backend-bytes. Deletes work even while the NOSPACE alarm is raised
       """
   }
 }

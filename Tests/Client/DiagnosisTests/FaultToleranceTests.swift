@@ -19,7 +19,9 @@ struct FaultToleranceTests {
   @Test("Followers that have lost each other leave no fault tolerance, and keep the leader from being stopped")
   func closedLink() {
     let scene = scene(of: 3, cut: [["b", "c"]])
-    #expect(scene.findings == ["link-down b"] && scene.diagnosis.spareText == "no more members may fail")
+    #expect(
+      scene.findings == ["link-down b"]
+        && scene.diagnosis.spareText == "the cluster cannot tolerate another member failure")
     #expect(scene.members.map { scene.observation.objection(toStopping: $0) != nil } == [true, false, false])
   }
 
@@ -53,7 +55,8 @@ struct FaultToleranceTests {
     for name in ["b", "c"] { scene.stop(name, isGiven: false) }
     #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.spareMembers == nil)
     #expect(
-      scene.diagnosis.spareText == "1 more member may fail only if b, c reach each other, which can't be seen from here"
+      scene.diagnosis.spareText
+        == "the cluster can tolerate 1 more failure only if b and c can reach each other, which cannot be checked from this machine"
     )
   }
 
@@ -67,7 +70,7 @@ struct FaultToleranceTests {
         Certificate(use: .peer, member: $0, subject: $0, notAfter: .distantFuture)
       }
     }
-    #expect(healthy.diagnosis.spareText == "1 more member may fail")
+    #expect(healthy.diagnosis.spareText == "the cluster can tolerate 1 more failure")
     let faults: [(code: String, inject: (inout Scene) -> Void)] = [
       ("certificate-expired", { $0.certificates[2].notAfter = .now - 60 }),
       ("certificate-unfit", { $0.certificates[2].notBefore = .now + 3600 }),
@@ -94,5 +97,12 @@ struct FaultToleranceTests {
     var scene = scene(of: 3).with { $0.grow("a", Scene.connections(to: ["b", "c"])) }
     scene.window?.initiallyDown = [0xc]
     #expect(scene.findings == ["member-restarted c"] && scene.diagnosis.spareMembers == 0)
+  }
+
+  @Test("A finding that cluster-health can fail with keeps the message that scripts match")
+  func errorMessage() {
+    let finding = scene(of: 3, cut: [["b", "c"]]).diagnosis.findings.first
+    #expect(finding?.message == "b and c can't connect to each other, at least in one direction")
+    #expect(finding?.text == "b is disconnected from c in one or both directions")
   }
 }

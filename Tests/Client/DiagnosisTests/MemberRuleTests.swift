@@ -21,14 +21,15 @@ struct MemberRuleTests {
     #expect(
       scene.diagnosis.text == """
         cluster is degraded
-          c at c:2379 does not answer: connection refused
-            remedy: start it; only if its folder is lost: `member replace c`
+          c at c:2379 is not responding: connection refused
+            remedy: the member appears to be stopped; start it with its existing data directory. \
+        Use `member replace c` only if that directory is lost
         """)
     #expect(scene.diagnosis.spareMembers == 0)
     scene.stop("a")
     scene.cutOff("b")
     #expect(scene.findings == ["no-quorum", "member-down a", "member-down c"])
-    #expect(scene.diagnosis.text.contains("start 1 more: 1 of 3 members answers, and 2 are needed"))
+    #expect(scene.diagnosis.text.contains("1 of 3 members is up, but quorum requires 2, so start 1 more"))
     #expect(scene.commands == ["snapshot save survivor.db --endpoints b:2379"])
     scene.stop("b")
     #expect(scene.diagnosis.verdict == .unhealthy)
@@ -82,7 +83,7 @@ struct MemberRuleTests {
     var scene = Scene()
     scene["c"].isGiven = false
     scene["c"].header = scene["a"].header
-    #expect(scene.diagnosis.findings.map(\.text) == ["c at c:2379 does not answer: its address leads to a"])
+    #expect(scene.diagnosis.findings.map(\.text) == ["c at c:2379 is not responding: its address leads to a"])
   }
 
   @Test("The address of a removed member doesn't make a cluster unhealthy")
@@ -110,11 +111,12 @@ struct MemberRuleTests {
     for scene in [cutOff, stalled] {
       #expect(
         scene.observation.loss(ofMember: 0xb)
-          == "b is up and healthy; 2 of 2 members must then be up for writes, and only 1 would be")
+          == "b is up and healthy; after the removal, quorum will require 2 of 2 members, but only 1 would be available"
+      )
     }
     #expect(
       cutOff.observation.loss(ofMember: 0xc)
-        == "c is up, but knows no leader; 2 of 2 members must then be up for writes")
+        == "c is up, but knows no leader; after the removal, quorum will require 2 of 2 members")
     #expect(cutOff.observation.loss(ofMember: 1) == nil)
   }
 
@@ -203,14 +205,14 @@ struct MemberRuleTests {
     var scene = Scene()
     for name in ["a", "b"] { scene[name].status?.version = "3.7.1" }
     scene.grow("c", "etcd_server_go_version{server_go_version=\"none (Swift)\"} 1")
-    #expect(scene.diagnosis.text == "cluster is healthy\n  note: c runs etch, beside etcd 3.7.1")
+    #expect(scene.diagnosis.text == "cluster is healthy\n  note: c runs etch, while other members run etcd 3.7.1")
     scene["a"].status?.downgradeInfo = .with {
       $0.enabled = true
       $0.targetVersion = "3.5.0"
     }
-    #expect(scene.diagnosis.text.contains("c runs etch, which takes no part in one"))
+    #expect(scene.diagnosis.text.contains("c runs etch, which does not support downgrades"))
     scene.grow("c")
-    #expect(scene.diagnosis.findings.map(\.text) == ["a downgrade to 3.5 is enabled, and a, b run 3.7.1"])
+    #expect(scene.diagnosis.findings.map(\.text) == ["a downgrade to 3.5 is enabled, but a and b run 3.7.1"])
   }
 
   @Test("Certificates that expire together share a sentence, and short-lived ones cause no warning")
@@ -219,7 +221,7 @@ struct MemberRuleTests {
     let end = Date.now + 80_000
     scene.certificates = ["a", "b", "c"].map { Certificate(use: .server, member: $0, subject: $0, notAfter: end) }
     #expect(scene.findings.count == 3 && scene.diagnosis.text.split(separator: "\n").count == 3)
-    #expect(scene.diagnosis.text.contains("the server certificates of a, b, c end in 22 hours"))
+    #expect(scene.diagnosis.text.contains("the server certificates of a, b and c expire in 22 hours"))
     for index in 0..<3 { scene.certificates[index].notBefore = .now - 3600 }
     #expect(scene.findings == [])
   }
@@ -252,5 +254,15 @@ struct MemberRuleTests {
     var observation = scene.observation
     observation.labQuorum = LabQuorum(voterCount: 3, reachableCount: 2)
     #expect(Diagnosis(observation).findings.flatMap(\.commands) == ["lab start c"])
+  }
+
+  @Test("During a replacement, the new member's endpoint is not called obsolete")
+  func endpointOfUnstartedMember() {
+    var scene = Scene().with { $0.stop("c") }
+    scene["c"].member = nil
+    #expect(scene.with { $0.members.removeLast() }.advice.contains("omit it"))
+    scene.members[2].name = ""
+    scene.probes.append(Probe(endpoint: "http://c:2380", isGiven: false, member: scene.members[2]))
+    #expect(scene.advice.contains("may belong to the new member") && !scene.advice.contains("omit it"))
   }
 }

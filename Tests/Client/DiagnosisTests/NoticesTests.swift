@@ -25,7 +25,7 @@ struct NoticesTests {
     let down = healthy.with { $0.stop("c", isGiven: false) }
     #expect(
       announced(healthy, healthy, down, down, healthy).sentences
-        == [[], [], ["c:2379 does not answer: connection refused"], [], ["c:2379 answers again after 2 s"]])
+        == [[], [], ["c:2379 is not responding: connection refused"], [], ["c:2379 is responding again after 2 s"]])
   }
 
   @Test("Of members that disagree about the leader, the one with the newest term is right")
@@ -34,15 +34,15 @@ struct NoticesTests {
     #expect(
       announced(healthy, changing, healthy.with { $0.elect("c", term: 3) }, healthy.with { $0.elect("c", term: 4) })
         .sentences
-        == [[], ["c is the new leader, replacing a (term 3)"], [], ["c was elected again (term 4)"]])
+        == [[], ["c is the new leader, replacing a (term 3)"], [], ["c was re-elected as leader (term 4)"]])
   }
 
   @Test("A lost quorum is reported, but not a short election")
   func quorum() {
     #expect(
       announced(healthy, leaderless, healthy, leaderless, leaderless, leaderless, healthy).sentences == [
-        [], [], [], [], ["there is no leader: writes wait until more than half of the members are up"], [],
-        ["a is the leader: writes continue (term 2)"],
+        [], [], [], [], ["there is no leader: writes are blocked until a majority of the members can elect one"], [],
+        ["a is the leader: writes are accepted again (term 2)"],
       ])
     #expect(announced(leaderless, leaderless).outage == "no leader 3/3")
     let alone = leaderless.with { $0.stop("a") }.with { $0.stop("b") }
@@ -55,7 +55,8 @@ struct NoticesTests {
     let scene = healthy.with { $0.cutOff(name) }.with { $0.probes.reverse() }
     #expect(announced(scene, scene, scene).outage == nil)
     let sentences = announced(scene, scene, scene, healthy).sentences
-    #expect(sentences.map(\.count) == [0, 1, 0, 1] && sentences.last == ["\(name) is no longer cut off"])
+    #expect(
+      sentences.map(\.count) == [0, 1, 0, 1] && sentences.last == ["\(name) is no longer cut off from the leader"])
   }
 
   @Test("A database is reported when it is nearly full, when it is full, and when there is room again")
@@ -64,9 +65,9 @@ struct NoticesTests {
     let full = nearly.with { $0.alarms = [.with { $0.alarm = .nospace }] }
     #expect(
       announced(nearly, full, full, healthy).sentences == [
-        ["the database of a has reached 90% of its quota: see `fix nospace`"],
-        ["a database is full (alarm NOSPACE), so nothing can be written: see `fix nospace`"], [],
-        ["the alarm NOSPACE is cleared: writes are accepted again"],
+        ["the database of a has reached 90% of its quota; run `fix nospace` to fix this"],
+        ["a database is full (alarm NOSPACE), so nothing can be written; run `fix nospace` to fix this"], [],
+        ["the NOSPACE alarm was cleared: writes are accepted again"],
       ])
   }
 
@@ -88,7 +89,7 @@ struct NoticesTests {
     #expect(notices.sentences(afterNewConnection: nil) == [])
     #expect(
       notices.sentences(afterNewConnection: expired) == [
-        "new connections fail, although this one still works: it expired\n  remedy: renew it"
+        "new connections fail, although the current connection still works: it expired\n  remedy: renew it"
       ])
     #expect(notices.sentences(afterNewConnection: expired) == [])
     #expect(notices.sentences(afterNewConnection: nil) == ["new connections are possible again"])

@@ -94,7 +94,7 @@ struct RollingPlanTests {
     #expect(refusal("b", in: Scene().with { $0.stop("c") }).contains("c does not answer"))
     #expect(refusal("b", in: adding(at: elsewhere, to: Scene())).contains("member remove d"))
     #expect(refusal("b", at: c.peerUrls, in: Scene()).contains("belongs to c"))
-    #expect(refusal("a", in: Scene(probes: [Scene.probe("a")], members: [a])).contains("give a new URL"))
+    #expect(refusal("a", in: Scene(probes: [Scene.probe("a")], members: [a])).contains("specify a new peer URL"))
   }
 
   @Test("A member seems defragmented only beside a larger one, and a faulty release is named")

@@ -25,7 +25,7 @@ struct SpaceRuleTests {
       scene(900).diagnosis.text == """
         cluster is healthy
           warning: the database of b has reached 90% of its quota
-            remedy: drop the history, and give its space back
+            remedy: compact the history and defragment the members to free space
             run: fix nospace
         """)
     #expect(scene(970).diagnosis.verdict == .degraded)
@@ -42,7 +42,7 @@ struct SpaceRuleTests {
     observation.contents = Contents(bytes: 900, directories: [Data("/events/".utf8): 900])
     #expect(Diagnosis(observation).findings.flatMap(\.commands) == ["du"])
     for index in scene.probes.indices { scene.probes[index].status?.dbSizeQuota = 2 << 30 }
-    #expect(scene.diagnosis.text.contains("no database takes more than 1% of its quota"))
+    #expect(scene.diagnosis.text.contains("no database uses more than 1% of its quota"))
   }
 
   @Test("A defragmentation is offered only while every member works")
@@ -61,7 +61,8 @@ struct SpaceRuleTests {
     scene.grow()
     scene["b"].status?.dbSize = 600
     #expect(
-      scene.diagnosis.findings.first?.text.hasSuffix("60% of its quota, and at this rate is full in 3 minutes") == true)
+      scene.diagnosis.findings.first?.text.hasSuffix(
+        "60% of its quota, and at its current growth rate will be full in 3 minutes") == true)
   }
 
   @Test("History that is never compacted is named, and a tenth of it is kept")
@@ -97,7 +98,7 @@ struct SpaceRuleTests {
     #expect(try SpaceRepair(full.diagnosis).defragmentation.members.map(\.name) == ["b", "c", "a"])
     let plan = try SpaceRepair(full.with { $0.stop("b") }.diagnosis)
     #expect(plan.defragmentation.members.map(\.name) == ["c", "a"])
-    #expect(plan.warnings.first?.hasPrefix("b is left out") == true)
+    #expect(plan.warnings.first?.hasPrefix("b will be skipped") == true)
   }
 
   @Test("There is no plan that would lose the history in vain")
@@ -106,11 +107,19 @@ struct SpaceRuleTests {
       scene.stop("c", isGiven: false)
       scene["a"].metrics = Scene.page("a", "etcd_network_active_peers{Remote=\"c\"} 1")
     }
-    #expect(refusal(hidden)?.contains("c can't be reached from here") == true)
+    #expect(refusal(hidden)?.contains("c cannot be reached from this machine") == true)
     #expect(refusal(full.with { $0["c"].status?.isLearner = true })?.contains("member promote c") == true)
     #expect(refusal(full.with { $0.alarms.append(.with { $0.alarm = .corrupt }) })?.contains("CORRUPT") == true)
     #expect(refusal(full.with { $0["c"].status?.leader = 0xc })?.contains("split") == true)
     let contents = Contents(bytes: 990, directories: [Data("/events/".utf8): 990])
     #expect(refusal(full, contents: contents)?.contains("/events/ 990 B") == true)
+  }
+
+  @Test("The remedy for a full database waits for a defragmentation that is in progress")
+  func duringDefragmentation() {
+    var scene = full
+    scene["c"].read = .failure(.timeout)
+    scene["c"].metrics = Scene.page("c", "etcd_disk_defrag_inflight 1")
+    #expect(scene.advice.contains("first wait for c to finish defragmenting") && !full.advice.contains("wait"))
   }
 }

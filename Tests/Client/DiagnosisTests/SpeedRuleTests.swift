@@ -22,9 +22,9 @@ struct SpeedRuleTests {
     #expect(
       scene.diagnosis.text == """
         cluster is degraded
-          the disk of a is slow: an fsync takes 600 ms; the limit is 100 ms
-            remedy: give it a faster disk, or one that nothing else writes to. It is the leader and delays every write, \
-        so let another member lead
+          the disk of a is slow: a WAL fsync takes 600 ms; the threshold is 100 ms
+            remedy: move the data directory to a faster or dedicated disk. As the leader, a delays every write, \
+        so transfer leadership to another member
             run: move-leader c
         """)
     scene.grow("c", histogram(.fsync, [0.4, 0.4]))
@@ -53,8 +53,8 @@ struct SpeedRuleTests {
     scene.time("b", read: 300...900, write: 500...1100)
     scene.grow("b", histogram(.fsync, [0.001, 0.001]))
     #expect(scene.findings == ["slow-answers b"] && scene.diagnosis.verdict == .degraded)
-    #expect(scene.diagnosis.text.contains("clients of b wait: a write takes 800 ms, and a read takes 600 ms"))
-    #expect(scene.advice.contains("the cause is unknown. The log is synced quickly at b.") && scene.commands == [])
+    #expect(scene.diagnosis.text.contains("requests to b are slow: a write takes 800 ms, and a read takes 600 ms"))
+    #expect(scene.advice.contains("the cause is unknown. WAL fsyncs are fast on b.") && scene.commands == [])
     scene.grow("b", histogram(.fsync, [0.4, 0.4]))
     #expect(scene.findings == ["slow-disk b"])
   }
@@ -206,8 +206,8 @@ struct SpeedRuleTests {
     }
     #expect(
       scene.diagnosis.omissions.sentences == [
-        "not checked: disk, links, requests, history and watchers of a, b: no metrics (404); "
-          + "if they have another port, give --metrics-urls"
+        "not checked: the disk, network, requests, history and watchers of a and b: no metrics (404); "
+          + "if metrics are served on a separate port, pass --metrics-urls"
       ])
   }
 
@@ -218,5 +218,14 @@ struct SpeedRuleTests {
     #expect(page[.ranges] == 2500 && page[.hasLeader] == nil && page.memberID == nil)
     #expect(MetricsPage("etcd_mvcc_range_total 1").growth(since: page) == nil)
     #expect([9.223372036854775807e18, 2048, .nan].map(Int64.init(figure:)) == [.max, 2048, 0])
+  }
+
+  @Test("The cause of slow responses is not called unknown if the report warns about client load")
+  func suspectedLoad() {
+    var scene = sampled(1, 1, 1)
+    scene.time("b", read: 300...900, write: 500...1100)
+    scene.grow("b", "grpc_server_handled_total{grpc_method=\"Authenticate\"} 100")
+    #expect(scene.findings == ["slow-answers b", "frequent-logins b"])
+    #expect(scene.advice.contains("frequent logins reported below") && !scene.advice.contains("unknown"))
   }
 }

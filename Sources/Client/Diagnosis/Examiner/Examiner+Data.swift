@@ -30,7 +30,7 @@ extension Examiner {
   private func runDataChecks(_ observation: inout Observation, _ window: inout SamplingWindow) async {
     let voters = observation.serving
     guard let source = voters.first else {
-      window.omissions += [.hashes, .leases].map { Omission($0, "no member serves reads") }
+      window.omissions += [.hashes, .leases].map { Omission($0, "no member is serving reads") }
       return
     }
     var failedChecks: [Omission] = []
@@ -48,13 +48,13 @@ extension Examiner {
         try await CommandTimeout.$current.withValue(Self.hashTimeout) { try await hashes(of: voters) }
       }
     } else if observation.voters?.count != 1 {
-      window.omissions.append(Omission(.hashes, "only one voter can be asked"))
+      window.omissions.append(Omission(.hashes, "only one voting member could be queried"))
     }
     let hasSpaceProblem = observation.isShortOfSpace || observation.uncompactedRevisions != nil
     if hasSpaceProblem { observation.contents = await attempt(.contents) { try await Contents(of: etcd) } }
     if observation.contents?.isComplete == false {
       let limit = sizeText(Contents.bytesMax)
-      window.omissions.append(Omission(.contents, "there are more than \(limit) of keys; `du` reads them all"))
+      window.omissions.append(Omission(.contents, "this check reads at most \(limit); use `du` to measure all keys"))
     }
     if hasSpaceProblem || Self.isBusy(source, during: window) {
       window.churn = await attempt(.churn) { try await churn(at: source) }
@@ -63,7 +63,7 @@ extension Examiner {
   }
 
   private static func omissionReason(for error: any Error) -> String {
-    if Task.isCancelled { return "the time was over; `health 30s` has more" }
+    if Task.isCancelled { return "the check ran out of time; specify a longer duration, such as `health 30s`" }
     if let error = error as? EtcdError { return error.shortReason }
     return "\(error)"
   }
@@ -80,7 +80,10 @@ extension Examiner {
     if let size = voters.compactMap(\.sizeInUse).max(), size > Self.hashedBytesMax {
       throw EtcdError(
         .resourceExhausted,
-        "each member would read \(sizeText(size)); `endpoint hashkv --cluster --rev \(revision)` does that")
+        """
+        each member would have to read \(sizeText(size)); to compare the members anyway, use `endpoint hashkv \
+        --cluster --rev \(revision)`
+        """)
     }
     var hasSeenMismatch = false
     for _ in 0..<Self.hashAttempts {
@@ -108,7 +111,7 @@ extension Examiner {
       let revisions = await askAll(voters) { try? await read(at: $0.endpoint).get().revision }
       revision = revisions.compactMap(\.self).min() ?? 0
     }
-    throw EtcdError(.aborted, "compactions came between the members' answers")
+    throw EtcdError(.aborted, "the history was compacted while the members' hashes were being compared")
   }
 
   private func leases(at endpoint: String) async throws(EtcdError) -> SamplingWindow.Leases {

@@ -25,7 +25,8 @@ extension Examiner {
       }
       if probe.metrics == nil {
         let failure = (fromMetricsURLs + attempts).compactMap(\.error).first
-        probe.metricsFailure = failure ?? EtcdError(.notFound, "those that could be read are another's")
+        probe.metricsFailure =
+          failure ?? EtcdError(.notFound, "the metrics that were returned belong to a different server")
       }
       observation.probes[index] = probe
     }
@@ -51,7 +52,7 @@ extension Examiner {
 
   func metrics(at url: String) async -> Result<MetricsPage, EtcdError> {
     guard let source = etcd.unwrapped as? any MetricsSource else {
-      return .failure(EtcdError(.unimplemented, "it has none"))
+      return .failure(EtcdError(.unimplemented, "this node does not provide metrics"))
     }
     return await withTimeLimit { () async throws(EtcdError) in MetricsPage(try await source.metrics(at: url)) }
   }

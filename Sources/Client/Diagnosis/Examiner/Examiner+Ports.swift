@@ -63,7 +63,8 @@ extension Examiner {
     observation.ports.filter { remote?.usesTLS(at: $0.url) == true }.compactMap { port in
       switch port.state {
       case .open, .failsHandshake: nil
-      case .refused, .silent: Omission(.certificates, of: port.member, "no TLS handshake at the \(port.use) port")
+      case .refused, .silent:
+        Omission(.certificates, of: port.member, "could not open a TLS connection to the \(port.use) port")
       }
     }
   }

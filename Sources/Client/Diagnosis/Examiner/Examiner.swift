@@ -267,7 +267,9 @@ extension Probe {
 
   /// A placeholder for a member that has no address that may be contacted.
   fileprivate init(skipping member: Member) {
-    let reason = member.clientUrls.isEmpty ? "it has no client URL" : "this address is not known to lead to it"
+    let reason =
+      member.clientUrls.isEmpty
+      ? "the member has no client URL" : "the address was not tried because it may belong to another cluster"
     self.init(
       endpoint: (member.clientUrls + member.peerUrls).first ?? "", isGiven: false, member: member,
       failure: EtcdError(.unavailable, reason), wasContacted: false)

@@ -37,7 +37,7 @@ extension EtcdError {
   /// Matches etcd's messages, because etcd doesn't always use gRPC's code for a denied permission.
   package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
 
-  var shortReason: String { isDenial ? "not permitted to this user" : reason }
+  var shortReason: String { isDenial ? "the current user does not have permission" : reason }
 
   /// True if etcd responded, but won't serve this client.
   package var isRefusedAccess: Bool {

@@ -17,8 +17,8 @@ package struct Voters: Sendable, Equatable {
 
   /// Says how many voters are running, and how many are needed.
   package var shortage: String {
-    let verb = up == 1 ? "answers" : "answer"
-    return "\(up) of \(count) members \(verb), and \(quorum) are needed"
+    let verb = up == 1 ? "is" : "are"
+    return "\(up) of \(count) members \(verb) up, but quorum requires \(quorum)"
   }
 }
 
@@ -41,15 +41,18 @@ extension Observation {
   /// Why writes might fail while this member is stopped or busy; nil if they are known to continue.
   package func objection(toStopping member: Member) -> String? {
     if member.isLearner { return nil }
-    guard let voters else { return "no member has listed the others" }
+    guard let voters else { return "no endpoint returned the member list" }
     let others = workingVoters.map(\.id).filter { $0 != member.id }
     if others.count < voters.quorum {
       let verb = others.count == 1 ? "is" : "are"
-      return "without \(member.title), only \(others.count) of \(voters.count) members \(verb) known to work"
+      return """
+        without \(member.title), only \(others.count) of \(voters.count) members \(verb) known to be healthy, which is \
+        not a quorum
+        """
     }
     if !canElectLeader(among: others, quorum: voters.quorum, broken: brokenLinks) {
-      let names = list(others.map(name(of:)))
-      return "without \(member.title), no leader could be elected, since \(names) are not all connected"
+      let names = proseList(others.map(name(of:)))
+      return "without \(member.title), no leader could be elected, because of broken connections between \(names)"
     }
     return reconnectionProblems.first { $0.member != member.title }?.text
   }

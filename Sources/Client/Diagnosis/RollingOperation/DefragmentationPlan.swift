@@ -28,7 +28,7 @@ package struct DefragmentationPlan: Sendable {
     members = observation.inTurn(serving.filter { !compact.contains($0) })
     seemDone = compact
     leftOut = observation.members.filter { !$0.name.isEmpty && !serving.contains($0) }
-    let skipWarnings = leftOut.map { "\($0.title) is left out: \(Self.reasonForSkipping($0, observation))" }
+    let skipWarnings = leftOut.map { "\($0.title) will be skipped: \(Self.reasonForSkipping($0, observation))" }
     warnings = skipWarnings + Self.snapshotBugWarnings(observation.serving)
   }
 
@@ -38,9 +38,9 @@ package struct DefragmentationPlan: Sendable {
   }
 
   private static func reasonForSkipping(_ member: Member, _ observation: Observation) -> String {
-    if member.isLearner { return "etcd can't defragment a learner" }
+    if member.isLearner { return "etcd cannot defragment a learner" }
     switch observation.condition(of: member) {
-    case .unreachable, .unknown: return "it can't be reached from here; give its address with --endpoints"
+    case .unreachable, .unknown: return "it cannot be reached from this machine; pass its address with --endpoints"
     default: return "it \(observation.state(of: member))"
     }
   }
@@ -50,8 +50,9 @@ package struct DefragmentationPlan: Sendable {
       guard let fix = missingFix(in: version, among: snapshotBugFixes) else { return nil }
       let names = list(probes.filter { $0.version == version }.map(\.name))
       return """
-        etcd \(version) (\(names)) can corrupt its data if it receives a snapshot while it defragments; \(fix) has \
-        mended that. Snapshots go to members that fall far behind, so choose a time with few writes
+        etcd \(version) (\(names)) can corrupt its data if it receives a snapshot during defragmentation; this bug is \
+        fixed in \(fix). The leader sends snapshots to members that fall far behind, so defragment when there are few \
+        writes
         """
     }
   }

@@ -20,12 +20,12 @@ extension Observation {
   package func loss(ofMember id: UInt64) -> String? {
     guard let member = members.first(where: { $0.id == id }) else { return nil }
     let state = "\(member.title) \(state(of: member))"
-    if member.isLearner { return "\(state), and is a learner" }
+    if member.isLearner { return "\(state); it is a learner" }
     guard let others = voters(without: id) else { return "\(state); it is the only voting member" }
     let text = "\(state); \(others.quorumAfterRemovalText)"
     if others.haveWorkingQuorum { return text }
-    if others.unknown > 0 { return "\(text), and only \(others.working) could be checked" }
-    return "\(text), and only \(others.working) would be"
+    if others.unknown > 0 { return "\(text), but only \(others.working) could be confirmed as healthy" }
+    return "\(text), but only \(others.working) would be available"
   }
 
   /// Why removing this member would certainly lose quorum; nil if it wouldn't, or if that is unknown.
@@ -51,15 +51,15 @@ extension Observation {
     switch condition(of: learner) {
     case .serving, .refusing, .unreachable:
       guard let applied = probe(of: learner)?.status?.raftAppliedIndex, applied < index else { return nil }
-      return "\(learner.title) has applied \(applied) of \(index) entries"
+      return "\(learner.title) has applied \(applied) of \(index) Raft entries"
     case .unknown:
       if var votersAfterPromotion = voters {
         votersAfterPromotion.count += 1
         if votersAfterPromotion.haveWorkingQuorum { return nil }
       }
-      return "the new member can't be seen from here; give its address with --endpoints"
+      return "the new member cannot be reached from this machine; pass its address with --endpoints"
     case .unstarted, .down, .leaderless, .stalled:
-      if isConnected(learner) == true { return "the new member is connected, and is receiving the data" }
+      if isConnected(learner) == true { return "the new member is connected and is receiving data from the leader" }
       if learner.name.isEmpty { return "the new member has not started" }
       return "\(learner.title) \(state(of: learner))"
     case .foreign: return "\(learner.title) \(state(of: learner))"
@@ -68,5 +68,7 @@ extension Observation {
 }
 
 extension Voters {
-  fileprivate var quorumAfterRemovalText: String { "\(quorum) of \(count) members must then be up for writes" }
+  fileprivate var quorumAfterRemovalText: String {
+    "after the removal, quorum will require \(quorum) of \(count) members"
+  }
 }

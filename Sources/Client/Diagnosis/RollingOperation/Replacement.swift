@@ -31,13 +31,13 @@ package struct Replacement: Sendable {
     if let new, !new.name.isEmpty, new.name != name { throw Self.urlInUse(by: new) }
     if let existing = observation.members.first(where: { $0.name == name }), new == nil {
       throw Self.refusal(
-        "there is a member \(name) already",
+        "there is a member \(name) already", plainly: "a member named \(name) already exists",
         remedy: "choose another name, or move the existing member to the new URL with the following command",
         run: ["member replace \(observation.word(for: existing)) \(Self.text(urls))"])
     }
     try Self.checkQuorum(observation)
     if new == nil, let unavailable = observation.absences() {
-      warnings = ["\(unavailable), so etcd may refuse the addition"]
+      warnings = ["\(unavailable), so etcd may refuse to add a member"]
     }
   }
 
@@ -89,18 +89,22 @@ package struct Replacement: Sendable {
     if matches.count > 1 { matches.removeAll { $0 == memberAtURL } }
     guard matches.count <= 1 else {
       let ids = matches.map { memberText($0.id) }
-      throw refusal("\(matches.count) members are called \(nameOrID)", remedy: "give the ID of one: \(list(ids))")
+      throw refusal(
+        "\(matches.count) members are called \(nameOrID)", remedy: "specify the member by its ID: \(list(ids))")
     }
     return matches.first
   }
 
   private static func warnings(assuming learner: Member, replaces nameOrID: String) -> [String] {
     var warnings = [
-      "there is no member \(nameOrID), so the learner at \(text(learner.peerUrls)) is taken for its replacement"
+      "there is no member \(nameOrID), so the learner at \(text(learner.peerUrls)) is assumed to be its replacement"
     ]
     if nameOrID.count >= idLengthMin, UInt64(nameOrID, radix: 16) != nil {
       warnings.append(
-        "the old member's name is not known any more; give it in place of the ID to have it in the settings")
+        """
+        the new member will be named after the old member's ID, because the cluster no longer knows the old name; to \
+        keep the old name, specify it instead of the ID
+        """)
     }
     return warnings
   }
@@ -112,14 +116,20 @@ package struct Replacement: Sendable {
     let isRunning = condition.isAnswering || observation.isConnected(member) == true
     if member.isLearner, promotes, isIntact, isRunning || member.name.isEmpty {
       new = member
-      warnings = ["\(member.title) is a learner, as after an interrupted replacement, so it is only promoted"]
+      warnings = [
+        """
+        \(member.title) is a learner, probably from an interrupted replacement, so it will be promoted instead of \
+        replaced
+        """
+      ]
       return
     }
     // Repeating the command that moved a member must not destroy that member.
     if isURLGiven, isIntact, condition == .serving {
       throw Self.refusal(
         "\(member.title) is at \(Self.text(urls)) already, and works",
-        remedy: "to give it new data all the same, leave out the URL",
+        plainly: "\(member.title) is already at \(Self.text(urls)) and is healthy",
+        remedy: "to discard the member's data and replace it anyway, omit the URL",
         run: ["member replace \(observation.word(for: member))"])
     }
     old = member
@@ -134,31 +144,39 @@ package struct Replacement: Sendable {
     if removesFirst, otherVoters.isEmpty {
       throw Self.refusal(
         "\(old.title) is the only voting member, so its data would be lost",
-        remedy: "give a new URL, at which the new member joins before the old one leaves")
+        remedy: "specify a new peer URL, so that the new member can join before the old member is removed")
     }
     if let unavailable = observation.absences(except: old.id), !otherVoters.allSatisfy(observation.works) {
       throw Self.refusal(
-        message, cause: "\(unavailable), and etcd adds no member meanwhile",
-        remedy:
-          "mend that first; take out a member that is lost for good with `member remove`, and add it again afterwards")
+        message, cause: "\(unavailable), and etcd refuses to add a member while another member is unavailable",
+        remedy: """
+          bring the unavailable members back first. If a member is permanently lost, remove it with `member remove` \
+          and add it back later
+          """)
     }
     if new == nil, let learner = others.first(where: \.isLearner) {
       let argument = observation.word(for: learner)
-      let promotion = observation.works(learner) ? "`member promote \(argument)`" : "start and promote it,"
+      let promotion =
+        observation.works(learner)
+        ? "promote the learner with `member promote \(argument)`" : "start and promote the learner"
       throw Self.refusal(
-        message, cause: "\(learner.title) is a learner, and etcd usually takes only one",
-        remedy: "first \(promotion) or `member remove \(argument)`")
+        message, cause: "\(learner.title) is a learner, and by default etcd allows only one learner at a time",
+        remedy: "first \(promotion), or remove it with `member remove \(argument)`")
     }
     if removesFirst, let obstacle = observation.obstacle(toRemoving: old) {
       throw Self.refusal(message, cause: obstacle)
     }
     let corrupt = observation.suspects
     if !corrupt.isEmpty, !corrupt.contains(old) {
-      let names = list(corrupt.map(\.title))
-      warnings.append("the alarm CORRUPT names \(names), and the new member gets the leader's data")
+      let names = proseList(corrupt.map(\.title))
+      warnings.append(
+        """
+        the CORRUPT alarm was raised for \(names), not for \(old.title). The new member will copy the leader's data, \
+        so make sure that the leader is not corrupt
+        """)
     }
     if removesFirst, !old.isLearner, otherVoters.count <= 2 {
-      warnings.append("no other member may fail until the new one has been promoted")
+      warnings.append("the cluster cannot tolerate another failure until the new member is promoted")
     }
   }
 
@@ -190,14 +208,16 @@ package struct Replacement: Sendable {
         remedy: "if the learner at \(urls) is meant to replace \(nameOrID), finish adding that learner",
         run: ["member add \(name) \(urls) --wait"])
     }
-    return error.explained(remedy: "if it has been removed already, go on with `member add \(nameOrID) URL --wait`")
+    return error.explained(
+      remedy: "if the member was already removed, add its replacement with `member add \(nameOrID) URL --wait`")
   }
 
   private static func checkArePeerURLs(_ urls: [String], _ observation: Observation) throws(EtcdError) {
     for member in observation.members {
       guard let url = urls.first(where: member.clientUrls.contains) else { continue }
       throw refusal(
-        "\(url) is the client URL of \(member.title)", remedy: "give a peer URL; its own is \(text(member.peerUrls))")
+        "\(url) is the client URL of \(member.title)",
+        remedy: "specify a peer URL instead; the peer URL of \(member.title) is \(text(member.peerUrls))")
     }
   }
 
@@ -207,13 +227,15 @@ package struct Replacement: Sendable {
   }
 
   private static func urlInUse(by member: Member) -> EtcdError {
-    refusal("\(text(member.peerUrls)) belongs to \(member.title)", remedy: "give another URL")
+    refusal(
+      "\(text(member.peerUrls)) belongs to \(member.title)", remedy: "specify a peer URL that no other member uses")
   }
 
   private static func refusal(
-    _ message: String, cause: String? = nil, remedy: String = "see `status`", run commands: [SuggestedCommand] = []
+    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil,
+    remedy: String = "see `status` for details", run commands: [SuggestedCommand] = []
   ) -> EtcdError {
-    EtcdError(.failedPrecondition, message, cause: cause, remedy: remedy, run: commands)
+    EtcdError(.failedPrecondition, message, plainly: plainMessage, cause: cause, remedy: remedy, run: commands)
   }
 
   private static func text(_ urls: [String]) -> String { urls.joined(separator: ",") }

@@ -71,7 +71,6 @@ extension Finding {
     let transfer = observation.leadershipTransferCommands(to: candidates)
     if transfer.isEmpty { return }
     commands = transfer
-    let effect = code == .slowLink ? "" : " and delays every write"
-    remedy?.append(". It is the leader\(effect), so let another member lead")
+    remedy?.append(". As the leader, \(leader.name) delays every write, so transfer leadership to another member")
   }
 }

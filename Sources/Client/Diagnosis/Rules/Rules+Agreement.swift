@@ -11,11 +11,15 @@ extension Rules {
       guard let member = probe.member, observation.isConnected(member) != true else {
         return Finding(
           .foreignCluster, .unhealthy, of: probe.name, "\(probe.endpoint) \(problem)",
-          remedy: "leave it out of the endpoints: clients that use both write to one or the other")
+          remedy:
+            "remove this address from your clients' endpoints; otherwise their writes are split between two clusters")
       }
       var finding = Finding(
         .foreignCluster, .unhealthy, of: probe.name, "\(probe.nameAndEndpoint) \(problem)",
-        remedy: "stop it and keep its folder: only it has what clients wrote there. Then replace it")
+        remedy: """
+          stop \(probe.name) and back up its data directory, which has the only copy of anything that clients wrote to \
+          it. Then replace the member
+          """)
       if observation.isConnected(member) == false { finding.commands = observation.replacementCommands(for: member) }
       return finding
     }
@@ -27,7 +31,9 @@ extension Rules {
     return [
       Finding(
         .twoLeaders, .unhealthy, "\(list(leaders)) each lead and serve reads: the cluster has split",
-        remedy: "keep clients away from all but one side, and save a snapshot of each; see `help incidents`")
+        plainly: "the cluster has split: \(proseList(leaders)) are each acting as the leader and serving reads",
+        remedy:
+          "direct all clients to just one of the leaders, and save a snapshot from each leader; see `help incidents`")
     ]
   }
 
@@ -37,14 +43,17 @@ extension Rules {
     if observation.doAllVoterHashesMatch, !isMismatchReported {
       return [
         Finding(
-          .corruptAlarm, .unhealthy, "the alarm CORRUPT is still raised, although the hashes of all voters agree now",
-          remedy: "if the member that differed has been replaced, allow requests again", run: ["alarm disarm"])
+          .corruptAlarm, .unhealthy,
+          "the CORRUPT alarm is still raised, although all voting members now have the same data hash",
+          remedy: "if the corrupt member has been replaced, disarm the alarm to allow requests again",
+          run: ["alarm disarm"])
       ]
     }
     let names = observation.suspects.map(\.title)
     var alarm = "alarm CORRUPT"
-    if !names.isEmpty { alarm += " for \(list(names))" }
-    var finding = Finding(.corruptAlarm, .unhealthy, of: names.only, "the members' data have differed (\(alarm))")
+    if !names.isEmpty { alarm += " for \(proseList(names))" }
+    var finding = Finding(
+      .corruptAlarm, .unhealthy, of: names.only, "etcd detected inconsistent data between members (\(alarm))")
     if !isMismatchReported {
       finding.remedy = Remedy.differingData(at: observation.reached.compactMap(\.revision).min())
       finding.commands = observation.healthCommands
@@ -91,14 +100,21 @@ extension Rules {
       return [
         Finding(
           .dataDiffers, .unhealthy, "the members' data differ, and no majority agrees: \(evidence)",
-          remedy: "save a snapshot of each member, and restore the cluster from the right one: see `help incidents`")
+          remedy: """
+            save a snapshot of each member, and restore the cluster from the snapshot that has the correct data; see \
+            `help incidents`
+            """)
       ]
     }
     let minority = fingerprints.filter { $0.value != majorityValue }.map(\.probe)
     return minority.enumerated().map { index, probe in
       var finding = Finding(
         .dataDiffers, .unhealthy, of: probe.name, "\(probe.name) has other data than the majority: \(evidence)",
-        remedy: "replace it, and keep its folder, which may have what the others lack")
+        plainly: "the data on \(probe.name) differs from that on the majority of members: \(evidence)",
+        remedy: """
+          replace \(probe.name), but keep a copy of its data directory, which may contain writes that the other \
+          members are missing
+          """)
       // Members must be replaced one at a time.
       if index == 0, let member = probe.member { finding.commands = observation.replacementCommands(for: member) }
       return finding

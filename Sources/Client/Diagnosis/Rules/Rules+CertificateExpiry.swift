@@ -19,27 +19,31 @@ extension Rules {
     let problem = "\(certificate.title) is valid only from \(certificate.notBefore.formatted(.iso8601))"
     return Finding(
       .certificateUnfit, severity(ofInvalid: certificate, observation), of: certificate.member,
-      "\(problem); until then, \(certificate.use.impact)",
-      remedy:
-        "compare the clocks of this machine and of the one that has issued it; then wait, or \(certificate.renewal)")
+      "\(problem); until then, \(certificate.use.impactInErrors)",
+      plainly: "\(problem); until then, \(certificate.use.impact)",
+      remedy: """
+        check the clocks of this machine and of the machine that issued the certificate. Then wait until the \
+        certificate is valid, or \(certificate.renewal)
+        """)
   }
 
   private static func expired(_ certificate: Certificate, secondsLeft: Double, _ observation: Observation) -> Finding {
     let predicate = "expired on \(certificate.expiryDate), so \(certificate.use.impact)"
     var finding = Finding(
       .certificateExpired, severity(ofInvalid: certificate, observation), of: certificate.member,
-      "\(certificate.title) \(predicate)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
+      "\(certificate.titleInErrors) expired on \(certificate.expiryDate), so \(certificate.use.impactInErrors)",
+      plainly: "\(certificate.title) \(predicate)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
       remedy: certificate.expiryRemedy)
     finding.groupText = certificate.groupText(predicate)
     return finding
   }
 
   private static func expiring(_ certificate: Certificate, secondsLeft: Double) -> Finding {
-    let when = "in \(durationText(secondsLeft)), on \(certificate.expiryDate); then \(certificate.use.impact)"
+    let when = "in \(durationText(secondsLeft)), on \(certificate.expiryDate); after that, \(certificate.use.impact)"
     var finding = Finding(
-      .certificateEnding, .warning, of: certificate.member, "\(certificate.title) ends \(when)",
+      .certificateEnding, .warning, of: certificate.member, "\(certificate.title) expires \(when)",
       .init(secondsLeft / secondsPerDay, limit: certificate.warningDays, "days"), remedy: certificate.expiryRemedy)
-    let verb = certificate.isIssuer ? "ends" : "end"
+    let verb = certificate.isIssuer ? "expires" : "expire"
     finding.groupText = certificate.groupText("\(verb) \(when)")
     return finding
   }
@@ -54,6 +58,16 @@ extension Rules {
 extension Certificate.Use {
   /// What goes wrong if a certificate with this use is invalid.
   var impact: String {
+    switch self {
+    case .server: "clients can't connect"
+    case .peer: "members can't reconnect if a peer connection drops"
+    case .client: "this client can't connect"
+    case .authority: "certificates signed by this CA are not trusted"
+    }
+  }
+
+  /// The wording of ``impact`` for ``Finding/message``, which scripts may match.
+  var impactInErrors: String {
     switch self {
     case .server: "clients can't connect"
     case .peer: "a link between members that breaks stays broken"
@@ -75,7 +89,7 @@ extension Certificate {
   fileprivate var expiryDate: String { notAfter.formatted(.iso8601.year().month().day()) }
 
   var title: String {
-    if use == .authority { return "the authority '\(subject)'" }
+    if use == .authority { return "the CA '\(subject)'" }
     switch (member, isIssuer) {
     case (nil, true): return "the CA '\(subject)' in this client's certificate chain"
     case (nil, false): return "this client's certificate '\(subject)'"
@@ -83,6 +97,9 @@ extension Certificate {
     case (let member?, false): return "the \(use) certificate '\(subject)' of \(member)"
     }
   }
+
+  /// The wording of ``title`` for ``Finding/message``, which scripts may match.
+  fileprivate var titleInErrors: String { use == .authority ? "the authority '\(subject)'" : title }
 
   private var titleBeforeMembers: String {
     if isIssuer { return "the CA '\(subject)' in the \(use) certificate chain of " }
@@ -107,10 +124,12 @@ extension Certificate {
     case .peer: flags = "--peer-cert-file and --peer-key-file"
     case .client: flags = "--cert and --key"
     case .authority:
-      return
-        "update the file of --cacert; if the members use the same certificate, renew it there too, and restart them"
+      return """
+        put a renewed CA certificate in the --cacert file. If the members use the same CA certificate, update their \
+        copies too and restart them
+        """
     }
-    if isIssuer { return "renew that CA, and put the new chain in the files of \(flags)" }
-    return "replace the files of \(flags)"
+    if isIssuer { return "renew the CA certificate, and install the new chain in the \(flags) files" }
+    return "install a new certificate and key in the \(flags) files"
   }
 }

@@ -11,8 +11,12 @@ extension Rules {
       let flags = port.use == .peer ? "--peer-cert-file and --peer-key-file" : "--cert-file and --key-file"
       return Finding(
         .certificateUnfit, severity, of: port.member,
-        "\(port.member) ends every TLS handshake at its \(port.use) port, so \(port.use.impact)",
-        remedy: "see its log, and that the files of \(flags) can be read and belong together")
+        "\(port.member) ends every TLS handshake at its \(port.use) port, so \(port.use.impactInErrors)",
+        plainly: "\(port.member) aborts every TLS handshake on its \(port.use) port, so \(port.use.impact)",
+        remedy: """
+          check the member's log. Make sure that its \(flags) files are readable, and that the key matches the \
+          certificate
+          """)
     }
   }
 
@@ -20,18 +24,27 @@ extension Rules {
     // A cluster of one member never uses its peer certificate.
     guard observation.members.count > 1 else { return [] }
     return observation.certificates.compactMap { certificate in
-      func finding(_ severity: Finding.Severity, _ problem: String) -> Finding {
+      func finding(_ severity: Finding.Severity, _ problem: String, plainly plainProblem: String) -> Finding {
         Finding(
           .certificateUnfit, severity, of: certificate.member,
-          "\(certificate.title) \(problem) \(certificate.use.impact)",
-          remedy: "issue it again, for the host of its peer URL and with the usages serverAuth and clientAuth")
+          "\(certificate.title) \(problem) \(certificate.use.impactInErrors)",
+          plainly: "\(certificate.title) \(plainProblem) \(certificate.use.impact)",
+          remedy: """
+            reissue the certificate with a SAN for the host in the member's peer URL, and with the extended key usages \
+            serverAuth and clientAuth
+            """)
       }
-      if let host = certificate.missingHost { return finding(.degraded, "lacks the name \(host), so") }
-      if certificate.missingUsage == .serverAuth { return finding(.degraded, "lacks the usage serverAuth, so") }
+      if let host = certificate.missingHost {
+        return finding(.degraded, "lacks the name \(host), so", plainly: "has no SAN for \(host), so")
+      }
+      if certificate.missingUsage == .serverAuth {
+        return finding(.degraded, "lacks the usage serverAuth, so", plainly: "lacks the serverAuth key usage, so")
+      }
       guard certificate.missingUsage == .clientAuth else { return nil }
       return finding(
         severity(ofMissingClientAuth: certificate, observation),
-        "lacks the usage clientAuth; unless it has another in --peer-client-cert-file,")
+        "lacks the usage clientAuth; unless it has another in --peer-client-cert-file,",
+        plainly: "lacks the clientAuth key usage; unless --peer-client-cert-file provides a separate certificate,")
     }
   }
 
@@ -55,10 +68,10 @@ extension Rules {
       return Finding(
         .certificateUnfit, .warning, of: leaf.member,
         """
-        \(leaf.title) comes without its intermediate CA '\(leaf.issuer)', so clients that trust only the root can't \
-        connect
+        \(leaf.title) is served without its intermediate CA '\(leaf.issuer)', so clients that trust only the root CA \
+        can't connect
         """,
-        remedy: "append the intermediate's certificate to the file of --cert-file; no restart is needed")
+        remedy: "append the intermediate CA's certificate to the --cert-file file; no restart is needed")
     }
   }
 
@@ -75,18 +88,28 @@ extension Rules {
   private static func differingCA(of certificate: Certificate, usual: String, _ observation: Observation) -> Finding {
     let name = certificate.memberName
     var issuer = "'\(certificate.issuer)'"
+    var issuerInErrors = issuer
     if certificate.issuer == usual {
-      issuer = "another authority of the name '\(usual)'"
+      issuer = "a different CA that is also named '\(usual)'"
+      issuerInErrors = "another authority of the name '\(usual)'"
     }
-    let difference = "the peer certificate of \(name) is from \(issuer), while most are from '\(usual)'"
-    let remedy = "give it one from the others' authority, or add its own to the --peer-trusted-ca-file of all members"
+    let difference =
+      "most peer certificates were issued by '\(usual)', but the certificate of \(name) was issued by \(issuer)"
+    let remedy = """
+      issue a certificate for \(name) from the CA that the other members use, or add the CA of \(name) to the \
+      --peer-trusted-ca-file of all members
+      """
     guard observation.hasConnectionProblem(memberNamed: name) else {
-      let text = "\(difference); unless all members trust both, \(certificate.use.impact)"
+      let text = "\(difference); unless all members trust both CAs, \(certificate.use.impact)"
       return Finding(.otherAuthority, .note, of: name, text, remedy: remedy)
     }
     return Finding(
       .otherAuthority, .degraded, of: name,
-      "\(difference), and it lacks a connection to its peers",
+      """
+      the peer certificate of \(name) is from \(issuerInErrors), while most are from '\(usual)', and it lacks a \
+      connection to its peers
+      """,
+      plainly: "\(name) is not connected to all of its peers: \(difference)",
       remedy: remedy)
   }
 }

@@ -24,10 +24,11 @@ extension Rules {
     return Finding(
       .failingRequests, .warning, of: probe.name,
       """
-      \(whole(failed)) of \(whole(total)) requests to \(probe.name) failed in \(durationText(window.seconds)), most \
-      with \(commonestCode)
+      \(whole(failed)) of \(whole(total)) requests to \(probe.name) failed in the last \
+      \(durationText(window.seconds)), most often with the gRPC code \(commonestCode)
       """,
-      .percent(fromFraction: failed / total, limit: Limits.failedRequestShare), remedy: "its log names them")
+      .percent(fromFraction: failed / total, limit: Limits.failedRequestShare),
+      remedy: "check the member's log for the failed requests")
   }
 
   private static func failedProposals(at probe: Probe, _ growth: MetricsPage, _ window: SamplingWindow) -> Finding? {
@@ -35,8 +36,8 @@ extension Rules {
     guard rate > Limits.failedProposalsPerSecond else { return nil }
     return Finding(
       .failingRequests, .warning, of: probe.name,
-      "\(whole(rate)) writes a second at \(probe.name) don't get into the log",
-      .init(rate, limit: Limits.failedProposalsPerSecond, "proposals per second"), remedy: "see its log")
+      "\(whole(rate)) Raft proposals (writes) per second are failing on \(probe.name)",
+      .init(rate, limit: Limits.failedProposalsPerSecond, "proposals per second"), remedy: "check the member's log")
   }
 
   private static func slowRequests(at probe: Probe, _ growth: MetricsPage, _ window: SamplingWindow) -> Finding? {
@@ -49,11 +50,14 @@ extension Rules {
     return Finding(
       .slowRequests, .warning, of: probe.name,
       """
-      \(probe.name) took more than 100 ms for \(whole(slow)) of \(whole(total)) requests in \
-      \(durationText(window.seconds))
+      in the last \(durationText(window.seconds)), \(whole(slow)) of \(whole(total)) requests on \(probe.name) took \
+      more than 100 ms
       """,
       .percent(fromFraction: slow / total, limit: Limits.slowRequestShare),
-      remedy: "its log names them (\"took too long\"): look for large ranges, and for a lack of CPU or memory")
+      remedy: """
+        search the member's log for \"took too long\" to find the slow requests. Common causes are large range reads \
+        and a lack of CPU or memory
+        """)
   }
 
   static func largeReads(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
@@ -71,13 +75,13 @@ extension Rules {
       return Finding(
         .largeReads, .warning, of: probe.name,
         """
-        clients read \(sizeText(whole(rate))) a second from \(probe.name), in answers of \
+        clients are reading \(sizeText(whole(rate))) per second from \(probe.name), with an average response size of \
         \(sizeText(whole(averageSize)))
         """,
         .init(rate, limit: Limits.readRate, "bytes per second"),
         remedy: """
-          unless this is an export, find the client that lists so much, and let it watch or read pages: the member \
-          holds each answer in its memory
+          large responses use a lot of the member's memory. Unless an export is running, find the client that reads \
+          large ranges, and change it to use pagination or a watch
           """)
     }
   }
@@ -92,10 +96,15 @@ extension Rules {
       let rate = logins / nonzeroSeconds
       return Finding(
         .frequentLogins, .warning, of: probe.name,
-        "clients log in \(whole(rate)) times a second at \(probe.name), and each login takes much CPU",
+        """
+        clients are logging in \(whole(rate)) times per second on \(probe.name), and each password check is \
+        CPU-intensive
+        """,
         .init(rate, limit: Limits.loginsPerSecond, "logins per second"),
-        remedy:
-          "find the client that connects anew for each request, and let it keep its connection or use a certificate")
+        remedy: """
+          find the client that reconnects for every request, and change it to reuse its connection or to authenticate \
+          with a certificate
+          """)
     }
   }
 
@@ -109,11 +118,11 @@ extension Rules {
       guard count >= Limits.slowWatchers else { return nil }
       return Finding(
         .slowWatchers, .warning, of: probe.name,
-        "\(whole(count)) watchers at \(probe.name) don't keep up with the changes",
+        "\(whole(count)) watchers on \(probe.name) are not keeping up with their events",
         .init(count, limit: Limits.slowWatchers, "watchers"),
         remedy: """
-          look among its clients for one that is stopped or doesn't read its events; it has old data, and its events \
-          take the member's memory
+          look for a client that is suspended or is not reading its watch events. That client has stale data, and its \
+          pending events use up the member's memory
           """)
     }
   }
@@ -126,7 +135,10 @@ extension Rules {
       Finding(
         .hotKey, .note, "\(churn.changes) of the last \(churn.allChanges) changes were to \(keyText(churn.key))",
         .percent(fromFraction: share, limit: Limits.hotKeyShare),
-        remedy: "see whether its writer needs to write so often: each value is kept until a compaction",
+        remedy: """
+          check whether the key needs to be written so often, because etcd keeps every version until the next \
+          compaction
+          """,
         run: ["hotkeys"])
     ]
   }
@@ -138,11 +150,14 @@ extension Rules {
     return [
       Finding(
         .leaseLeak, .warning,
-        "there are \(leases.count) leases, and \(leases.withoutKeys) of \(leases.sampled) in a sample have no keys",
+        """
+        there are \(leases.count) leases, and \(leases.withoutKeys) of \(leases.sampled) sampled leases have no keys \
+        attached
+        """,
         .init(Double(leases.count), limit: Double(Limits.leases), "leases"),
         remedy: """
-          a client grants leases and doesn't revoke them; their time to live may tell which. They end by themselves \
-          once it stops
+          find the client that creates leases without revoking them; the TTLs may help to identify it. The unused \
+          leases will expire after you stop that client
           """,
         run: ["lease list -l"])
     ]
@@ -155,16 +170,17 @@ extension Rules {
       var severity = Finding.Severity.note
       let otherCounts = observation.reached.filter { $0.id != probe.id }.compactMap { $0.metrics?[.watchers] }
       if let highest = otherCounts.max() {
-        text += ", and the others at most \(whole(highest))"
+        text += ", while no other member has more than \(whole(highest))"
         if count > Limits.watcherImbalance * highest { severity = .warning }
       }
       if let added = window.growth(of: probe)?[.watchers], added > Limits.newWatchersPerSecond * window.seconds {
-        text += "; \(whole(added)) came in \(durationText(window.seconds))"
+        text += "; \(whole(added)) watchers were added in the last \(durationText(window.seconds))"
         severity = .warning
       }
       return Finding(
         .watcherLeak, severity, of: probe.name, text, .init(count, limit: Limits.watchers, "watchers"),
-        remedy: "look among its clients for one that doesn't cancel its watches; they end with its connection")
+        remedy:
+          "look for a client that never cancels its watches. The watchers are released when that client disconnects")
     }
   }
 }

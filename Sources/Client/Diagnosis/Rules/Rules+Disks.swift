@@ -7,12 +7,14 @@ extension Rules {
       Finding(
         .hungDisk, .degraded, of: probe.name,
         """
-        the disk of \(probe.name) seems to hang: no fsync has ended in \(durationText(window.seconds)), although \
-        writes wait
+        the disk of \(probe.name) appears to be hung: writes are waiting, but no WAL fsync completed in the last \
+        \(durationText(window.seconds))
         """,
         .init(0, limit: 1, "fsyncs"),
-        remedy:
-          "see the kernel's log and the volume on its machine; a restart of etcd doesn't help while the disk hangs",
+        remedy: """
+          check the kernel log and the storage volume on the member's host. Restarting etcd will not help while the \
+          disk is hung
+          """,
         run: observation.labHealCommands)
     }
   }
@@ -46,11 +48,11 @@ extension Rules {
       var finding = Finding(
         .slowDisk, slowness.severity, of: probe.name,
         """
-        the disk of \(probe.name) is slow: \(slowness.phrase) \(millisecondsText(slowness.seconds)); the limit is \
+        the disk of \(probe.name) is slow: \(slowness.phrase) \(millisecondsText(slowness.seconds)); the threshold is \
         \(millisecondsText(slowness.limit))
         """,
         .milliseconds(fromSeconds: slowness.seconds, limit: slowness.limit),
-        remedy: "give it a faster disk, or one that nothing else writes to")
+        remedy: "move the data directory to a faster or dedicated disk")
       guard slowness.severity == .degraded else { return finding }
       finding.commands = observation.labHealCommands
       if probe.id == observation.leader?.id {
@@ -78,19 +80,18 @@ private struct DiskSlowness {
   static func worst(in growth: MetricsPage) -> Self? {
     let fsyncs = growth.times(.fsync)
     if let fsyncs, fsyncs.isMostly(above: Limits.fsync) {
-      return Self(phrase: "an fsync takes", seconds: fsyncs.mean, limit: Limits.fsync, severity: .degraded)
+      return Self(phrase: "a WAL fsync takes", seconds: fsyncs.mean, limit: Limits.fsync, severity: .degraded)
     }
     if let commits = growth.times(.commit), commits.isMostly(above: Limits.commit) {
-      return Self(
-        phrase: "a commit of the database takes", seconds: commits.mean, limit: Limits.commit, severity: .degraded)
+      return Self(phrase: "a backend commit takes", seconds: commits.mean, limit: Limits.commit, severity: .degraded)
     }
     guard let fsyncs else { return nil }
     let slowShare = fsyncs.share(above: Limits.fsyncTail)
     if slowShare > tailShare, slowShare * fsyncs.count >= tailCountMin {
-      let phrase = "\(whole(slowShare * 100))% of its fsyncs take more than"
+      let phrase = "\(whole(slowShare * 100))% of WAL fsyncs take more than"
       return Self(phrase: phrase, seconds: tailBucket, limit: Limits.fsyncTail, severity: .warning)
     }
     guard fsyncs.isMostly(above: Limits.fsyncRecommended) else { return nil }
-    return Self(phrase: "an fsync takes", seconds: fsyncs.mean, limit: Limits.fsyncRecommended, severity: .note)
+    return Self(phrase: "a WAL fsync takes", seconds: fsyncs.mean, limit: Limits.fsyncRecommended, severity: .note)
   }
 }

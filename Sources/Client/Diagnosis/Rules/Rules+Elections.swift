@@ -1,8 +1,8 @@
 // Rules about unplanned leader changes.
 extension Rules {
   private static let electionRemedy = """
-    unless somebody has restarted members, see their logs: a leader is replaced when its disk, its links or its CPU \
-    hold up its heartbeats
+    if the members were not restarted on purpose, check their logs. Elections happen when a slow disk, a slow network \
+    or a lack of CPU delays the leader's heartbeats
     """
   /// Members that start within this many seconds of each other are considered to have started together.
   private static let simultaneousStart = 1.5
@@ -10,7 +10,7 @@ extension Rules {
   static func elections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let formerLeaders = window.leaders.dropLast().map { observation.name(of: $0.member) }
     let mostAffected = formerLeaders.max(of: { name in formerLeaders.count { $0 == name } })
-    let suffix = formerLeaders.isEmpty ? "" : "; \(list(formerLeaders)) lost the lead"
+    let suffix = formerLeaders.isEmpty ? "" : "; \(proseList(formerLeaders)) lost leadership"
     let count = electionCount(during: window, observation)
     // A single election never makes a cluster degraded, however short the window.
     let limit = max(2, Limits.elections * window.seconds / Limits.electionPeriod)
@@ -18,23 +18,25 @@ extension Rules {
       return [
         Finding(
           .elections, .degraded, of: mostAffected,
-          "there were \(whole(count)) elections in \(durationText(window.seconds))\(suffix)",
+          "there were \(whole(count)) leader elections in the last \(durationText(window.seconds))\(suffix)",
           .init(count, limit: limit, "elections"), remedy: electionRemedy)
       ]
     }
     for probe in observation.reached {
       guard let (measure, uptime) = excessiveElections(sinceStartOf: probe, observation) else { continue }
-      let text =
-        "\(probe.name) has seen \(whole(measure.figure)) elections since its start \(durationText(uptime)) ago\(suffix)"
+      let text = """
+        \(probe.name) has seen \(whole(measure.figure)) leader elections since it started \(durationText(uptime)) \
+        ago\(suffix)
+        """
       // A leadership transfer shows up only in the metrics of the member that made it.
       guard observation.members.allSatisfy({ $0.isLearner || observation.metrics(of: $0.id) != nil }) else {
-        let caveat = "; some may be handovers by members whose metrics can't be read"
+        let caveat = "; some may have been planned leadership transfers (not all members' metrics could be read)"
         return [Finding(.elections, .note, of: mostAffected, text + caveat, measure)]
       }
       return [Finding(.elections, .warning, of: mostAffected, text, measure, remedy: electionRemedy)]
     }
     guard count > 0 else { return [] }
-    return [Finding(.elections, .note, of: mostAffected, "there was an election just now\(suffix)")]
+    return [Finding(.elections, .note, of: mostAffected, "there was a leader election during this check\(suffix)")]
   }
 
   private static func electionCount(during window: SamplingWindow, _ observation: Observation) -> Double {

@@ -21,7 +21,8 @@ extension Rules {
         Finding(
           .linkDown, .degraded, of: member.title,
           "\(member.title) and \(list(names)) can't connect to each other, at least in one direction",
-          remedy: "check firewalls and peer certificates, and that \(list(urls)) can be reached from the other side"))
+          plainly: "\(member.title) is disconnected from \(proseList(names)) in one or both directions",
+          remedy: "check firewalls and peer certificates, and make sure that the members can reach \(proseList(urls))"))
     }
     return findings
   }
@@ -29,24 +30,30 @@ extension Rules {
   static func missedHeartbeats(_ observation: Observation) -> [Finding] {
     let followers = observation.followersMissingHeartbeats
     if followers.count > 1 {
-      let names = list(followers.map(\.name))
+      let names = proseList(followers.map(\.name))
       return [
         Finding(
           .linkDown, .degraded,
-          "nothing passes between \(names), although they count as connected; they need that link to elect a leader",
-          remedy: "check firewalls and routes between \(list(followers.flatMap(\.peerURLs)))")
+          """
+          no traffic is getting through between \(names), although etcd reports them as connected. They need this link \
+          to elect a new leader if the current leader fails
+          """,
+          remedy: "check firewalls and routes between \(proseList(followers.flatMap(\.peerURLs)))")
       ]
     }
     let unreachable = observation.probes(.unreachable).map(\.name)
     guard let follower = followers.first, !unreachable.isEmpty else { return [] }
-    let names = list(unreachable)
+    let names = proseList(unreachable, conjunction: "or")
     return [
       Finding(
         .memberStalled, .degraded,
-        "\(follower.name) hears nothing from one of \(names), although they count as connected",
+        """
+        \(follower.name) is not receiving heartbeats from one of its peers (\(names)), although etcd reports the peer \
+        as connected
+        """,
         remedy: """
-          the cause is unknown: that member may be frozen, or the link may drop packets. Give their addresses with \
-          --endpoints
+          the cause is unknown: the peer may be frozen, or the network may be dropping packets. To find out, pass an \
+          address for each member with --endpoints
           """)
     ]
   }
@@ -65,7 +72,11 @@ extension Rules {
       return Finding(
         .peerPortClosed, .degraded, of: port.member,
         "\(port.member) runs, but nothing listens at its peer URL \(port.url), so its peers can't connect to it anew",
-        remedy: "correct the URL with `member update`, or start it with --listen-peer-urls for this one")
+        plainly: """
+          \(port.member) is running but is not listening on its peer URL \(port.url), so other members can't open new \
+          connections to it
+          """,
+        remedy: "correct the peer URL with `member update`, or restart the member with a matching --listen-peer-urls")
     }
   }
 
@@ -82,11 +93,14 @@ extension Rules {
       return Finding(
         .oneWayLink, .degraded, of: probe.name,
         """
-        \(probe.name) sends to the leader \(leader.name), but nothing of it has arrived in \
+        \(probe.name) is sending messages to the leader \(leader.name), but none arrived in the last \
         \(durationText(window.seconds))
         """,
         .init(0, limit: 1, "bytes"),
-        remedy: "check firewalls, routes and the MTU from \(list(probe.peerURLs)) to \(list(leader.peerURLs))")
+        remedy: """
+          check firewalls, routes and the MTU on the network path from \(list(probe.peerURLs)) to \
+          \(list(leader.peerURLs))
+          """)
     }
   }
 
@@ -112,7 +126,7 @@ extension Rules {
   private static func slowLink(ofLeader leader: Probe, seconds: Double, _ observation: Observation) -> Finding {
     let followers = observation.workingVoters.filter { $0.id != leader.id }
     let names = list(followers.map(\.title))
-    var finding = slowLink(between: leader.name, and: names, seconds: seconds, observation)
+    var finding = slowLink(between: leader.name, and: "its followers (\(names))", seconds: seconds, observation)
     // A different leader would be no faster if it needed this member for quorum.
     if let voters = observation.voters, followers.count < voters.quorum { return finding }
     finding.suggestLeadershipTransfer(from: leader, to: observation.serving.filter { $0.id != leader.id }, observation)
@@ -128,7 +142,7 @@ extension Rules {
     }
     // Without measurements from the leader, the two round trips can't be told apart.
     guard latency > 2 * Limits.roundTrip, let leaderID = probe.status?.leader else { return nil }
-    let peers = "the leader \(observation.name(of: leaderID)), or between that and its followers,"
+    let peers = "the leader \(observation.name(of: leaderID)) (or between the leader and its other followers)"
     return slowLink(between: probe.name, and: peers, seconds: latency, observation)
   }
 
@@ -147,10 +161,10 @@ extension Rules {
     Finding(
       .slowLink, .degraded, of: name,
       """
-      the link between \(name) and \(peers) is slow: a round trip takes \(millisecondsText(seconds)); the limit is \
-      \(millisecondsText(Limits.roundTrip))
+      the network between \(name) and \(peers) is slow: a round trip takes \(millisecondsText(seconds)); the threshold \
+      is \(millisecondsText(Limits.roundTrip))
       """,
-      .milliseconds(fromSeconds: seconds, limit: Limits.roundTrip), remedy: "check the network between them",
+      .milliseconds(fromSeconds: seconds, limit: Limits.roundTrip), remedy: "check the network between the members",
       run: observation.labHealCommands)
   }
 }

@@ -7,18 +7,19 @@ extension Rules {
     let refusing = observation.probes(.refusing)
     if let first = refusing.first, let error = first.failure ?? first.read?.error {
       let names = refusing.map(\.name)
-      let verb = names.count == 1 ? "is up, but refuses" : "are up, but refuse"
+      let verb = names.count == 1 ? "is" : "are"
       return [
         Finding(
-          .notPermitted, .unknown, of: names.only, "\(list(names)) \(verb) to be checked: \(error.reason)",
+          .notPermitted, .unknown, of: names.only,
+          "\(proseList(names)) \(verb) up, but rejected the health check: \(error.reason)",
           remedy: error.remedyWithCommands)
       ]
     }
     guard observation.members.isEmpty, let learner = observation.reached.first(where: \.isLearner) else { return [] }
     return [
       Finding(
-        .onlyLearner, .unknown, of: learner.name, "\(learner.name) is a learner, which doesn't name the other members",
-        remedy: "give a voting member with --endpoints")
+        .onlyLearner, .unknown, of: learner.name, "\(learner.name) is a learner, so it cannot list the other members",
+        remedy: "pass the client URL of a voting member with --endpoints")
     ]
   }
 
@@ -27,7 +28,7 @@ extension Rules {
     return [
       Finding(
         .behindProxy, .unknown, "a proxy hides the members, so they can't be checked",
-        remedy: "give a member's own client URL with --endpoints")
+        remedy: "bypass the proxy by passing a member's own client URL with --endpoints")
     ]
   }
 
@@ -60,7 +61,7 @@ extension Rules {
   ) -> Finding {
     Finding(
       code, severity, of: probe.name, "\(probe.nameAndEndpoint) does not answer: \(reason)",
-      remedy: remedy, run: commands)
+      plainly: "\(probe.nameAndEndpoint) is not responding: \(reason)", remedy: remedy, run: commands)
   }
 
   private static func noResponse(_ probe: Probe, _ observation: Observation) -> Finding {
@@ -75,10 +76,14 @@ extension Rules {
   private static func staleEndpoint(_ probe: Probe, _ observation: Observation) -> Finding {
     let conditions = observation.members.map(observation.condition(of:))
     let severity: Finding.Severity = conditions.allSatisfy(\.isRunning) ? .note : .degraded
-    let remedy = "if its member was removed, leave it out of the endpoints"
+    var remedy = "if this address belonged to a member that was removed, omit it from --endpoints"
+    // A member has no client URL until it starts, so during a replacement its endpoint looks stale.
+    if conditions.contains(.unstarted) {
+      remedy = "this address may belong to the new member that has not started yet; check again after it starts"
+    }
     return Finding(
       .staleEndpoint, severity, of: probe.name, "\(probe.endpoint) does not answer, and is no member's address",
-      remedy: remedy)
+      plainly: "\(probe.endpoint) is not responding, and no member advertises this address", remedy: remedy)
   }
 
   private static func down(_ probe: Probe, _ observation: Observation) -> Finding {
@@ -86,63 +91,77 @@ extension Rules {
     func finding(remedy: String?, run commands: [SuggestedCommand] = []) -> Finding {
       unresponsive(.memberDown, .degraded, probe, reason: reason, remedy: remedy, run: commands)
     }
-    if observation.isLab { return finding(remedy: "start it", run: probe.failure?.commands ?? []) }
+    if observation.isLab { return finding(remedy: "bring the node back up", run: probe.failure?.commands ?? []) }
     if probe.mayRespondLater {
       return finding(
-        remedy: "it may be frozen, out of file descriptors, or waiting for its peers after a start: see its log")
+        remedy: """
+          check the member's log. The process may be frozen, out of file descriptors, or waiting for its peers after \
+          startup
+          """)
     }
     if observation.isConnected(probe.member) == true {
       reason += "; its peers are connected to it"
       if probe.failure?.connectionProblem?.involvesCertificate == true, let remedy = probe.failure?.remedyWithCommands {
         return finding(remedy: remedy)
       }
-      return finding(remedy: "it runs, so check this address, and the way there")
+      return finding(
+        remedy: "the member is running, so check that its address is correct and reachable from this machine")
     }
     if !probe.isGiven, !observation.canReachAdvertisedURLs {
-      let peers = list(observation.reached.map(\.name))
+      let peers = proseList(observation.reached.map(\.name))
       return Finding(
         .memberDown, .degraded, of: probe.name,
-        "\(probe.name) is not connected to \(peers), and not reachable from here",
-        remedy: "see whether it runs, and whether it and \(peers) reach each other at their peer URLs")
+        "\(probe.name) is disconnected from \(peers), and cannot be reached from this machine",
+        remedy: "check that \(probe.name) is running, and that the members can reach each other at their peer URLs")
     }
     if let failure = probe.failure, failure.connectionProblem != .refused {
       return finding(remedy: failure.remedyWithCommands)
     }
     // Replacing a member discards its data, so that command is only mentioned and not offered as the one to run.
+    let restart = "the member appears to be stopped; start it with its existing data directory"
     guard let member = probe.member, let replacement = observation.replacementCommands(for: member).first else {
-      return finding(remedy: "start it with the folder that it has")
+      return finding(remedy: restart)
     }
-    return finding(remedy: "start it; only if its folder is lost: `\(replacement.text)`")
+    return finding(remedy: "\(restart). Use `\(replacement.text)` only if that directory is lost")
   }
 
   private static func unknown(_ probe: Probe, _ observation: Observation) -> Finding {
-    var remedy = "give an address for it with --endpoints"
-    if observation.isConnected(probe.member) == nil { remedy += ", or any member's metrics with --metrics-urls" }
+    var remedy = "pass a reachable address for \(probe.name) with --endpoints"
+    if observation.isConnected(probe.member) == nil {
+      remedy += ", or pass the metrics URL of any member with --metrics-urls"
+    }
     return Finding(
       .memberUnknown, .unknown, of: probe.name,
-      "\(probe.nameAndEndpoint) may be down, or only not reachable from here: \(failureReason(probe, observation))",
+      "\(probe.nameAndEndpoint) is either down or unreachable from this machine: \(failureReason(probe, observation))",
       remedy: remedy)
   }
 
   private static func unstarted(_ probe: Probe, _ observation: Observation) -> Finding {
-    var remedy = "start it; it already counts for the quorum"
+    var remedy = "start the new member, because it already counts toward quorum"
     if probe.isLearner {
       let urls = probe.peerURLs.joined(separator: ",")
-      remedy = "start it; `member add NAME \(urls) --wait` prints its settings, and promotes it"
+      remedy = """
+        start the new member; `member add NAME \(urls) --wait` prints its startup settings and promotes it when it is \
+        ready
+        """
     }
-    if !observation.serving.isEmpty { remedy += ". If it was added by mistake: `member remove \(probe.name)`" }
+    if !observation.serving.isEmpty {
+      remedy += ". If the member was added by mistake, use `member remove \(probe.name)`"
+    }
     return Finding(
       .memberUnstarted, .degraded, of: probe.name,
-      "\(probe.name) was added for \(list(probe.peerURLs)), but has not started",
+      "\(probe.name) was added with the peer URL \(list(probe.peerURLs)), but has not started",
       remedy: remedy)
   }
 
   private static func partitioned(_ probe: Probe, _ observation: Observation) -> Finding {
-    let others = list(observation.serving.map(\.name))
+    let others = proseList(observation.serving.map(\.name))
     return Finding(
       .memberCutOff, .degraded, of: probe.name,
-      "\(probe.name) is cut off from its peers, or at least from the leader: it has none, while \(others) have one",
-      remedy: "check the network and the peer certificates between \(list(probe.peerURLs)) and the others",
+      """
+      \(probe.name) is cut off from the leader: it reports no leader, although the cluster is working through \(others)
+      """,
+      remedy: "check the peer certificates, and the network between \(list(probe.peerURLs)) and the other members",
       run: observation.labHealCommands)
   }
 
@@ -150,7 +169,7 @@ extension Rules {
     guard let errors = probe.status?.errors else { return [] }
     // Other rules report alarms and a missing leader.
     return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map {
-      Finding(.memberError, .degraded, of: probe.name, "\(probe.name) reports: \($0)", remedy: "see its log")
+      Finding(.memberError, .degraded, of: probe.name, "\(probe.name) reports: \($0)", remedy: "check the member's log")
     }
   }
 }

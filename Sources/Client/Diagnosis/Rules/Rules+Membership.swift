@@ -10,21 +10,28 @@ extension Rules {
     if isEven, learners.isEmpty, !isMemberJoining {
       return [
         Finding(
-          .evenVoters, .warning, "\(voters.count) voters bear no more failures than \(voters.count - 1) would",
+          .evenVoters, .warning,
+          """
+          the cluster has an even number of voting members: \(voters.count) members have the same fault tolerance as \
+          \(voters.count - 1)
+          """,
           remedy: "add a member with `member add NAME URL --wait`")
       ]
     }
     return learners.enumerated().map { index, learner in
-      let text = "\(learner.title) is still a learner: it has no vote, and is no help when a member fails"
+      let text = "\(learner.title) is still a learner, so it does not vote or add to the cluster's fault tolerance"
       // Suggest a promotion only if it makes the number of voters odd.
       if isEven, index == 0 {
         return Finding(
-          .idleLearner, .warning, of: learner.title, text, remedy: "give it a vote",
+          .idleLearner, .warning, of: learner.title, text, remedy: "promote the learner to a voting member",
           run: ["member promote \(observation.word(for: learner))"])
       }
       return Finding(
         .idleLearner, .note, of: learner.title, text,
-        remedy: "promote it in place of a voter, or together with another one; remove it if nobody needs it")
+        remedy: """
+          remove the learner if it is not needed. If you promote it, also add or remove a voting member to keep their \
+          number odd
+          """)
     }
   }
 }

@@ -5,8 +5,11 @@ extension Rules {
   static func defragmentations(_ observation: Observation) -> [Finding] {
     observation.defragmentingMembers.map { name in
       Finding(
-        .defragmenting, .degraded, of: name, "\(name) is defragmenting, and serves no clients meanwhile",
-        remedy: "wait, and don't restart it or defragment another member; if it takes many minutes, see its disk")
+        .defragmenting, .degraded, of: name, "\(name) is defragmenting, and cannot serve clients until it finishes",
+        remedy: """
+          wait for \(name) to finish before you restart it or defragment another member. If defragmentation takes many \
+          minutes, check the member's disk
+          """)
     }
   }
 
@@ -33,15 +36,16 @@ extension Rules {
           """,
           .init(failures, limit: Limits.snapshotFailures, "failures"),
           remedy: """
-            see the logs of both: look for a full disk at \(member.title), and for something between them that ends \
-            long requests
+            check the logs of \(member.title) and the leader. Look for a full disk on \(member.title), or a proxy or \
+            firewall that interrupts long-running requests
             """)
       }
       guard metrics.sum(.snapshotsInFlight, of: member.id) > 0 else { return nil }
       let transfer = "\(member.title) is receiving a snapshot from \(leader.name)"
       return Finding(
         .receivingSnapshot, .degraded, of: member.title, "\(transfer), and serves no clients until it has it",
-        remedy: "wait, and don't restart either of them: the transfer would begin again")
+        plainly: "\(transfer), and cannot serve clients until the transfer completes",
+        remedy: "wait for the snapshot transfer to complete; it starts over if either member is restarted")
     }
   }
 
@@ -55,17 +59,17 @@ extension Rules {
     let pausing = observation.reached.filter { observation.networkJitter(at: $0) > Limits.excessLatency }
     // If most members seem to pause, the cause is probably this client's machine or network.
     guard !window.isClientBusy, steady.count >= pausing.count else { return [] }
-    let steadyNames = list(steady.map(\.name))
+    let steadyNames = proseList(steady.map(\.name))
     return pausing.map { probe in
       let delay = observation.networkJitter(at: probe)
       var finding = Finding(
         .memberPauses, .degraded, of: probe.name,
         """
-        \(probe.name) keeps pausing: a request that needs neither disk nor peers waits \(millisecondsText(delay)) \
-        there, and not at \(steadyNames)
+        \(probe.name) keeps pausing: even requests that it serves from memory are delayed by \
+        \(millisecondsText(delay)). There is no such delay on \(steadyNames)
         """,
         .milliseconds(fromSeconds: delay, limit: Limits.excessLatency),
-        remedy: "look on its machine for a CPU limit, a lack of CPU or memory, and lost packets")
+        remedy: "check the member's host for CPU throttling, a lack of CPU or memory, and packet loss")
       if probe.id == observation.leader?.id { finding.suggestLeadershipTransfer(from: probe, to: steady, observation) }
       return finding
     }
@@ -80,8 +84,12 @@ extension Rules {
       let usage = "\(probe.name) uses \(whole(open)) of its \(whole(limit)) file descriptors"
       return Finding(
         .descriptors, severity, of: probe.name, "\(usage); without any, it takes no connections, and may end",
+        plainly: "\(usage); if it runs out, it will stop accepting connections and may crash",
         .percent(fromFraction: open / limit, limit: Limits.openFilesWarning),
-        remedy: "look for a client that doesn't close its connections (`ss -tn` on its machine), or raise its limit")
+        remedy: """
+          look for a client that leaks connections (run `ss -tn` on the member's host), or raise the member's open \
+          file limit
+          """)
     }
   }
 
@@ -90,8 +98,11 @@ extension Rules {
     observation.reached.filter(window.hasRestarted).map { probe in
       Finding(
         .memberRestarted, .degraded, of: probe.name,
-        "\(probe.name) has started within the last \(durationText(window.seconds))",
-        remedy: "unless somebody has restarted it, see its log and the system's for why it ended")
+        "\(probe.name) restarted within the last \(durationText(window.seconds))",
+        remedy: """
+          if the restart was not intentional, check the member's log and the system log to find out why the process \
+          exited
+          """)
     }
   }
 
@@ -103,7 +114,7 @@ extension Rules {
       return Finding(
         .memberBehind, .degraded, of: probe.name, "\(probe.name) is \(lag) entries behind",
         .init(Double(lag), limit: Double(Limits.lag), "entries"),
-        remedy: "see whether it catches up; its log tells what holds it up")
+        remedy: "if the member does not catch up soon, check its log for the cause")
     }
   }
 }

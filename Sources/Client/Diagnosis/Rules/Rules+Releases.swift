@@ -22,14 +22,14 @@ extension Rules {
       let series = knownSeries.first { release.minor == $0.newest.minor || release < $0.oldestRecommended }
       guard let series, release < series.lastDataFix else { return nil }
       var severity = Finding.Severity.note
-      var risk = "which lacks corrections of rare faults in the data or the answers"
+      var risk = "which has rare bugs that can cause incorrect data or responses"
       if release < series.oldestRecommended {
         severity = .warning
         risk = "in which a crash can lose writes or leave members with different data"
       }
       return Finding(
         .faultyRelease, severity, of: probes.only?.name, "\(running(release.description, probes)), \(risk)",
-        remedy: "upgrade to \(series.newest) or later, with `member restart`")
+        remedy: "upgrade to \(series.newest) or later; use `member restart` for the rolling restart")
     }
   }
 
@@ -41,12 +41,13 @@ extension Rules {
     }
     var findings = releases.dropLast().map { release, probes in
       Finding(
-        .mixedVersions, .warning, of: probes.only?.name, "\(running(release.description, probes)), beside \(newest)",
-        remedy: "bring all members to one release, with `member restart`")
+        .mixedVersions, .warning, of: probes.only?.name,
+        "\(running(release.description, probes)), but the newest version in the cluster is \(newest)",
+        remedy: "upgrade all members to the same version; use `member restart` for the rolling restart")
     }
     let etchMembers = observation.reached.filter(\.isEtch)
     if !etchMembers.isEmpty {
-      let text = "\(running("etch", etchMembers)), beside etcd \(newest)"
+      let text = "\(running("etch", etchMembers)), while other members run etcd \(newest)"
       findings.append(Finding(.mixedVersions, .note, of: etchMembers.only?.name, text))
     }
     return findings
@@ -59,20 +60,25 @@ extension Rules {
       return [
         Finding(
           .mixedVersions, .warning, of: etchMembers.only?.name,
-          "\(downgrade), but \(running("etch", etchMembers)), which takes no part in one",
-          remedy: "`downgrade cancel`, or move every member to etcd first")
+          "\(downgrade), but \(running("etch", etchMembers)), which does not support downgrades",
+          remedy: """
+            cancel the downgrade with `downgrade cancel`, or migrate every member from etch to etcd before you continue
+            """)
       ]
     }
     return observation.etcdReleases.filter { $0.release.minor != target.minor }.map { release, probes in
       Finding(
-        .mixedVersions, .warning, of: probes.only?.name, "\(downgrade), and \(running(release.description, probes))",
-        remedy: "finish it with `member restart`, or end it with `downgrade cancel`")
+        .mixedVersions, .warning, of: probes.only?.name, "\(downgrade), but \(running(release.description, probes))",
+        remedy: """
+          finish the downgrade by restarting the remaining members on \(target.minor) (see `member restart`), or \
+          cancel it with `downgrade cancel`
+          """)
     }
   }
 
   private static func running(_ program: String, _ probes: [Probe]) -> String {
     let verb = probes.count == 1 ? "runs" : "run"
-    return "\(list(probes.map(\.name))) \(verb) \(program)"
+    return "\(proseList(probes.map(\.name))) \(verb) \(program)"
   }
 }
 

@@ -18,10 +18,11 @@ extension Rules {
         Finding(
           .noSpaceAlarm, .unhealthy, of: fullest?.name,
           """
-          the alarm NOSPACE is still raised, so nothing can be written, although no database takes more than \
+          nothing can be written because the NOSPACE alarm is still raised, although no database uses more than \
           \(percent)% of its quota
           """,
-          fullest?.quotaMeasure, remedy: "disarm it; the history stays", run: [SpaceRepair.command])
+          fullest?.quotaMeasure, remedy: "disarm the alarm; no history needs to be compacted",
+          run: [SpaceRepair.command])
       ]
     }
     let finding = Finding(
@@ -39,8 +40,11 @@ extension Rules {
     return [
       Finding(
         .quotasDiffer, .warning, of: probe.name,
-        "the quota of \(probe.name) is \(sizeText(smallest)), beside \(sizeText(largest)); the smallest counts for all",
-        remedy: "give all members the same --quota-backend-bytes")
+        """
+        the quota of \(probe.name) is \(sizeText(smallest)), but another member's is \(sizeText(largest)); the whole \
+        cluster stops accepting writes when the smallest quota is reached
+        """,
+        remedy: "set the same --quota-backend-bytes on all members")
     ]
   }
 
@@ -55,7 +59,7 @@ extension Rules {
     }
     if !others.isEmpty { text += " (\(list(others)))" }
     let secondsLeft = observation.secondsToQuota(of: probe)
-    if let secondsLeft { text += ", and at this rate is full in \(durationText(secondsLeft))" }
+    if let secondsLeft { text += ", and at its current growth rate will be full in \(durationText(secondsLeft))" }
     if usage >= Limits.quotaWarning {
       let severity: Finding.Severity = usage >= Limits.quotaFault ? .degraded : .warning
       return [addingSpaceRemedy(to: Finding(.quota, severity, of: probe.name, text, probe.quotaMeasure), observation)]
@@ -64,7 +68,8 @@ extension Rules {
     return [
       Finding(
         .quota, .warning, of: probe.name, text, .init(secondsLeft, limit: Limits.timeToQuota, "seconds"),
-        remedy: "find the writer, compact more often, or raise --quota-backend-bytes", run: ["hotkeys"])
+        remedy: "find the client that writes the most, compact more often, or raise --quota-backend-bytes",
+        run: ["hotkeys"])
     ]
   }
 
@@ -79,14 +84,20 @@ extension Rules {
       remedy = SpaceRepair.learnerRemedy(learner, observation)
       finding.commands = ["member remove \(observation.word(for: learner))", SpaceRepair.command]
     } else if !unreachable.isEmpty {
-      remedy = "`fix nospace` makes room, but has to reach \(list(unreachable)) too: give an endpoint for each member"
+      remedy = """
+        use `fix nospace` to free space. It also needs to reach \(proseList(unreachable)), so pass an address for each \
+        member with --endpoints
+        """
     } else {
-      remedy = "drop the history, and give its space back"
+      remedy = "compact the history and defragment the members to free space"
       if observation.keysShareOfQuota >= notableKeysShare, let largest = observation.contents?.largest {
-        remedy += ". Much is taken by keys, which stay: \(largest)"
+        remedy += ". Current keys will still use at least half of the quota: \(largest)"
       }
       finding.commands = [SpaceRepair.command]
     }
+    // The finding about a defragmenting member warns against defragmenting a second one at the same time.
+    let busy = observation.defragmentingMembers
+    if !busy.isEmpty { remedy = "first wait for \(proseList(busy)) to finish defragmenting. Next step: \(remedy)" }
     finding.remedy = remedy
     return finding
   }
@@ -100,17 +111,20 @@ extension Rules {
       return (probe, size, used)
     }
     guard let (probe, size, used) = fragmented.max(of: { $0.size - $0.used }) else { return [] }
-    var text = "\(sizeText(size - used)) of the \(sizeText(size)) in the database of \(probe.name) are free"
+    var text =
+      "the database of \(probe.name) is fragmented: \(sizeText(size - used)) of its \(sizeText(size)) is unused"
     let others = fragmented.filter { $0.probe.id != probe.id }.map(\.probe.name)
-    if !others.isEmpty { text += "; so is most of it at \(list(others))" }
+    if !others.isEmpty { text += ". More than half of the database is also unused on \(proseList(others))" }
     let percentFree = 100 - Double(used) / Double(size) * 100
     var finding = Finding(.fragmentation, .warning, of: probe.name, text, .init(percentFree, limit: 50, "percent"))
     finding.commands = observation.defragmentationCommands
     if finding.commands.isEmpty {
-      finding.remedy = "once all members work and can be reached, `defrag --rolling` gives them back to the disk"
+      finding.remedy = "once all members are healthy and reachable, use `defrag --rolling` to reclaim the disk space"
     } else {
-      finding.remedy =
-        "give them back to the disk. Each member in turn pauses, and needs \(sizeText(used)) of free disk"
+      finding.remedy = """
+        defragment the members to reclaim the disk space. Each member is unavailable while it is defragmented, and \
+        needs \(sizeText(used)) of free disk space
+        """
     }
     return [finding]
   }
@@ -121,18 +135,22 @@ extension Rules {
       let keyCount = probe.number(.keys), let compactedRevision = probe.number(.compactedRevision)
     else { return [] }
     var keys = keyCount == 1 ? "1 key" : "\(keyCount) keys"
-    if let contents = observation.contents, contents.isComplete { keys += " with \(sizeText(contents.bytes))" }
-    let problem = compactedRevision > 0 ? "has not been compacted for a day" : "was never compacted"
+    if let contents = observation.contents, contents.isComplete {
+      keys += " with a current size of \(sizeText(contents.bytes))"
+    }
+    let problem = compactedRevision > 0 ? "has not been compacted for more than a day" : "was never compacted"
     let revisionsPerKey = Double(revisions) / Double(max(1, keyCount))
     let kept = min(revisions / 10, keptRevisionsMax)
     let compaction: SuggestedCommand = "compaction \(revision - kept) --physical \(syntax: SpaceRepair.timeoutFlag)"
     return [
       Finding(
         .uncompactedHistory, .warning,
-        "the history \(problem): \(revisions) revisions take \(sizeText(used)), for \(keys)",
+        "the history \(problem): \(revisions) revisions use \(sizeText(used)), but the store has only \(keys)",
         .init(revisionsPerKey, limit: Double(Limits.revisionsPerKey), "revisions per key"),
-        remedy:
-          "start the members with --auto-compaction-retention. For now, delete all but the last \(kept) revisions",
+        remedy: """
+          enable automatic compaction with --auto-compaction-retention. To free space now, discard all but the last \
+          \(kept) revisions
+          """,
         run: [compaction] + observation.defragmentationCommands)
     ]
   }

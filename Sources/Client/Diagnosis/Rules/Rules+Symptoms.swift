@@ -5,12 +5,12 @@ extension Rules {
   static func quorum(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
     if let quorum = observation.labQuorum, !quorum.isReached {
       let text = "there is no quorum, so nothing can be written: \(quorum)"
-      return [Finding(.noQuorum, .unhealthy, text, remedy: "see `lab status`")]
+      return [Finding(.noQuorum, .unhealthy, text, remedy: "see `lab status` for the state of each node")]
     }
     let blocked = observation.probes(.leaderless, .stalled)
     guard observation.serving.isEmpty, !blocked.isEmpty else { return [] }
     let lacksLeader = blocked.contains(where: \.lacksLeader)
-    var text = lacksLeader ? "there is no leader, so nothing can be written" : "no request is completed in time"
+    var text = lacksLeader ? "there is no leader, so nothing can be written" : "no request completes in time"
     var areAllVotersBlocked = false
     var mayOthersHaveQuorum = true
     if let voters = observation.voters {
@@ -18,14 +18,14 @@ extension Rules {
       areAllVotersBlocked = blocked.count >= voters.count
       mayOthersHaveQuorum = voters.unknown >= voters.quorum
     }
-    if !areAllVotersBlocked { text += " through \(list(blocked.map(\.name)))" }
+    if !areAllVotersBlocked { text += " through \(proseList(blocked.map(\.name)))" }
     var finding = Finding(.noLeader, .unhealthy, text, run: observation.labHealCommands)
     if observation.isAtPrompt, mayOthersHaveQuorum { finding.severity = .unknown }
     if blocked.contains(where: causes.explainDelays) { return [finding] }
     if lacksLeader {
-      finding.remedy = "see whether the members run, and reach each other at their peer URLs"
+      finding.remedy = "check that the members are running and can reach each other at their peer URLs"
     } else {
-      finding.remedy = adviceForUnknownCause(at: blocked, observation)
+      finding.remedy = adviceForUnknownCause(at: blocked, observation, causes)
     }
     finding.commands = observation.commandsForUnknownCause
     return [finding]
@@ -36,8 +36,8 @@ extension Rules {
     return Finding(
       .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
       remedy: """
-        start \(missing) more: \(voters.shortage). If they are gone for good, save what is left before any restart, \
-        and follow \"Most members are gone for good\" in `help incidents`
+        \(voters.shortage), so start \(missing) more. If the stopped members are permanently lost, save a snapshot \
+        from a surviving member before you restart anything, and see `help incidents` for how to recover
         """,
       run: ["snapshot save survivor.db"])
   }
@@ -52,27 +52,27 @@ extension Rules {
         case .success: "a write"
         }
       var finding = Finding(
-        .memberStalled, .degraded, of: probe.name,
-        "\(probe.name) runs, but \(request) through it gets no answer in time",
+        .memberStalled, .degraded, of: probe.name, "\(probe.name) is running, but \(request) sent to it timed out",
         run: observation.labHealCommands)
       if causes.explainDelaysAtLeader(observation) { return finding }
-      finding.remedy = adviceForUnknownCause(at: [probe], observation)
+      finding.remedy = adviceForUnknownCause(at: [probe], observation, causes)
       finding.commands = observation.commandsForUnknownCause
       return finding
     }
     let silent = observation.probes(.unreachable).filter(observation.isUnheardByLeader).map { probe in
       Finding(
-        .memberStalled, .degraded, of: probe.name, "\(probe.name) is connected, but nothing from it reaches the leader",
+        .memberStalled, .degraded, of: probe.name,
+        "\(probe.name) is connected, but the leader is not receiving any messages from it",
         remedy: """
-          the cause is unknown: it may be frozen, its disk may hang, or the link may drop packets. Give an address for \
-          it with --endpoints
+          the cause is unknown: the member may be frozen, its disk may be hung, or the network may be dropping \
+          packets. To find out, pass a reachable address for \(probe.name) with --endpoints
           """)
     }
     return stalled + silent
   }
 
   static func slowResponses(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
-    guard let window = observation.window else { return slowWrites(observation) }
+    guard let window = observation.window else { return slowWrites(observation, causes) }
     if window.isBrief { return [] }
     // Requests wait during an election.
     if window.hasLeaderChange, causes.contains(where: { $0.code == .elections && $0.severity >= .degraded }) {
@@ -94,29 +94,32 @@ extension Rules {
     return [
       Finding(
         .slowAnswers, .degraded, of: names.only,
-        "clients of \(list(names)) wait: \(measurements.joined(separator: ", and "))",
+        "requests to \(proseList(names)) are slow: \(measurements.joined(separator: ", and "))",
         .milliseconds(fromSeconds: observation.excessLatency(at: worst), limit: Limits.excessLatency),
-        remedy: adviceForUnknownCause(at: unexplained, observation), run: observation.commandsForUnknownCause)
+        remedy: adviceForUnknownCause(at: unexplained, observation, causes), run: observation.commandsForUnknownCause)
     ]
   }
 
   /// Without a sampling window there are too few requests for more than a warning.
-  private static func slowWrites(_ observation: Observation) -> [Finding] {
+  private static func slowWrites(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
     let slow = observation.serving.filter { $0.confirmedSlowWrite != nil }
     guard let slowest = slow.compactMap(\.confirmedSlowWrite).max() else { return [] }
     let seconds = slowest / .seconds(1)
     let names = slow.map(\.name)
     return [
       Finding(
-        .slowAnswers, .warning, of: names.only, "a write through \(list(names)) has taken \(millisecondsText(seconds))",
+        .slowAnswers, .warning, of: names.only,
+        "writes to \(proseList(names)) are slow: a test request took \(millisecondsText(seconds))",
         .milliseconds(fromSeconds: seconds, limit: Limits.singleRequestLatency),
-        remedy: adviceForUnknownCause(at: slow, observation), run: observation.commandsForUnknownCause)
+        remedy: adviceForUnknownCause(at: slow, observation, causes), run: observation.commandsForUnknownCause)
     ]
   }
 
   /// Says what the measurements have ruled out, and what could not be measured.
-  private static func adviceForUnknownCause(at probes: [Probe], _ observation: Observation) -> String {
-    guard let window = observation.window else { return "`health` looks for the cause" }
+  private static func adviceForUnknownCause(at probes: [Probe], _ observation: Observation, _ findings: [Finding])
+    -> String
+  {
+    guard let window = observation.window else { return "use `health` to look for the cause" }
     // A cause is ruled out only if its measurement is below half of the limit.
     let fastDisks = observation.probesWithMetrics.filter { probe in
       guard let fsyncs = window.growth(of: probe)?.times(.fsync) else { return false }
@@ -129,17 +132,29 @@ extension Rules {
     let jittery = probes.filter { observation.networkJitter(at: $0) > Limits.excessLatency }.map(\.name)
     let unmeasured = observation.members.filter { !$0.isLearner && observation.metrics(of: $0.id) == nil }.map(\.title)
 
-    var sentences = ["the cause is unknown"]
-    if !fastDisks.isEmpty { sentences.append("The log is synced quickly at \(list(fastDisks))") }
-    if !fastLinks.isEmpty { sentences.append("The leader is near to \(list(fastLinks))") }
+    var sentences = [suspectedCause(among: findings)]
+    if !fastDisks.isEmpty { sentences.append("WAL fsyncs are fast on \(proseList(fastDisks))") }
+    if !fastLinks.isEmpty { sentences.append("Network latency to other members is low on \(proseList(fastLinks))") }
     if !jittery.isEmpty {
       sentences.append(
-        "Even requests that need neither disk nor peers wait at \(list(jittery)): see its CPU, and the way there")
+        """
+        Even requests served from memory are slow on \(proseList(jittery)), so check the CPU load and the network path \
+        from this machine
+        """)
     }
-    if !unmeasured.isEmpty { sentences.append("No metrics came from \(list(unmeasured))") }
-    if window.isClientBusy { sentences.append("This machine is overloaded, too") }
-    sentences.append("The members' logs may tell")
+    if !unmeasured.isEmpty { sentences.append("No metrics could be read from \(proseList(unmeasured))") }
+    if window.isClientBusy { sentences.append("This machine is overloaded, which may inflate the measurements") }
+    sentences.append("Check the members' logs")
     return sentences.joined(separator: ". ")
+  }
+
+  /// Heavy client load doesn't prove a cause, but a report that warns about it must not call the cause unknown.
+  private static func suspectedCause(among findings: [Finding]) -> String {
+    var loads: [String] = []
+    if findings.contains(where: { $0.code == .largeReads }) { loads.append("large reads") }
+    if findings.contains(where: { $0.code == .frequentLogins }) { loads.append("frequent logins") }
+    if loads.isEmpty { return "the cause is unknown" }
+    return "the \(proseList(loads)) reported below may be the cause, so address them first"
   }
 }
 

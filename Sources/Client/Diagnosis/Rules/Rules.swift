@@ -18,16 +18,17 @@ enum Rules {
       }
       if let failure = probe.metricsFailure {
         // Without the endpoint in it, the same reason can be reported once for several members.
-        let cause = failure.reason.replacing(probe.endpoint, with: "it")
-        let reason = "no metrics (\(cause)); if they have another port, give --metrics-urls"
+        let cause = failure.reason.replacing(probe.endpoint, with: "the client URL")
+        let reason = "no metrics (\(cause)); if metrics are served on a separate port, pass --metrics-urls"
         if probe.quota == nil { omissions.append(Omission(.quota, of: probe.name, reason)) }
         if observation.window != nil { omissions.append(Omission(.metrics, of: probe.name, reason)) }
       } else if let window = observation.window, window.growth(of: probe) == nil, !window.hasRestarted(probe) {
-        omissions.append(Omission(.metrics, of: probe.name, "it has sent its metrics only once"))
+        omissions.append(
+          Omission(.metrics, of: probe.name, "the metrics could be read only once, and two samples are needed"))
       }
     }
     if observation.alarms == nil, !observation.reached.isEmpty {
-      omissions.append(Omission(.alarms, "no member has listed them"))
+      omissions.append(Omission(.alarms, "no member returned the alarm list"))
     }
     return omissions
   }
