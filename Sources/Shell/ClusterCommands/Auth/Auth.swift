@@ -26,7 +26,7 @@ extension Command {
       try await etcd.giveRootRole()
       _ = try await etcd.authEnable(AuthEnableRequest())
     } catch  where error.message == EtcdError.rootUserMissing {
-      throw error.explained(remedy: "user add root")
+      throw error.explained(remedy: "create the root user first", run: ["user add root"])
     }
     invocation.report("Authentication Enabled", ["enabled": .flag(true)])
   }

@@ -180,7 +180,9 @@ private struct LabControl {
     do throws(EtcdError) {
       try await lab.perform(action)
     } catch {
-      throw ShellError(error.message, cause: error.cause, remedy: error.remedy, at: word)
+      throw ShellError(
+        error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
+        at: word)
     }
     invocation.report(action.text, fields)
   }

@@ -135,7 +135,8 @@ struct LoadTest: Sendable {
       }
       throw ShellError(
         "prefix \"\(shown)\" has keys. Delete with \(quote)etcdctl del --prefix \(shown)\(quote) first",
-        status: ExitStatus.invalidInput)
+        plainly: "the test prefix \"\(shown)\" already contains keys, probably from an earlier run",
+        remedy: "delete those keys first", run: ["del --prefix \(prefix)"], status: ExitStatus.invalidInput)
     }
   }
 

@@ -71,7 +71,7 @@ extension Command {
     let problem = failures.first { $0.connectionProblem?.serverMayBeRunning == true }
     throw ShellError(
       "\(failures.count) of \(endpoints.count) members could not be defragmented", cause: problem?.cause,
-      remedy: problem?.remedy)
+      remedy: problem?.remedy, run: problem?.commands ?? [])
   }
 
   private static func checkDefragmentationFlags(_ invocation: Invocation) throws {
@@ -86,7 +86,7 @@ extension Command {
 
   private static func dryRunRefusal(_ invocation: Invocation) -> ShellError {
     .badArguments(
-      "--dry-run needs --rolling", remedy: "defrag --rolling --dry-run",
+      "--dry-run needs --rolling", run: ["defrag --rolling --dry-run"],
       at: invocation.word(of: RollingOperation.dryRun))
   }
 

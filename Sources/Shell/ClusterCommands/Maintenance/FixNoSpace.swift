@@ -125,7 +125,8 @@ private struct SpaceFix {
     try SpaceRepair.checkSafety(Diagnosis(cluster))
     try await compact(to: repair.revision, at: cluster.serving.first?.endpoint, on: operation)
     invocation.reportRow("compacted revision \(repair.revision)", ["compacted": .count(repair.revision)])
-    try await defragmentation.run(on: operation, resumedBy: "fix nospace", after: "the history is compacted") {
+    let command = ResumeCommand(command: .fixNoSpace)
+    try await defragmentation.run(on: operation, resumedBy: command, after: "compacted the history") {
       endpoint, cluster in
       try SpaceRepair.checkSafety(Diagnosis(cluster))
       // Each member deletes the old revisions at its own pace. A second compaction waits for that.
@@ -177,9 +178,10 @@ private struct SpaceFix {
     do throws(EtcdError) {
       _ = try await etcd.txn(trial)
     } catch {
+      var error = error
+      if error.is(.noSpace) { error = error.explained(remedy: SpaceRepair.remedyAfterwards(cluster)) }
       throw ShellError(
-        "writes still fail: \(error.message)", cause: error.cause,
-        remedy: error.is(.noSpace) ? SpaceRepair.remedyAfterwards(cluster) : error.remedy)
+        "writes still fail: \(error.message)", cause: error.cause, remedy: error.remedy, run: error.commands)
     }
   }
 

@@ -3,6 +3,7 @@ import Crypto
 import DiskIO
 import Essentials
 import EtcdAPI
+import GoText
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -147,7 +148,7 @@ extension SnapshotFile {
       guard (try? disk.open(database, .read))?.close() != nil else { throw error }
       throw ShellError(
         "\(path) is a data folder, and not a snapshot",
-        remedy: "make one of it: etch --from-snapshot \(Quoting.quoted(Data(path.utf8))) snapshot save FILE")
+        remedy: "to create a snapshot from it, use `etch --from-snapshot \(shellQuoted(path.utf8)) snapshot save FILE`")
     }
     if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a snapshot again") }
     if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }

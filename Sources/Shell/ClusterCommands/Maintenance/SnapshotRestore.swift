@@ -102,7 +102,9 @@ private func initialMembers(_ name: String, _ invocation: Invocation) throws(She
     try cluster.check(name, advertising: own)
     return cluster.initialMembers
   } catch {
-    throw ShellError(error.message, remedy: error.remedy, at: invocation.word(of: checked))
+    throw ShellError(
+      error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands,
+      at: invocation.word(of: checked))
   }
 }
 

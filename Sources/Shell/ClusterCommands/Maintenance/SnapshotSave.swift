@@ -43,9 +43,12 @@ extension Command {
     }
     guard endpoints.count == 1 else {
       let best = invocation.session.conventions.helpsWithMembers ? await invocation.etcd.mostRecentEndpoint() : nil
+      var retry: SuggestedCommand = "snapshot save \(operands: [path.utf8])"
+      retry.endpoints = [best ?? endpoints[0]]
       throw ShellError(
         "snapshot must be requested to one selected node, not multiple [\(endpoints.joined(separator: " "))]",
-        remedy: "name one: --endpoints \(best ?? endpoints[0])", status: ExitStatus.interrupted)
+        remedy: "a snapshot is taken from one member, so specify a single endpoint", run: [retry],
+        status: ExitStatus.interrupted)
     }
     let version: String
     var saved: SnapshotFile?

@@ -33,9 +33,14 @@ struct MemberAddition {
     }
     let cluster = response.members.map { ($0.id == response.member.id ? name : $0.name, $0.peerUrls) }
     console.writeLine("")
-    StartSettings(name: name, peerURLs: isV2Style ? nil : urls, cluster: cluster).lines.forEach(console.writeLine)
+    let settings = StartSettings(name: name, peerURLs: isV2Style ? nil : urls, cluster: cluster)
+    settings.lines(for: invocation.audience).forEach(console.writeLine)
     warnOfQuorum(response, added: name)
-    if session.node.lab != nil { console.writeErrorLine("lab start \(name) starts it in this process") }
+    // The embedded cluster of a single command ends with that command.
+    if session.node.lab != nil, session.mode != .oneShot {
+      console.writeErrorLine("to start the new member in the embedded cluster:")
+      console.writeErrorLine("  " + session.formatted("lab start \(operands: [name.utf8])"))
+    }
   }
 
   /// Adds a member. Retries while etcd refuses because another member was just added, so that scripts don't need to

@@ -220,7 +220,7 @@ extension Invocation {
   package func peerURLs(_ given: String, from word: Word) throws(ShellError) -> [String] {
     let urls = given.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     do throws(EtcdError) { _ = try EtcdURL.ofMember(urls) } catch {
-      throw ShellError(error.message, remedy: error.remedy, at: word)
+      throw ShellError(error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands, at: word)
     }
     return urls
   }

@@ -1,4 +1,5 @@
 import GoText
+import ShellCore
 
 /// The environment variables with which a new member joins its cluster.
 struct StartSettings {
@@ -15,8 +16,19 @@ struct StartSettings {
     variables.append(("ETCD_INITIAL_CLUSTER_STATE", "existing"))
   }
 
-  /// As etcdctl prints them.
-  var lines: [String] { variables.map { "\($0)=\(GoValue.quoted($1))" } }
+  /// Assignments to paste into a shell. They use etcdctl's double quotes unless a shell would misread the value.
+  func lines(for audience: Audience) -> [String] {
+    variables.map { name, value in
+      let usesDoubleQuotes = audience == .etcdctl || Self.isSafeInDoubleQuotes(value)
+      return "\(name)=\(usesDoubleQuotes ? GoValue.quoted(value) : shellQuoted(value.utf8))"
+    }
+  }
+
+  /// Inside double quotes, a shell still expands `$`, backticks and `!`, and doesn't decode Go's escape sequences.
+  private static func isSafeInDoubleQuotes(_ value: String) -> Bool {
+    value.unicodeScalars.allSatisfy { $0.isPrintable && !"$`!".unicodeScalars.contains($0) }
+  }
+
   /// Without quotes, as `env` takes them.
   var assignments: [String] { variables.map { "\($0)=\($1)" } }
 }

@@ -12,7 +12,8 @@ struct ClusterClient: Sendable {
   let examiner: Examiner
   /// The endpoints that were found in the member list, in addition to those that the user specified.
   let discovered: [String]
-  private let given: [String]
+  /// The endpoints that the user specified, except for load balancers.
+  let given: [String]
   private let invocation: Invocation
 
   init(for invocation: Invocation, after cluster: Observation) async throws {

@@ -29,8 +29,8 @@ struct MemberReplacement {
 
   private let invocation: Invocation
   private let replacement: Replacement
-  /// The command that was given, without its flags.
-  private let line: String
+  /// The user's command, which resumes the operation in most states.
+  private let original: ResumeCommand
 
   private var name: String { replacement.name }
   private var urls: String { replacement.urls.joined(separator: ",") }
@@ -52,11 +52,9 @@ struct MemberReplacement {
     }
     // Resume by name if possible, because the replacement gets a new ID.
     let word = replacement.old.map(cluster.word(for:)) ?? words[0].text
-    let line = (["member", "replace", word] + words.dropFirst().map(\.text)).map { Quoting.quoted($0.utf8) }
-    try await MemberReplacement(
-      invocation: invocation, replacement: replacement, line: line.joined(separator: " ")
-    )
-    .run(after: cluster)
+    let original = ResumeCommand(command: .memberReplace, arguments: [word] + words.dropFirst().map(\.text))
+    try await MemberReplacement(invocation: invocation, replacement: replacement, original: original).run(
+      after: cluster)
   }
 
   static func add(for invocation: Invocation) async throws {
@@ -65,8 +63,8 @@ struct MemberReplacement {
     let cluster = try await RollingOperation.preflight(for: invocation, to: "add a member")
     try invocation.checkHasMemberProcesses()
     let replacement = try Replacement(adding: name, at: urls, promoting: !invocation[Command.isLearner], in: cluster)
-    try await MemberReplacement(invocation: invocation, replacement: replacement, line: replacement.addition).run(
-      after: cluster)
+    let addition = MemberReplacement(invocation: invocation, replacement: replacement, original: replacement.addition)
+    try await addition.run(after: cluster)
   }
 
   private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
@@ -81,7 +79,7 @@ struct MemberReplacement {
       new = try await promote(new, on: operation)
       if let old = replacement.old, !replacement.removesFirst {
         operation.resumePoint = RollingOperation.ResumePoint(
-          done: "the new \(name) has its vote, and the old one is still a member", line: line)
+          done: "the new \(name) has its vote, and the old one is still a member", command: original)
         try await prepareToStop(old, on: operation)
         try await withoutInterruption { try await remove(old, on: operation, unless: $0) }
       }
@@ -96,7 +94,8 @@ struct MemberReplacement {
         ])
       if replacement.old != nil || invocation.command === Command.memberReplace, cluster.isRaised(.corrupt) {
         console.writeErrorLine(
-          "the alarm CORRUPT stays; when `health` finds that the members agree, run `alarm disarm`")
+          "the CORRUPT alarm is still active; disarm it after `health` confirms that all members have the same data")
+        console.writeErrorLine("  " + invocation.session.formatted("alarm disarm"))
       }
     }
   }
@@ -137,7 +136,7 @@ struct MemberReplacement {
 
   /// Adds the learner unless it already exists. Removes the old member first if the replacement requires that.
   private func registerLearner(on operation: RollingOperation) async throws -> Member {
-    operation.resumePoint = RollingOperation.ResumePoint(line: line)
+    operation.resumePoint = RollingOperation.ResumePoint(command: original)
     // The new member gets its data from the leader, so the old member, whose data may be corrupt, must not lead.
     if let old = replacement.old, replacement.removesFirst || replacement.new == nil {
       try await prepareToStop(old, on: operation)
@@ -147,7 +146,7 @@ struct MemberReplacement {
       if let old = replacement.old, replacement.removesFirst {
         try await remove(old, on: operation, unless: interruption)
         operation.resumePoint = RollingOperation.ResumePoint(
-          done: "\(old.title) is removed", line: replacement.addition)
+          done: "\(old.title) is removed", command: replacement.addition)
       }
       let new: Member
       if let existing = replacement.new {
@@ -163,11 +162,11 @@ struct MemberReplacement {
   private func resumePoint(afterAdding new: Member) -> RollingOperation.ResumePoint {
     var done = "the new \(name) is \(new.isLearner ? "a learner" : "added")"
     if let old = replacement.old {
-      guard replacement.removesFirst else { return RollingOperation.ResumePoint(done: done, line: line) }
+      guard replacement.removesFirst else { return RollingOperation.ResumePoint(done: done, command: original) }
       done = "the old \(old.title) is removed, and \(done)"
     }
     // If the promotion has succeeded by then, `member replace` would start over, whereas `member add` just finishes.
-    return RollingOperation.ResumePoint(done: done, line: replacement.addition)
+    return RollingOperation.ResumePoint(done: done, command: replacement.addition)
   }
 
   private func prepareToStop(_ old: Member, on operation: RollingOperation) async throws {
@@ -274,9 +273,10 @@ struct MemberReplacement {
     console.writeErrorLine(
       (isInPlace ? "stop the old \(name) if it runs, and move its data folder away. Then start" : "start")
         + " \(name) on \(new.host) with an empty data folder and these settings:")
-    invocation.reportRow(["settings": .texts(settings.assignments)]) { settings.lines.forEach(console.writeLine) }
-    // With -w json, the document ends only after the member has started.
-    if invocation.format == .json { settings.lines.forEach(console.writeErrorLine) }
+    let lines = settings.lines(for: invocation.audience)
+    invocation.reportRow(["settings": .texts(settings.assignments)]) { lines.forEach(console.writeLine) }
+    // With -w json, the document ends only after the member has started. `writeErrorLine` would wrap these lines.
+    if invocation.format == .json { for line in lines { console.writeError(line + "\n") } }
     console.flush()
   }
 
@@ -323,10 +323,10 @@ struct MemberReplacement {
 }
 
 extension Replacement {
-  /// The line that adds the new member, or goes on with it.
-  fileprivate var addition: String {
-    let words = [name, urls.joined(separator: ",")].map { Quoting.quoted($0.utf8) }
-    return "member add \(words.joined(separator: " ")) --wait" + (promotes ? "" : " --learner")
+  /// The command that adds the new member, or resumes adding it.
+  fileprivate var addition: ResumeCommand {
+    let flags = promotes ? ["--wait"] : ["--wait", "--learner"]
+    return ResumeCommand(command: .memberAdd, arguments: [name, urls.joined(separator: ",")], flags: flags)
   }
 }
 

@@ -60,7 +60,8 @@ private struct MemberRestart {
       try await operation.forEachMember(members, acceptsPause: cluster.hasNoSpare) { remaining in
         RollingOperation.ResumePoint(
           done: done.isEmpty ? nil : "restarted: \(done.titles)",
-          line: "member restart " + remaining.map(cluster.word(for:)).joined(separator: " "), program: program)
+          command: ResumeCommand(
+            command: .memberRestart, arguments: remaining.map(cluster.word(for:)), program: program))
       } step: { member, now in
         let isLast = done.count == members.count - 1
         let before = done.isEmpty ? "" : "restarted: \(done.titles); "
@@ -255,6 +256,7 @@ extension Invocation {
     guard session.node.isEmbedded, session.node.lab == nil else { return }
     throw ShellError(
       "\(command.name) needs a cluster; this is a single embedded node",
-      remedy: "give --endpoints, or practise with: etch --nodes 3", status: ExitStatus.badFeature)
+      remedy: "connect to a cluster with --endpoints, or start an embedded cluster to practice on",
+      run: [.system("etch --nodes 3")], status: ExitStatus.badFeature)
   }
 }

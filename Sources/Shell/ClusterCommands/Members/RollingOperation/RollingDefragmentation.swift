@@ -33,7 +33,7 @@ struct RollingDefragmentation {
     var operationPlan = RollingOperation.Plan(steps: defragmentation.steps(cluster), warnings: plan.warnings)
     if cluster.hasNoSpare, !invocation.session.node.isEmbedded { operationPlan.warnings.append(pauseWarning) }
     try await RollingOperation.run(operationPlan, for: invocation, after: cluster) { operation in
-      try await defragmentation.run(on: operation, resumedBy: "defrag --rolling")
+      try await defragmentation.run(on: operation, resumedBy: ResumeCommand(command: .defrag, flags: ["--rolling"]))
       if !plan.leftOut.isEmpty { invocation.announce("not defragmented: \(plan.leftOut.titles)") }
     }
     try checkIsComplete(plan, cluster)
@@ -66,11 +66,11 @@ struct RollingDefragmentation {
   }
 
   /// - Parameters:
-  ///   - line: the command that resumes the operation.
+  ///   - command: the command that resumes the operation.
   ///   - earlier: describes the steps that the caller has already completed.
   ///   - prepare: runs before each member's defragmentation, with its endpoint.
   func run(
-    on operation: RollingOperation, resumedBy line: String, after earlier: String? = nil,
+    on operation: RollingOperation, resumedBy command: ResumeCommand, after earlier: String? = nil,
     prepare: (String, Observation) async throws -> Void = { _, _ in }
   ) async throws {
     var done: [Member] = []
@@ -80,7 +80,7 @@ struct RollingDefragmentation {
       if let earlier { parts.append(earlier) }
       if !done.isEmpty { parts.append("defragmented: \(done.titles)") }
       if let note { parts.append(note) }
-      return RollingOperation.ResumePoint(done: parts.isEmpty ? nil : parts.joined(separator: "; "), line: line)
+      return RollingOperation.ResumePoint(done: parts.isEmpty ? nil : parts.joined(separator: "; "), command: command)
     }
     func step(_ member: Member, _ cluster: Observation) async throws {
       guard let before = cluster.probe(of: member), cluster.works(member) else {
@@ -144,6 +144,6 @@ struct RollingDefragmentation {
     else { return ShellError(message, cause: error.cause, remedy: room) }
     return ShellError(
       message, cause: "after this, etcd \(version) can panic at its next write, so defragment no other member now",
-      remedy: "\(room), and restart it with `member restart \(word)`")
+      remedy: "\(room); restart the member", run: ["member restart \(word)"])
   }
 }

@@ -24,12 +24,11 @@ final class RollingOperation: Sendable {
     var fields: Record = [:]
   }
 
-  /// The state that a stop would leave behind.
+  /// What to tell the user if the operation stops now.
   struct ResumePoint {
+    /// The changes made so far; nil if there are none.
     var done: String?
-    /// The command that goes on from there, and the program after it.
-    var line: String
-    var program: [String] = []
+    var command: ResumeCommand
   }
 
   private struct State {
@@ -39,6 +38,9 @@ final class RollingOperation: Sendable {
     /// Preferred as the next leader, so that leadership moves only once.
     var processedIDs: Set<UInt64> = []
     var resumePoint: ResumePoint?
+    var lastObservation: Observation
+    /// The member that is being stopped or removed.
+    var currentMemberID: UInt64?
   }
 
   static let dryRun = DryRun.described("only show the steps")
@@ -60,7 +62,8 @@ final class RollingOperation: Sendable {
 
   private init(_ invocation: Invocation, _ client: ClusterClient, _ cluster: Observation) {
     self.invocation = invocation
-    state = Mutex(State(client: client, requiredMembers: cluster.members.filter(cluster.works)))
+    state = Mutex(
+      State(client: client, requiredMembers: cluster.members.filter(cluster.works), lastObservation: cluster))
   }
 
   // MARK: Preflight checks
@@ -129,18 +132,34 @@ final class RollingOperation: Sendable {
 
   private func addingResumePoint(to error: any Error) -> any Error {
     guard let resumePoint else { return error }
-    // A prompt knows the other members by itself, and takes no endpoints in a line.
-    let knowsMembers = client.discovered.isEmpty || invocation.session.mode != .oneShot
-    let words =
-      (knowsMembers ? [] : ["--endpoints", etcd.endpoints.joined(separator: ",")])
-      + (resumePoint.program.isEmpty ? [] : ["--"] + resumePoint.program)
-    let next = "go on with: " + ([resumePoint.line] + words.map { Quoting.quoted($0.utf8) }).joined(separator: " ")
-    if Task.isCancelled {
-      return invocation.failure(CancellationError(), leaving: (resumePoint.done.map { "\($0); " } ?? "") + next)
+    let session = invocation.session
+    var failure = ShellError(any: Task.isCancelled ? CancellationError() : error)
+    let firstStep = failure.remedy ?? "check the cluster with `status`"
+    failure.remedy = "\(firstStep); then resume the operation"
+    failure.commands.append(resumePoint.command.suggestion(after: invocation))
+    for index in failure.commands.indices { failure.commands[index].endpoints = endpointsForResuming }
+    if let done = resumePoint.done {
+      if session.mode == .script, session.settings.showsFrames {
+        // A frame has no field for the progress, so programs read it from `cause`.
+        failure = ShellError(any: invocation.failure(failure, leaving: done))
+      } else {
+        failure.footnote = "  done:   \(done)"
+      }
     }
-    var failure = ShellError(any: invocation.failure(error, leaving: resumePoint.done))
-    failure.remedy = "\(failure.remedy ?? "see `status`"); then \(next)"
+    // Only a script prints the error of an interrupted command.
+    if Task.isCancelled, session.mode != .script { invocation.console.writeErrorLine("\n" + session.describe(failure)) }
     return failure
+  }
+
+  /// Empty if one of the user's endpoints belongs to a working voter that the operation is not taking down.
+  private var endpointsForResuming: [String] {
+    let state = state.withLock { $0 }
+    if state.client.discovered.isEmpty { return [] }
+    let hasUsableEndpoint = state.lastObservation.serving.contains { probe in
+      guard let member = probe.member, !member.isLearner, member.id != state.currentMemberID else { return false }
+      return state.client.given.contains(probe.endpoint)
+    }
+    return hasUsableEndpoint ? [] : state.client.etcd.endpoints
   }
 
   // MARK: One member at a time
@@ -169,12 +188,13 @@ final class RollingOperation: Sendable {
   ///
   /// - Parameter obstacle: returns a reason to keep waiting, or nil.
   func prepareToStop(_ member: Member, unless obstacle: (Observation) -> String?) async throws -> Observation {
+    state.withLock { $0.currentMemberID = member.id }
     let deadline = ContinuousClock.now + min(timeLimit, Self.settlingTime)
     // A transfer that succeeds just before the deadline still needs time to be confirmed.
     let transferDeadline = deadline + Self.settlingTime
     var progress = WaitProgress(on: invocation.console)
     while true {
-      let cluster = await client.examiner.examine()
+      let cluster = remember(await client.examiner.examine())
       try Task.checkCancellation()
       let failures = describeFailures(in: cluster, except: member) { !cluster.works($0) }
       var reasonToWait: String
@@ -205,6 +225,7 @@ final class RollingOperation: Sendable {
       state.requiredMembers.removeAll { $0.id == member.id }
       state.requiredMembers.append(member)
       state.processedIDs.insert(member.id)
+      if state.currentMemberID == member.id { state.currentMemberID = nil }
     }
   }
 
@@ -230,7 +251,13 @@ final class RollingOperation: Sendable {
 
   // MARK: Waiting
 
-  func look() async -> Observation { await client.examiner.look(.routine) }
+  func look() async -> Observation { remember(await client.examiner.look(.routine)) }
+
+  private func remember(_ cluster: Observation) -> Observation {
+    // After Ctrl-C, every request fails, which says nothing about the members.
+    if !Task.isCancelled { state.withLock { $0.lastObservation = cluster } }
+    return cluster
+  }
 
   /// Polls the cluster until a condition is met, and prints what it is waiting for.
   ///
@@ -301,7 +328,7 @@ extension RollingOperation {
     guard cluster.members.count(where: { !$0.isLearner }) == 2,
       let learner = cluster.members.first(where: { $0.isLearner && $0.name.isEmpty })
     else { return }
-    let urls = Quoting.quoted(learner.peerUrls.joined(separator: ",").utf8)
+    let urls = shellQuoted(learner.peerUrls.joined(separator: ",").utf8)
     throw ShellError(
       "cannot \(action) now", cause: "a new member has not started, and the other two can't spare one",
       remedy: "finish that first, with the new member's name: member add NAME \(urls) --wait")
