@@ -4,9 +4,10 @@ import ShellOutput
 
 extension Command {
   package static let authEnable = Command(
-    "auth enable", group: .auth, summary: "Makes every client log in",
+    "auth enable", group: .auth, summary: "Enables authentication",
     details: """
-      From then on, clients must authenticate. Needs a user root, and gives it the role root if it does not have it.
+      After this command, all clients must authenticate. Create a user named root first. etch grants that user the
+      root role if necessary.
       """,
     examples: ["user add root --new-user-password secret", "auth enable"], effects: .administers,
     wordsMessage: "auth enable command does not accept any arguments",
@@ -15,8 +16,8 @@ extension Command {
       let session = invocation.session
       if session.node.isEmbedded { return nil }
       return session.connection.user == nil
-        ? "this session has no user, and is locked out until `login root`. enable authentication?"
-        : "every client without a user is locked out. enable authentication?"
+        ? "You are not logged in, so you will lose access until you run `login root`. Enable authentication?"
+        : "Clients without credentials will be locked out. Enable authentication?"
     }
   ) { invocation in
     let etcd = invocation.etcd
@@ -32,17 +33,17 @@ extension Command {
   }
 
   package static let authDisable = Command(
-    "auth disable", group: .auth, summary: "Lets every client do everything, without a login",
+    "auth disable", group: .auth, summary: "Disables authentication and access control",
     examples: ["auth disable"], effects: .administers,
     wordsMessage: "auth disable command does not accept any arguments",
-    asking: { _ in "every client can then read and write every key. disable authentication?" }
+    asking: { _ in "Any client will be able to read and write every key. Disable authentication?" }
   ) { invocation in
     _ = try await invocation.etcd.authDisable(AuthDisableRequest())
     invocation.report("Authentication Disabled", ["enabled": .flag(false)])
   }
 
   package static let authStatus = Command(
-    "auth status", group: .auth, summary: "Shows whether clients must log in", examples: ["auth status"],
+    "auth status", group: .auth, summary: "Shows whether authentication is enabled", examples: ["auth status"],
     output: .users, wordsMessage: "auth status command does not accept any arguments"
   ) { invocation in
     try await invocation.show(.authStatus(try await invocation.etcd.authStatus(AuthStatusRequest())))

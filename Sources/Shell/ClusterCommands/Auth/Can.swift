@@ -7,8 +7,8 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let prefix = Flag.scope("prefix", "every key with this prefix")
-  private static let fromKey = Flag.scope("from-key", "every key from this one on")
+  private static let prefix = Flag.scope("prefix", "check all keys that have the specified key as a prefix")
+  private static let fromKey = Flag.scope("from-key", "check all keys greater than or equal to the specified key")
 
   package static let can = Command(
     "can", group: .auth, summary: "Checks whether a user may read or write a key",
@@ -18,8 +18,8 @@ extension Command {
     ],
     flags: [prefix, fromKey],
     details: """
-      Applies the server's rules to the user's current roles, and names the role that permits it. Exit status 1 when
-      the answer is no.
+      Evaluates the user's current roles in the same way as the server, and reports which role grants the access. The
+      exit status is 1 if access would be denied.
       """,
     examples: [
       "user add alice --no-password", "role add app", "role grant-permission app read /app/ --prefix",

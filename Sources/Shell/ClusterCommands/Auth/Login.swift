@@ -4,13 +4,14 @@ import ShellLanguage
 
 extension Command {
   private static let password = Flag.secret(
-    .password, "password", "the password, for scripts; lines that contain one are not kept in the history")
+    .password, "password", "use this password instead of prompting; the command is not saved in the history")
 
   package static let login = Command(
-    "login", group: .auth, summary: "Switches to another user", parameters: [.account("user")],
+    "login", group: .auth, summary: "Logs in as another user", parameters: [.account("user")],
     flags: [password],
     details: """
-      Asks for the password without showing it. Stops the previous user's background watches.
+      Prompts for the password without echoing it. Background watches that were started as the previous user are
+      stopped.
       """,
     examples: ["login alice"], place: .session
   ) { invocation in
@@ -18,7 +19,7 @@ extension Command {
     let word = invocation.words[0]
     if session.node.isEmbedded {
       throw ShellError(
-        "the embedded node needs no login", remedy: "connect ENDPOINTS, then login",
+        "the embedded node needs no login", remedy: "to log in to a remote cluster, run `connect ENDPOINTS` first",
         status: ExitStatus.badFeature)
     }
     var connection = session.connection
@@ -32,7 +33,7 @@ extension Command {
     }
     guard connection.password != nil else {
       throw ShellError.badArguments(
-        "user \(user) has no password", remedy: "login \(user) --password PASSWORD", at: word)
+        "no password was provided for user \(user)", remedy: "pass the password with --password", at: word)
     }
     try await session.connect(by: connection, changesOnlyUser: true)
     invocation.console.writeErrorLine("logged in as \(user)")

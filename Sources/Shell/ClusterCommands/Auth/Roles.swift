@@ -20,10 +20,11 @@ extension Command {
   }
 
   package static let roleDelete = Command(
-    "role delete", group: .auth, summary: "Removes a role, also from its users", parameters: [Parameter("role", .role)],
+    "role delete", group: .auth, summary: "Deletes a role and revokes it from all users",
+    parameters: [Parameter("role", .role)],
     examples: ["role add app", "role delete app"], effects: .administers,
     output: .plain, wordsMessage: "role delete command requires role name as its argument",
-    asking: { "all users of the role \($0.words[0].shown) lose its permissions. delete it?" }
+    asking: { "All users with the role \($0.words[0].shown) will lose its permissions. Delete the role?" }
   ) { invocation in
     let name = invocation.words[0].text
     let response = try await invocation.etcd.roleDelete(.with { $0.role = name })
@@ -44,21 +45,26 @@ extension Command {
     "role list", group: .auth, summary: "Lists the names of the roles", examples: ["role list"],
     output: .plain, wordsMessage: "role list command requires no arguments"
   ) { invocation in
-    try await invocation.show(.roleList(try await invocation.etcd.roleList(AuthRoleListRequest())))
+    let response = try await invocation.etcd.roleList(AuthRoleListRequest())
+    try await invocation.show(.roleList(response))
+    if response.roles.isEmpty { invocation.explainEmptyList("there are no roles") }
   }
 
-  fileprivate static let prefix = Flag.scope("prefix", "the permission is for all keys with this prefix")
+  fileprivate static let prefix = Flag.scope("prefix", "the permission covers all keys with the specified prefix")
   fileprivate static let fromKey = Flag.scope(
-    "from-key", "the permission is for all keys from this one on")
+    "from-key", "the permission covers all keys greater than or equal to the specified key")
 
   package static let roleGrantPermission = Command(
-    "role grant-permission", group: .auth, summary: "Lets a role read or write keys",
+    "role grant-permission", group: .auth, summary: "Grants a role permission to read or write keys",
     parameters: [
       Parameter("role", .role), Parameter("permission", .text), Parameter("key", .key),
       Parameter("endkey", .key, optional: true),
     ],
     flags: [prefix, fromKey],
-    details: "The permission is read, write or readwrite. An endkey extends it to every key before that one.",
+    details: """
+      The permission is read, write or readwrite. It applies to a single key by default, or to all keys with a prefix
+      if you pass --prefix. If you specify endkey, it applies to the range from key up to, but not including, endkey.
+      """,
     examples: ["role add app", "role grant-permission app readwrite /app/ --prefix"], effects: .administers,
     output: .plain,
     wordsMessage: "role grant command requires role name, permission type, and key [endkey] as its argument"
@@ -74,15 +80,18 @@ extension Command {
   }
 
   package static let roleRevokePermission = Command(
-    "role revoke-permission", group: .auth, summary: "Takes a permission away from a role",
+    "role revoke-permission", group: .auth, summary: "Revokes a permission from a role",
     parameters: [Parameter("role", .role), Parameter("key", .key), Parameter("endkey", .key, optional: true)],
     flags: [prefix, fromKey],
-    details: "Give the key and endkey as they were granted.",
+    details: """
+      Specify the same key, range or prefix that you used to grant the permission. `role get` lists a role's
+      permissions.
+      """,
     examples: [
       "role add app", "role grant-permission app read /app/ --prefix", "role revoke-permission app /app/ --prefix",
     ], effects: .administers,
     output: .plain, wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument",
-    asking: { "all users of the role \($0.words[0].shown) lose this permission. revoke it?" }
+    asking: { "All users with the role \($0.words[0].shown) will lose this permission. Revoke it?" }
   ) { invocation in
     let name = invocation.words[0].text
     let range = try invocation.permittedRange(at: 1, isPrefix: invocation[prefix], isFromKey: invocation[fromKey])
@@ -113,7 +122,7 @@ extension Invocation {
     case "READWRITE": permission.permType = .readwrite
     default:
       throw .badArguments(
-        "invalid permission type: \(words[1].shown)", remedy: "one of read, write, readwrite", at: words[1])
+        "invalid permission type: \(words[1].shown)", remedy: "use read, write or readwrite", at: words[1])
     }
     let range = try permittedRange(at: 2, isPrefix: self[Command.prefix], isFromKey: self[Command.fromKey])
     permission.range = range

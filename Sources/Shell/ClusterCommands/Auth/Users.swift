@@ -5,19 +5,22 @@ import ShellOutput
 
 extension Command {
   fileprivate static let isInteractive = Flag.bool(
-    "interactive", default: true, "ask for the password; false reads it from standard input")
-  fileprivate static let newPassword = Flag.secret(.password, "new-user-password", "the password")
+    "interactive", default: true, "prompt for the password; if false, read the password from standard input")
+  fileprivate static let newPassword = Flag.secret(
+    .password, "new-user-password", "set this password instead of prompting for one")
   fileprivate static let noPassword = Flag.bool(
-    "no-password", "a user without a password, identified by the common name of a certificate")
-  static let existsOK = Flag.bool("exists-ok", "if it exists already, leave it as it is, and succeed")
+    "no-password", "create a user who authenticates only by the common name (CN) of a client certificate")
+  static let existsOK = Flag.bool("exists-ok", "succeed without making changes if the name already exists")
 
   package static let userAdd = Command(
     "user add", group: .auth, summary: "Creates a user", parameters: [.account("name")],
     flags: [isInteractive, newPassword, noPassword, existsOK],
     details: """
-      Asks for the password without showing it, unless it is given as NAME:PASSWORD or by a flag. Lines that contain a
-      password are not kept in the history. A one-shot or a script also reads it from a pipe, twice as at the prompt:
-      printf 'pw\\npw\\n' | etch user add alice.
+      Prompts for the password without echoing it. You can instead specify the user as NAME:PASSWORD or pass
+      --new-user-password. Commands that contain a password are not saved in the history.
+
+      A script or a single command can also read the password from a pipe. Send it twice, as you would type it:
+      `printf 'pw\\npw\\n' | etch user add alice`.
       """,
     examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
     output: .plain, wordsMessage: "user add command requires user name as its argument"
@@ -32,17 +35,17 @@ extension Command {
   }
 
   package static let userDelete = Command(
-    "user delete", group: .auth, summary: "Removes a user", parameters: [Parameter("name", .user)],
+    "user delete", group: .auth, summary: "Deletes a user", parameters: [Parameter("name", .user)],
     examples: ["user add alice --no-password", "user delete alice"], effects: .administers,
     output: .plain, wordsMessage: "user delete command requires user name as its argument",
-    asking: { "clients of the user \($0.words[0].shown) are locked out, and its password is lost. delete it?" }
+    asking: { "Clients that log in as \($0.words[0].shown) will be locked out. Permanently delete the user?" }
   ) { invocation in
     let name = invocation.words[0].text
     let response = try await invocation.etcd.userDelete(.with { $0.name = name })
     try await invocation.show(.accessChange("User \(name) deleted", response.header))
   }
 
-  private static let isDetailed = Flag.bool("detail", "with the permissions of each role")
+  private static let isDetailed = Flag.bool("detail", "also show the permissions of each role")
 
   package static let userGet = Command(
     "user get", group: .auth, summary: "Shows the roles of a user", parameters: [Parameter("name", .user)],
@@ -66,18 +69,24 @@ extension Command {
     "user list", group: .auth, summary: "Lists the names of the users", examples: ["user list"],
     output: .users, wordsMessage: "user list command requires no arguments"
   ) { invocation in
-    try await invocation.show(.userList(try await invocation.etcd.userList(AuthUserListRequest())))
+    let response = try await invocation.etcd.userList(AuthUserListRequest())
+    try await invocation.show(.userList(response))
+    if response.users.isEmpty { invocation.explainEmptyList("there are no users") }
   }
 
   package static let userPassword = Command(
-    "user passwd", group: .auth, summary: "Gives a user a new password", parameters: [.account("name")],
+    "user passwd", group: .auth, summary: "Changes a user's password", parameters: [.account("name")],
     flags: [isInteractive, newPassword],
-    details: "Asks for the password without showing it; --interactive=false reads it from standard input.",
+    details: """
+      Prompts for the new password without echoing it. With --interactive=false, reads the password from standard
+      input.
+      """,
     examples: ["user passwd alice"], effects: .administers,
     output: .plain, wordsMessage: "user passwd command requires user name as its argument",
     asking: { invocation in
       // Typing a new password twice is consent enough.
-      invocation.isGiven(newPassword) ? "clients with the old password are locked out. change it?" : nil
+      invocation.isGiven(newPassword)
+        ? "Clients that use the old password will be locked out. Change the password?" : nil
     }
   ) { invocation in
     let name = invocation.words[0].text
@@ -93,7 +102,7 @@ extension Command {
   }
 
   package static let userGrantRole = Command(
-    "user grant-role", group: .auth, summary: "Gives a user a role",
+    "user grant-role", group: .auth, summary: "Grants a role to a user",
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], effects: .administers,
     output: .plain, wordsMessage: "user grant command requires user name and role name as its argument"
@@ -109,14 +118,14 @@ extension Command {
   }
 
   package static let userRevokeRole = Command(
-    "user revoke-role", group: .auth, summary: "Takes a role away from a user",
+    "user revoke-role", group: .auth, summary: "Revokes a role from a user",
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: [
       "user add alice --no-password", "role add app", "user grant-role alice app", "user revoke-role alice app",
     ], effects: .administers, output: .plain,
     wordsMessage: "user revoke-role requires user name and role name as its argument",
     asking: {
-      "clients of the user \($0.words[0].shown) lose the permissions of \($0.words[1].shown). revoke the role?"
+      "The user \($0.words[0].shown) will lose the permissions of the role \($0.words[1].shown). Revoke the role?"
     }
   ) { invocation in
     let user = invocation.words[0].text
@@ -166,7 +175,8 @@ private struct NewPassword {
       guard let line = try await input.nextLine(prompt: "") else {
         throw ShellError.badArguments(
           "empty password", cause: "standard input is empty",
-          remedy: isAddingUser ? "for a user without a password, give --no-password" : nil, at: invocation.words[0])
+          remedy: isAddingUser ? "to create a user without a password, pass --no-password" : nil,
+          at: invocation.words[0])
       }
       let text = String(decoding: line, as: UTF8.self).split(whereSeparator: \.isWhitespace).first ?? ""
       var word = Word(String(text), line: input.lineNumber)
@@ -174,7 +184,8 @@ private struct NewPassword {
       guard let password = try? session.filled(word) else {
         // The error would quote it.
         throw ShellError.badArguments(
-          "the password names an unknown variable", remedy: "write \\$ for a $ that is part of it", at: word)
+          "the password refers to an undefined variable", remedy: "write \\$ to include a literal $ in the password",
+          at: word)
       }
       return password.text
     }
@@ -182,8 +193,9 @@ private struct NewPassword {
       throw ShellError.badArguments(
         "empty password",
         remedy: isAddingUser
-          ? "type one, or give --new-user-password PASSWORD, or --no-password for a user identified by a certificate"
-          : "type one, or give --interactive=false and the password on standard input", at: invocation.words[0])
+          ? "enter a password or pass --new-user-password; for certificate-only authentication, pass --no-password"
+          : "enter a password, or pass --interactive=false to read the password from standard input",
+        at: invocation.words[0])
     }
     let repeated = try await session.input.nextSecret(prompt: "Type password of \(user) again for confirmation: ")
     guard repeated == password else {

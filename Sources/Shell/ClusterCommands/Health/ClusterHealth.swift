@@ -7,11 +7,11 @@ import ShellOutput
 
 extension Command {
   package static let clusterHealth = Command(
-    "cluster-health", group: .v2, summary: "Checks the health of every member, and of the cluster",
+    "cluster-health", group: .v2, summary: "Checks the health of each member and of the cluster",
     details: """
-      Prints a line for each member, and then the same verdict as `status`: healthy, degraded if something is wrong but
-      writes still work, unhealthy if they don't, or unknown if that can't be checked from here. Exit status 5 when it is
-      not healthy. `status` shows the reasons.
+      Prints one line per member, followed by the health of the cluster: healthy, degraded (there is a problem, but
+      writes still work), unhealthy (writes fail), or unknown (the cluster cannot be checked from this host). The exit
+      status is 5 unless the cluster is healthy. Use `status` to see the reasons.
       """,
     examples: ["cluster-health"], effects: .judgesHealth
   ) { invocation in
@@ -60,7 +60,8 @@ extension Diagnosis {
     if count == 0 {
       // The members' lines don't explain the verdict.
       return ShellError(
-        findings.first?.text ?? verdict.sentence, remedy: "see `status`", status: ExitStatus.interrupted)
+        findings.first?.text ?? verdict.sentence, remedy: "use `status` to see the details",
+        status: ExitStatus.interrupted)
     }
     let verb = count == 1 ? "is" : "are"
     let state = verdict == .unknown ? "could not be checked" : "\(verb) not healthy"

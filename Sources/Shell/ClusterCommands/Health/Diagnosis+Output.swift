@@ -6,7 +6,7 @@ import ShellOutput
 
 enum MetricsURLs {
   static let flag = Flag.text(
-    "metrics-urls", "where members serve their metrics, if not at their client URLs; separated by commas")
+    "metrics-urls", "comma-separated metrics URLs of the members, if different from their client URLs")
 }
 
 extension Invocation {
@@ -31,7 +31,7 @@ extension Diagnosis {
     console.writeLine(console.fitted(text(withEndpoints: invocation.audience != .person)))
   }
 
-  /// `a read takes 1 to 2 ms, and a write 4 ms`; nil if they weren't timed.
+  /// `reads take 1 to 2 ms and writes take 4 ms`; nil if they weren't timed.
   private var latencyText: String? {
     func text(_ times: KeyPath<Waits, Waits.Times>) -> String? {
       let all = observation.serving.compactMap { observation.waits(at: $0)?[keyPath: times].typical }
@@ -41,8 +41,8 @@ extension Diagnosis {
       return from == to ? "\(to) ms" : "\(from) to \(to) ms"
     }
     guard let read = text(\.read) else { return nil }
-    guard let write = text(\.write) else { return "a read takes \(read)" }
-    return "a read takes \(read), and a write \(write)"
+    guard let write = text(\.write) else { return "reads take \(read)" }
+    return "reads take \(read) and writes take \(write)"
   }
 
   /// One row for each endpoint, and for each member that has no endpoint.

@@ -10,8 +10,8 @@ extension Command {
     "endpoint health", group: .health, summary: "Checks whether each endpoint can serve a read",
     flags: [EndpointFlags.cluster],
     details: """
-      An endpoint is healthy when it answers a linearizable read and no alarm is raised. Checks all endpoints at once.
-      Exit status 1 if any is unhealthy.
+      An endpoint is healthy if it responds to a linearizable read and no alarm is active. All endpoints are checked
+      in parallel. The exit status is 1 if any endpoint is unhealthy.
       """,
     examples: ["endpoint health"], effects: .judgesHealth, output: .endpoints
   ) { invocation in
@@ -31,12 +31,12 @@ extension Command {
     "endpoint status", group: .health, summary: "Shows the version, size and Raft state of each endpoint",
     flags: [EndpointFlags.cluster],
     details: """
-      One line for each endpoint: endpoint, ID, version, db size, is leader, is learner, raft term, raft index, raft
-      applied index, errors.
+      Prints one line per endpoint with its address, member ID, version, database size, whether it is the leader,
+      whether it is a learner, Raft term, Raft index, applied index and errors.
 
-      The embedded node's only database file is its last checkpoint. Its db size is that of the file, or of the keys
-      and values if they are larger. A checkpoint that could not be written is listed among the errors; until the next
-      one succeeds, the log keeps all writes.
+      An embedded node saves its database in a checkpoint file. The reported database size is the size of that file or
+      the total size of the keys and values, whichever is larger. A failed checkpoint is listed as an error. It loses
+      no data, because the WAL keeps all writes until the next checkpoint succeeds.
       """,
     examples: ["endpoint status"], output: .endpoints
   ) { invocation in
@@ -48,12 +48,17 @@ extension Command {
     if let failure { throw failure }
   }
 
-  private static let revision = Flag.revision("rev", "hash up to this revision instead of the newest")
+  private static let revision = Flag.revision(
+    "rev", "hash the history up to this revision instead of the latest revision")
 
   package static let endpointHashKV = Command(
     "endpoint hashkv", group: .health, summary: "Hashes the keys and their history at each endpoint",
     flags: [EndpointFlags.cluster, revision],
-    details: "Members with the same data up to a revision report the same hash for it.", examples: ["endpoint hashkv"],
+    details: """
+      Use this command to check that the members have the same data: their hashes should match at the same revision.
+      On a cluster that is receiving writes, pass --rev so that every member hashes the same revisions.
+      """,
+    examples: ["endpoint hashkv"],
     output: .endpoints
   ) { invocation in
     let etcd = invocation.etcd
@@ -70,16 +75,16 @@ extension Command {
     // Without a warning, an operator might replace a healthy member because its hash differs.
     let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
     if spans.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
-      let other = revision == 0 ? "give --rev" : "leave out --rev, or give a later one"
+      let advice = revision == 0 ? "specify a revision with --rev" : "omit --rev, or specify a later revision"
       invocation.console.writeErrorLine(
-        "warning: these hashes cover different revisions, so they can't be compared; \(other)")
+        "warning: these hashes cover different revisions, so they can't be compared; \(advice)")
     }
     if let failure { throw failure }
   }
 }
 
 enum EndpointFlags {
-  static let cluster = Flag.bool("cluster", "ask every member, not only the endpoints given")
+  static let cluster = Flag.bool("cluster", "use the endpoints of all members in the cluster's member list")
 }
 
 /// Asks every endpoint at once, and says on standard error which didn't answer.

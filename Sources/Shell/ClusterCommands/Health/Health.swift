@@ -6,29 +6,33 @@ import ShellOutput
 
 extension Command {
   package static let health = Command(
-    "health", group: .health, summary: "Looks for the cause of trouble, for a few seconds",
+    "health", group: .health, summary: "Monitors the cluster briefly and diagnoses problems",
     parameters: [Parameter("duration", .duration, optional: true)], flags: [MetricsURLs.flag],
     details: """
-      Checks what `status` does, and for five seconds or the duration given, times reads and writes through each member.
-      Then looks for causes in disks, processes, links, clients, data, certificates and settings. Causes come first, each
-      with its remedy; then what could not be checked. `help incidents` lists the findings and their limits.
+      Runs the same checks as `status`, and also measures read and write latency on each member for five seconds, or
+      for the duration that you specify. It then looks for problems with disks, processes, the network, clients, data,
+      certificates and configuration. The report lists each problem with a remedy, followed by any checks that could
+      not be run. See `help incidents` for all checks and their thresholds.
 
-      Changes no key, and ends within twice its duration, or five seconds after a shorter one. The exit status is that
-      of a monitoring plugin: 0 healthy, 1 warnings or degraded, 2 unhealthy, 3 unknown. -w json prints one object with
-      the verdict, the findings and the members.
+      The exit status follows the Nagios plugin convention: 0 for healthy, 1 for warnings or degraded, 2 for
+      unhealthy, and 3 for unknown. With `-w json`, the output is one object that contains the verdict, the findings
+      and the members.
+
+      The command does not modify any keys. It finishes within twice the duration, or within the duration plus five
+      seconds, whichever is longer.
       """,
     examples: ["health 0.1s"], effects: .judgesHealth, output: .records
   ) { invocation in
     let duration = invocation.words.isEmpty ? .seconds(5) : invocation.duration(at: 0)
     let console = invocation.console
     let showsProgress = invocation.audience == .person && duration > .seconds(1)
-    if showsProgress { console.writeErrorLine("watching for \(GoValue.text(duration))") }
+    if showsProgress { console.writeErrorLine("monitoring the cluster for \(GoValue.text(duration))") }
     var shown: [Finding] = []
     let cluster = try await invocation.examiner.study(for: duration) { cluster in
       guard showsProgress else { return }
       for finding in Diagnosis(cluster).findings where finding.severity > .warning {
         if shown.contains(where: { $0.code == finding.code && $0.member == finding.member }) { continue }
-        console.writeErrorLine("so far: \(finding.text)")
+        console.writeErrorLine("found so far: \(finding.text)")
         shown.append(finding)
       }
     }

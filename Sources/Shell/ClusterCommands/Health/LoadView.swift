@@ -109,7 +109,7 @@ struct LoadView: ScreenView {
   }
 
   private var table: [ScreenLine] {
-    if activities.isEmpty { return ["reading"] }
+    if activities.isEmpty { return ["collecting the first sample"] }
     let headings = ["MEMBER", "LEADER", "WRITES/S", "READS/S", "SENT/S", "WATCHES", "FSYNC MS", "LAG", "SIZE"]
     let rows = activities.map { activity in
       let probe = activity.probe
@@ -149,7 +149,7 @@ struct LoadView: ScreenView {
       return ScreenLine(curve.rawValue).fitted(to: Self.captionWidth)
         + ScreenLine(text(now)).fitted(to: Self.captionWidth)
         + ScreenLine(Self.curve(shown), TerminalStyle.key)
-        + ScreenLine("  most \(text(shown.max() ?? now))", TerminalStyle.dim)
+        + ScreenLine("  max \(text(shown.max() ?? now))", TerminalStyle.dim)
     }
   }
 

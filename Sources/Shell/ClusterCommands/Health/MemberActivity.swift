@@ -73,12 +73,12 @@ struct MemberActivity: Sendable {
     return .records(Records(["method", "rate"], rows: requests.map { [.text($0.method), .decimal($0.rate)] }))
   }
 
-  /// `node-a: 120 Range, 30 Put a second`; nil without requests.
+  /// `node-a: 120 Range, 30 Put requests per second`; nil without requests.
   var requestsText: String? {
     let kinds = requests.prefix(Self.maxListedMethods).map {
       "\(decimal($0.rate, places: $0.rate < 10 ? 1 : 0)) \($0.method)"
     }
-    return kinds.isEmpty ? nil : "\(probe.name): \(kinds.joined(separator: ", ")) a second"
+    return kinds.isEmpty ? nil : "\(probe.name): \(kinds.joined(separator: ", ")) requests per second"
   }
 
   private func row(isForProgram: Bool) -> [Records.Field] {
@@ -104,7 +104,9 @@ extension Diagnosis {
       remarks.append(worst.text)
     }
     let names = observation.probes.filter { $0.metricsFailure != nil }.map(\.name).joined(separator: ", ")
-    if !names.isEmpty { remarks.append("no metrics from \(names); if they have another port, give --metrics-urls") }
+    if !names.isEmpty {
+      remarks.append("no metrics from \(names); if metrics are served on a separate port, pass --metrics-urls")
+    }
     return remarks
   }
 }

@@ -5,10 +5,13 @@ import ShellOutput
 
 extension Command {
   package static let raft = Command(
-    "raft", group: .health, summary: "Shows each member's Raft role, term and position in the log",
+    "raft", group: .health, summary: "Shows each member's Raft role, term and log position",
     details: """
-      Commit is the last entry that a member knows to be committed, applied the last one applied to its keys. An
-      embedded cluster also shows the last entry in each log, and the last one that the leader knows to match its own.
+      The commit column is the index of the last log entry that the member knows to be committed. The applied column
+      is the index of the last entry that it has applied to its key-value store.
+
+      For an embedded cluster, the table also shows the index of each member's newest entry (last), the highest index
+      that the leader has replicated to the member (match), and the replication state (sending).
       """,
     examples: ["raft"], output: .records
   ) { invocation in

@@ -8,13 +8,16 @@ extension Command {
     "status", group: .health, summary: "Shows every member, what is wrong, and how to fix it",
     flags: [MetricsURLs.flag],
     details: """
-      Shows each member's address, whether it is the leader, its raft term and index, its lag, the size and quota of
-      its database, its alarms and its version. A verdict follows, with the reasons and remedies if it is not good.
-      Exit status 5 when the cluster is not healthy, or its health is unknown.
+      Shows each member's address, whether it is the leader, its Raft term and index, replication lag, database size
+      and quota, alarms and version. Below the table, etch reports whether the cluster is healthy, and lists any
+      problems with their remedies. The exit status is 5 if the cluster is not healthy or its health is unknown.
 
-      Finds all members from one endpoint, tries a read and a trip through the log at each, and compares their cluster
-      IDs, leaders, revisions and links. Changes no key. `health` also checks what takes time. With -w json, each row has
-      the verdict, and the findings about its member and about the whole cluster.
+      One endpoint is enough: etch discovers the other members from it. etch tests a read and a Raft proposal on each
+      member, and compares the members' cluster IDs, leaders, revisions and peer connections. No keys are modified.
+      For a more thorough check that takes a few seconds, use `health`.
+
+      With `-w json`, each member's row includes the cluster's verdict and the findings that apply to that member or
+      to the whole cluster.
       """,
     examples: ["status"], effects: .judgesHealth, output: .records
   ) { invocation in

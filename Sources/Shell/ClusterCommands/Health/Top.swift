@@ -8,19 +8,23 @@ import ShellOutput
 import ShellTerminal
 
 extension Command {
-  private static let tableCount = Flag.integer("count", short: "n", "exit after this many tables")
+  private static let tableCount = Flag.integer("count", short: "n", "print this many updates, then exit")
 
   package static let top = Command(
-    "top", group: .health, summary: "Shows the load of every member, every two seconds",
+    "top", group: .health, summary: "Shows the load on each member, updated continuously",
     parameters: [Parameter("interval", .duration, optional: true)],
     flags: [tableCount, MetricsURLs.flag],
     details: """
-      Shows for each member: writes (revisions), reads and bytes sent to clients a second, open watches, the average
-      time of an fsync in milliseconds, the size of the database, and its requests by kind. Each number covers the time
-      since the last one: two seconds, or the interval given. A terminal is filled with them, and with curves of the last
-      minutes; q ends it. With --count, and in a pipe, prints one table after the other; -w json has the requests there.
+      For each member, shows writes, reads and bytes sent to clients per second, the number of open watches, the
+      average fsync time, the database size, and request rates by type. Writes are counted in revisions. The values
+      are updated every two seconds, or at the interval that you specify. If the cluster has problems, the most severe
+      one is shown below the table.
 
-      All but the writes, the lag and the size come from the member's metrics. The worst finding stands below.
+      On a terminal, top uses the full screen and also graphs recent values. Press q to quit. With --count, or when
+      the output is piped, top prints a new table for each update. To include the request rates in piped output, use
+      `-w json`.
+
+      If a member's metrics are unavailable, only its writes, lag and database size are shown.
       """,
     examples: ["top 0.2 --count 1"], effects: .keepsRunning,
     except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }, output: .records
@@ -59,7 +63,7 @@ private func showTables(every interval: Duration, times count: Int64, _ invocati
 }
 
 private func showLoad(every interval: Duration, _ invocation: Invocation) async throws {
-  let loop = try ScreenLoop<LoadView>(for: invocation, remedy: "top --count 1 prints a table")
+  let loop = try ScreenLoop<LoadView>(for: invocation, remedy: "use `top --count 1` to print a single table instead")
   let examiner = invocation.examiner
   // Shows an error in place of an empty screen.
   let first = try await examiner.load(after: nil)

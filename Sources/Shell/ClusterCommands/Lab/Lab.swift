@@ -6,9 +6,11 @@ import ShellOutput
 
 extension Command {
   package static let labStatus = Command(
-    "lab status", group: .lab, summary: "Shows every node's role, term, log and hash of its keys",
+    "lab status", group: .lab, summary: "Shows each node's state, Raft role and data hash",
     details: """
-      Nodes at the same revision have the same hash. The quorum and the faults follow below the table.
+      Prints each node's state, Raft role, term, commit index, revision and a hash of its keys. Nodes at the same
+      revision should have the same hash. Below the table, etch shows whether the cluster has quorum and lists the
+      injected faults.
       """,
     examples: ["lab status"], output: .records, place: .lab
   ) { invocation in
@@ -40,9 +42,9 @@ extension Command {
     "stop", "Shuts nodes down cleanly, as SIGTERM does", examples: ["lab stop node-2"], action: LabAction.stop)
 
   package static let labStart = onNodes(
-    "start", "Starts stopped nodes, or members that were added",
+    "start", "Starts stopped nodes or newly added members",
     details: """
-      A new member starts in this process, under the name given here:
+      To grow the embedded cluster, add a member and then start it by name:
 
         member add node-6 http://node-6:2380
         lab start node-6
@@ -50,12 +52,13 @@ extension Command {
     examples: ["lab stop node-2", "lab start node-2"], action: LabAction.start)
 
   package static let labKill = onNodes(
-    "kill", "Kills nodes at once, as SIGKILL does", details: "Acknowledged writes are kept.",
+    "kill", "Kills nodes immediately, as SIGKILL does",
+    details: "Simulates a crash. Writes that were already acknowledged are not lost.",
     examples: ["lab kill leader"], action: LabAction.kill)
 
   package static let labPause = onNodes(
     "pause", "Freezes nodes, as SIGSTOP does",
-    details: "Their connections stay open, but they answer nothing until they are resumed.",
+    details: "A paused node keeps its connections open, but does not respond until you run `lab resume`.",
     examples: ["lab pause node-2"],
     action: LabAction.pause)
 
@@ -82,11 +85,11 @@ extension Command {
   }
 
   package static let labPartition = Command(
-    "lab partition", group: .lab, summary: "Cuts the network into groups that cannot reach each other",
+    "lab partition", group: .lab, summary: "Partitions the network into isolated groups of nodes",
     parameters: [Parameter("groups", .nodeGroups, repeated: true)],
     details: """
-      Separate names with commas, and groups with |. The nodes that are not named form one more group. A new partition
-      replaces the last one.
+      Separate the nodes in a group with commas, and separate groups with |. Any nodes that you do not list form one
+      additional group. A new partition replaces the previous partition. Use `lab heal` to reconnect all nodes.
       """,
     examples: ["lab partition node-1,node-2|node-3", "lab partition node-1"], place: .lab
   ) { invocation in
@@ -101,7 +104,9 @@ extension Command {
   package static let labDelay = Command(
     "lab delay", group: .lab, summary: "Delays messages from one node to another",
     parameters: route + [Parameter("time", .duration)],
-    details: "Does not affect the other direction. A time of 0s ends the delay.",
+    details: """
+      Messages in the opposite direction are not affected. Specify 0s to remove the delay.
+      """,
     examples: ["lab delay node-1 node-2 200ms"], place: .lab
   ) { invocation in
     let control = LabControl(invocation: invocation)
@@ -112,16 +117,20 @@ extension Command {
   }
 
   package static let labDrop = Command(
-    "lab drop", group: .lab, summary: "Drops a share of the messages from one node to another",
+    "lab drop", group: .lab, summary: "Drops a percentage of messages from one node to another",
     parameters: route + [Parameter("percent", .text)],
-    details: "Does not affect the other direction. A share of 0 ends the loss.",
+    details: """
+      Messages in the opposite direction are not affected. Specify 0% to stop dropping messages.
+      """,
     examples: ["lab drop node-1 node-2 30%"], place: .lab
   ) { invocation in
     let control = LabControl(invocation: invocation)
     let (from, to) = try await control.route()
     let word = invocation.words[2]
     guard let share = Percent.share(word.text) else {
-      throw ShellError("bad percent \"\(word.shown)\": expected a share such as 30%", at: word)
+      throw ShellError(
+        "bad percent \"\(word.shown)\": expected a share such as 30%",
+        plainly: "invalid percentage \"\(word.shown)\": expected a value such as 30%", at: word)
     }
     try await control.perform(
       .drop(share, from: from, to: to), ["from": .text(from), "to": .text(to)], at: invocation.words[0])
@@ -130,7 +139,10 @@ extension Command {
   package static let labDisk = Command(
     "lab disk", group: .lab, summary: "Slows down the disk of a node",
     parameters: [Parameter("node", .node), Parameter("time", .duration)],
-    details: "Each fsync takes this much longer. A time of 0s ends the delay.", examples: ["lab disk node-1 200ms"],
+    details: """
+      Adds the specified delay to every fsync on the node. Specify 0s to remove the delay.
+      """,
+    examples: ["lab disk node-1 200ms"],
     place: .lab
   ) { invocation in
     let control = LabControl(invocation: invocation)
@@ -140,17 +152,25 @@ extension Command {
   }
 
   package static let labHeal = Command(
-    "lab heal", group: .lab, summary: "Repairs the network and the disks",
-    details: "Ends the partition, every delay and every loss. Nodes that are down stay down.", examples: ["lab heal"],
+    "lab heal", group: .lab, summary: "Removes all injected network and disk faults",
+    details: """
+      Removes partitions, message delays, message loss and disk delays. It does not start stopped nodes; use
+      `lab start` for that.
+      """,
+    examples: ["lab heal"],
     place: .lab
   ) { invocation in
     try await LabControl(invocation: invocation).perform(.heal, at: nil)
   }
 
   package static let labTimeline = Command(
-    "lab timeline", group: .lab, summary: "Lists elections, commits and faults as they happened",
+    "lab timeline", group: .lab, summary: "Lists elections, commits and faults in time order",
     parameters: [Parameter("count", .integer, optional: true)],
-    details: "The newest come last. Times are seconds since the cluster started.", examples: ["lab timeline 20"],
+    details: """
+      Lists events from oldest to newest. Specify a count to show only the most recent events. Times are in seconds
+      since the cluster started.
+      """,
+    examples: ["lab timeline 20"],
     output: .records, place: .lab
   ) { invocation in
     let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))
@@ -196,7 +216,7 @@ private struct LabControl {
     throw ShellError(
       "no node \"\(Quoting.shown(Array(name.utf8)))\"",
       remedy: NearMiss.best(for: name, among: names).map { "did you mean \($0)?" }
-        ?? "there are \(names.joined(separator: ", "))", at: word)
+        ?? "the nodes are \(names.joined(separator: ", "))", at: word)
   }
 
   /// Waits for an election that is under way, as a write would.
@@ -215,7 +235,11 @@ private struct LabControl {
   func route() async throws -> (from: String, to: String) {
     let from = try await node(words[0])
     let to = try await node(words[1])
-    if from == to { throw ShellError("\(from) sends no messages to itself", remedy: "name another node", at: words[1]) }
+    if from == to {
+      throw ShellError(
+        "\(from) sends no messages to itself", plainly: "\(from) is both the source and the destination",
+        remedy: "specify two different nodes", at: words[1])
+    }
     return (from, to)
   }
 
@@ -228,13 +252,17 @@ private struct LabControl {
         if index > 0 { groups.append([]) }
         for name in part.split(whereSeparator: { $0 == "," || $0 == " " }) {
           let name = try await node(word, String(name))
-          guard seen.insert(name).inserted else { throw ShellError("\(name) is named twice", at: word) }
+          guard seen.insert(name).inserted else {
+            throw ShellError("\(name) is named twice", plainly: "\(name) is listed more than once", at: word)
+          }
           groups[groups.count - 1].append(name)
         }
       }
     }
     if groups.contains(where: \.isEmpty) {
-      throw ShellError("a group without a node", remedy: "for example lab partition a,b|c,d,e", at: words[0])
+      throw ShellError(
+        "a group without a node", plainly: "one of the groups in the partition is empty",
+        remedy: "list at least one node in each group, as in `lab partition a,b|c,d,e`", at: words[0])
     }
     return groups
   }

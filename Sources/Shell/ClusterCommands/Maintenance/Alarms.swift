@@ -3,24 +3,28 @@ import ShellCore
 
 extension Command {
   package static let alarmList = Command(
-    "alarm list", group: .maintenance, summary: "Shows the alarms that members have raised", examples: ["alarm list"],
+    "alarm list", group: .maintenance, summary: "Lists the active alarms", examples: ["alarm list"],
     output: .plain, wordsMessage: "alarm list command accepts no arguments"
   ) { invocation in
-    try await invocation.show(.alarm(try await invocation.etcd.alarm(.with { $0.action = .get })))
+    let response = try await invocation.etcd.alarm(.with { $0.action = .get })
+    try await invocation.show(.alarm(response))
+    if response.alarms.isEmpty { invocation.explainEmptyList("there are no active alarms") }
   }
 
   package static let alarmDisarm = Command(
-    "alarm disarm", group: .maintenance, summary: "Clears the alarms", examples: ["alarm disarm"],
+    "alarm disarm", group: .maintenance, summary: "Clears all active alarms", examples: ["alarm disarm"],
     effects: .administers,
     output: .plain, wordsMessage: "alarm disarm command accepts no arguments",
     asking: { invocation in
       // NOSPACE needs no confirmation: etcd raises it again if the database is still full.
       let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
-      return raised.contains { $0.alarm == .corrupt } ? "a member with corrupt data serves clients again. disarm?" : nil
+      guard raised.contains(where: { $0.alarm == .corrupt }) else { return nil }
+      return "Any member that still has corrupt data will serve clients again. Disarm the CORRUPT alarm?"
     }
   ) { invocation in
     let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms
     try await invocation.show(.alarm(try await invocation.etcd.disarm(raised)))
+    if raised.isEmpty { invocation.explainEmptyList("there are no active alarms to disarm") }
   }
 }
 

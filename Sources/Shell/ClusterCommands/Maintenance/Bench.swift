@@ -7,8 +7,8 @@ import ShellTerminal
 
 extension Command {
   package static let benchPut = Command(
-    "bench put", group: .maintenance, summary: "Measures how fast keys are written", flags: BenchFlags.all,
-    details: benchDetails("Each call writes one of 10,000 keys."), examples: ["bench put --total 200"],
+    "bench put", group: .maintenance, summary: "Measures write throughput and latency", flags: BenchFlags.all,
+    details: benchDetails("Each request writes one of 10,000 keys."), examples: ["bench put --total 200"],
     effects: .administers, output: .records
   ) { invocation in
     let bench = Benchmark(invocation: invocation)
@@ -26,12 +26,12 @@ extension Command {
 
   private static let consistency = Flag.choice(
     "consistency", default: Consistency.linearizable,
-    "l confirms each read with the leader; s takes the member's own data, which may be old")
+    "l for linearizable reads, or s for serializable reads, which may return stale data")
 
   package static let benchGet = Command(
-    "bench get", group: .maintenance, summary: "Measures how fast keys are read",
+    "bench get", group: .maintenance, summary: "Measures read throughput and latency",
     flags: BenchFlags.all + [consistency.flag],
-    details: benchDetails("1,000 keys are written first; each call reads one of them."),
+    details: benchDetails("Writes 1,000 test keys, then reads one of them in each request."),
     examples: ["bench get --total 200"], effects: .administers, output: .records
   ) { invocation in
     let bench = Benchmark(invocation: invocation)
@@ -59,8 +59,8 @@ extension Command {
   }
 
   package static let benchTransaction = Command(
-    "bench txn", group: .maintenance, summary: "Measures how fast transactions are made", flags: BenchFlags.all,
-    details: benchDetails("Each call writes one key if it does not exist, another one if it does, and reads both."),
+    "bench txn", group: .maintenance, summary: "Measures transaction throughput and latency", flags: BenchFlags.all,
+    details: benchDetails("Each transaction performs one comparison, one write and two reads."),
     examples: ["bench txn --total 200"], effects: .administers, output: .records
   ) { invocation in
     let bench = Benchmark(invocation: invocation)
@@ -91,10 +91,10 @@ extension Command {
   }
 
   package static let benchWatch = Command(
-    "bench watch", group: .maintenance, summary: "Measures how fast watchers see a change",
+    "bench watch", group: .maintenance, summary: "Measures how quickly watchers receive events",
     flags: BenchFlags.all,
     details: benchDetails(
-      "Each client watches and writes its own key; a call lasts from sending the write to its event."),
+      "Each client watches and writes its own key. Latency is the time from a write to its watch event."),
     examples: ["bench watch --total 200"], effects: .administers, output: .records
   ) { invocation in
     let bench = Benchmark(invocation: invocation)
@@ -111,20 +111,22 @@ extension Command {
     }
   }
 
-  private static func benchDetails(_ what: String) -> String {
+  private static func benchDetails(_ workload: String) -> String {
     """
-    \(what) All clients share one connection. Shows the calls a second and their latencies. The keys are deleted
-    afterwards. At the prompt, asks before it puts this load on a remote cluster.
+    \(workload)
+
+    Reports requests per second and the latency distribution. All clients share one connection. The test keys are
+    deleted afterwards. At the interactive prompt, etch asks for confirmation before it benchmarks a remote cluster.
     """
   }
 }
 
 private enum BenchFlags {
-  static let total = Flag.integer("total", default: 10_000, "how many calls to make")
-  static let clients = Flag.integer("clients", default: 10, "how many calls may run at once")
-  static let valueSize = Flag.integer("val-size", default: 100, "bytes of each value")
+  static let total = Flag.integer("total", default: 10_000, "total number of requests")
+  static let clients = Flag.integer("clients", default: 10, "number of concurrent clients")
+  static let valueSize = Flag.integer("val-size", default: 100, "size of each value in bytes")
   static let prefix = Flag.key(
-    "prefix", default: "/etch-bench/", "prefix of the keys to write; no key may have it yet")
+    "prefix", default: "/etch-bench/", "prefix for the test keys; it must not be in use")
 
   static let all = Flag.list(total, clients, valueSize, prefix, Confirmation.yes)
 }
@@ -161,10 +163,11 @@ private struct Benchmark: Sendable {
     guard total > 0, (1...BenchPrefix.keyCount).contains(clients),
       (0...Int64(Self.maxValueSize)).contains(invocation[BenchFlags.valueSize])
     else {
-      throw ShellError.badArguments("--total must be 1 or more, --clients 1 to 10000, --val-size at most 1 MiB")
+      throw ShellError.badArguments(
+        "--total must be at least 1, --clients must be between 1 and 10000, and --val-size must be at most 1 MiB")
     }
     let test = try await LoadTest(invocation, under: BenchFlags.prefix)
-    try await test.confirm("\(total) calls")
+    try await test.confirm("\(total) requests")
     let etcd = invocation.etcd
     let console = invocation.console
     try await test.run {
@@ -175,7 +178,9 @@ private struct Benchmark: Sendable {
     } then: { figures in
       let latencies = LatencyReport(figures)
       try invocation.show(latencies.records) { console.write(latencies.text(noun, clients: clients)) }
-      if figures.latencies.isEmpty { throw ShellError("no call was answered") }
+      if figures.latencies.isEmpty {
+        throw ShellError("no call was answered", plainly: "all benchmark requests failed")
+      }
     }
   }
 }

@@ -8,13 +8,15 @@ import ShellOutput
 import ShellTerminal
 
 extension Command {
-  static let listedKeys = Flag.integer("limit", default: 10, "how many keys to list")
+  static let listedKeys = Flag.integer("limit", default: 10, "maximum number of keys to list")
 
   package static let bigKeys = Command(
     "bigkeys", group: .maintenance, summary: "Lists the keys with the largest values",
     parameters: [Parameter("prefix", .key, optional: true)], flags: [listedKeys],
-    details:
-      "Reads every value in the current directory, or those with the prefix, because etcd does not report sizes.",
+    details: """
+      Scans the keys with the specified prefix, or the keys in the current directory. etcd does not report value
+      sizes, so this command has to read every value.
+      """,
     examples: ["put /app/port 8080", "bigkeys --limit 3"], effects: .readsKeys, output: .records
   ) { invocation in
     let limit = Int(clamping: try invocation.count(listedKeys))
@@ -42,6 +44,6 @@ extension Command {
         ["key", "size", "mod revision"],
         rows: largest.map { [.key($0.kv.key), .size(Int64($0.size)), .count($0.kv.modRevision)] }))
     invocation.console.writeErrorLine(
-      "seen: \(keyCount(count)), \(sizeText(Int64(size))) with \(count == 1 ? "its value" : "their values")")
+      "scanned \(keyCount(count)), \(sizeText(Int64(size))) in total including values")
   }
 }

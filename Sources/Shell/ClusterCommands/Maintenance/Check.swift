@@ -10,14 +10,17 @@ import Synchronization
 
 extension Command {
   package static let checkPerf = Command(
-    "check perf", group: .maintenance, summary: "Checks whether the cluster keeps up with a rate of writes",
+    "check perf", group: .maintenance, summary: "Checks whether the cluster can sustain a write load",
     flags: CheckFlags.all(CheckFlags.performancePrefix),
     details: """
-      Writes for a minute at the rate of the load: 150, 1,000, 8,000 or 15,000 a second for s, m, l and xl. Passes
-      when more than 90% of them were written, none took longer than 0.5 s, and the standard deviation is at most 0.1
-      s. Deletes the keys afterwards. Exit status 1 when it fails.
+      Writes keys at a fixed rate for one minute, then deletes them. --load selects the rate: 150 (s), 1,000 (m),
+      8,000 (l) or 15,000 (xl) writes per second.
 
-      All writes share one connection, with at most 50, 200, 500 or 1,000 in flight.
+      The check passes if no write fails, throughput exceeds 90% of the target rate, no write takes longer than 0.5
+      seconds, and the standard deviation of the latency is at most 0.1 seconds. Otherwise, the exit status is 1.
+
+      All writes share one connection. The number of concurrent requests is limited to 50 (s), 200 (m), 500 (l) or
+      1,000 (xl).
       """,
     examples: ["check perf --load m"], effects: .administers
   ) { invocation in
@@ -52,8 +55,9 @@ extension Command {
     summary: "Measures the memory that a server needs for many keys",
     flags: CheckFlags.all(CheckFlags.datascalePrefix),
     details: """
-      Writes 10,000, 100,000, 1,000,000 or 3,000,000 keys of 1 KiB for s, m, l and xl, and reports how much memory the
-      first endpoint's server gained. Deletes the keys afterwards.
+      Writes key-value pairs of 1 KiB each, and reports how much the memory usage of the server at the first endpoint
+      increased. --load selects the number of keys: 10,000 (s), 100,000 (m), 1,000,000 (l) or 3,000,000 (xl). The keys
+      are deleted afterwards.
       """,
     examples: ["check datascale --load s"], effects: .administers, place: .remote
   ) { invocation in
@@ -84,15 +88,17 @@ extension Command {
 }
 
 private enum CheckFlags {
-  static let load = Flag.choice("load", default: Load.s, "the size of the load: s, m, l or xl") {
+  static let load = Flag.choice(
+    "load", default: Load.s, "workload size: s (small), m (medium), l (large) or xl (xLarge)"
+  ) {
     "unknown load option \($0)"
   }
   static let performancePrefix = Flag.key(
-    "prefix", default: "/etcdctl-check-perf/", "prefix of the keys to write; no key may have it yet")
+    "prefix", default: "/etcdctl-check-perf/", "prefix for the test keys; it must not be in use")
   static let datascalePrefix = Flag.key(
-    "prefix", default: "/etcdctl-check-datascale/", "prefix of the keys to write; no key may have it yet")
-  static let compacts = Flag.bool("auto-compact", "afterwards, discard the history of all keys")
-  static let defragments = Flag.bool("auto-defrag", "afterwards, defragment each endpoint")
+    "prefix", default: "/etcdctl-check-datascale/", "prefix for the test keys; it must not be in use")
+  static let compacts = Flag.bool("auto-compact", "compact after the test, which discards the history of all keys")
+  static let defragments = Flag.bool("auto-defrag", "defragment each endpoint after the test")
 
   static func all(_ prefix: TypedFlag<Data>) -> [Flag] {
     Flag.list(load, prefix, compacts, defragments, Confirmation.yes)
@@ -130,7 +136,8 @@ struct LoadTest: Sendable {
       // Only the default prefix is known to hold nothing but the keys of an earlier run.
       guard prefix == flag.fallback else {
         throw ShellError(
-          "prefix \"\(shown)\" has keys", remedy: "give a --prefix that nothing uses: its keys are deleted afterwards",
+          "prefix \"\(shown)\" has keys",
+          remedy: "choose an unused --prefix, because all keys with the prefix are deleted after the test",
           status: ExitStatus.invalidInput)
       }
       throw ShellError(
@@ -145,7 +152,7 @@ struct LoadTest: Sendable {
     let node = invocation.session.node
     if node.isEmbedded { return }
     try await invocation.confirm(
-      "this makes \(load) to \(node.name): its clients wait longer, and its database grows. continue?")
+      "This test sends \(load) to \(node.name). It will slow down other clients and grow the database. Continue?")
   }
 
   /// Runs a check, then deletes the keys with the prefix and does what `--auto-compact` and `--auto-defrag` ask for,

@@ -2,16 +2,16 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  private static let folder = Flag.file("data-dir", "a data folder that no running etcd uses")
+  private static let folder = Flag.file("data-dir", "the data directory of a stopped member")
   private static let walDirectory = Flag.file(
-    "wal-dir", "the folder of the write-ahead log, if it is not in the data folder")
+    "wal-dir", "the WAL directory, if it is outside the data directory")
 
   package static let checkV2Store = Command(
-    "check v2store", group: .maintenance, summary: "Checks a data folder for keys of the old v2 store",
+    "check v2store", group: .maintenance, summary: "Checks a data directory for keys in the legacy v2 store",
     flags: [folder, walDirectory],
     details: """
-      etcd 3.6 no longer starts with a folder that has such keys. Stop a member that runs etcd 3.5 or older, and check its
-      folder before the upgrade. Exit status 1 if there are any.
+      etcd 3.6 does not start if its data directory contains v2 keys. Before you upgrade a member from 3.5, stop it
+      and run this check on its data directory. The exit status is 1 if any v2 keys are found.
       """,
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
@@ -32,8 +32,10 @@ extension Command {
     if !message.isEmpty {
       throw ShellError(
         message,
-        remedy: "with etcd 3.5, move these keys and their clients to the v3 API; then delete the v2 keys, and wait for "
-          + "its next snapshot")
+        remedy: """
+          while still on etcd 3.5, migrate the v2 keys and their clients to the v3 API; then delete the v2 keys and \
+          wait for etcd to write its next Raft snapshot
+          """)
     }
     invocation.report("No custom content found in both v2store and WAL records.")
   }

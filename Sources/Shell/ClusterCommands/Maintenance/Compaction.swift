@@ -4,20 +4,24 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let isPhysical = Flag.bool("physical", "return only when the old revisions are gone from the database")
+  private static let isPhysical = Flag.bool(
+    "physical", "wait until the old revisions are physically removed from the database")
 
   package static let compaction = Command(
     "compaction", group: .maintenance, summary: "Discards the history before a revision",
     parameters: [Parameter("revision", .integer)],
     flags: [isPhysical],
-    details: "Older values than those of the revision can no longer be read. At the prompt, asks first.",
+    details: """
+      After compaction, revisions older than the specified revision can no longer be read or watched. Current values
+      are not affected. At the interactive prompt, etch asks for confirmation.
+      """,
     examples: ["put /app/port 8080", "compaction 2"], effects: .administers,
     wordsMessage: "compaction command needs 1 argument",
     asking: { invocation in
       let revision = invocation.integer(at: 0)
       // etcd refuses a revision that hasn't happened yet, so there is nothing to ask.
       guard try await revision <= invocation.etcd.currentRevision() else { return nil }
-      return "log, at, diff and revert lose everything before revision \(revision). compact?"
+      return "All history before revision \(revision) will be permanently discarded. Compact?"
     }
   ) { invocation in
     let revision = invocation.integer(at: 0)

@@ -7,26 +7,32 @@ import ShellOutput
 
 extension Command {
   private static let offlineDirectory = Flag.file(
-    "data-dir", "defragment a data folder that no running etcd uses"
+    "data-dir", "defragment this data directory offline; its member must be stopped"
   ).adding(.writesFiles)
-  private static let rolling = Flag.bool("rolling", "all members, each only while the others work, the leader last")
+  private static let rolling = Flag.bool(
+    "rolling", "defragment all members one at a time with quorum checks, finishing with the leader")
 
   package static let defrag = Command(
-    "defrag", group: .maintenance, summary: "Returns the unused space of databases to the disk",
+    "defrag", group: .maintenance, summary: "Defragments databases to release unused disk space",
     flags: [
       rolling, RollingOperation.dryRun, Confirmation.yes, EndpointFlags.cluster, offlineDirectory,
       GlobalFlags.lockTimeout,
       MetricsURLs.flag,
     ],
     details: """
-      A member does not answer while it is defragmented, and needs room on its disk for a copy of its data.
+      Defragmentation shrinks a member's database file after a compaction. The member does not respond while it is
+      being defragmented, and needs enough disk space for a second copy of its data.
 
-      With --rolling, all members take their turns: each only while the others have a quorum, and the leader last, after it
-      has handed over the lead. The first failure ends it. The same line then goes on, and leaves out the members that
-      are done. If a voting member is down or can't be reached, the others are defragmented, and the exit status is 1.
-      At the prompt, this is what `defrag` does if there are several members.
+      With --rolling, etch defragments all members one at a time, and checks before each one that the other members
+      keep quorum. The leader is defragmented last, after a leadership transfer. At the interactive prompt, --rolling
+      is the default for clusters with more than one member.
 
-      Otherwise, or with --rolling=false, it defragments the endpoints as etcdctl does, without these checks.
+      A rolling defragmentation stops at the first failure. Run the command again to resume; members that are already
+      defragmented are skipped. If a voting member is down or unreachable, etch defragments the others and exits with
+      status 1.
+
+      In scripts and single commands, the default is --rolling=false: like etcdctl, etch defragments the specified
+      endpoints without checking quorum.
       """,
     examples: ["defrag", "defrag --rolling"], effects: .administers, output: .list, place: .nodeOrFile,
     checkForm: checkDefragmentationFlags
@@ -43,11 +49,11 @@ extension Command {
         let (before, after) = try await OfflineBackend(folder: folder, until: invocation.lockDeadline).rewrite()
         invocation.reportRow(["folder": .text(folder), "size_before": .count(before), "size": .count(after)]) {}
         return invocation.console.writeErrorLine(
-          "finished defragmenting directory \(folder): \(sizeText(Int64(before))) became \(sizeText(Int64(after)))")
+          "finished defragmenting directory \(folder) from \(sizeText(Int64(before))) to \(sizeText(Int64(after)))")
       } catch {
         var failure = ShellError(ofFile: error).rewording { "Failed to defragment etcd data[\(folder)] (\($0))" }
         if case .locked = (error as? DiskError)?.reason {
-          failure.remedy = "without --data-dir, the running member is asked to do it"
+          failure.remedy = "stop the member first, or omit --data-dir to defragment it while it is running"
         }
         throw failure
       }

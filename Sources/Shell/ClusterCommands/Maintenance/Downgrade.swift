@@ -10,30 +10,35 @@ extension Command {
   private static let noVersion = "TARGET_VERSION not provided"
 
   package static let downgradeValidate = Command(
-    "downgrade validate", group: .maintenance, summary: "Checks whether the cluster can be downgraded to a release",
+    "downgrade validate", group: .maintenance, summary: "Checks whether the cluster can be downgraded",
     parameters: [targetVersion],
     details: """
-      Changes nothing. A cluster can go back by one minor release: from 3.7 to 3.6, but not to 3.5. It can't while any of
-      its members runs etch.
+      Checks the target version without changing anything. A cluster can be downgraded by only one minor version, for
+      example from 3.7 to 3.6. A cluster cannot be downgraded if any member runs the etch server instead of etcd.
       """,
     examples: ["downgrade validate 3.5"], output: .memberChange, wordsMessage: noVersion
   ) { try await downgrade(.validate, $0) }
 
   package static let downgradeEnable = Command(
-    "downgrade enable", group: .maintenance, summary: "Begins to downgrade the cluster to the release before its own",
+    "downgrade enable", group: .maintenance, summary: "Starts a downgrade to the previous minor version",
     parameters: [targetVersion],
     details: """
-      The members change their data so that the older release can read it. When `endpoint status` shows its version as
-      every member's storage version, replace the members' programs, one after another. The downgrade ends when the last
-      one runs the older release. Save a snapshot first.
+      Makes the members convert their data to the storage format of the target version. Save a snapshot before you run
+      this command.
+
+      Wait until `endpoint status` shows the target version as every member's storage version. Then restart the
+      members one at a time with the older etcd binary. The downgrade is complete when all members run the older
+      version.
       """,
     examples: ["downgrade enable 3.5"], effects: .administers, output: .memberChange, wordsMessage: noVersion,
-    asking: { _ in "every member changes its data for the older release. begin the downgrade?" }
+    asking: { _ in "Every member will convert its data to the older version's storage format. Start the downgrade?" }
   ) { try await downgrade(.enable, $0) }
 
   package static let downgradeCancel = Command(
-    "downgrade cancel", group: .maintenance, summary: "Cancels the downgrade that was begun",
-    details: "Members that already run the older release have to be replaced by newer ones again.",
+    "downgrade cancel", group: .maintenance, summary: "Cancels a downgrade that is in progress",
+    details: """
+      If some members already run the older version, you must upgrade them again yourself.
+      """,
     examples: ["downgrade cancel"], effects: .administers, output: .memberChange
   ) { try await downgrade(.cancel, $0) }
 }
@@ -72,10 +77,14 @@ private func checkMembers(forDowngradeTo version: String, _ invocation: Invocati
   for case (let member, let refusal?) in zip(members, refusals) {
     let name = member.name.isEmpty ? memberText(member.id) : member.name
     if refusal.is(.downgradeUnsupported) {
-      throw ShellError(refusal).rewording { _ in "\(name) runs etch" }
+      var failure = ShellError(refusal)
+      failure.message = "\(name) runs etch"
+      failure.plainMessage = "cannot downgrade the cluster, because \(name) runs the etch server instead of etcd"
+      throw failure
     }
     if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {
-      invocation.console.writeErrorLine("warning: it is unknown whether \(name) can be downgraded: \(refusal.message)")
+      invocation.console.writeErrorLine(
+        "warning: could not check whether \(name) can be downgraded: \(refusal.message)")
     }
   }
 }

@@ -3,15 +3,15 @@ import ShellLanguage
 
 /// etcdutl commands that are not supported.
 extension Command {
-  private static let dataDirectory = Flag.file("data-dir", "the data folder of a stopped member")
-  private static let backupDirectory = Flag.file("backup-dir", "the folder for the copy")
+  private static let dataDirectory = Flag.file("data-dir", "the data directory of a stopped member")
+  private static let backupDirectory = Flag.file("backup-dir", "the destination directory for the backup")
 
   package static let backup = Command(
-    "backup", group: .maintenance, summary: "Is not supported: it was for the v2 store",
+    "backup", group: .maintenance, summary: "Backs up the legacy v2 store (not supported)",
     flags: [
-      dataDirectory, Flag.file("wal-dir", "the folder of the write-ahead log"), backupDirectory,
-      Flag.file("backup-wal-dir", "the folder for the copy of the log"),
-      Flag.bool("with-v3", default: true, "copy the v3 keys too"),
+      dataDirectory, Flag.file("wal-dir", "the member's WAL directory"), backupDirectory,
+      Flag.file("backup-wal-dir", "the destination directory for the WAL backup"),
+      Flag.bool("with-v3", default: true, "also back up the v3 keys"),
     ],
     examples: ["backup --data-dir default.etcd --backup-dir backup.etcd"], effects: .writesFiles, place: .offline
   ) { invocation in
@@ -20,12 +20,12 @@ extension Command {
     throw ShellError(
       "backup is not supported: it only applies to the v2 store",
       remedy:
-        "`etcdctl snapshot save FILE` while the node runs; `etcdutl snapshot restore` makes a data folder from the file",
+        "back up a running member with `etcdctl snapshot save FILE`, and restore with `etcdutl snapshot restore`",
       status: ExitStatus.badFeature)
   }
 
   package static let snapshotSaveElsewhere = Command(
-    "snapshot save", group: .maintenance, summary: "Refers to etcdctl, which saves snapshots",
+    "snapshot save", group: .maintenance, summary: "Tells you to use etcdctl to save a snapshot",
     parameters: [Parameter("file", .file, optional: true)], examples: ["snapshot save backup.db"],
     place: .offline
   ) { _ in

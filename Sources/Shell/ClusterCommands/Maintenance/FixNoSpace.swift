@@ -10,17 +10,20 @@ import ShellTerminal
 
 extension Command {
   package static let fixNoSpace = Command(
-    "fix nospace", group: .maintenance, summary: "Makes room in a full database, and allows writes again",
+    "fix nospace", group: .maintenance, summary: "Frees space in a full database so that writes work again",
     flags: [Confirmation.yes, RollingOperation.dryRun, MetricsURLs.flag],
     details: """
-      When a database reaches its quota, etcd raises the alarm NOSPACE and refuses every write. The way out is to
-      compact the history, defragment each member to return the free space to the disk, and disarm the alarm. The steps
-      are shown first and then run; the prompt asks before it runs them. Also works before the alarm, from 80% of the
-      quota on. If there is room again, as after a restart with a larger quota, it only disarms the alarm.
+      When a database reaches its quota, etcd raises the NOSPACE alarm and rejects writes. This command recovers the
+      cluster: it compacts the history, defragments each member, and disarms the alarm. It prints the steps first, and
+      asks for confirmation at the interactive prompt. Exit status 0 means that the cluster accepts writes.
 
-      Older values can no longer be read afterwards. Keys and their current values stay. So it first checks that the
-      steps can work, and changes nothing otherwise. The leader comes last, and each member has to work again before
-      the next one's turn. Exit status 0 means that writes work.
+      Compaction permanently discards old revisions; current keys and values are not affected. etch first checks that
+      the recovery can succeed, and makes no changes if it cannot. Members are defragmented one at a time, with the
+      leader last.
+
+      You can also run this command before the alarm is raised, once a database reaches 80% of its quota. If the
+      databases already have enough space, for example because you increased the quota, the command only disarms the
+      alarm.
       """,
     examples: ["fix nospace"], effects: .administers
   ) { try await SpaceFix(invocation: $0).run() }
@@ -28,7 +31,8 @@ extension Command {
 
 /// Carries out a ``SpaceRepair``.
 private struct SpaceFix {
-  private static let disarming = "disarm the alarm, to allow writes again"
+  private static let disarming = PlanStep(
+    "disarm the alarm, to allow writes again", plainly: "disarm the NOSPACE alarm to allow writes again")
 
   let invocation: Invocation
   private var etcd: any Etcd { invocation.etcd }
@@ -47,12 +51,14 @@ private struct SpaceFix {
     let objection = repair.defragmentation.members.compactMap(cluster.objection(toStopping:)).first
     // During the alarm, writes fail already, so a pause is the lesser harm.
     if let objection, !cluster.isRaised(.nospace), !cluster.hasNoSpare {
-      throw RollingOperation.refusal(to: "make room", because: objection, cluster)
+      var refusal = RollingOperation.refusal(to: "make room", because: objection, cluster)
+      refusal.plainMessage = "cannot safely free database space now"
+      throw refusal
     }
     let pauses = objection != nil
     let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: pauses)
     var plan = RollingOperation.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
-    plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(cluster)
+    plan.steps = [PlanStep("compact the history up to revision \(repair.revision)")] + defragmentation.steps(cluster)
     if cluster.isRaised(.nospace) { plan.steps.append(Self.disarming) }
     if pauses, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
     plan.loss = lossOfUndo
@@ -68,12 +74,14 @@ private struct SpaceFix {
     let session = invocation.session
     let lastWrite = session.withWriteLog { $0.journal.last(wholeLine: true) }
     guard let revision = lastWrite?.revisionBefore else { return nil }
-    return
-      "this session's writes can then no longer be undone; save the keys from before the last one with \(session.rescueLines(for: revision))"
+    return """
+      After compaction, this session's writes can no longer be undone. To save the keys as they were before your last \
+      write, answer no and run \(session.rescueLines(for: revision))
+      """
   }
 
   private func onlyDisarm(_ cluster: Observation) async throws {
-    console.writeErrorLine("every database has room, so the history can stay")
+    console.writeErrorLine("every database is below its quota, so no compaction is needed")
     let plan = RollingOperation.Plan(steps: [Self.disarming], fields: ["needed": .flag(true)])
     try await RollingOperation.run(plan, for: invocation, after: cluster) { try await finish(after: cluster, on: $0) }
   }
@@ -83,17 +91,18 @@ private struct SpaceFix {
     after.contents = before.contents
     let oldSize = sizeText(before.largestDatabase)
     let newSize = sizeText(after.largestDatabase)
+    let sizeChange = "the database size was \(oldSize) and is now \(newSize)"
     if let fullest = after.fullest, let fullness = fullest.fullness, fullness >= Limits.quotaFault {
       let percent = Int64(figure: fullness * 100)
-      var cause = "it had \(oldSize) and has \(newSize) now"
-      if after.isRaised(.nospace) { cause += "; the alarm stays, as it would return" }
+      var cause = sizeChange
+      if after.isRaised(.nospace) { cause += "; the alarm was not disarmed, because etcd would raise it again" }
       throw ShellError(
         "the database of \(fullest.name) still takes \(percent)% of its quota",
         cause: cause, remedy: SpaceRepair.remedyAfterwards(after))
     }
     try await disarm(through: operation.etcd)
     try await checkWritesWork(after, through: operation.etcd)
-    invocation.announce("the database had \(oldSize) and has \(newSize) now")
+    invocation.announce(invocation.sentence("the database had \(oldSize) and has \(newSize) now", plainly: sizeChange))
     var last = try await lookOnceDisarmed()
     last.contents = before.contents
     let diagnosis = Diagnosis(last)
@@ -111,7 +120,10 @@ private struct SpaceFix {
       let finding = diagnosis.findings.first
       throw ShellError("cannot tell whether a database is full", cause: finding?.text, remedy: finding?.remedy)
     }
-    invocation.report("there is no alarm NOSPACE: nothing to fix", ["needed": .flag(false)])
+    let result = invocation.sentence(
+      "there is no alarm NOSPACE: nothing to fix",
+      plainly: "the NOSPACE alarm is not active, so there is nothing to fix")
+    invocation.report(result, ["needed": .flag(false)])
     for sentence in diagnosis.omissions.sentences { console.writeErrorLine(sentence) }
   }
 
@@ -155,7 +167,7 @@ private struct SpaceFix {
     if alarms.isEmpty { return }
     let disarmed = try await etcd.disarm(alarms)
     if invocation.audience == .person, invocation.format == .simple {
-      invocation.announce("the alarm NOSPACE is disarmed")
+      invocation.announce("disarmed the NOSPACE alarm")
     } else {
       try await invocation.show(.alarm(disarmed))
     }
@@ -193,7 +205,9 @@ private struct SpaceFix {
       if !cluster.isRaised(.nospace) { return cluster }
       try await Task.sleep(for: .milliseconds(50))
     }
-    throw ShellError("the alarm NOSPACE has returned", remedy: "`status` shows which member is still full")
+    throw ShellError(
+      "the alarm NOSPACE has returned", plainly: "the NOSPACE alarm was raised again",
+      remedy: "use `status` to find out which member's database is still full")
   }
 }
 

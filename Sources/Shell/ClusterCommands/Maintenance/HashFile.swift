@@ -3,15 +3,16 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let revision = Flag.integer("rev", "hash up to this revision instead of the newest")
+  private static let revision = Flag.integer(
+    "rev", "hash the history up to this revision instead of the latest revision")
 
   package static let hashFile = Command(
     "hashkv", group: .maintenance, summary: "Hashes the keys and their history in a database file",
     parameters: [Parameter("file", .file)], flags: [revision, GlobalFlags.lockTimeout],
     details: """
-      Takes a snapshot, or the file member/snap/db of a stopped member. Prints the hash, the revision up to which the
-      history was hashed, and the compacted revision. `endpoint hashkv` prints the same hash for a member that has the
-      same data.
+      Specify a snapshot file, or the member/snap/db file in a stopped member's data directory. Prints the hash, the
+      last revision included in the hash, and the compaction revision. To compare the file with a running member, use
+      `endpoint hashkv`.
       """,
     examples: ["snapshot save backup.db", "hashkv backup.db"], output: .endpoints, place: .offline
   ) { invocation in

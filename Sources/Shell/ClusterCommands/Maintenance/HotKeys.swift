@@ -7,17 +7,20 @@ import ShellOutput
 
 extension Command {
   private static let revisionCount = Flag.integer(
-    "revisions", default: 10_000, "how many of the newest revisions to read")
-  private static let levels = Flag.integer("depth", short: "L", "add up by directory, this many levels down")
-  private static let order = Flag.choice("sort", default: ListOrder.count, "by changes, bytes written, or name")
+    "revisions", default: 10_000, "number of recent revisions to scan")
+  private static let levels = Flag.integer(
+    "depth", short: "L", "group the keys by directory, up to this many levels deep")
+  private static let order = Flag.choice(
+    "sort", default: ListOrder.count, "sort by number of changes, bytes written, or name")
 
   package static let hotKeys = Command(
     "hotkeys", group: .maintenance, summary: "Lists the keys that are written most often",
     parameters: [Parameter("prefix", .key, optional: true)],
     flags: [listedKeys, revisionCount, levels, order],
     details: """
-      Counts the changes of each key in the current directory, or with the prefix, in the newest revisions, as far back as
-      they have not been compacted. Does not count reads, because etcd does not report them.
+      Scans the most recent revisions and counts how often each key changed. Only keys with the specified prefix, or
+      in the current directory, are counted. Compacted revisions cannot be scanned. Reads are not counted, because
+      etcd does not report reads per key.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys", "hotkeys --depth 1 --sort size"],
     effects: .readsKeys, output: .records
@@ -40,7 +43,8 @@ extension Command {
         rows: changes.prefix(limit).map { key, change in
           [.key(key), .count(Int64(change.count)), .size(Int64(change.size))]
         }))
-    invocation.console.writeErrorLine("seen: revisions \(history.first) to \(history.last)")
+    if changes.isEmpty { invocation.explainEmptyList("no matching keys changed in the scanned revisions") }
+    invocation.console.writeErrorLine("scanned revisions \(history.first) to \(history.last)")
   }
 }
 
@@ -79,7 +83,8 @@ struct RecentChanges {
     switch end {
     case .complete: return nil
     case .compacted(let revision): return revision
-    case .unconfirmed: throw ShellError("the server ended the watch before revision \(last)", remedy: "run it again")
+    case .unconfirmed:
+      throw ShellError("the server ended the watch before revision \(last)", remedy: "run the command again")
     }
   }
 }

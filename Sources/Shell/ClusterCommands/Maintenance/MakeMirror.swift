@@ -6,19 +6,20 @@ import ShellOutput
 
 extension Command {
   package static let makeMirror = Command(
-    "make-mirror", group: .maintenance, summary: "Copies keys to another cluster, and then their changes",
+    "make-mirror", group: .maintenance, summary: "Continuously mirrors keys to another cluster",
     parameters: [Parameter("destination", .endpoint)],
     flags: MirrorFlags.all,
     details: """
-      Copies every key, and then every change, until Ctrl-C. Prints the number of copies every 30 seconds. Leaves
-      other keys at the destination alone, and does not copy leases.
+      Copies the existing keys to the destination cluster, then copies every change until you press Ctrl-C. Every 30
+      seconds, prints the total number of keys and changes copied. Other keys in the destination cluster are not
+      affected, and leases are not copied.
 
-      With --rev, copies only the changes from that revision on.
+      With --rev, etch skips the initial copy and mirrors only the changes starting at that revision.
       """,
     examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"],
     effects: [.administers, .keepsRunning],
     wordsMessage: "make-mirror takes one destination argument",
-    asking: { "this overwrites keys at \($0.words[0].shown), where undo does not reach. continue?" }
+    asking: { "Mirroring overwrites keys at \($0.words[0].shown) and cannot be undone. Continue?" }
   ) { invocation in
     let prefix = invocation[MirrorFlags.prefix]
     var destinationPrefix = invocation[MirrorFlags.destinationPrefix]
@@ -53,23 +54,24 @@ extension Command {
 
 private enum MirrorFlags {
   static let prefix = Flag.key("prefix", "copy only the keys with this prefix")
-  static let revision = Flag.integer("rev", "copy the changes from this revision on, and not the existing keys")
+  static let revision = Flag.integer("rev", "skip the initial copy, and mirror the changes starting at this revision")
   static let operationsMax = Flag.integer(
-    "max-txn-ops", default: Int64(ChangeWriter.defaultOperationsMax), "how many operations a transaction may have")
+    "max-txn-ops", default: Int64(ChangeWriter.defaultOperationsMax),
+    "maximum number of operations per transaction in the destination cluster")
   static let destinationPrefix = Flag.key(
-    "dest-prefix", "replace the prefix by this one at the destination")
+    "dest-prefix", "replace the source prefix with this prefix in the destination cluster")
   static let noDestinationPrefix = Flag.bool(
-    "no-dest-prefix", "leave the prefix out at the destination")
+    "no-dest-prefix", "remove the source prefix from the keys in the destination cluster")
   static let certificateFile = Flag.file(
-    "dest-cert", "like --cert, for the destination")
-  static let keyFile = Flag.file("dest-key", "like --key, for the destination")
+    "dest-cert", "TLS client certificate for the destination cluster")
+  static let keyFile = Flag.file("dest-key", "private key of the client certificate for the destination cluster")
   static let caFile = Flag.file(
-    "dest-cacert", "like --cacert, for the destination")
+    "dest-cacert", "CA bundle for verifying the destination cluster's certificates")
   static let allowsPlaintext = Flag.bool(
-    "dest-insecure-transport", default: true, "allow a connection without TLS to the destination")
+    "dest-insecure-transport", default: true, "allow connecting to the destination cluster without TLS")
   static let user = Flag.secret(
-    .account, "dest-user", "like --user, for the destination")
-  static let password = Flag.secret(.password, "dest-password", "like --password, for the destination")
+    .account, "dest-user", "user for the destination cluster, as NAME or NAME:PASSWORD")
+  static let password = Flag.secret(.password, "dest-password", "password for the destination cluster")
 
   static let all = Flag.list(
     prefix, revision, operationsMax, destinationPrefix, noDestinationPrefix, certificateFile, keyFile, caFile,
@@ -83,7 +85,7 @@ private func openDestination(_ invocation: Invocation) async throws -> any Etcd 
   var connection = session.connection.withoutCredentials()
   connection.endpoints = Connection.endpoints(in: word.text)
   if connection.endpoints.isEmpty {
-    throw ShellError.badArguments("no endpoint in \"\(word.shown)\"", at: word)
+    throw ShellError.badArguments("the destination \"\(word.shown)\" does not contain an endpoint", at: word)
   }
   connection.certificateFile = invocation.given(MirrorFlags.certificateFile)
   connection.keyFile = invocation.given(MirrorFlags.keyFile)
@@ -95,7 +97,7 @@ private func openDestination(_ invocation: Invocation) async throws -> any Etcd 
     connection.password = try await session.input.nextSecret(prompt: "Destination Password: ")
     if connection.password == nil {
       throw ShellError.badArguments(
-        "user \(user) has no password", remedy: "give --dest-user \(user):PASSWORD or --dest-password")
+        "no password was provided for user \(user)", remedy: "pass --dest-password, or use `--dest-user NAME:PASSWORD`")
     }
   }
   let destination = try session.open(connection).etcd
@@ -103,7 +105,8 @@ private func openDestination(_ invocation: Invocation) async throws -> any Etcd 
     await destination.close()
     throw ShellError(
       "the destination is the cluster of the read-only context \(context)",
-      remedy: "if that is meant, run `etch make-mirror` outside this session", status: ExitStatus.badFeature,
+      remedy: "to write to that cluster anyway, run `etch make-mirror` outside this session",
+      status: ExitStatus.badFeature,
       at: word)
   }
   return destination

@@ -4,17 +4,19 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let folder = Flag.file("data-dir", "the data folder of a stopped member")
+  private static let folder = Flag.file("data-dir", "the data directory of a stopped member")
   private static let targetVersion = Flag.text(
-    "target-version", "the release that is to open the data, from 3.5 on, for example 3.6")
-  private static let isForced = Flag.bool("force", "set the storage version even of an unknown release")
+    "target-version", "the etcd version to migrate to, such as 3.6; must be 3.5 or later")
+  private static let isForced = Flag.bool(
+    "force", "set the storage version even if etch does not know the target version")
 
   package static let migrate = Command(
-    "migrate", group: .maintenance, summary: "Prepares the data folder of a stopped member for another release of etcd",
+    "migrate", group: .maintenance, summary: "Migrates a data directory to another etcd version",
     flags: [folder, targetVersion, isForced, GlobalFlags.lockTimeout],
     details: """
-      etcd from 3.6 on keeps a storage version in its data. This sets it, or removes it for 3.5, and changes nothing else.
-      To take a running cluster back, use `downgrade enable`.
+      etcd 3.6 and later record a storage version in the database. This command sets the storage version in a stopped
+      member's data directory, or removes it if the target is 3.5. Nothing else is changed. To downgrade a running
+      cluster, use `downgrade enable` instead.
       """,
     examples: [
       "snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd",
@@ -31,7 +33,7 @@ extension Command {
       invocation.report(["folder": .text(invocation[folder]), "version": .text(typed), "changed": .flag(meta != nil)]) {
       }
       invocation.console.writeErrorLine(
-        "\(invocation[folder]) \(meta == nil ? "already had" : "now has") the form of etcd \(typed)")
+        "\(invocation[folder]) \(meta == nil ? "already has" : "now has") the storage format of etcd \(typed)")
     } catch {
       throw ShellError(ofFile: error)
     }
@@ -43,7 +45,8 @@ extension Command {
     let typed = invocation[targetVersion]
     guard let target = MinorVersion(typed), typed.filter({ $0 == "." }).count == 1 else {
       throw ShellError.badArguments(
-        "wrong target version format, expected \"X.Y\", got \"\(typed)\"", remedy: "for example --target-version 3.6",
+        "wrong target version format, expected \"X.Y\", got \"\(typed)\"",
+        remedy: "specify a major and minor version, as in `--target-version 3.6`",
         at: invocation.word(of: targetVersion))
     }
     guard target >= .etcd35 else {
@@ -66,8 +69,9 @@ private struct StorageMigration {
     if try release() == target { return nil }
     guard target <= Self.newest || isForced else {
       throw ShellError(
-        "version \"\(target.text)\" is not supported", cause: "the newest release known here is 3.\(Self.newest.minor)",
-        remedy: "use the etcdutl of that release")
+        "version \"\(target.text)\" is not supported",
+        cause: "the latest etcd version that etch supports is 3.\(Self.newest.minor)",
+        remedy: "use the etcdutl that comes with the target version")
     }
     var changed = meta
     changed[Self.versionKey] = target < .etcd36 ? nil : Array(target.text.utf8)
@@ -80,8 +84,9 @@ private struct StorageMigration {
     }
     guard meta["term"] != nil else {
       throw ShellError(
-        "cannot detect the storage version: missing term information", cause: "etcd 3.4 or older wrote the data",
-        remedy: "start etcd 3.5 with it first, until it has written a snapshot")
+        "cannot detect the storage version: missing term information",
+        cause: "the data was written by etcd 3.4 or older",
+        remedy: "first run etcd 3.5 on this data directory until it writes a Raft snapshot")
     }
     return .etcd35
   }

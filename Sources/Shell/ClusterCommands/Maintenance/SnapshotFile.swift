@@ -70,10 +70,14 @@ struct SnapshotFile {
     }
     try Task.checkCancellation()
     guard size % SnapshotFile.sectorSize == digestSize else {
-      throw ShellError("the snapshot ended after \(size) bytes, without its SHA-256", remedy: "try again")
+      throw ShellError(
+        "the snapshot ended after \(size) bytes, without its SHA-256",
+        plainly: "the snapshot download is incomplete: it ended after \(size) bytes, before the checksum",
+        remedy: "try again")
     }
     guard tail.elementsEqual(digest.finalize()) else {
-      throw ShellError("the snapshot does not match its SHA-256", remedy: "try again, or save from another member")
+      throw ShellError(
+        "the snapshot does not match its SHA-256", remedy: "try again, or take the snapshot from another member")
     }
     return version
   }
@@ -124,18 +128,19 @@ extension SnapshotFile {
     if try hasDigest(file) { return }
     let size = try file.size()
     guard ForeignFile.isDatabase(head: try file.read(ForeignFile.headSize, at: 0)) else {
-      throw ShellError("\(path) is not a snapshot of etcd", remedy: "`snapshot save` writes one")
+      throw ShellError(
+        "\(path) is not a snapshot of etcd", remedy: "specify a file that was created by `snapshot save`")
     }
     // The file in a data directory consists of whole pages.
-    let isWhole = size % SnapshotFile.sectorSize == 0
+    let message = "snapshot missing hash but --skip-hash-check=false"
+    guard size % SnapshotFile.sectorSize == 0 else {
+      throw ShellError(
+        message, cause: "\(path) is truncated: it ends in the middle of a database page, after \(size) bytes",
+        remedy: "copy the whole file again")
+    }
     throw ShellError(
-      "snapshot missing hash but --skip-hash-check=false",
-      cause: isWhole
-        ? "\(path) has no SHA-256 at its end, like a database copied from a data folder"
-        : "\(path) was cut short: it ends within a page, after \(size) bytes",
-      remedy: isWhole
-        ? "`snapshot restore --skip-hash-check` restores such a copy, without the writes that only the log has"
-        : "copy the whole file again")
+      message, cause: "\(path) has no SHA-256 checksum; it may be a database file copied from a data directory",
+      remedy: "to restore it anyway, pass --skip-hash-check; recent writes that are only in the WAL will be missing")
   }
 
   /// Throws if the file holds something other than a database.
@@ -147,10 +152,10 @@ extension SnapshotFile {
       let database = "\(path)/member/snap/db"
       guard (try? disk.open(database, .read))?.close() != nil else { throw error }
       throw ShellError(
-        "\(path) is a data folder, and not a snapshot",
+        "\(path) is a data folder, and not a snapshot", plainly: "\(path) is a data directory, not a snapshot file",
         remedy: "to create a snapshot from it, use `etch --from-snapshot \(shellQuoted(path.utf8)) snapshot save FILE`")
     }
-    if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a snapshot again") }
+    if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a new snapshot") }
     if let file = ForeignFile(head: head) { throw ShellError("\(path) \(file.kind)", remedy: file.remedy) }
   }
 
@@ -160,7 +165,7 @@ extension SnapshotFile {
     guard digest != .wrong else {
       throw ShellError(
         "\(path) does not match its SHA-256: it is damaged or was cut short",
-        remedy: "save a new snapshot under another name, or see `help recovery` to get the keys out of this one")
+        remedy: "save a new snapshot under another name, or see `help recovery` to salvage keys from this file")
     }
     return digest == .right
   }

@@ -6,15 +6,17 @@ import ShellOutput
 
 extension Command {
   package static let snapshotRestore = Command(
-    "snapshot restore", group: .maintenance, summary: "Makes a data folder for a new cluster from a snapshot",
+    "snapshot restore", group: .maintenance, summary: "Restores a snapshot into a new data directory",
     parameters: [Parameter("file", .file)],
     flags: RestoreFlags.all,
     details: """
-      Creates the data folder for a member of a new cluster, which etcd or etch can serve. For a cluster of several,
-      restore the same file for each member under its own name. Needs no running node.
+      Creates the data directory for one member of a new cluster. Either etcd or etch can then run on that directory.
+      To restore a cluster with several members, restore the same snapshot once for each member, with that member's
+      name and peer URL. This command does not need a running server.
 
-      Clients that watch, such as Kubernetes' controllers, may have seen later revisions than the snapshot's. Restore with
-      --bump-revision 1000000000 --mark-compacted, so that revisions never decrease and watches begin anew.
+      Clients that use watches, such as Kubernetes controllers, may have seen revisions that are newer than the
+      snapshot. If you have such clients, pass `--bump-revision 1000000000 --mark-compacted`. These flags keep the
+      revision from going backwards and force the clients to restart their watches.
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
     effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
@@ -22,26 +24,27 @@ extension Command {
 }
 
 private enum RestoreFlags {
-  static let dataDirectory = Flag.file("data-dir", "the data folder to make; NAME.etcd by default")
-  static let walDirectory = Flag.file("wal-dir", "a separate folder for the write-ahead log")
-  static let name = Flag.text("name", default: "default", "the name of the member that will use the folder")
+  static let dataDirectory = Flag.file(
+    "data-dir", "the data directory to create; defaults to the member's name followed by .etcd")
+  static let walDirectory = Flag.file("wal-dir", "write the WAL to this directory instead of the data directory")
+  static let name = Flag.text("name", default: "default", "the name of the restored member")
   static let cluster = Flag.text(
     "initial-cluster", default: "default=http://localhost:2380",
     "the members of the new cluster, as NAME=PEER-URL,NAME=PEER-URL")
   static let clusterToken = Flag.text(
     "initial-cluster-token", default: "etcd-cluster",
-    "distinguishes the new cluster from others with the same peer URLs")
+    "a token that distinguishes the new cluster from other clusters with the same peer URLs")
   static let peerURLs = Flag.text(
     "initial-advertise-peer-urls", default: "http://localhost:2380",
-    "the URLs at which peers reach this member")
+    "comma-separated peer URLs of the restored member")
   static let skipsHash = Flag.bool(
-    "skip-hash-check", "accept a file without a matching checksum, such as the db of a data folder")
+    "skip-hash-check", "do not verify the checksum; required for a db file copied from a data directory")
 
   static let revisionBump = Flag.integer(
-    "bump-revision", "add this to the revision, so that clients never see it go back")
+    "bump-revision", "increase the restored revision by this amount; requires --mark-compacted")
   static let marksCompacted = Flag.bool(
-    "mark-compacted", "refuse watches from earlier revisions; goes with --bump-revision")
-  static let mapSize = Flag.integer("initial-memory-map-size", "ignored: the file is not mapped into memory")
+    "mark-compacted", "mark all earlier revisions as compacted; requires --bump-revision")
+  static let mapSize = Flag.integer("initial-memory-map-size", "ignored; accepted for compatibility with etcdutl")
 
   static let all = Flag.list(
     dataDirectory, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize
@@ -83,7 +86,7 @@ private func restoration(from invocation: Invocation) throws(ShellError) -> Snap
   let revisionBump = try invocation.count(RestoreFlags.revisionBump)
   guard invocation[RestoreFlags.marksCompacted] == (revisionBump > 0) else {
     throw .badArguments(
-      "--mark-compacted required if --bump-revision > 0", remedy: "give both, or neither",
+      "--mark-compacted required if --bump-revision > 0", remedy: "use --bump-revision and --mark-compacted together",
       at: invocation.word(of: RestoreFlags.revisionBump) ?? invocation.word(of: RestoreFlags.marksCompacted))
   }
   return SnapshotRestore(

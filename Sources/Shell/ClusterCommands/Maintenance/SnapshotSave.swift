@@ -6,12 +6,17 @@ import ShellOutput
 
 extension Command {
   package static let snapshotSave = Command(
-    "snapshot save", group: .maintenance, summary: "Saves a backup of a member's data in a file",
+    "snapshot save", group: .maintenance, summary: "Saves a backup of a member's data to a file",
     parameters: [Parameter("file", .file)],
     details: """
-      Writes to FILE.part, checks the SHA-256 at its end, and only then renames it to FILE, so that FILE is always
-      complete. With -, writes to standard output; pipes and devices get the snapshot as it comes. Check the exit status
-      then. A snapshot always has the newest revision, so this is refused while `at` shows an earlier one.
+      Downloads a snapshot to FILE.part, verifies its SHA-256 checksum, and then renames it to FILE. A failed download
+      therefore never leaves an incomplete FILE.
+
+      Use - as the file name to write to standard output. When the destination is standard output, a pipe or a device,
+      the data is written before it can be verified, so check the exit status.
+
+      A snapshot always contains the latest revision. If you selected an earlier revision with `at`, run `at now`
+      first.
       """,
     examples: ["snapshot save backup.db"], effects: [.backsUp, .writesFiles],
     wordsMessage: "snapshot save expects one argument"
@@ -21,17 +26,19 @@ extension Command {
     let isStandardOutput = path == "-" || path == "/dev/stdout"
     if isStandardOutput, invocation.console.isTerminal {
       throw ShellError.badArguments(
-        "a snapshot is binary, and standard output is a terminal", remedy: "name a file", at: invocation.words[0])
+        "cannot write a binary snapshot to a terminal", remedy: "specify a file name, or redirect standard output",
+        at: invocation.words[0])
     }
     let revision = invocation.viewpoint.revision
     if revision != 0, try await revision != invocation.etcd.currentRevision() {
       // Reverting every key is for a copy, not for a cluster in use.
       let remedy =
         invocation.session.node.isInMemory
-        ? "for a snapshot of that revision's keys, run `at now` and `revert --prefix '' --rev \(revision)` first"
-        : "run `at now` first; or `export '' keys.ndjson` saves the keys of that revision"
+        ? "to save the keys as of that revision, first run `at now` and then `revert --prefix '' --rev \(revision)`"
+        : "run `at now` first, or use `export '' keys.ndjson` to save the keys as of the earlier revision"
       throw ShellError(
-        "a snapshot has the newest revision, and this session reads revision \(revision)", remedy: remedy,
+        "a snapshot has the newest revision, and this session reads revision \(revision)",
+        plainly: "cannot save a snapshot while the session is viewing the earlier revision \(revision)", remedy: remedy,
         status: ExitStatus.badFeature)
     }
     var endpoints = invocation.etcd.endpoints

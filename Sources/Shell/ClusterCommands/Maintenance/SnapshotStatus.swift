@@ -5,11 +5,12 @@ import ShellLanguage
 
 extension Command {
   package static let snapshotStatus = Command(
-    "snapshot status", group: .maintenance, summary: "Checks a snapshot, and shows its revision and size",
+    "snapshot status", group: .maintenance, summary: "Verifies a snapshot and shows its revision and size",
     parameters: [Parameter("file", .file)],
     details: """
-      Prints hash, revision, total keys and total size, and for a snapshot from etcd 3.6 or later its version. Reads the whole file, and refuses a snapshot whose SHA-256
-      does not match. Needs no running node.
+      Prints the snapshot's hash, revision, total number of keys and total size. For a snapshot from etcd 3.6 or
+      later, also prints the storage version. The command reads the whole file and fails if its SHA-256 checksum does
+      not match. It does not need a running server.
       """,
     examples: ["snapshot save backup.db", "snapshot status backup.db"], output: .endpoints, place: .offline,
     wordsMessage: "snapshot status requires exactly one argument"

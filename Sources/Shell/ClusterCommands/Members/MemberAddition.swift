@@ -68,16 +68,17 @@ struct MemberAddition {
     guard error.is(.unhealthy), let absences = await session.examiner(through: invocation.etcd).look().absences()
     else { return error }
     return error.explained(
-      cause: "\(absences), and etcd adds no member meanwhile",
-      remedy: "mend that first; for a member that is lost for good, use `member replace` instead")
+      cause: "\(absences); etcd rejects new members until the cluster is healthy",
+      remedy: "bring the failed members back first, or use `member replace` for a member that is permanently lost")
   }
 
   private func reasonToWait(after error: EtcdError) -> String? {
     guard session.conventions.helpsWithMembers else { return nil }
     return switch error.message {
-    case EtcdError.unhealthy.message: "every member has been connected for five seconds, as etcd demands"
+    case EtcdError.unhealthy.message: "every member has been connected for five seconds, as etcd requires"
     // At a prompt, the user has yet to start it.
-    case EtcdError.memberNotEnoughStarted.message where session.mode != .prompt: "the members added before have started"
+    case EtcdError.memberNotEnoughStarted.message where session.mode != .prompt:
+      "the previously added members have started"
     default: nil
     }
   }
@@ -90,6 +91,6 @@ struct MemberAddition {
     let quorum = voters.count / 2 + 1
     guard !response.member.isLearner, quorum > started else { return }
     console.writeErrorLine(
-      "warning: quorum is now \(quorum) of \(voters.count): nothing can be written until \(name) has been started")
+      "warning: quorum is now \(quorum) of \(voters.count) members, so writes will fail until you start \(name)")
   }
 }

@@ -22,8 +22,9 @@ struct MemberRemoval {
     let cluster = await invocation.examiner(through: invocation.etcd).examine()
     if !invocation.asks, !invocation[Confirmation.yes], let loss = cluster.lossOfQuorum(byRemoving: id) {
       throw ShellError(
-        "removing \(cluster.name(of: id)) would cost the quorum", cause: loss,
-        remedy: "mend or remove the others first; --yes removes it all the same")
+        "removing \(cluster.name(of: id)) would cost the quorum",
+        plainly: "the cluster would lose quorum if \(cluster.name(of: id)) were removed", cause: loss,
+        remedy: "repair or remove the failed members first, or pass --yes to remove this member anyway")
     }
     if let endpoint = cluster.endpointForChange(avoiding: id) {
       return try await invocation.etcd.call(RPCs.memberRemove, request, at: endpoint)
@@ -39,8 +40,8 @@ struct MemberRemoval {
     return try result.mapError { error in
       guard endpoint == nil, error.is(.stopped) else { return error }
       return error.explained(
-        cause: "a member stops as soon as it is removed, so the removal may have worked",
-        remedy: "see `member list` at another member")
+        cause: "a member stops as soon as it is removed, so the removal may have succeeded",
+        remedy: "check by running `member list` against another member's endpoint")
     }.get()
   }
 }

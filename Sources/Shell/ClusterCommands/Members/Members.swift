@@ -7,16 +7,18 @@ import ShellTerminal
 
 extension Command {
   static let peerURLs = Flag.text(
-    "peer-urls", "the URLs at which peers reach the member, separated by commas")
-  static let isLearner = Flag.bool("learner", "add it without a vote, until `member promote`")
-  static let waitsForMember = Flag.bool("wait", "add it as a learner, wait until it has caught up, and promote it")
+    "peer-urls", "comma-separated peer URLs of the member")
+  static let isLearner = Flag.bool("learner", "add the member as a learner (a non-voting member)")
+  static let waitsForMember = Flag.bool("wait", "add the member as a learner, wait for it to catch up, then promote it")
 
   package static let memberList = Command(
     "member list", group: .members, summary: "Lists the members with their addresses", flags: [Consistency.flag],
     details: """
-      One line for each member: ID, status, name, peer addresses, client addresses, is learner. A terminal gets a
-      table that also marks the leader. Without a leader, or with --consistency s, the list is the one that the first
-      responding endpoint has.
+      Prints each member's ID, status, name, peer URLs, client URLs, and whether it is a learner. On a terminal, the
+      output is a table that also marks the leader.
+
+      If the cluster has no leader, or if you pass `--consistency s`, the list comes from the first endpoint that
+      responds and may be out of date.
       """,
     examples: ["member list"], output: .memberList
   ) { invocation in
@@ -32,15 +34,18 @@ extension Command {
   }
 
   package static let memberAdd = Command(
-    "member add", group: .members, summary: "Adds a member, and prints the settings to start it",
+    "member add", group: .members, summary: "Adds a member and prints its startup settings",
     parameters: [Parameter("name", .text), Parameter("peer_url", .url, optional: true)],
     flags: [peerURLs, isLearner, waitsForMember, RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout],
     details: """
-      Prints the variables to start the new member with. Give its address with --peer-urls as in etcdctl, or as a
-      second word as in etcdctl v2.
+      Adds a member to the cluster and prints the environment variables that you need to start it. Specify the
+      member's peer URL as the second argument or with --peer-urls.
 
-      With --wait, the member gets its vote only when it runs and has caught up, so a mistake can't cost the quorum. After
-      Ctrl-C, the same line goes on. With --learner too, it stays a learner.
+      A new voting member counts toward quorum immediately, even before it starts. --wait is safer: etch adds the
+      member as a learner and promotes it only after it has started and caught up. If you interrupt the wait, run the
+      same command again to resume. With both --wait and --learner, etch waits for the member but does not promote it.
+
+      --dry-run and --wait-timeout can only be used with --wait.
       """,
     examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
     effects: .administers, output: .memberChange, wordsMessage: "member name not provided"
@@ -54,18 +59,19 @@ extension Command {
   }
 
   package static let memberRemove = Command(
-    "member remove", group: .members, summary: "Takes a member out of the cluster for good",
+    "member remove", group: .members, summary: "Permanently removes a member from the cluster",
     parameters: [Parameter("member", .member)],
     details: """
-      Takes a member's ID or name. At the prompt, shows what the cluster loses, and asks. Elsewhere, a removal that would
-      cost the quorum is refused, unless --yes is given.
+      Specify the member by name or ID. At the interactive prompt, etch shows how the removal affects quorum and asks
+      for confirmation. In a script or a single command, etch refuses a removal that would lose quorum, unless you
+      pass --yes.
       """,
     examples: ["member remove node-b"], effects: .administers, output: .memberChange,
     wordsMessage: "member ID is not provided",
     asking: { invocation in
       let id = try await invocation.member(at: 0)
       let cluster = await invocation.session.examiner(through: invocation.etcd).look()
-      return cluster.loss(ofMember: id).map { "\($0). remove it?" }
+      return cluster.loss(ofMember: id).map { "\($0). Remove the member?" }
     }
   ) { invocation in
     let id = try await invocation.member(at: 0)
@@ -76,12 +82,15 @@ extension Command {
     "member update", group: .members, summary: "Changes the peer URLs of a member",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
     flags: [peerURLs],
-    details: "Takes a member's ID or name.",
+    details: """
+      Specify the member by name or ID. Pass the new peer URLs as the second argument or with --peer-urls.
+      """,
     examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], effects: .administers,
     output: .memberChange, wordsMessage: "member ID is not provided",
     asking: { invocation in
       let urls = try invocation.peerURLs().joined(separator: ",")
-      return "the others lose \(invocation.words[0].shown) unless it listens at \(urls). change its address?"
+      let name = invocation.words[0].shown
+      return "The other members will lose contact with \(name) unless it listens at \(urls). Change its peer URLs?"
     }
   ) { invocation in
     let urls = try invocation.peerURLs()
@@ -95,8 +104,11 @@ extension Command {
   }
 
   package static let memberPromote = Command(
-    "member promote", group: .members, summary: "Makes a learner a voter",
-    parameters: [Parameter("member", .member)], details: "Makes a learner a voting member.",
+    "member promote", group: .members, summary: "Promotes a learner to a voting member",
+    parameters: [Parameter("member", .member)],
+    details: """
+      Specify the learner by name or ID. The learner must have caught up with the leader.
+      """,
     examples: ["member promote node-b"], effects: .administers, output: .memberChange,
     wordsMessage: "member ID is not provided"
   ) { invocation in
@@ -105,8 +117,11 @@ extension Command {
   }
 
   package static let moveLeader = Command(
-    "move-leader", group: .members, summary: "Makes another member the leader",
-    parameters: [Parameter("member", .member)], details: "Takes a member's ID or name.",
+    "move-leader", group: .members, summary: "Transfers leadership to another member",
+    parameters: [Parameter("member", .member)],
+    details: """
+      Specify the new leader by name or ID.
+      """,
     examples: ["move-leader node-b"], effects: .administers, output: .memberChange,
     wordsMessage: "move-leader command needs 1 argument"
   ) { invocation in
@@ -144,7 +159,7 @@ extension Etcd {
     }
     throw ShellError.badArguments(
       "no leader endpoint given at [\(endpoints.joined(separator: " "))]",
-      remedy: "name the leader with --endpoints; `endpoint status --cluster` shows which it is")
+      remedy: "pass the leader's client URL with --endpoints; use `endpoint status --cluster` to find the leader")
   }
 
   /// The leader's ID, from the first endpoint that knows it.
@@ -174,7 +189,8 @@ extension Invocation {
       [.down, .leaderless, .unstarted].contains(cluster.condition(of: member))
     else { return }
     throw ShellError(
-      "\(member.title) can't take the lead", cause: "it \(cluster.state(of: member))", remedy: "see `status`")
+      "\(member.title) can't take the lead", plainly: "cannot transfer leadership to \(member.title)",
+      cause: "\(member.title) \(cluster.state(of: member))", remedy: "choose a member that `status` shows as healthy")
   }
 
   /// Finds the member that the word at `index` names, by ID or by name.
@@ -189,17 +205,19 @@ extension Invocation {
     if named.count == 1 { return named[0].id }
     if named.count > 1 {
       throw ShellError.badArguments(
-        "\(named.count) members are called \(words[index].shown)",
-        remedy: "give the ID of one: \(named.map { memberText($0.id) }.joined(separator: ", "))", at: words[index])
+        "\(named.count) members are named \(words[index].shown)",
+        remedy: "specify the member by ID: \(named.map { memberText($0.id) }.joined(separator: ", "))", at: words[index]
+      )
     }
     if let id { return id }
     throw ShellError.badArguments(
       "bad member ID arg (strconv.ParseUint: parsing \"\(words[index].shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(words[index].shown) is not a member's ID",
+      plainly: "\(words[index].shown) is not a valid member ID",
       cause: members == nil
-        ? "no name can be looked up, because etcd has not listed its members" : "no member has this name either",
+        ? "the member list is unavailable, so etch cannot look up members by name"
+        : "the argument does not match any member's name",
       remedy: members.map { members in
-        "members: \(members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", "))"
+        "specify one of these members: \(members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", "))"
       }, at: words[index])
   }
 
@@ -208,7 +226,8 @@ extension Invocation {
     let argument = words.count > 1 ? words[1].text : ""
     let given = given(Command.peerURLs) ?? argument
     if isGiven(Command.peerURLs), words.count > 1 {
-      throw .badArguments("too many arguments: the address is given twice", at: words[1])
+      throw .badArguments(
+        "too many arguments: the peer URL was specified both as an argument and with --peer-urls", at: words[1])
     }
     if given.isEmpty {
       throw .badArguments("member peer urls not provided", remedy: "usage: \(command.usage)", at: words[0])

@@ -37,8 +37,9 @@ struct ClusterClient: Sendable {
     }
     if let balancer = balancers.first, discovered.isEmpty {
       throw ShellError(
-        "cannot act on one member at a time", cause: "\(balancer) passes requests to different members",
-        remedy: "give only the members' own client URLs with --endpoints")
+        "cannot act on one member at a time",
+        cause: "\(balancer) is a load balancer that forwards requests to different members",
+        remedy: "pass only the members' own client URLs with --endpoints")
     }
     try self.init(invocation, given: remote.givenEndpoints.filter { !balancers.contains($0) }, discovered: discovered)
   }

@@ -7,16 +7,21 @@ import ShellTerminal
 
 extension Command {
   package static let memberReplace = Command(
-    "member replace", group: .members, summary: "Replaces a lost, damaged or moving member by one with fresh data",
+    "member replace", group: .members, summary: "Replaces a member with a new one that starts empty",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
     flags: [RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MetricsURLs.flag],
     details: """
-      Takes a member's ID or name. Removes the member, adds it again as a learner, and prints the settings with which you
-      start it on an empty data folder. When it has caught up, it is promoted. The nodes of an embedded cluster are
-      started by etch.
+      Use this command when a member's data is lost or corrupt, or to move a member to another host. Specify the
+      member by name or ID. etch removes the member, adds it back as a learner, and prints its startup settings. Start
+      the member with those settings and an empty data directory. etch promotes it to a voting member once it has
+      caught up with the leader.
 
-      With a new peer URL, a member that works stays until the new one has its vote. Nothing is changed if the quorum
-      would be lost, or if another member is down. After Ctrl-C, the same line goes on where things stand.
+      To move a member, also specify its new peer URL. If the old member is still working, it is removed only after
+      the new member has been promoted.
+
+      The command makes no changes if the cluster would lose quorum or another member is down. If it fails partway or
+      you press Ctrl-C, it prints a command that resumes the replacement. In an embedded cluster, etch starts the new
+      node for you.
       """,
     examples: ["member replace node-b --dry-run", "member replace node-b http://10.0.0.4:2380"], effects: .administers
   ) { try await MemberReplacement.replace(for: $0) }
@@ -48,7 +53,8 @@ struct MemberReplacement {
     if let name, !replacement.removesFirst, replacement.new == nil, cluster.members.contains(where: { $0.name == name })
     {
       throw ShellError.badArguments(
-        "there is a node \(name) already", remedy: "give a URL with another host", at: words[1])
+        "a node named \(name) already exists",
+        remedy: "embedded nodes are named after their host, so use a peer URL with a different host name", at: words[1])
     }
     // Resume by name if possible, because the replacement gets a new ID.
     let word = replacement.old.map(cluster.word(for:)) ?? words[0].text
@@ -79,7 +85,7 @@ struct MemberReplacement {
       new = try await promote(new, on: operation)
       if let old = replacement.old, !replacement.removesFirst {
         operation.resumePoint = RollingOperation.ResumePoint(
-          done: "the new \(name) has its vote, and the old one is still a member", command: original)
+          done: "promoted the new \(name); the old member has not been removed yet", command: original)
         try await prepareToStop(old, on: operation)
         try await withoutInterruption { try await remove(old, on: operation, unless: $0) }
       }
@@ -100,30 +106,32 @@ struct MemberReplacement {
     }
   }
 
-  private func steps(_ cluster: Observation) -> [String] {
+  private func steps(_ cluster: Observation) -> [PlanStep] {
     let needsAdding = replacement.new == nil
     let needsStarting = replacement.new?.name.isEmpty ?? true
     let needsPromoting = replacement.promotes && (replacement.new?.isLearner ?? true)
 
     // Leadership is transferred just before the first membership change.
-    var handover = replacement.old.map { RollingOperation.handover(from: $0, cluster) } ?? ""
-    var steps: [String] = []
+    var outgoing = replacement.old
+    var steps: [PlanStep] = []
     func appendMembershipChange(_ text: String) {
-      steps.append(handover + text)
-      handover = ""
+      steps.append(PlanStep(text).afterLeadershipTransfer(from: outgoing, in: cluster))
+      outgoing = nil
     }
 
     if let old = replacement.old, replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
     if needsAdding { appendMembershipChange("add \(name) at \(urls) as a learner") }
     if needsStarting { steps.append(startStep) }
-    steps.append(needsPromoting ? "promote \(name) when it has caught up" : "wait until \(name) has caught up")
+    steps.append(
+      PlanStep(needsPromoting ? "promote \(name) when it has caught up" : "wait until \(name) has caught up"))
     if let old = replacement.old, !replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
     return steps
   }
 
-  private var startStep: String {
-    if invocation.session.node.lab != nil { return "start it with an empty data folder" }
-    return "wait until you have started it with an empty data folder"
+  private var startStep: PlanStep {
+    let start = "start \(name) with an empty data directory"
+    if invocation.session.node.lab != nil { return PlanStep("start it with an empty data folder", plainly: start) }
+    return PlanStep("wait until you have started it with an empty data folder", plainly: "wait for you to \(start)")
   }
 
   private func removalStep(of old: Member, _ cluster: Observation) -> String {
@@ -146,7 +154,7 @@ struct MemberReplacement {
       if let old = replacement.old, replacement.removesFirst {
         try await remove(old, on: operation, unless: interruption)
         operation.resumePoint = RollingOperation.ResumePoint(
-          done: "\(old.title) is removed", command: replacement.addition)
+          done: "removed \(old.title)", command: replacement.addition)
       }
       let new: Member
       if let existing = replacement.new {
@@ -160,10 +168,10 @@ struct MemberReplacement {
   }
 
   private func resumePoint(afterAdding new: Member) -> RollingOperation.ResumePoint {
-    var done = "the new \(name) is \(new.isLearner ? "a learner" : "added")"
+    var done = "added the new \(name) as a \(new.isLearner ? "learner" : "voting member")"
     if let old = replacement.old {
       guard replacement.removesFirst else { return RollingOperation.ResumePoint(done: done, command: original) }
-      done = "the old \(old.title) is removed, and \(done)"
+      done = "removed the old \(old.title) and \(done)"
     }
     // If the promotion has succeeded by then, `member replace` would start over, whereas `member add` just finishes.
     return RollingOperation.ResumePoint(done: done, command: replacement.addition)
@@ -175,7 +183,7 @@ struct MemberReplacement {
       let isRemovalNext = replacement.removesFirst || cluster.member(at: replacement.urls)?.isLearner == false
       guard isRemovalNext else { return nil }
       if cluster.endpointForChange(avoiding: old.id) == nil {
-        return "no other member can be reached from here; give one with --endpoints"
+        return "no other member is reachable from this host; pass another member's client URL with --endpoints"
       }
       return cluster.obstacle(toRemoving: old)
     }
@@ -222,7 +230,7 @@ struct MemberReplacement {
     var isAccepted = false
     return try await operation.wait(atMost: Self.membershipChangeTimeout) { cluster in
       guard let endpoint = cluster.endpointForChange(avoiding: member) else {
-        return cluster.absences() ?? "no member answers"
+        return cluster.absences() ?? "no member is responding"
       }
       if isApplied(cluster) { return nil }
       if !isAccepted, interruption?.isSet == true { throw CancellationError() }
@@ -232,9 +240,9 @@ struct MemberReplacement {
       } catch let error as EtcdError {
         if error.is(.unhealthy, .memberNotEnoughStarted) {
           if let absences = cluster.absences(except: member) {
-            return "\(absences), and etcd changes no member meanwhile"
+            return "\(absences); etcd rejects membership changes until the cluster is healthy"
           }
-          return "etcd changes its members only when all have been connected for five seconds"
+          return "etcd rejects membership changes until all members have been connected for five seconds"
         }
         if error.is(.tooManyLearners) {
           throw error.explained(remedy: "promote or remove \(cluster.members.filter(\.isLearner).titles) first")
@@ -242,7 +250,7 @@ struct MemberReplacement {
         guard error.isTransient || error.is(.memberNotFound, .peerURLExists) else { throw error }
         return error.message
       }
-      return "the members have not learnt of the change"
+      return "the membership change is not yet visible in the member list"
     }
   }
 
@@ -255,7 +263,7 @@ struct MemberReplacement {
       return try await lab.perform(.start(name))
     }
     let cluster = try await operation.wait(atMost: Self.membershipChangeTimeout) { cluster in
-      cluster.members.contains { $0.id == new.id } ? nil : "no member lists the new one"
+      cluster.members.contains { $0.id == new.id } ? nil : "the new member is not yet visible in the member list"
     }
     showStartSettings(of: new, in: cluster)
   }
@@ -269,10 +277,10 @@ struct MemberReplacement {
     }
     let initialCluster = cluster.members.map { (uniqueName(of: $0), $0.peerUrls) }
     let settings = StartSettings(name: name, peerURLs: new.peerUrls, cluster: initialCluster)
-    let isInPlace = replacement.old?.peerUrls == new.peerUrls
-    console.writeErrorLine(
-      (isInPlace ? "stop the old \(name) if it runs, and move its data folder away. Then start" : "start")
-        + " \(name) on \(new.host) with an empty data folder and these settings:")
+    if replacement.old?.peerUrls == new.peerUrls {
+      console.writeErrorLine("stop the old \(name) if it is still running, and move its data directory aside")
+    }
+    console.writeErrorLine("start \(name) on \(new.host) with an empty data directory and these environment variables:")
     let lines = settings.lines(for: invocation.audience)
     invocation.reportRow(["settings": .texts(settings.assignments)]) { lines.forEach(console.writeLine) }
     // With -w json, the document ends only after the member has started. `writeErrorLine` would wrap these lines.
@@ -286,9 +294,11 @@ struct MemberReplacement {
     var previousIndex: UInt64?
     var member = new
     let last = try await operation.wait(for: new) { cluster in
-      guard let endpoint = cluster.endpointForChange() else { return cluster.absences() ?? "no member answers" }
+      guard let endpoint = cluster.endpointForChange() else { return cluster.absences() ?? "no member is responding" }
       guard let listed = cluster.members.first(where: { $0.id == new.id }) else {
-        throw ShellError("the new \(name) has been removed meanwhile")
+        throw ShellError(
+          "the new \(name) has been removed meanwhile",
+          plainly: "the new member \(name) was removed while etch was waiting for it")
       }
       member = listed
       let targetIndex = previousIndex ?? cluster.newestIndex
@@ -297,9 +307,9 @@ struct MemberReplacement {
       guard replacement.promotes, member.isLearner else { return nil }
       do throws(EtcdError) {
         _ = try await operation.etcd.call(RPCs.memberPromote, .with { $0.id = new.id }, at: endpoint)
-        return "the members have not learnt of the promotion"
+        return "the promotion is not yet visible in the member list"
       } catch {
-        if error.is(.memberLearnerNotReady) { return "\(member.title) is catching up" }
+        if error.is(.memberLearnerNotReady) { return "\(member.title) is catching up with the leader" }
         guard error.isTransient || error.is(.memberNotLearner, .memberNotEnoughStarted) else { throw error }
         return error.message
       }

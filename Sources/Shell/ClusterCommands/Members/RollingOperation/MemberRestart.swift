@@ -8,22 +8,24 @@ import ShellTerminal
 
 extension Command {
   package static let memberRestart = Command(
-    "member restart", group: .members, summary: "Restarts or upgrades one member after another, keeping the quorum",
+    "member restart", group: .members, summary: "Performs a rolling restart or upgrade of the members",
     parameters: [Parameter("member", .member, optional: true, repeated: true)],
     flags: [RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MetricsURLs.flag],
     details: """
-      Takes the named members, or all. A program after -- restarts each of them, with ETCH_MEMBER_NAME and
-      ETCH_MEMBER_HOST, the host of its peer URL, in its environment:
+      Restarts the specified members, or all members, one at a time. After --, specify a program that restarts one
+      member. etch runs the program once per member, and sets the environment variables ETCH_MEMBER_NAME and
+      ETCH_MEMBER_HOST (the host in the member's peer URL):
 
         member restart -- sh -c 'ssh "$ETCH_MEMBER_HOST" sudo systemctl restart etcd'
 
-      Without a program, it tells you whose turn it is. The nodes of an embedded cluster are restarted by etch.
+      Without a program, etch tells you when to restart each member yourself. In an embedded cluster, etch restarts
+      the nodes for you.
 
-      A member's turn comes only while the others have a quorum, and ends when a new process of it serves reads. Members
-      that are down come first. The leader comes last, and hands over the lead before. A cluster of one or two pauses.
+      etch restarts a member only if the other members keep quorum, and waits until it serves reads again. Members
+      that are already down are restarted first. The leader is restarted last, after a leadership transfer. A cluster
+      with only one or two members is unavailable during each restart.
 
-      The first failure ends it. The cluster doesn't show who has had a turn, so etch then prints the line with the
-      remaining names, as it does after Ctrl-C.
+      If a restart fails or you press Ctrl-C, etch stops and prints a command that restarts the remaining members.
       """,
     examples: ["member restart --dry-run"], effects: [.administers, .runsPrograms],
     except: { .runsPrograms.when($0.wordsBeforeDashes == nil || $0.flags[RollingOperation.dryRun]) },
@@ -44,9 +46,13 @@ private struct MemberRestart {
     self.invocation = invocation
     nameCount = invocation.wordsBeforeDashes ?? invocation.words.count
     program = invocation.words[nameCount...].map(\.text)
-    if invocation.wordsBeforeDashes != nil, program.isEmpty { throw .badArguments("no program follows --") }
+    if invocation.wordsBeforeDashes != nil, program.isEmpty {
+      throw .badArguments("expected a program to run after --")
+    }
     if let word = invocation.words[nameCount...].first(where: { $0.text == "--dry-run" }) {
-      throw .badArguments("--dry-run after -- would go to the program", remedy: "put it before --", at: word)
+      throw .badArguments(
+        "--dry-run after -- would be passed to the program instead of etch",
+        remedy: "move --dry-run before the -- separator", at: word)
     }
   }
 
@@ -59,13 +65,13 @@ private struct MemberRestart {
       var done: [Member] = []
       try await operation.forEachMember(members, acceptsPause: cluster.hasNoSpare) { remaining in
         RollingOperation.ResumePoint(
-          done: done.isEmpty ? nil : "restarted: \(done.titles)",
+          done: done.isEmpty ? nil : "restarted \(done.titles)",
           command: ResumeCommand(
             command: .memberRestart, arguments: remaining.map(cluster.word(for:)), program: program))
       } step: { member, now in
         let isLast = done.count == members.count - 1
-        let before = done.isEmpty ? "" : "restarted: \(done.titles); "
-        operation.resumePoint?.done = before + "the turn of \(member.title) has begun, so it may be down"
+        let before = done.isEmpty ? "" : "restarted \(done.titles); "
+        operation.resumePoint?.done = before + "began restarting \(member.title), which may still be down"
         try await restart(member, after: now, isLast: isLast, on: operation)
         done.append(member)
       }
@@ -84,14 +90,16 @@ private struct MemberRestart {
       } else if let uptime = cluster.uptime(of: member) {
         text += " (\(uptime))"
       }
-      plan.steps.append(RollingOperation.handover(from: member, cluster) + text)
+      plan.steps.append(PlanStep(text).afterLeadershipTransfer(from: member, in: cluster))
     }
     if nameCount == 0 {
-      plan.warnings = cluster.members.filter(\.name.isEmpty).map { "\($0.title) is left out: it has not been started" }
+      plan.warnings = cluster.members.filter(\.name.isEmpty).map {
+        "\($0.title) is skipped because it has never been started"
+      }
     }
     plan.warnings += Diagnosis(cluster).restartWarnings
     if cluster.hasNoSpare, members.contains(where: { !$0.isLearner && cluster.works($0) }) {
-      plan.warnings.append("no member can be spared, so the cluster pauses during each restart")
+      plan.warnings.append("the cluster needs every member for quorum, so it will be unavailable during each restart")
     }
     return plan
   }
@@ -109,10 +117,12 @@ private struct MemberRestart {
       var named = cluster.members.filter { $0.id == UInt64(word.text, radix: 16) }
       if named.isEmpty { named = cluster.members.filter { $0.title == word.text } }
       guard named.count == 1 else {
+        let choices = cluster.members.map(cluster.word(for:)).joined(separator: ", ")
+        var remedy = "specify one of these members: \(choices)"
+        if program.isEmpty { remedy += "; to run a program, put it after --" }
         throw ShellError.badArguments(
-          named.isEmpty ? "there is no member \(word.shown)" : "\(named.count) members are called \(word.shown)",
-          remedy: "give a name or an ID: \(cluster.members.map(cluster.word(for:)).joined(separator: ", "))"
-            + (program.isEmpty ? "; a program follows --" : ""), at: word)
+          named.isEmpty ? "there is no member \(word.shown)" : "\(named.count) members are named \(word.shown)",
+          remedy: remedy, at: word)
       }
       if !members.contains(named[0]) { members.append(named[0]) }
     }
@@ -123,16 +133,14 @@ private struct MemberRestart {
     let unreachable = members.filter { [.unreachable, .unknown].contains(cluster.condition(of: $0)) }
     if !unreachable.isEmpty, let warning = Diagnosis(cluster).restartWarnings.first {
       throw ShellError(
-        "cannot restart members now", cause: "\(unreachable.titles) can't be reached from here, and \(warning)",
-        remedy: "mend that first: see `status`")
+        "cannot restart members now", cause: "\(unreachable.titles) cannot be reached from this host, and \(warning)",
+        remedy: RollingOperation.remedyForUnhealthyCluster)
     }
     guard unreachable.isEmpty else {
       throw ShellError(
         "cannot restart members now",
-        cause: "\(unreachable.titles) can't be reached from here, so no restart could be checked",
-        remedy:
-          "`status` shows why; give an address for each member with --endpoints, or run this where their client URLs work"
-      )
+        cause: "\(unreachable.titles) cannot be reached from this host, so etch could not verify a restart",
+        remedy: RollingOperation.remedyForUnreachableMembers)
     }
     if members.contains(where: cluster.works) {
       try RollingOperation.checkNoAdditionIsPending(to: "restart members", cluster)
@@ -179,8 +187,8 @@ private struct MemberRestart {
       let hasNewStartTime = before.flatMap { now.probe(of: member)?.isRestarted(since: $0) }
       if hasNewStartTime ?? wasDown.isSet { return nil }
       var reason = "\(member.title) has not restarted"
-      if hasNewStartTime == nil { reason += ", as far as can be seen without its metrics" }
-      if !program.isEmpty { reason += ", though the program has ended" }
+      if hasNewStartTime == nil { reason += " (its metrics are unavailable, so etch can miss a very quick restart)" }
+      if !program.isEmpty { reason += ", although the restart program has exited" }
       return reason
     }
     operation.markProcessed(member)
@@ -191,12 +199,14 @@ private struct MemberRestart {
   private func reportRecovery(of member: Member, version: String?, oldVersion: String?, on operation: RollingOperation)
   {
     var sentence = "\(member.title) is back"
-    if let version {
-      sentence += ", and runs \(version)"
-      if let oldVersion, oldVersion != version { sentence += " instead of \(oldVersion)" }
+    var plain = "\(member.title) is back online"
+    if var running = version {
+      if let oldVersion, oldVersion != version { running += " instead of \(oldVersion)" }
+      sentence += ", and runs \(running)"
+      plain += ", running version \(running)"
     }
     operation.report(
-      sentence,
+      sentence, plainly: plain,
       [
         "name": .text(member.title), "id": .text(memberText(member.id)),
         "version": version.map { .text($0) } ?? .nothing,
@@ -240,9 +250,14 @@ private struct MemberRestart {
     guard let status else {
       throw ShellError(
         "the program for \(member.title) was stopped after \(GoValue.text(limit))",
-        remedy: "it has to end once it has started the member; --wait-timeout allows more time. See `status`")
+        plainly: "the restart program for \(member.title) timed out after \(GoValue.text(limit))",
+        remedy: "make sure that the program exits after starting the member, or increase --wait-timeout")
     }
-    if status != 0 { throw ShellError("the program for \(member.title) has failed with status \(status)") }
+    if status != 0 {
+      throw ShellError(
+        "the program for \(member.title) has failed with status \(status)",
+        plainly: "the restart program for \(member.title) failed with exit status \(status)")
+    }
   }
 }
 

@@ -8,7 +8,7 @@ import ShellTerminal
 
 /// Defragments the members on a ``RollingOperation``, for `defrag --rolling` and `fix nospace`.
 struct RollingDefragmentation {
-  static let pauseWarning = "no member can be spared, so the cluster pauses during each defragmentation"
+  static let pauseWarning = "the cluster has no redundant member, so it will be unavailable during each defragmentation"
 
   private let plan: DefragmentationPlan
   private let acceptsPause: Bool
@@ -23,7 +23,7 @@ struct RollingDefragmentation {
     try RollingOperation.checkNoAdditionIsPending(to: "defragment", cluster)
     let plan = DefragmentationPlan(cluster)
     if plan.members.isEmpty {
-      throw RollingOperation.refusal(to: "defragment", because: "no member serves reads", cluster)
+      throw RollingOperation.refusal(to: "defragment", because: "no member is serving reads", cluster)
     }
     for member in plan.members {
       guard let obstacle = cluster.obstacle(toTurnOf: member, acceptsPause: cluster.hasNoSpare) else { continue }
@@ -48,19 +48,21 @@ struct RollingDefragmentation {
       "\(missed.count) of \(cluster.members.count) members can't be defragmented",
       cause: missed.map { "\($0.title) \(cluster.state(of: $0))" }.joined(separator: "; "),
       remedy: isAnyUnreachable
-        ? "`status` shows why; give an address for each member with --endpoints, or run this where their client URLs work"
-        : "see `status`, and run this again when every member works")
+        ? RollingOperation.remedyForUnreachableMembers : RollingOperation.remedyForUnhealthyCluster)
   }
 
-  func steps(_ cluster: Observation) -> [String] {
-    var steps: [String] = []
+  func steps(_ cluster: Observation) -> [PlanStep] {
+    var steps: [PlanStep] = []
     for member in plan.members {
       var text = "defragment \(member.title)"
       if let size = cluster.probe(of: member)?.size { text += " (\(sizeText(size)))" }
-      steps.append(RollingOperation.handover(from: member, cluster) + text)
+      steps.append(PlanStep(text).afterLeadershipTransfer(from: member, in: cluster))
     }
     for member in plan.seemDone {
-      steps.append("leave \(member.title) as it is, if it is then as small as the others")
+      steps.append(
+        PlanStep(
+          "leave \(member.title) as it is, if it is then as small as the others",
+          plainly: "skip \(member.title), unless its database is larger than those of the defragmented members"))
     }
     return steps
   }
@@ -78,13 +80,13 @@ struct RollingDefragmentation {
     func resumePoint(_ note: String? = nil) -> RollingOperation.ResumePoint {
       var parts: [String] = []
       if let earlier { parts.append(earlier) }
-      if !done.isEmpty { parts.append("defragmented: \(done.titles)") }
+      if !done.isEmpty { parts.append("defragmented \(done.titles)") }
       if let note { parts.append(note) }
       return RollingOperation.ResumePoint(done: parts.isEmpty ? nil : parts.joined(separator: "; "), command: command)
     }
     func step(_ member: Member, _ cluster: Observation) async throws {
       guard let before = cluster.probe(of: member), cluster.works(member) else {
-        throw ShellError("stopped before \(member.title)", cause: "it \(cluster.state(of: member))")
+        throw RollingOperation.stopped(before: member, cause: "\(member.title) \(cluster.state(of: member))")
       }
       try await prepare(before.endpoint, cluster)
       operation.invocation.console.writeErrorLine("defragmenting \(member.title)")
@@ -94,7 +96,8 @@ struct RollingDefragmentation {
         }
       } catch {
         if Task.isCancelled {
-          operation.resumePoint = resumePoint("\(member.title) finishes by itself, and answers again then")
+          operation.resumePoint = resumePoint(
+            "began defragmenting \(member.title), which will respond again when it finishes")
         }
         throw Self.failure(error, of: before, word: cluster.word(for: member))
       }
@@ -116,7 +119,9 @@ struct RollingDefragmentation {
       !DefragmentationPlan.isAsSmall(cluster.probe(of: $0)?.size ?? .max, as: defragmentedSize)
     }
     for member in plan.seemDone where !larger.contains(member) {
-      operation.invocation.announce("\(member.title) is as small already")
+      let note = operation.invocation.sentence(
+        "\(member.title) is as small already", plainly: "skipped \(member.title), which does not need defragmentation")
+      operation.invocation.announce(note)
     }
     try await operation.forEachMember(
       larger, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() }, step: step)
@@ -126,8 +131,8 @@ struct RollingDefragmentation {
   private static func report(_ member: Member, before: Probe, size: Int64, on operation: RollingOperation) {
     var sentence = "Finished defragmenting etcd member[\(before.endpoint)]"
     if operation.invocation.audience == .person {
-      sentence = "\(member.title) is defragmented"
-      if let oldSize = before.size { sentence += ": \(sizeText(oldSize)) became \(sizeText(size))" }
+      sentence = "defragmented \(member.title)"
+      if let oldSize = before.size { sentence += " from \(sizeText(oldSize)) to \(sizeText(size))" }
     }
     operation.report(
       sentence,
@@ -139,11 +144,12 @@ struct RollingDefragmentation {
 
   private static func failure(_ error: EtcdError, of probe: Probe, word: String) -> ShellError {
     let message = "\(probe.name) could not be defragmented: \(error.message)"
-    let room = "see its log, and whether its disk has room for a copy of its data"
+    let remedy = "check the member's log, and make sure that its disk has space for a second copy of the database"
     guard let version = probe.version, DefragmentationPlan.panicsAfterFailure(version), error.code != .deadlineExceeded
-    else { return ShellError(message, cause: error.cause, remedy: room) }
+    else { return ShellError(message, cause: error.cause, remedy: remedy) }
     return ShellError(
-      message, cause: "after this, etcd \(version) can panic at its next write, so defragment no other member now",
-      remedy: "\(room); restart the member", run: ["member restart \(word)"])
+      message,
+      cause: "etcd \(version) can crash on the next write after a failed defragmentation, so it needs a restart",
+      remedy: "\(remedy); restart the member", run: ["member restart \(word)"])
   }
 }

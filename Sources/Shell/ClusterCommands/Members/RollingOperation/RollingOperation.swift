@@ -16,7 +16,7 @@ import Synchronization
 /// 3. On the first failure or on Ctrl-C, report the progress and print the command that resumes the operation.
 final class RollingOperation: Sendable {
   struct Plan {
-    var steps: [String] = []
+    var steps: [PlanStep] = []
     var warnings: [String] = []
     /// An irreversible consequence, which the confirmation question mentions.
     var loss: String?
@@ -43,8 +43,9 @@ final class RollingOperation: Sendable {
     var currentMemberID: UInt64?
   }
 
-  static let dryRun = DryRun.described("only show the steps")
-  static let timeout = Flag.duration("wait-timeout", default: .seconds(600), "how long to wait for each member")
+  static let dryRun = DryRun.described("print the planned steps without running them")
+  static let timeout = Flag.duration(
+    "wait-timeout", default: .seconds(600), "maximum time to wait for each member to become ready")
   /// Long enough for an election, and for a member that has just started to connect to all others.
   private static let settlingTime = Duration.seconds(20)
 
@@ -75,14 +76,18 @@ final class RollingOperation: Sendable {
     let cluster = await invocation.examiner(through: invocation.etcd).examine()
     try Task.checkCancellation()
     if let finding = blockingFinding(in: cluster) {
-      let remedy = finding.commands.isEmpty ? finding.remedy : "see `status`"
+      let remedy = finding.commands.isEmpty ? finding.remedy : "use `status` to diagnose the cluster"
       throw ShellError("cannot \(action)", cause: finding.text, remedy: remedy)
     }
     if cluster.members.isEmpty {
-      throw ShellError("cannot \(action)", cause: "no member has listed the others", remedy: "see `status`")
+      throw ShellError(
+        "cannot \(action)", cause: "no endpoint returned the member list",
+        remedy: "use `status` to diagnose the cluster")
     }
     if cluster.isBehindProxy {
-      throw ShellError("cannot \(action)", cause: "a proxy hides the members", remedy: "give a member with --endpoints")
+      throw ShellError(
+        "cannot \(action)", cause: "the endpoint is a proxy, so etch cannot contact individual members",
+        remedy: "pass a member's own client URL with --endpoints")
     }
     if let probe = cluster.serving.first { try await checkIsRoot(invocation, to: action, at: probe.endpoint) }
     return cluster
@@ -103,7 +108,9 @@ final class RollingOperation: Sendable {
     do throws(EtcdError) {
       _ = try await invocation.etcd.call(RPCs.hashKV, .with { $0.revision = .max }, at: endpoint)
     } catch {
-      if error.isDenial { throw ShellError("only root may \(action)", remedy: "give --user root") }
+      if error.isDenial {
+        throw ShellError("only root may \(action)", remedy: "authenticate as root, for example with `--user root`")
+      }
     }
   }
 
@@ -114,10 +121,12 @@ final class RollingOperation: Sendable {
     _ plan: Plan, for invocation: Invocation, after cluster: Observation,
     steps: @escaping @Sendable (RollingOperation) async throws -> Void
   ) async throws {
-    for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step)") }
+    for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step.text)") }
     for warning in plan.warnings { invocation.console.writeErrorLine("warning: \(warning)") }
-    if invocation.flags[dryRun] { return invocation.report(plan.fields + ["steps": .texts(plan.steps)]) {} }
-    var question = "run these?"
+    if invocation.flags[dryRun] {
+      return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
+    }
+    var question = "Run these steps?"
     if let loss = plan.loss { question = "\(loss). \(question)" }
     try await invocation.confirm(Question(question), otherwise: "nothing was changed")
     invocation.console.flush()
@@ -207,14 +216,14 @@ final class RollingOperation: Sendable {
         else { return cluster }
         do throws(EtcdError) {
           _ = try await etcd.call(RPCs.moveLeader, .with { $0.targetID = successor.id }, at: leader.endpoint)
-          invocation.console.writeErrorLine("\(member.title) has handed the lead to \(successor.title)")
+          invocation.console.writeErrorLine("transferred leadership from \(member.title) to \(successor.title)")
           if .now < transferDeadline { continue }
-          reasonToWait = "the lead keeps returning to it"
+          reasonToWait = "\(member.title) became the leader again after each leadership transfer"
         } catch {
-          reasonToWait = "the lead can't be handed to \(successor.title): \(error.message)"
+          reasonToWait = "the leadership transfer to \(successor.title) failed: \(error.message)"
         }
       }
-      if .now > deadline { throw ShellError("stopped before \(member.title)", cause: reasonToWait) }
+      if .now > deadline { throw Self.stopped(before: member, cause: reasonToWait) }
       try await progress.pause(showing: reasonToWait)
     }
   }
@@ -283,13 +292,18 @@ final class RollingOperation: Sendable {
       let isDown = { (other: Member) in cluster.condition(of: other) == .down }
       if let member, let failures = describeFailures(in: cluster, except: member, hasFailed: isDown) {
         if .now - othersLastUp > gracePeriod {
-          throw ShellError("stopped, because another member has failed", cause: failures)
+          throw ShellError(
+            "stopped, because another member has failed",
+            plainly: "the operation stopped because another member failed", cause: failures)
         }
-        note = "\(failures), so stop no other member now"
+        note = "\(failures); do not stop any other member"
       } else {
         othersLastUp = .now
       }
-      if .now - start > limit { throw ShellError("gave up after \(GoValue.text(limit))", cause: reason) }
+      if .now - start > limit {
+        throw ShellError(
+          "gave up after \(GoValue.text(limit))", plainly: "timed out after \(GoValue.text(limit))", cause: reason)
+      }
       try await progress.pause(showing: note)
     }
   }
@@ -309,18 +323,19 @@ final class RollingOperation: Sendable {
     }.get()
   }
 
-  func report(_ sentence: String, _ fields: Record) {
-    invocation.reportRow(sentence, fields)
+  func report(_ sentence: String, plainly plain: String? = nil, _ fields: Record) {
+    invocation.reportRow(invocation.sentence(sentence, plainly: plain ?? sentence), fields)
     invocation.console.flush()
   }
 }
 
-// Steps, checks and errors that all operations share.
+// Checks and errors that all operations share.
 extension RollingOperation {
-  /// The beginning of the leader's step; empty for other members.
-  static func handover(from member: Member, _ cluster: Observation) -> String {
-    cluster.leads(member) && cluster.heir(of: member, preferring: []) != nil ? "hand over the lead, and " : ""
-  }
+  static let remedyForUnreachableMembers = """
+    pass a reachable address for every member with --endpoints, or run etch on a host that can reach the members' \
+    client URLs; `status` shows the connection errors
+    """
+  static let remedyForUnhealthyCluster = "resolve the problems that `status` reports, then try again"
 
   /// Refuses while a cluster has two voters and an unstarted learner. That is a cluster of three in the middle of a
   /// replacement, and its operator doesn't expect the downtime that a cluster of two has.
@@ -330,8 +345,15 @@ extension RollingOperation {
     else { return }
     let urls = shellQuoted(learner.peerUrls.joined(separator: ",").utf8)
     throw ShellError(
-      "cannot \(action) now", cause: "a new member has not started, and the other two can't spare one",
-      remedy: "finish that first, with the new member's name: member add NAME \(urls) --wait")
+      "cannot \(action) now",
+      cause: "a new member has not started yet, and stopping either of the two voting members would lose quorum",
+      remedy: "finish adding the new member first, with `member add NAME \(urls) --wait`")
+  }
+
+  static func stopped(before member: Member, cause: String) -> ShellError {
+    ShellError(
+      "stopped before \(member.title)", plainly: "the operation stopped before processing \(member.title)", cause: cause
+    )
   }
 
   static func refusal(to action: String, because obstacle: String, _ cluster: Observation) -> ShellError {
@@ -339,7 +361,7 @@ extension RollingOperation {
     if let absences = cluster.absences() { cause += ": \(absences)" }
     return ShellError(
       "cannot \(action) now", cause: cause,
-      remedy: "mend that first: see `status`")
+      remedy: remedyForUnhealthyCluster)
   }
 }
 
