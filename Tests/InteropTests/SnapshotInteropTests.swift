@@ -42,7 +42,7 @@ import Testing
     #expect(try await etch("--from-snapshot", folder.file("one"), "-c", "get a").text == "a\n1\n")
     let oneShot = try await etch(nodes + ["snapshot", "save", folder.file("two")])
     // The remedy names the member that is furthest ahead, which can be any of them.
-    let remedies = members.map { "remedy: name one: --endpoints \($0.clientURL)\n" }
+    let remedies = members.map { " --endpoints \($0.clientURL) snapshot save \(folder.file("two"))\n" }
     #expect(remedies.contains(where: oneShot.errorText.hasSuffix), "\(oneShot)")
   }
 

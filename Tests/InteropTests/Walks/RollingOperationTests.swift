@@ -40,13 +40,15 @@ import Testing
     #expect(output.text == "OK\nnode-2 stopped\nOK\n")
   }
 
-  @Test("A failing program ends the restart, with the line that goes on")
+  @Test("A failing program ends the restart, and prints the command that resumes it")
   func failingProgram() async throws {
     let output = try await lab(
-      "lab kill node-2", "put a 1", "member restart node-3 node-2 -- sh -c 'test $ETCH_MEMBER_NAME = node-2'")
-    #expect(output.status == 1 && output.errorText.contains("restarted: node-2"), "\(output)")
-    #expect(output.errorText.contains("the turn of node-3 has begun, so it may be down"))
-    #expect(output.errorText.contains("go on with: member restart node-3 -- sh -c 'test $ETCH_MEMBER_NAME = node-2'"))
+      "lab kill node-2", "put a 1",
+      "member restart node-3 node-2 --wait-timeout 5m -- sh -c 'test $ETCH_MEMBER_NAME = node-2'")
+    #expect(output.status == 1 && output.errorText.contains("\n  done:   restarted node-2"), "\(output)")
+    #expect(output.errorText.contains("began restarting node-3, which may still be down"))
+    let resume = "member restart node-3 --wait-timeout 5m0s -- sh -c 'test $ETCH_MEMBER_NAME = node-2'"
+    #expect(output.errorText.contains("\n  run: \(resume)\n"), "\(output)")
   }
 
   private func walk(on release: RealEtcd.Release, _ arguments: [String]) async throws {

@@ -161,7 +161,7 @@ class Run:
     def interrupt(self) -> "Run":
         self.is_interrupted = True
         self.process.send_signal(signal.SIGINT)
-        return self.ends(-signal.SIGINT, "go on with: ")
+        return self.ends(-signal.SIGINT, "\n  run: ")
 
     def ends(self, status: int = 0, text: str = "") -> "Run":
         list(self)
@@ -169,7 +169,7 @@ class Run:
         return self
 
     def next_line(self) -> list[str]:
-        return shlex.split(re.findall(r"go on with: (.*)", self.text)[-1])
+        return shlex.split(re.findall(r"\n  run: (.*)", self.text)[-1])[1:]
 
 
 def listed() -> list[dict[str, object]]:
@@ -222,7 +222,7 @@ def restart_all() -> None:
 def restart_by_hand() -> None:
     leader = start().leader()
     expect(not Run("member", "restart", "--dry-run", *PROGRAM).ends().restarted, "a dry run has acted")
-    run = Run("member", "restart").ends(0, f"{leader.name} has handed the lead")
+    run = Run("member", "restart").ends(0, f"transferred leadership from {leader.name}")
     expect(run.restarted[2] == leader.name, run.text)
 
 
@@ -236,7 +236,7 @@ def restart_interrupted() -> None:
     run = Run(*line).until("turn of")
     first.kill()
     line = run.interrupt().next_line()
-    for step in "is back", "handed the lead":
+    for step in "is back", "transferred leadership":
         run = Run(*line).until(step).interrupt()
         line, restarted = run.next_line(), restarted + run.restarted
     restarted += Run(*line).ends().restarted
@@ -252,7 +252,7 @@ def restart_with_a_second_failure() -> None:
     expect(Run("member", "restart", first.name, second.name, *PROGRAM).ends().restarted == [second.name, first.name], "order")
     run = Run("member", "restart", first.name, second.name, *BRIEFLY).until("restart .* now")
     second.kill()
-    run.ends(1, "so stop no other member now")
+    run.ends(1, "do not stop any other member")
     revive(second)
 
 
@@ -284,7 +284,7 @@ def restart_with_bad_programs() -> None:
 @walk
 def restart_small_clusters() -> None:
     start(size=2)
-    Run("member", "restart", *PROGRAM).ends(0, "the cluster pauses")
+    Run("member", "restart", *PROGRAM).ends(0, "unavailable during each restart")
 
 
 @walk
@@ -292,7 +292,7 @@ def restart_through_forwarded_ports() -> None:
     start(has_writer=False)
     cluster.forward(cluster.members[0])
     start_writer()
-    Run("member", "restart", *PROGRAM).ends(1, "can't be reached from here")
+    Run("member", "restart", *PROGRAM).ends(1, "cannot be reached from this host")
     cluster.endpoints = [f"127.0.0.1:{Relay(free_port(), [member.port]).port}" for member in cluster.members]
     Run("member", "restart", *PROGRAM).ends()
 
@@ -353,7 +353,7 @@ def replace_the_leader() -> None:
     """It is the only endpoint."""
     leader = start().leader()
     cluster.endpoints = [leader.url]
-    Run("member", "replace", f"{leader.id:x}", joining=leader).ends(0, "handed the lead")
+    Run("member", "replace", f"{leader.id:x}", joining=leader).ends(0, "transferred leadership")
     expect_voters()
 
 
@@ -361,7 +361,7 @@ def replace_the_leader() -> None:
 def replace_interrupted() -> None:
     leader = start().leader()
     line = ["member", "replace", leader.name]
-    Run(*line).until("handed the lead").interrupt()
+    Run(*line).until("transferred leadership").interrupt()
     Run(*line).until("removed|is taken for").interrupt()
     run = Run(*line, joining=leader).until("CLUSTER_STATE").interrupt()
     run.settings["--initial-cluster-state"] = "existing"
@@ -432,7 +432,7 @@ def replace_with_a_second_failure() -> None:
     second.kill()
     run.ends(1, f"{second.name} does not answer")
     revive(second)
-    Run(*run.next_line(), joining=first).ends()
+    Run(*run.next_line(), "--wait-timeout", "10m", joining=first).ends()
     expect_voters()
 
 
@@ -528,10 +528,10 @@ def defragment_interrupted() -> None:
     add_history()
     compact()
     finished = ""
-    for step in "defragmenting", "Finished", "handed the lead":
+    for step in "defragmenting", "Finished", "transferred leadership":
         run = Run("defrag", "--rolling")
         # A defragmentation may be quicker than the signal.
-        if any(re.match(f"(m. has )?{step}", line) for line in run):
+        if any(re.match(step, line) for line in run):
             run.process.send_signal(signal.SIGINT)
         list(run)
         finished += run.text
@@ -600,7 +600,7 @@ def fix_nospace_with_room() -> None:
     for member in cluster.members:
         member.flags += ["--quota-backend-bytes", 2_000_000_000]
     Run("member", "restart", *PROGRAM).ends()
-    Run("fix", "nospace").ends(0, "has room")
+    Run("fix", "nospace").ends(0, "no compaction is needed")
     cluster.run("get", "/history", "--rev", 2)
     start_writer()
 

@@ -63,7 +63,7 @@ import Testing
     if Self.needingOthers.contains(name) {
       #expect(status != 0 && status != ExitStatus.badArguments, "\(script)\(errors)")
     } else if Self.needingMember.contains(name) {
-      #expect(status != 0 && errors.contains("no member has this name"), "\(script)\(errors)")
+      #expect(status != 0 && errors.contains("does not match any member's name"), "\(script)\(errors)")
     } else {
       #expect(status == 0, "\(script)\(output)\(errors)")
     }

@@ -58,11 +58,11 @@ import Testing
     "Errors name the cause and the remedy",
     arguments: [
       ("lab stop node-9", "10: no node \"node-9\"\n  remedy: did you mean node-1?"),
-      ("lab stop x", "10: no node \"x\"\n  remedy: there are node-1, node-2, node-3"),
-      ("lab stop node-1 x", "17: no node \"x\"\n  remedy: there are node-1, node-2, node-3"),
+      ("lab stop x", "10: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
+      ("lab stop node-1 x", "17: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
       ("lab partition node-1,node-1", "15: node-1 is named twice"),
-      ("lab partition node-1|", "15: a group without a node\n  remedy: for example lab partition a,b|c,d,e"),
-      ("lab delay node-1 node-1 5ms", "18: node-1 sends no messages to itself\n  remedy: name another node"),
+      ("lab partition node-1|", "15: a group without a node\n  remedy: list at least one node in each group, as in `lab partition a,b|c,d,e`"),
+      ("lab delay node-1 node-1 5ms", "18: node-1 sends no messages to itself\n  remedy: specify two different nodes"),
       ("lab delay node-1 node-2 long", "25: bad time \"long\": expected a duration such as 5s, 1m30s or 500ms"),
       ("lab drop node-1 node-2 101%", "24: bad percent \"101%\": expected a share such as 30%"),
       (

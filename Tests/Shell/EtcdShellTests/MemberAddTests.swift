@@ -45,8 +45,8 @@ struct MemberAddTests {
     #expect(
       captured.sink.errors.hasPrefix(
         """
-        waiting until the members added before have started
-        waiting until every member has been connected for five seconds, as etcd demands
+        waiting until the previously added members have started
+        waiting until every member has been connected for five seconds, as etcd requires
 
         """))
   }

@@ -25,7 +25,7 @@ struct PlainWordsTests {
       ("lease revoke xyz", "xyz is not a lease's ID; `lease list` shows them"),
       ("put a 1 --lease xyz", "xyz is not a lease's ID; `lease list` shows them"),
       ("elect seat", "elect seat VALUE stands for election, elect -l seat shows who is elected"),
-      ("get a --limit x", "--limit cannot be \"x\""), ("member remove xyz", "xyz is not a member's ID"),
+      ("get a --limit x", "--limit cannot be \"x\""), ("member remove xyz", "xyz is not a valid member ID"),
       ("put zz 1 --if-absent", "zz exists already"), ("update other 1", "no key other"),
       ("set zz 2 --swap-with-value 3", "expected 3, but found 1"), ("watch", "watch needs a key"),
     ])

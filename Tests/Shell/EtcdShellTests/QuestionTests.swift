@@ -39,22 +39,22 @@ struct QuestionTests {
   @Test(
     "The question names the loss, and nothing happens without a yes",
     arguments: [
-      ("compaction 3", false, "log, at, diff and revert lose everything before revision 3. compact? [y/N] "),
+      ("compaction 3", false, "All history before revision 3 will be permanently discarded. Compact? [y/N] "),
       (
         "auth enable", true,
-        "this session has no user, and is locked out until `login root`. enable authentication? [y/N] "
+        "You are not logged in, so you will lose access until you run `login root`. Enable authentication? [y/N] "
       ),
       (
         "bench put --total 5", true,
-        "this makes 5 calls to remote: its clients wait longer, and its database grows. continue? [y/N] "
+        "This test sends 5 requests to remote. It will slow down other clients and grow the database. Continue? [y/N] "
       ),
       (
         "check perf", true,
-        "this makes 9000 writes within 60 seconds to remote: its clients wait longer, and its database grows. "
-          + "continue? [y/N] "
+        "This test sends 9000 writes within 60 seconds to remote. It will slow down other clients "
+          + "and grow the database. Continue? [y/N] "
       ),
-      ("auth disable", true, "every client can then read and write every key. disable authentication? [y/N] "),
-      ("user delete joe", true, "clients of the user joe are locked out, and its password is lost. delete it? [y/N] "),
+      ("auth disable", true, "Any client will be able to read and write every key. Disable authentication? [y/N] "),
+      ("user delete joe", true, "Clients that log in as joe will be locked out. Permanently delete the user? [y/N] "),
       ("connect 127.0.0.1:1", false, "this loses the in-memory node and its 2 keys. continue? [y/N] "),
     ])
   func questions(line: String, isRemote: Bool, question: String) async throws {
@@ -114,7 +114,7 @@ struct QuestionTests {
     await #expect(throws: ExitAfterReport.self) { try await run("member remove \(follower)", in: captured.session) }
     #expect(
       person.questions == [
-        "\(follower) is up and healthy; 2 of 2 members must then be up for writes. remove it? [y/N] "
+        "\(follower) is up and healthy; 2 of 2 members must then be up for writes. Remove the member? [y/N] "
       ])
     #expect(try await cluster.memberList(MemberListRequest()).members.count == 3)
     await cluster.close()

@@ -79,7 +79,7 @@ struct ReportTests {
       output.split(separator: "\n").suffix(2) == [
         #"[{"key":"/a/x","size":3,"mod_revision":4}]"#, #"[{"key":"/a/x","changes":2,"written":4}]"#,
       ])
-    #expect(errors == "seen: 1 key, 7 B with its value\nseen: revisions 2 to 4\n")
+    #expect(errors == "scanned 1 key, 7 B in total including values\nscanned revisions 2 to 4\n")
   }
 
   @Test("snapshot save refuses an earlier revision, and its remedy saves that revision's keys")

@@ -15,8 +15,8 @@ struct SnapshotFileTests {
     for (name, bytes, expected) in [
       ("gz", Data([0x1f, 0x8b, 8]), "gz is compressed with gzip"), ("empty", Data(), "empty is empty"),
       ("text", Data("hello".utf8), "text is not a snapshot of etcd"),
-      ("cut", whole.prefix(5000), "it ends within a page, after 5000 bytes"),
-      ("member/snap/db", whole.dropLast(32), "`snapshot restore --skip-hash-check` restores such a copy"),
+      ("cut", whole.prefix(5000), "it ends in the middle of a database page, after 5000 bytes"),
+      ("member/snap/db", whole.dropLast(32), "to restore it anyway, pass --skip-hash-check"),
       ("", nil, "is a data folder, and not a snapshot"), ("member", nil, "Is a directory"),
     ] as [(String, Data?, String)] {
       try bytes?.write(to: URL(filePath: folder.file(name)))
@@ -53,12 +53,12 @@ struct SnapshotFileTests {
     let before = try await etch("snapshot", "status", database, "-w", "json")
 
     let migrated = try await etch("migrate", "--data-dir", data, "--target-version", "3.6")
-    #expect(migrated.status == 0 && migrated.errorText == "\(data) now has the form of etcd 3.6\n")
+    #expect(migrated.status == 0 && migrated.errorText == "\(data) now has the storage format of etcd 3.6\n")
     let status = try await etch("snapshot", "status", database, "-w", "json")
     #expect(
       status.text.contains(#""revision":5,"totalKey":1,"#) && status.text.hasSuffix(#""version":"3.6.0"}"# + "\n"))
     let again = try await etch("migrate", "--data-dir", data, "--target-version", "3.6")
-    #expect(again.status == 0 && again.errorText == "\(data) already had the form of etcd 3.6\n")
+    #expect(again.status == 0 && again.errorText == "\(data) already has the storage format of etcd 3.6\n")
 
     let unknown = try await etch("migrate", "--data-dir", data, "--target-version", "3.9")
     #expect(unknown.status == 1 && unknown.errorText.contains("version \"3.9.0\" is not supported"))

@@ -10,6 +10,12 @@ enum MetricsURLs {
 }
 
 extension Invocation {
+  /// A finding's command in a health report. Programs that read the report add the connection flags themselves.
+  func formattedInReport(_ command: SuggestedCommand) -> String {
+    if audience == .person, !printsFields { return session.formatted(command) }
+    return SuggestedCommand.Label.run.rawValue + command.textWithEndpoints
+  }
+
   /// For commands that have ``MetricsURLs/flag``.
   var examiner: Examiner { examiner(through: etcd) }
 
@@ -28,7 +34,8 @@ extension Diagnosis {
     console.writeLine("")
     if invocation.audience == .person, let waits = latencyText { console.writeLine(waits) }
     if let spare = spareText, observation.members.count > 1 { console.writeLine(console.fitted(spare)) }
-    console.writeLine(console.fitted(text(withEndpoints: invocation.audience != .person)))
+    let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.formattedInReport)
+    console.writeLine(console.fitted(report))
   }
 
   /// `reads take 1 to 2 ms and writes take 4 ms`; nil if they weren't timed.
@@ -131,7 +138,7 @@ extension Records {
         return [
           .text(finding.code.rawValue), .text(finding.severity.rawValue), text(finding.member), .text(finding.text),
           measure.map { .decimal($0.figure) } ?? .nothing, measure.map { .decimal($0.limit) } ?? .nothing,
-          text(measure?.unit), text(finding.remedy), .texts(finding.commands),
+          text(measure?.unit), text(finding.remedy), .texts(finding.commands.map(\.textWithEndpoints)),
         ]
       })
   }

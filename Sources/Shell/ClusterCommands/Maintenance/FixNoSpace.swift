@@ -107,7 +107,7 @@ private struct SpaceFix {
     last.contents = before.contents
     let diagnosis = Diagnosis(last)
     invocation.report(
-      diagnosis.text,
+      diagnosis.text(withEndpoints: false, formatter: invocation.formattedInReport),
       [
         "needed": .flag(true), "size_before": .size(before.largestDatabase), "size": .size(after.largestDatabase),
         "verdict": .text(diagnosis.verdict.rawValue),
@@ -118,7 +118,9 @@ private struct SpaceFix {
   private func showNothingToFix(_ diagnosis: Diagnosis) throws {
     guard diagnosis.observation.alarms != nil, !diagnosis.observation.serving.isEmpty else {
       let finding = diagnosis.findings.first
-      throw ShellError("cannot tell whether a database is full", cause: finding?.text, remedy: finding?.remedy)
+      throw ShellError(
+        "cannot tell whether a database is full", cause: finding?.text, remedy: finding?.remedy,
+        run: finding?.commands ?? [])
     }
     let result = invocation.sentence(
       "there is no alarm NOSPACE: nothing to fix",

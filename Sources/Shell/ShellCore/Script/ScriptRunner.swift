@@ -144,8 +144,14 @@ package struct ScriptRunner {
 
   /// A line that was cut off fails for that reason, whatever its own error says.
   private func explained(_ error: any Error) -> any Error {
-    guard let reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
+    guard var reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
     let own = ShellError(any: error)
+    // Keep the progress of a rolling operation, and the command that resumes it.
+    reason.footnote = own.footnote
+    if !own.commands.isEmpty {
+      reason.remedy = own.remedy
+      reason.commands = own.commands
+    }
     if own.message == FencedEtcd.refusal.message { return reason.adding(cause: own.cause ?? "this line was refused") }
     return reason.adding(cause: own.cause ?? "this line had begun, and may have taken effect")
   }
