@@ -54,7 +54,7 @@ import Testing
       #expect(ours.stdout == release.withKeptForms(theirs.stdout), "\(ours)")
       #expect(ours.status == theirs.status)
       #expect(ours.errorText.contains("watch was canceled (etcdserver: mvcc: required revision has been compacted)"))
-      #expect(ours.errorText.contains("remedy: watch from revision 4 on"), "\(ours.errorText)")
+      #expect(ours.errorText.contains("remedy: add `--rev 4` to watch"), "\(ours.errorText)")
     }
   }
 

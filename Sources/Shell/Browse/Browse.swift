@@ -6,20 +6,21 @@ import ShellTerminal
 
 extension Command {
   package static let browse = Command(
-    "browse", group: .navigation, summary: "Shows the keys on the whole screen, as they change",
+    "browse", group: .navigation, summary: "Browses keys in a live, full-screen view",
     parameters: [Parameter("directory", .directory, optional: true)],
     details: """
-      Directories with the number and size of their keys, and the selected value beside them. Press ? for the keys: they
-      open, filter, sort, edit, delete, copy and restore, and show earlier values and leases. After q, the prompt suggests a line for
-      the selected key: Right takes it.
+      Lists directories with their key counts and sizes, and shows the selected value beside the list. You can filter,
+      sort, edit, delete, copy and restore keys, and view their history and leases. Press ? for the keyboard shortcuts
+      and q to quit. The prompt then suggests a command for the selected key; press the Right arrow to accept it.
 
-      Reads only what the screen shows, so that it is as quick with millions of keys. The size of a large directory is
-      estimated from its first keys, until s sorts: that reads every value below the directory.
+      Only the entries on the screen are read, so browsing stays fast with millions of keys. The size of a large
+      directory is estimated from its first keys. Sorting (press s) reads every value in the directory and shows exact
+      sizes.
       """,
     examples: ["browse", "browse /app"], effects: [.readsKeys, .keepsRunning]
   ) { invocation in
     let session = invocation.session
-    let loop = try ScreenLoop<Browser>(for: invocation, remedy: "`ls` and `tree` print the keys")
+    let loop = try ScreenLoop<Browser>(for: invocation, remedy: "use `ls` or `tree` to list the keys")
     let revision = invocation.viewpoint.revision
     let node = session.node
     let place = Browser.Place(name: node.shortName, style: node.style, isReadOnly: session.settings.isReadOnly)

@@ -42,7 +42,8 @@ actor BrowsedCluster {
       if Task.isCancelled { return }
       let isTransient = (error as? EtcdError).map { [.unavailable, .deadlineExceeded].contains($0.code) } ?? false
       let failure = (error as? ExitAfterReport)?.message.map { ShellError($0) } ?? ShellError(any: error)
-      let text = [failure.message, failure.cause, failure.remedy.map { "remedy: \($0)" }].compactMap(\.self)
+      let remedy = failure.remedyWithCommands.map { "remedy: \($0)" }
+      let text = [failure.plainMessage ?? failure.message, failure.cause, remedy].compactMap(\.self)
       answer(.reply(request, .failed(text.joined(separator: "; "), isPermanent: !isTransient)))
     }
   }

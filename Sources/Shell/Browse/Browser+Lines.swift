@@ -42,7 +42,7 @@ extension Browser {
   var lines: [ScreenLine] {
     guard size.columns >= Self.smallest.columns, size.rows >= Self.smallest.rows else {
       return [
-        ScreenLine("too small: \(Self.smallest.columns)x\(Self.smallest.rows) is the least; q quits")
+        ScreenLine("too small: needs \(Self.smallest.columns)x\(Self.smallest.rows); q quits")
           .fitted(to: size.columns)
       ]
     }
@@ -94,7 +94,7 @@ extension Browser {
 
   private var entries: [ScreenLine] {
     if rows.isEmpty {
-      let progress = filter.text.isEmpty ? "  reading" : "  none in the first \(level.knownCount) entries"
+      let progress = filter.text.isEmpty ? "  reading" : "  no match in the first \(level.knownCount) entries"
       return [ScreenLine(isWhole ? "  nothing here" : progress)]
     }
     return cursor.visible(count: rows.count, height: bodyHeight).map(entry(at:))
@@ -223,7 +223,7 @@ extension Browser {
     return table.cursor.visible(count: leases.count, height: bodyHeight).map { row in
       let facts = table.facts[leases[row]]
       let isSelected = row == table.cursor.row
-      let rest = facts.map { $0.timeToLive < 0 ? "ended" : "\($0.remaining(at: time)) s of \($0.granted)" } ?? ""
+      let rest = facts.map { $0.timeToLive < 0 ? "expired" : "\($0.remaining(at: time)) s of \($0.granted)" } ?? ""
       return ScreenLine(
         "\(isSelected ? ">" : " ") \(leaseText(leases[row])) " + Self.right(rest, listWidth - 20),
         isSelected ? Style.selected : "")
@@ -257,11 +257,11 @@ extension Browser {
       case .list:
         ["/ filter", "s sort", "h history", "e edit", "d delete", "c copy", "x hex", "l leases", "? help", "q quit"]
       case .value: ["Esc back", "x hex", "h history", "e edit"]
-      case .filtering: ["Enter keep", "Esc show all"]
+      case .filtering: ["Enter apply", "Esc show all"]
       case .asking: ["y yes", "any other key: no"]
       case .copying: ["Enter copy", "Esc cancel"]
-      case .past: ["[ ] scroll the difference", "r restore this value", "Esc back"]
-      case .leases: ["Enter its first key", "r read again", "Esc back"]
+      case .past: ["[ ] scroll the diff", "r restore this value", "Esc back"]
+      case .leases: ["Enter go to its first key", "r refresh", "Esc back"]
       case .keys: ["any key: back"]
       }
     while hints.count > 2, hints.joined(separator: "  ").count > size.columns { hints.remove(at: hints.count - 3) }
@@ -271,20 +271,20 @@ extension Browser {
   /// The help behind `?`.
   private static let keyList = """
     Up Down PgUp PgDn Home End   move; also k j g G
-    Enter, Right                 open the directory, or the value in full width
-    Left, Backspace              go up
-    /                            show only entries that contain a text
-    s                            sort by size, by number of keys, by name
-    h                            earlier values with differences; r restores one
+    Enter, Right                 open the directory, or show the value full width
+    Left, Backspace              go to the parent directory
+    /                            filter the entries by name
+    s                            sort by size, by number of keys or by name
+    h                            show the key's history; r restores a version
     e                            edit the value in your editor
     d                            delete the key or directory
     c                            copy to another name
-    x                            hexadecimal on and off
-    l                            leases with their remaining time
-    r                            read everything again
+    x                            toggle the hexadecimal view
+    l                            list the leases and their remaining time
+    r                            refresh
     q, Ctrl-C                    quit
 
-    + new   ~ changed   - deleted within the last seconds
+    + new   ~ changed   - deleted (in the last few seconds)
     Sizes count only the values. ~ before a size marks an estimate.
     """.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
 }

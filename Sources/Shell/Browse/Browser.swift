@@ -386,7 +386,7 @@ struct Browser: ScreenView {
     case (.watch(_, _, let number), .watchEnded(let hasMissedSome)):
       guard number == level.number else { return }
       if hasMissedSome {
-        message = "too many changes to follow: shown every few seconds"
+        message = "too many changes to show live; refreshing every few seconds"
         pauseEnd = time + Self.retryPause
       }
       refresh()

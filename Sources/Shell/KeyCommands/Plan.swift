@@ -11,6 +11,9 @@ import ShellTerminal
 struct Plan: Sendable {
   /// The flags of every command that writes many keys.
   static let flags = Flag.list(DryRun.flag, Confirmation.yes)
+  /// The same flags for a command that only deletes keys.
+  static let deletionFlags = Flag.list(
+    DryRun.described("list the keys that would be deleted, without deleting them"), Confirmation.yes)
 
   /// The changes that were made, and the last revision that they took.
   struct Outcome {
@@ -139,7 +142,8 @@ struct Plan: Sendable {
   }
 
   private func confirmUnseen() async throws {
-    try await invocation.confirm("you may not read the keys that this changes. continue?")
+    try await invocation.confirm(
+      "the affected keys cannot be shown, because you do not have permission to read them; continue?")
   }
 
   func write(
@@ -183,7 +187,8 @@ struct Plan: Sendable {
 
   private func showRemarks(of summary: ChangeSet.Summary) {
     for (keys, remark) in [
-      (summary.withoutLease, "without a lease, since theirs has ended"), (summary.leftOut, "left out"),
+      (summary.withoutLease, "these keys have no lease now, because their original lease no longer exists"),
+      (summary.leftOut, "skipped"),
     ]
     where keys.count > 0 {
       let names = keys.first.map { Quoting.quoted($0) } + keys.rest
@@ -200,7 +205,9 @@ struct Plan: Sendable {
       let key = invocation.asks ? await conflict.key(on: invocation.etcd) : nil
       let example = key.map { ", such as \(Quoting.quoted($0))" } ?? ""
       error = ShellError(
-        "these keys were changed in the meantime\(example)", remedy: "check the new values, and run it again")
+        "these keys were changed in the meantime\(example)",
+        plainly: "another client changed some keys\(example)",
+        remedy: "check the new values, then run the command again")
     } else if let refusal = error as? EtcdError {
       error = await invocation.explained(refusal)
     }
@@ -210,7 +217,7 @@ struct Plan: Sendable {
     // A revision such as -1 or 5m means another one by now.
     let isRepeatable =
       !invocation.isGiven(Revision.start) && !invocation.command.parameters.contains { $0.kind == .pastKey }
-    if Task.isCancelled, isRepeatable { progress += "; the same line does the rest" }
+    if Task.isCancelled, isRepeatable { progress += "; run the same command again to finish" }
     return invocation.failure(error, leaving: progress)
   }
 }
@@ -218,9 +225,10 @@ struct Plan: Sendable {
 extension ShellError {
   fileprivate static func changedMeanwhile(_ key: Data?) -> ShellError {
     ShellError(
-      "\(key.map { Quoting.quoted($0) } ?? "a key") was changed in the meantime", cause: "nothing was written",
-      remedy: "run it again to see the new list"
-        + (Question.askInView == nil ? "; with -y it takes the keys as they are by then" : ""))
+      "\(key.map { Quoting.quoted($0) } ?? "a key") was changed in the meantime",
+      cause: "the keys no longer match the list that you confirmed, so nothing was written",
+      remedy: "run the command again to see the new list"
+        + (Question.askInView == nil ? ", or add -y to skip the confirmation" : ""))
   }
 }
 
@@ -255,6 +263,6 @@ extension ChangeSet.Summary {
     let parts = KeyChange.Kind.allCases.filter { self[$0].count > 0 }.enumerated().map { index, kind in
       "\(kind.rawValue) \(index == 0 ? keyCount(self[kind].count) : String(self[kind].count))"
     }
-    return parts.isEmpty ? "change no key" : parts.joined(separator: ", ")
+    return parts.isEmpty ? "change no keys" : parts.joined(separator: ", ")
   }
 }

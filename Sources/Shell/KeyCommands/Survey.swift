@@ -48,7 +48,7 @@ struct Survey {
   func question(_ text: String, by invocation: Invocation) async -> Question {
     var question = Question(text, facts: lines)
     if let suspect, let harm = await invocation.harm(of: suspect.value, at: suspect.key) {
-      question.text = "\(harm). \(text)"
+      question.text = "\(harm); \(text)"
     }
     guard tallies.values.contains(where: { !$0.isComplete }) else { return question }
     question.listAll = { [changes] show in

@@ -67,7 +67,7 @@ struct BrowseTerminalTests {
   @Test("Without a terminal that can move its cursor, browse names ls and tree")
   func refused() async throws {
     let piped = try await Program.run(Program.etch, ["-c", "browse"])
-    #expect(piped.status == 4 && piped.errorText.contains("remedy: `ls` and `tree` print the keys"))
+    #expect(piped.status == 4 && piped.errorText.contains("remedy: use `ls` or `tree` to list the keys"))
     let home = TemporaryFolder()
     let dumb = try PromptTests.start(home: home, environment: ["TERM": "dumb"])
     try dumb.wait(for: "etch:memory> ")

@@ -105,7 +105,7 @@ struct BrowserTests {
   func small() async throws {
     let (_, session) = try await node([])
     let screen = try await BrowsedScreen("", of: session, columns: 39, rows: 8)
-    #expect(screen.text == "too small: 40x8 is the least; q quits")
+    #expect(screen.text == "too small: needs 40x8; q quits")
   }
 
   @Test("Changes by others stand out for a moment, and counts follow them")
@@ -159,7 +159,7 @@ struct BrowserTests {
     #expect(screen.lines.contains { $0.hasSuffix("│ +three") })
     await screen.type("j")
     #expect(screen.lines.contains { $0.hasSuffix("│ -two") } && screen.lines.contains { $0.hasSuffix("│ +2") })
-    #expect(screen.text.contains("created here; `log` looks further"))
+    #expect(screen.text.contains("key created; `log` may show more"))
     _ = try await etcd.compact(.with { $0.revision = 4 })
     await screen.type("qh")
     #expect(screen.text.contains("older revisions were compacted"))
@@ -201,7 +201,7 @@ struct BrowserTests {
     // Another client writes while the question is open.
     _ = try await etcd.put(PutRequest("/other/db/port", "theirs"))
     await screen.type("y")
-    #expect(screen.text.contains("were changed in the meantime, such as /other/db/port"))
+    #expect(screen.text.contains("changed some keys, such as /other/db/port"))
     #expect(try await value("/other/db/port") == "theirs".data)
   }
 
@@ -318,7 +318,7 @@ struct BrowserTests {
     let (_, session) = try await node(Self.app)
     let screen = try await BrowsedScreen("/app", of: session)
     await screen.send(
-      .answer(.reply(.revision, .failed("connection refused: nothing listens there", isLasting: false))))
+      .answer(.reply(.revision, .failed("connection refused: nothing listens there", isPermanent: false))))
     #expect(screen.lines.contains("connection refused: nothing listens there"))
     #expect(screen.text.contains("port"))
     await screen.send(.time(.seconds(4)))

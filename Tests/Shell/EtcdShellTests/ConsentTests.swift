@@ -144,13 +144,13 @@ struct ConsentTests {
   @Test("cp and mv say what they overwrite, and don't take a directory for a key")
   func moves() async throws {
     let prompt = try await Prompt(keys: ["/done/a", "/in/a", "/in/b", "/x"])
-    #expect(try await prompt.type("mv /in/b /done").hasSuffix("remedy: mv /in/b /done/\n"))
+    #expect(try await prompt.type("mv /in/b /done").hasSuffix("run: mv /in/b /done/\n"))
     for dots in [".", "..", "../x", "/in/../x"] {
       #expect(try await prompt.type("mv /in/b \(dots)").contains("would become part of a key's name"))
     }
     #expect(try await prompt.type("mv /in/b /done/") == "1 key moved\n")
     #expect(try await prompt.type("mv /in/a /done/").hasPrefix("~ /done/a\n- /in/a\noverwrite 1 key, delete 1?"))
-    #expect(try await prompt.type("cp /in/a /x") == "1 key copied\n/x was overwritten; undo brings its value back\n")
+    #expect(try await prompt.type("cp /in/a /x") == "1 key copied\n/x was overwritten; `undo` restores its previous value\n")
     #expect(try await prompt.type("mv /in /out").hasSuffix("mv -r /in /out\n"))
   }
 
@@ -159,8 +159,8 @@ struct ConsentTests {
     let prompt = try await Prompt(keys: ["/t/", "/app/svc/a/port", "/app/svc/b/port", "/web/svc/x"])
     #expect(try await prompt.type("ls /t") == "/t/\n")
     #expect(try await prompt.type("tree /t\ntree /t -L 2") == "/t/\n  .\n/t/\n  .\n")
-    #expect(try await prompt.type("find svc") == "2 directories are named so, such as /app/svc/: find svc/\n")
-    #expect(try await prompt.type("find /web") == "a directory is named so: ls -r /web/\n")
+    #expect(try await prompt.type("find svc") == "2 directories match: /app/svc/ /web/svc/\n")
+    #expect(try await prompt.type("find /web") == "1 directory matches: /web/\n  run: ls -r /web/\n")
     #expect(try await prompt.type("du /web/svc/x").hasSuffix("11 B         1  /web/svc/x\n"))
     #expect(try await prompt.type("find svc/") == "/app/svc/\n/web/svc/\n")
     #expect(try await prompt.type("find '?/' /app") == "/app/svc/a/\n/app/svc/b/\n")
@@ -178,7 +178,7 @@ struct ConsentTests {
     let prompt = try await Prompt()
     #expect(try await !prompt.type("put /keep precious\ndel /typo\nput /a 1\nput /b 1\nundo\nundo").contains("[y/N]"))
     #expect(
-      try await prompt.type("undo").contains("the last write is from an earlier line. take back put: delete 1 key?"))
+      try await prompt.type("undo").contains("undo the earlier `put` command (this will delete 1 key)?"))
     #expect(try await prompt.contents == ["/keep=precious"])
   }
 
@@ -207,9 +207,9 @@ struct ConsentTests {
     let prompt = try await Prompt(keys: ["/a"])
     let member = try await prompt.etcd.range(RangeRequest(.all)).header.memberID
     _ = try await prompt.etcd.alarm(.with { ($0.action, $0.memberID, $0.alarm) = (.activate, member, .nospace) })
-    #expect(try await prompt.type("del /a") == "1\nundo cannot bring it back while the database is full\n")
+    #expect(try await prompt.type("del /a") == "deleted /a\n`undo` cannot restore the key while the database is full\n")
     for line in ["undo", "revert /a"] {
-      #expect(try await prompt.type(line).contains("first, with `export '' --rev 2 > before.ndjson`"), "\(line)")
+      #expect(try await prompt.type(line).contains("first\n  run: export '' --rev 2 > before.ndjson"), "\(line)")
     }
     #expect(try await prompt.type("export '' --rev 2").contains(#""key":"/a""#))
   }
@@ -234,7 +234,7 @@ struct ConsentTests {
         "~ /cfg BAD → good\n1 key reverted to revision 2\n"))
     _ = try await prompt.etcd.put(PutRequest("/cfg", "fixed"))
     #expect(
-      try await prompt.type("revert /cfg").hasPrefix("~ /cfg fixed → good\nthis session has not written the value"))
+      try await prompt.type("revert /cfg").hasPrefix("~ /cfg fixed → good\nanother client wrote the current value"))
     #expect(try await prompt.contents == ["/cfg=fixed"])
   }
 

@@ -41,7 +41,7 @@ struct FragileValueTests {
   func opaque(value: String, message: String) async throws {
     let output = try await edit(value, ScriptedEditor.command(sed: "s/red/green/"))
     #expect(output.status == 4)
-    #expect(output.errorText.hasSuffix(" \(message)\n  remedy: change it with kubectl\n"))
+    #expect(output.errorText.hasSuffix(" \(message)\n  remedy: use kubectl to change this object\n"))
   }
 
   @Test("-w yaml decodes objects for get, log, diff and grep, and writes other keys as a map")
@@ -80,7 +80,7 @@ struct FragileValueTests {
         /c
 
         """)
-    #expect(output.errorText.contains("not searchable, because Kubernetes has encrypted them: 1 key"))
+    #expect(output.errorText.contains("could not search 1 key encrypted by Kubernetes"))
   }
 
   @Test("A protobuf message is not replaced by one that cannot be read")

@@ -47,7 +47,7 @@ struct IncompleteFileTests {
     var pages = ExportedPages(of: Data(), on: etcd, at: 0, as: ExportForm(format: format), expectsKeys: true) { _ in }
     var text = ""
     await #expect(throws: (any Error).self) {
-      try await pages.stream(marksCut: true) { lines, _ in
+      try await pages.stream(marksTruncation: true) { lines, _ in
         text += String(decoding: lines, as: UTF8.self)
         let revision = try await etcd.put(.init("/0", "2")).header.revision
         _ = try await etcd.compact(.with { $0.revision = revision })

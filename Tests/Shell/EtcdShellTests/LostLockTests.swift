@@ -51,6 +51,6 @@ struct LostLockTests {
     }
     etcd.freeze()
     try terminal.wait(for: "the lock is lost: stopping sh", seconds: 120)
-    try terminal.wait(for: "the lock was lost while sh ran", seconds: 120)
+    try terminal.wait(for: "the lock was lost while sh was running", seconds: 120)
   }
 }

@@ -89,21 +89,21 @@ struct PlainFileTests {
     arguments: [
       ("a.yaml", "a: [1.10, 007, b, {c: true}]", #"[1.10,"007","b",{"c":true}]"#, "lists are stored as JSON"),
       ("a.yaml", "a: ~", "~", "stored as the text ~"),
-      ("a.env", "a=1\na=2", "2", "the last one counts"), ("a.env", "a=b #c", "b", "taken as a comment"),
-      ("a.env", "a=${HOME}", "${HOME}", "not expanded"), ("a.env", #"a="C:\new""#, "C:\new", "taken as an escape"),
+      ("a.env", "a=1\na=2", "2", "the last value is used"), ("a.env", "a=b #c", "b", "starts a comment"),
+      ("a.env", "a=${HOME}", "${HOME}", "without expanding"), ("a.env", #"a="C:\new""#, "C:\new", "read as an escape"),
       ("a.csv", "Settings\nkey,value\na,1", "1", "is above the header"),
       ("a.csv", "key,value,ttl\na,1,30", "1", "unknown column"),
-      ("a.csv", "key,value\na, 1", " 1", "blanks around a value"),
+      ("a.csv", "key,value\na, 1", " 1", "spaces around a value"),
       ("a", #"{"key":"a","value":{"b": 1},"owner":"c"}"#, #"{"b":1}"#, "unknown field"),
-      ("a", #"[{"key":"a","flags":7,"value":"MQ=="}]"#, "1", "Consul's flags"),
+      ("a", #"[{"key":"a","flags":7,"value":"MQ=="}]"#, "1", "Consul flags"),
       ("a", #"{"kvs":[{"key":"YQ==","value":"MQ==","lease":"0"}],"more":true,"count":"3"}"#, "1", "only 1 of 3 keys"),
-      ("a.yaml", "a: #ff0000", "", "taken as a comment"), ("a.yaml", "a: &Passw0rd", "", "taken as an anchor"),
-      ("a.yaml", "a: &Pass word", "word", "taken as an anchor"), ("a.env", "a=`b c`", "b c", "no command is run"),
+      ("a.yaml", "a: #ff0000", "", "treats as a comment"), ("a.yaml", "a: &Passw0rd", "", "treats as an anchor"),
+      ("a.yaml", "a: &Pass word", "word", "treats as an anchor"), ("a.env", "a=`b c`", "b c", "no command is run"),
       ("a.env", "a=1 b=2", "1 b=2", "a second NAME="), ("a.env", #"a=b\:c"#, #"b\:c"#, "--format properties"),
-      ("a.properties", #"a=C:\dir"#, "C:dir", "a backslash that Java drops"),
-      ("a.json", #"{"key":"a","value":"b"}"#, "b", "--format json reads it as a map"),
-      ("a.properties", "a='b'", "'b'", "which Java keeps"),
-      ("a.json", #"{"/skydns/www": {"host": "h"}}"#, "h", "--depth 1 keeps it"),
+      ("a.properties", #"a=C:\dir"#, "C:dir", "a backslash that the properties format drops"),
+      ("a.json", #"{"key":"a","value":"b"}"#, "b", "--format json to read it as a map"),
+      ("a.properties", "a='b'", "'b'", "stored as part of it"),
+      ("a.json", #"{"/skydns/www": {"host": "h"}}"#, "h", "--depth 1 to store it"),
       ("a.yaml", "a: {b: 1}\n---\na: {b: 1}", "1", "line 3 of"),
     ])
   func warnings(name: String, text: String, value: String, warning: String) async throws {
@@ -115,7 +115,7 @@ struct PlainFileTests {
   @Test(
     "A file with an error writes nothing",
     arguments: [
-      ("a.yaml", "a/b: 1\na:\n  b: 2", "line 3 of FILE gives a/b a second value: the first is in line 1"),
+      ("a.yaml", "a/b: 1\na:\n  b: 2", "line 3 of FILE gives a/b a second value: the first value is on line 1"),
       ("a.yaml", "a:\n\tb: 2", "line 2 of FILE is not YAML: the line is indented with a tab"),
       ("a.yaml", "a: 1\nb: !vault c", "the tag !vault is unknown"),
       ("a.yaml", "a: 1\nb: {{ c }}", "a key must be a text"),
@@ -128,7 +128,7 @@ struct PlainFileTests {
       ("a.csv", "a,1\nb,2", "has no header"), ("a.csv", "key,value\na,1\nb,1,5", "line 3 of FILE has more cells"),
       ("a.csv", "key,value\na,1\nb", "line 3 of FILE has fewer cells"), ("a.csv", "key,value\na,\"1", "never closed"),
       ("a", #"{"key":"a","value":"1","ttl":30}"#, "gives a a ttl"), ("a", "some words", "can't be told"),
-      ("a.csv", "```\nkey,value\n```", "Markdown"), ("a.json", "// a\n{}", "JSON has no comments"),
+      ("a.csv", "```\nkey,value\n```", "Markdown"), ("a.json", "// a\n{}", "JSON does not allow comments"),
       ("a.yaml", "a: 1\nb:\u{a0}2", "no-break space"),
       ("a", #"[{"key":"YQ==","value":"MQ=="}]"#, "looks like Base64"),
       ("a.yaml", "a: 1\n---\nspring.profiles: dev\nb: 2", "line 3 of FILE begins a profile of Spring"),
@@ -215,7 +215,7 @@ struct PlainFileTests {
   func losses() async throws {
     let etcd = try EtcdNode.boot()
     #expect(try await run("put a 1 --ttl 1h\nexport a --format yaml", on: etcd).contains("1 key would never expire"))
-    #expect(try await run("put key 1\nexport key --format json", on: etcd).contains("import them with --format json"))
+    #expect(try await run("put key 1\nexport key --format json", on: etcd).contains("--format json when you import"))
     let error = await #expect(throws: ShellError.self) {
       try await run("put b $'\\xff'\nexport b --format json", on: etcd)
     }

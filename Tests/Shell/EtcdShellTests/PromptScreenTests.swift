@@ -53,10 +53,10 @@ struct PromptScreenTests {
         + Self.deployment(replicas: $1.0, image: $1.1, generation: $0 + 1, by: $1.2) + " > /dev/null\n"
     }
     try display.home.write(versions.joined(), to: "v")
-    try display.type("source ~/v\rwatch --prefix /registry/ --rev 2\r", until: "Ctrl-C ends it")
+    try display.type("source ~/v\rwatch --prefix /registry/ --rev 2\r", until: "press Ctrl-C to stop")
     try display.expect(
       """
-      watching /registry/ from revision 2; Ctrl-C ends it
+      watching /registry/ from revision 2; press Ctrl-C to stop
       15:24:07 PUT /registry/deployments/shop/web new Deployment @2  278 B, by helm
       15:24:07 PUT /registry/deployments/shop/web @3
         spec.replicas 3 → 5  by kubectl, 2 bookkeeping fields
@@ -116,9 +116,9 @@ struct PromptScreenTests {
     let addresses = (0..<2).map { _ in "127.0.0.1:\(FreePort.pick())" }
     let nodes = try addresses.map { try Display(["--listen", "http://\($0)"]) }
     let display = try Display(["--endpoints", addresses[0]] + Self.patience)
-    try display.type("put /x 1\rconnect \(addresses[1])\rundo\r", until: "it has written to \(addresses[0])")
+    try display.type("put /x 1\rconnect \(addresses[1])\rundo\r", until: "this session wrote to \(addresses[0])")
     try display.type("connect \(addresses[0])\rundo\r", until: "[y/N] ")
-    try display.type("y\r", until: "took back put: 1 key")
+    try display.type("y\r", until: "undid `put`: 1 key")
 
     try display.home.write("context prod --endpoints \(addresses[0]) --readonly\n", to: ".etchrc")
     let variables = Program.environment.merging(["HOME": display.home.path]) { $1 }

@@ -20,12 +20,12 @@ struct PromptWritingTests {
     try terminal.wait(for: "delete 6 keys? [y/N] ")
     try type("", until: "nothing was written")
     try type("get /a/6", until: "here\r\n")
-    try type("del /a/6", until: "1\r\n")
+    try type("del /a/6", until: "deleted /a/6\r\n")
     try type("del --range /a/1 /a/3", until: "delete 2 keys? [y/N] ")
-    try type("y", until: "2\r\n")
-    try type("del --prefix /a/ -y", until: "3\r\n")
+    try type("y", until: "deleted 2 keys\r\n")
+    try type("del --prefix /a/ -y", until: "deleted 3 keys\r\n")
     try type("put /a/7 here", until: "OK")
-    try type("source \(script)", until: "1\r\n")
+    try type("source \(script)", until: "deleted 1 key\r\n")
     #expect(!terminal.output.contains("delete 1 key"))
   }
 

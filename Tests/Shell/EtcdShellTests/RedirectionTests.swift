@@ -169,7 +169,7 @@ struct RedirectionTests {
       #expect(try String(contentsOfFile: file, encoding: .utf8) == "2\n")
       let error = await #expect(throws: ShellError.self) { try await run("browse / > \(file)") }
       #expect(error?.message == "browse needs a terminal that can move its cursor")
-      #expect(error?.remedy == "`ls` and `tree` print the keys")
+      #expect(error?.remedy == "use `ls` or `tree` to list the keys")
       await captured.session.end()
     }
   }

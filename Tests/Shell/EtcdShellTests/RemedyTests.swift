@@ -49,9 +49,9 @@ struct RemedyTests {
     }
     try await run("put '/a b/c' 1\nput -- -x/c 1")
     var text = ""
-    do { try await run(line.replacing("%", with: key)) } catch { text = ShellError(any: error).message }
-    let offers = (text + captured.sink.errors.replacing("\n", with: " ")).split(separator: ": ").dropFirst()
+    do { try await run(line.replacing("%", with: key)) } catch { text = captured.session.describe(ShellError(any: error)) }
+    let offers = (captured.sink.errors + text).matches(of: /\n  run: (.*)/).map(\.output.1)
     #expect(!offers.isEmpty || !key.contains("*"))
-    for offer in offers.last?.split(separator: ", ") ?? [] { try await run(String(offer)) }
+    for offer in offers { try await run(String(offer)) }
   }
 }

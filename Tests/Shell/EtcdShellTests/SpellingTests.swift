@@ -112,7 +112,7 @@ struct SpellingTests {
     #expect(try await Aftermath(start + "let n = echo *\ncd /app\nimport \(folder.file("f")) $n/").keys == "")
     #expect(try await Aftermath(start + "let n = echo *\nimport \(folder.file("f")) /app/$n").keys == "")
     let whole = try await Aftermath(start + "let n = echo *\ncd /app\nimport \(folder.file("f")) $n")
-    #expect(whole.keys == "/app/a=2 /app/b=1" && whole.errors.contains("taken for a pattern"))
+    #expect(whole.keys == "/app/a=2 /app/b=1" && whole.errors.contains("treated as a wildcard pattern"))
   }
 
   @Test("log and diff end at the revision of at")

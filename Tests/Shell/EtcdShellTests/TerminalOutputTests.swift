@@ -67,7 +67,7 @@ struct TerminalOutputTests {
   func range() async throws {
     let found = try await run("get /app/port /web")
     #expect(found.output == "/app/port\n8080\n")
-    #expect(found.errors.hasPrefix("/web ends the range, and is left out;"))
+    #expect(found.errors.hasPrefix("/web is not shown, because a range excludes its end;"))
     #expect(try await run("get /app/port /x").errors == "")
     #expect(try await run("get /app/port /web", isTerminal: false).errors == "")
   }
@@ -80,7 +80,7 @@ struct TerminalOutputTests {
   @Test("The time that a failed command took stands below its error")
   func timing() async throws {
     let error = await #expect(throws: ShellError.self) { _ = try await run(":set timing on\nget nothing") }
-    #expect(error?.text(forPerson: true).wholeMatch(of: /no key nothing\ntook \d+.*s/) != nil)
+    #expect(error?.text(forPerson: true).wholeMatch(of: /key nothing not found\ntook \d+.*s/) != nil)
     let timed = await #expect(throws: ShellError.self) { _ = try await run("time get nothing") }
     #expect(timed?.footnote?.hasPrefix("took ") == true)
   }

@@ -191,7 +191,7 @@ struct TimeTravelTests {
     _ = try await shell.run("lease revoke \(lease)")
     #expect(try await shell.contents() == ["a": "1"])
     #expect(try await shell.run("revert --prefix '' --rev 4") == "1 key reverted to revision 4\n")
-    #expect(shell.captured.sink.errors == "without a lease, since theirs has ended: b\n")
+    #expect(shell.captured.sink.errors == "these keys have no lease now, because their original lease no longer exists: b\n")
     #expect(try await shell.contents() == ["a": "1", "b": "1"])
     #expect(try await shell.run("revert --prefix '' --rev 4") == "nothing is different from revision 4\n")
     await shell.captured.session.end()

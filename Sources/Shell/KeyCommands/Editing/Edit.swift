@@ -9,16 +9,19 @@ import ShellOutput
 extension Command {
   package static let edit = Command(
     "edit", group: .keys, summary: "Edits a value in your editor", parameters: [Parameter("key", .key)],
+    flags: [DryRun.described("show your changes without writing them")],
     details: """
-      Opens $VISUAL, $EDITOR or vi. Shows the changes, and writes them unless the key was changed in the meantime.
-      Creates a missing key, and keeps the key's lease.
+      Opens the value in $VISUAL, $EDITOR or vi. When you save and quit, etch writes the new value and shows the
+      changes. A missing key is created, and an existing key keeps its lease.
 
-      At a terminal, JSON on one line is laid out for the editor, and stored as compact as it was. A change that breaks
-      JSON, YAML or protobuf is not written: the prompt points at the mistake, and offers another try. It does so too
-      after another client has changed the key, with both changes merged.
+      At a terminal, single-line JSON is indented for editing and stored in its original compact form. An edit that
+      makes a JSON, YAML or protobuf value invalid is not written; the prompt shows the error and lets you edit again.
+      If another client changes the key while you are editing, nothing is overwritten, and the prompt offers to merge
+      both changes.
 
-      A Kubernetes object is edited as kubectl prints it, and fields can be added and removed. Only their types are
-      checked, so kubectl is the better way while the API server accepts the change. Encrypted values are refused.
+      A Kubernetes object is edited as YAML, in the form that kubectl prints. You can add and remove fields, but etch
+      checks only their types, so prefer kubectl whenever the API server accepts the change. Encrypted values cannot
+      be edited.
       """,
     examples: ["put /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
   ) { invocation in
@@ -29,6 +32,8 @@ extension Command {
 
 /// The attempts to edit one key. The user's text stays in a temporary file until it has been written.
 private struct Editing {
+  private static let retryRemedy = "run `edit` again and copy your changes from the saved file"
+
   private let invocation: Invocation
   private let key: Data
   private var old: KeyValue?
@@ -44,7 +49,7 @@ private struct Editing {
     key = invocation.words[0].data
     (old, revision) = try await invocation.etcd.pair(key)
     if old == nil, invocation.asks, (try? await invocation.etcd.isDirectoryEmpty(key)) == false {
-      try await invocation.confirm("\(Quoting.quoted(key)) is a directory. create a key of this name?")
+      try await invocation.confirm("\(Quoting.quoted(key)) is a directory; create a key with the same name?")
     }
     value = try invocation.edited(old)
     file = try EditedFile(value.text, of: key.ending(in: value.suffix))
@@ -63,7 +68,9 @@ private struct Editing {
     let new: Data
     do throws(Document.Flaw) {
       if isMerged, let line = LineMerge.markedLine(in: text) {
-        throw Document.Flaw("keep one of the two versions, and remove the marks", at: .init(line: line, column: 1))
+        throw Document.Flaw(
+          "unresolved merge conflict: keep one of the two versions and remove the conflict markers",
+          at: .init(line: line, column: 1))
       }
       new = try value.value(afterEdit: text)
     } catch {
@@ -89,7 +96,9 @@ private struct Editing {
       return true
     }
     // In git, an emptied file means "never mind".
-    if new.allSatisfy(" \n".utf8.contains) { try await invocation.confirm("the text is empty. write it?") }
+    if new.allSatisfy(" \n".utf8.contains) {
+      try await invocation.confirm("the edited value is empty; write it anyway?")
+    }
     try await invocation.confirmHarmless(new, at: key, otherwise: unsavedNote)
     let request = PutRequest.with {
       $0.key = key
@@ -122,10 +131,13 @@ private struct Editing {
   private func offerAnotherTry(after flaw: Document.Flaw, in text: Data) async throws {
     let message = (flaw.place.map { "line \($0.line): " } ?? "") + flaw.text.escapingControls
     guard invocation.asks else {
-      let put = "put \(Quoting.argument(key)) < \(file.path) writes the text as it is"
-      throw ShellError(
-        message, cause: unsavedNote,
-        remedy: value.isTextStorable ? put : "edit it again, and copy your text from that file")
+      var error = ShellError(message, cause: unsavedNote, remedy: Self.retryRemedy)
+      if value.isTextStorable {
+        error.remedy = "to store the edited text without validation, use `put`"
+        let put = invocation.suggestion(old == nil ? "put" : "put --ignore-lease", keys: [key])
+        error.commands = ["\(put) < \(file.path)"]
+      }
+      throw error
     }
     try await askAgain(Question("edit again?", facts: [message] + (flaw.place?.excerpt(of: text) ?? [])))
   }
@@ -135,9 +147,9 @@ private struct Editing {
       current.map { "the key was changed in the meantime, in revision \($0.modRevision)" }
       ?? "the key was deleted in the meantime"
     guard invocation.asks else {
-      throw ShellError(message, cause: unsavedNote, remedy: "edit it again, and copy your text from that file")
+      throw ShellError(message, cause: unsavedNote, remedy: Self.retryRemedy)
     }
-    guard let current else { return try await askAgain(Question("edit again, to create it anew?", facts: [message])) }
+    guard let current else { return try await askAgain(Question("edit again and recreate the key?", facts: [message])) }
     let facts = invocation.lines(of: KeyChange(key: key, old: old, new: current), after: message + ":")
     try await askAgain(Question("edit again, with both changes merged?", facts: facts))
     do {

@@ -28,7 +28,8 @@ struct EditedValue {
       let what =
         EncryptedValue(stored).map { "is \($0.description)" }
         ?? "holds a Kubernetes object in a form that cannot be read here"
-      throw ShellError("\(key.shown) \(what)", remedy: "change it with kubectl", status: ExitStatus.badFeature, at: key)
+      throw ShellError(
+        "\(key.shown) \(what)", remedy: "use kubectl to change this object", status: ExitStatus.badFeature, at: key)
     } else if fragile == .json, isForPerson {
       let laidOut = stored.dropLast().contains(.newline) ? nil : PrettyJSON.text(of: stored, spacing: .lines)
       let spacing = Self.closestSpacing(to: stored)

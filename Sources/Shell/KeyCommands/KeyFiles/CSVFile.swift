@@ -50,21 +50,22 @@ struct CSVFile {
     guard let start = lines.firstIndex(where: { Header($0) != nil }), let header = Header(lines[start]) else {
       throw text.error(
         "\(text.name) has no header with the columns key and value",
-        cause: "without one, the first row could be either",
-        remedy: "add the line key,value at the top, with the delimiter of the other lines")
+        cause: "a header row is required to identify the columns",
+        remedy: "add the line `key,value` at the top, using the same delimiter as the other lines")
     }
     // Excel's `sep=;` line needs no warning.
     if let title = lines[..<start].firstIndex(where: {
       $0.contains { $0 > 0x20 && $0 != header.delimiter } && !$0.starts(with: "sep=".utf8)
     }) {
-      text.warn("is above the header, and left out", kind: "title", line: title + 1)
+      text.warn("is above the header and is ignored", kind: "title", line: title + 1)
     }
     for (index, name) in header.names.enumerated() where index != header.key && index != header.value && !name.isEmpty {
       if name == "key" || name == "value" { throw text.flaw("has two columns named \(name)", line: start + 1) }
-      let what = "has the unknown column \(Quoting.shown(Array(name.utf8))), which is left out"
+      let column = "has the unknown column \(Quoting.shown(Array(name.utf8)))"
+      let what = "\(column), which is ignored"
       // Without these, keys would never expire. Other columns are comments.
       if name == "ttl" || name == "lease" {
-        try text.reportGap(what, line: start + 1)
+        try text.reportGap("\(column), which is left out", plainly: what, line: start + 1)
       } else {
         text.warn(what, kind: name, line: start + 1)
       }
@@ -75,7 +76,9 @@ struct CSVFile {
       let line = file.line
       guard let row = file.row() else {
         throw text.flaw(
-          "has a quote that is never closed, or text after it", cause: "a quote within quotes is written twice",
+          "has a quote that is never closed, or text after it",
+          plainly: "has an unclosed quote, or text after a closing quote",
+          remedy: "double each quote character inside a quoted cell",
           line: line)
       }
       let cells = row.map { header.isPadded && !$0.isQuoted ? Array($0.bytes.trimmed) : $0.bytes }
@@ -101,21 +104,24 @@ struct CSVFile {
     guard cells.count > max(header.key, header.value), !isOutside else {
       throw text.flaw(
         "has \(isOutside ? "more" : "fewer") cells than the header",
-        cause: isOutside ? "a value with the delimiter in it needs quotes" : "an empty value needs its delimiter, too",
+        remedy: isOutside
+          ? "put quotes around values that contain the delimiter" : "include the delimiter even if the value is empty",
         line: line)
     }
     let key = cells[header.key]
     let value = cells[header.value]
     if [key, value].map({ String(decoding: $0, as: UTF8.self).lowercased() }) == ["key", "value"] {
-      text.warn("repeats the header, and is left out", kind: "header", line: line)
+      text.warn("repeats the header and is ignored", kind: "header", line: line)
       return nil
     }
     let name = String(decoding: key, as: UTF8.self)
     if name.first?.isWhitespace == true || name.last?.isWhitespace == true {
-      throw text.flaw("has blanks around the key \(Quoting.shown(key))", remedy: "remove them", line: line)
+      throw text.flaw(
+        "has blanks around the key \(Quoting.shown(key))", plainly: "has spaces around the key \(Quoting.shown(key))",
+        remedy: "remove the spaces", line: line)
     }
     if value.first == 0x20 || value.last == 0x20 {
-      text.warn("has blanks around a value, which are kept", kind: " ", line: line)
+      text.warn("has spaces around a value; they are stored as part of the value", kind: " ", line: line)
     }
     return (key, value)
   }

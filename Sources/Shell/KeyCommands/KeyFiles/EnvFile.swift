@@ -58,13 +58,14 @@ struct EnvFile {
       skip(typed.trimmed.startIndex - rest.startIndex + 1)
       value = try quoted(by: quote, &text)
       if quote == UInt8(ascii: "`") {
-        text.warn("has a value in backticks, taken as quotes; no command is run", kind: "`", line: start)
+        text.warn("has a value in backticks, which are treated as quotes; no command is run", kind: "`", line: start)
       }
     } else {
       let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
       if comment != nil {
         text.warn(
-          "has a # after a value, taken as a comment; put the value in quotes to keep it", kind: "#", line: line)
+          "has a # after a value, which starts a comment; quote the value if the # is part of it", kind: "#", line: line
+        )
       }
       value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
       try checkUnquoted(value, &text)
@@ -73,7 +74,8 @@ struct EnvFile {
       $0 == UInt8(ascii: "$") && ($1 >= UInt8(ascii: "A") || $1 == UInt8(ascii: "("))
     }
     if hasVariable, quote != UInt8(ascii: "'") {
-      text.warn("has a $ in a value; variables are stored as typed, and not expanded", kind: "$", line: start)
+      text.warn(
+        "has a $ in a value; the value is stored literally, without expanding variables", kind: "$", line: start)
     }
     return value
   }
@@ -85,12 +87,14 @@ struct EnvFile {
     if typed.contains(/\s[A-Za-z_]\w*=/) {
       if isExported {
         throw text.flaw(
-          "sets a second variable", remedy: "give each a line of its own, or put the value in quotes", line: line)
+          "sets a second variable", remedy: "put each variable on its own line, or quote the value", line: line)
       }
-      text.warn("has a second NAME=, taken as a part of the value", kind: "=", line: line)
+      text.warn("has a second NAME=, which is treated as part of the first value", kind: "=", line: line)
     }
     if typed.contains(/\\([:=]|u[0-9a-fA-F]{4}|$)/) {
-      text.warn("has a backslash, which is kept; --format properties reads it as Java does", kind: "Java", line: line)
+      text.warn(
+        "has a backslash, which is stored literally; use --format properties to interpret Java escapes", kind: "Java",
+        line: line)
     }
   }
 
@@ -102,7 +106,8 @@ struct EnvFile {
       let escaped = isEscape ? rest.dropFirst().first.flatMap { Self.escapes[$0] } : nil
       if let escaped, escaped < 0x20 {
         text.warn(
-          #"has \n, \r or \t in double quotes, taken as an escape; single quotes keep it"#, kind: "\\", line: line)
+          #"has \n, \r or \t in double quotes, which is read as an escape; use single quotes to prevent this"#,
+          kind: "\\", line: line)
       }
       value.append(escaped ?? byte)
       skip(escaped == nil ? 1 : 2)
@@ -111,7 +116,8 @@ struct EnvFile {
     skip(1)
     guard restOfLine.trimmed.first ?? UInt8(ascii: "#") == UInt8(ascii: "#") else {
       throw text.flaw(
-        "has text after a closing quote", cause: line > start ? "it was opened in line \(start)" : nil, line: line)
+        "has text after a closing quote", cause: line > start ? "the quote was opened on line \(start)" : nil,
+        line: line)
     }
     return value
   }

@@ -19,7 +19,8 @@ struct ExportForm {
   var nesting: MapLayout?
   var renaming = Renaming(strip: Data(), into: Data())
 
-  static let recordWarning = "the names of these keys look like a record; import them with --format json"
+  static let recordWarning =
+    "`import` could mistake these key names for the fields of a record; pass --format json when you import this file"
 
   /// True if each key is written as it comes. Such a format holds any name.
   var isStreamed: Bool { nesting == nil && format != .env && format != .folder }
@@ -30,7 +31,10 @@ struct ExportForm {
       guard let name = renaming.exportedName(of: kv.key) else {
         throw ShellError(
           "\(Quoting.shown(Array(kv.key))) is not below \(Quoting.quoted(renaming.strip)), so --strip can't name it",
-          remedy: "--strip takes a directory that contains all keys of the prefix; end the prefix with a slash")
+          plainly: """
+            the key \(Quoting.shown(Array(kv.key))) is outside the --strip directory \(Quoting.quoted(renaming.strip))
+            """,
+          remedy: "end the prefix with a slash, or pass --strip a directory that contains all exported keys")
       }
       var kv = kv
       kv.key = name
@@ -49,27 +53,35 @@ struct ExportForm {
       }
       return text
     }
-    let remedy = format == .yaml ? "export a flat map" : "export with --format yaml, or without --format"
+    let remedy =
+      format == .yaml
+      ? "omit --nested, --depth and --spread-lists to export a flat map"
+      : "export with --format yaml, or without --format"
     for kv in keys {
       try Task.checkCancellation()
       if let text = text(of: [kv], nesting?.nestedMap(of: [kv])), await readsBack(text, as: [kv]) { continue }
       let isText = [kv.key, kv.value].allSatisfy { String(validating: $0, as: UTF8.self) != nil }
       throw ShellError(
         "\(Quoting.shown(Array(kv.key))) would not read back equal from --format \(format.rawValue)",
-        cause: isText ? nil : "it has bytes that are not UTF-8", remedy: remedy)
+        plainly: "\(Quoting.shown(Array(kv.key))) cannot be represented exactly in --format \(format.rawValue)",
+        cause: isText ? nil : "the key or its value contains bytes that are not UTF-8", remedy: remedy)
     }
-    throw ShellError("these keys would not read back equal from a nested map", remedy: "export a flat map")
+    throw ShellError(
+      "these keys would not read back equal from a nested map",
+      plainly: "the keys cannot be represented exactly in a nested map",
+      remedy: "omit --nested, --depth and --spread-lists to export a flat map")
   }
 
   private func checkVariables(_ keys: [KeyValue], warn: (String) -> Void) throws(ShellError) {
     if let kv = keys.first(where: { !EnvFile.isHarmless($0.key) }) {
       throw ShellError(
         "\(Quoting.shown(Array(kv.key))) cannot be a name in a .env file",
-        cause: "such a name has only letters, digits and the signs _ . / -", remedy: "export with --format yaml")
+        cause: "names in a .env file may contain only letters, digits and the characters _ . / -",
+        remedy: "export with --format yaml")
     }
     if let kv = keys.first(where: { !EnvFile.isVariable($0.key) }) {
-      let advice = kv.key.first == DirectoryPath.separator ? "; --strip takes its directory off" : ""
-      warn("\(Quoting.quoted(kv.key)) is not the name of a variable, so a shell can't read this file\(advice)")
+      let advice = kv.key.first == DirectoryPath.separator ? "; use --strip to remove the directory from the names" : ""
+      warn("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")
     }
   }
 

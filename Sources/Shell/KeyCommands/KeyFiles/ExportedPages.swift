@@ -66,13 +66,12 @@ struct ExportedPages {
       isAtEnd = true
       if total == 0, let noKeysWarning { warn(noKeysWarning) }
       if leasedCount > 0 {
-        let holder =
-          switch format {
-          case .folder: "folder"
-          case .env: ".env file"
-          default: "map"
-          }
-        warn("a \(holder) has no leases, so \(keyCount(leasedCount)) would never expire after an import")
+        warn(
+          """
+          --format \(format.rawValue) does not store leases, so \(keyCount(leasedCount)) would never expire after an \
+          import
+          """
+        )
       }
       return nil
     }

@@ -7,20 +7,40 @@ import ShellLanguage
 /// The flags that `import` and `diff --with` share. `export` has some of them.
 enum KeyFileFlags {
   static let format = Flag.choice(
-    "format", of: KeyFileFormat.self, "the format of the file, if its name and first lines don't show it")
-  static let depth = Flag.integer("depth", "only this many levels of a map are names; what lies below is a JSON value")
-  static let spreadsLists = Flag.bool("spread-lists", "a list stands for the keys /0, /1 and so on")
-  static let strip = Flag.key("strip", "the directory to take off the names")
-  static let into = Flag.key("into", "the directory to put the keys below")
-  static let prunes = Flag.bool("prune", "also delete the keys that the source lacks, within --into or the names")
-  static let allowsEmpty = Flag.bool("allow-empty", "let --prune delete all keys, for an empty or unrelated source")
+    "format", of: KeyFileFormat.self,
+    "the format of the source, if it cannot be detected from the file's name and first lines")
+  static let depth = Flag.integer(
+    "depth", "split only this many levels of a JSON or YAML map into keys, and treat deeper levels as JSON values")
+  static let spreadsLists = Flag.bool(
+    "spread-lists", "treat each item of a JSON or YAML list as a separate key: NAME/0, NAME/1 and so on")
+  static let strip = Flag.key("strip", "remove this directory from the start of each key name")
+  static let into = Flag.key("into", "import the keys under this directory")
+  static let prunes = Flag.bool(
+    "prune", "also delete keys that are missing from the source (only under --into or the specified names)")
+  static let allowsEmpty = Flag.bool(
+    "allow-empty", "allow --prune even if the source is empty or has no key in common with the target")
   static let allowsIncomplete = Flag.bool(
-    "allow-incomplete", "take a file without keys; in strict mode also a part of a dump, and names that select nothing")
-  static let remedyForGap = "if that is meant, add --allow-incomplete"
+    "allow-incomplete",
+    "accept a file that contains no keys; in strict mode, also accept partial dumps and names that match no key")
+  static let remedyForGap = "add --allow-incomplete to use the file anyway"
 
   static let ofMaps = Flag.list(depth, spreadsLists)
   static let all =
     Flag.list(into, strip, prunes, format) + ofMaps + Flag.list(allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
+
+  /// The same flags, described for `diff`, which changes nothing.
+  static let ofDiff =
+    Flag.list(
+      Flag.key("into", "compare the keys of the --with source as if they were imported under this directory"),
+      Flag.key("strip", "remove this directory from the start of each key name in the --with source"),
+      Flag.bool("prune", "also show the keys that `import --prune` would delete; nothing is deleted"), format)
+    + ofMaps
+    + Flag.list(
+      allowsEmpty,
+      Flag.bool(
+        "allow-incomplete",
+        "accept a file that contains no keys; with --exit-code, also accept partial dumps and names that match no key"),
+      GlobalFlags.salvage)
 }
 
 extension Invocation {
@@ -34,7 +54,9 @@ extension Invocation {
     get throws(ShellError) {
       let depth = given(KeyFileFlags.depth)
       if let depth, depth < 1 {
-        throw ShellError("--depth \(depth): expected a number from 1 on", at: word(of: KeyFileFlags.depth))
+        throw ShellError(
+          "--depth \(depth): expected a number from 1 on", plainly: "--depth must be at least 1, but is \(depth)",
+          at: word(of: KeyFileFlags.depth))
       }
       return MapLayout(depth: depth.map { Int($0) }, spreadsLists: self[KeyFileFlags.spreadsLists])
     }
@@ -48,7 +70,9 @@ extension Invocation {
   func warn(_ message: String) { console.writeErrorLine("warning: \(message)") }
 
   func keyFile(_ input: any LineInput, named name: String, isSilent: Bool = false) throws(ShellError) -> KeyFile {
-    let remedy = self[KeyFileFlags.prunes] ? "--prune needs a source that is read whole" : KeyFileFlags.remedyForGap
+    let remedy =
+      self[KeyFileFlags.prunes]
+      ? "fix the source or omit --prune, which requires a complete source" : KeyFileFlags.remedyForGap
     let text = KeyFileText(input, named: name, remedyForGaps: refusesIncomplete ? remedy : nil) {
       if !isSilent { warn($0) }
     }

@@ -41,7 +41,10 @@ struct KeyFile: KeyPages {
   static func warning(ofSizeOf kv: KeyValue, in source: String) -> String? {
     guard kv.value.count > valueMax else { return nil }
     return
-      "\(source) gives \(Quoting.quoted(kv.key)) \(kv.value.count) bytes; by default, etcd refuses more than 1.5 MiB"
+      """
+      the value of \(Quoting.quoted(kv.key)) in \(source) is \(kv.value.count) bytes; by default, etcd refuses more \
+      than 1.5 MiB
+      """
   }
 
   mutating func next() async throws -> [KeyValue]? {
@@ -123,7 +126,9 @@ struct KeyFile: KeyPages {
     }
     if !isMap, content == .text, layout != MapLayout() {
       throw text.error(
-        "--depth and --spread-lists are for maps of JSON or YAML, and \(text.name) is none", remedy: "leave them out")
+        "--depth and --spread-lists are for maps of JSON or YAML, and \(text.name) is none",
+        plainly: "\(text.name) is not a JSON or YAML map, so --depth and --spread-lists do not apply",
+        remedy: "omit --depth and --spread-lists")
     }
     return keys
   }
@@ -133,8 +138,15 @@ struct KeyFile: KeyPages {
     case nil:
       throw text.error(
         "the format of \(text.name) can't be told from its name or its first lines",
-        remedy: "name it with --format: \(KeyFileFormat.allCases.dropLast().map(\.rawValue).joined(separator: ", "))")
-    case .folder: throw text.error("\(text.name) is not a folder", remedy: "leave out --format folder")
+        plainly: "cannot detect the format of \(text.name) from its name or its first lines",
+        remedy: """
+          specify the format with --format: \
+          \(KeyFileFormat.allCases.dropLast().map(\.rawValue).joined(separator: ", "))
+          """
+      )
+    case .folder:
+      throw text.error(
+        "\(text.name) is not a folder", plainly: "\(text.name) is not a directory", remedy: "omit --format folder")
     case .env: return inDirectory(try EnvFile.keys(in: await plainText(), &text))
     case .properties: return inDirectory(try PropertiesFile.keys(in: await plainText(), &text))
     case .csv: return inDirectory(try CSVFile.keys(in: await plainText(), &text))
@@ -147,12 +159,16 @@ struct KeyFile: KeyPages {
       if requested == nil, let format = UnreadFormat(first) { throw text.error(format) }
       guard first.members != nil, requested != nil || !KeyRecords.isRecord(first) else {
         if first.members?.map(\.name) == ["key", "value"], KeyFileFormat.ending(of: text.name) == "json" {
-          text.warn("is taken for the record of one key; --format json reads it as a map", kind: "record")
+          text.warn(
+            "is read as a record that describes one key; use --format json to read it as a map of two keys",
+            kind: "record")
         }
         return try records.keys(in: first, &text)
       }
       if try await text.nextJSON() != nil {
-        throw text.flaw("follows a map of keys", cause: "a file has one map, or records with a key and a value")
+        throw text.flaw(
+          "follows a map of keys", plainly: "has more JSON after the end of the map",
+          cause: "a JSON file must contain either a single map, or records with the fields key and value")
       }
       return try keys(inMaps: [first])
     }
@@ -187,8 +203,9 @@ struct KeyFile: KeyPages {
     }
     if let profile = documents.dropFirst().first(where: \.isSpringProfile) {
       throw text.flaw(
-        "begins a profile of Spring", cause: "its keys would be mixed with those of the other documents",
-        remedy: "give each document a file of its own", line: profile.place?.line)
+        "begins a profile of Spring", plainly: "starts a Spring profile",
+        cause: "the profile's keys would be mixed with the keys of the other YAML documents",
+        remedy: "put each document in a separate file", line: profile.place?.line)
     }
     let keys = try keys(inMaps: documents)
     // `get -w yaml` writes a document for each key, and --- before the first one too.
@@ -197,8 +214,9 @@ struct KeyFile: KeyPages {
       && documents.allSatisfy { $0.members?.count == 1 && $0.members?[0].value.bytes != nil }
     if documents.count > 1, !isOfGet {
       try text.reportGap(
-        "begins a second document, whose keys are mixed with the first's", line: documents[1].place?.line,
-        remedy: "remove the line with ---, or give each document a file of its own")
+        "begins a second document, whose keys are mixed with the first's",
+        plainly: "starts a second document; the keys of all YAML documents are merged", line: documents[1].place?.line,
+        remedy: "remove the line with ---, or put each document in a separate file")
     }
     return keys
   }

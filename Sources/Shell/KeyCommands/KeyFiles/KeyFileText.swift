@@ -48,7 +48,7 @@ struct KeyFileText {
     var next = ahead.popFirst()
     if next == nil, let bytes = try await input.nextLine(prompt: "") { next = (input.lineNumber, bytes) }
     if let next, String(validating: next.bytes, as: UTF8.self) == nil {
-      throw flaw("is not in UTF-8", cause: "the file has another encoding; save it as UTF-8", line: next.number)
+      throw flaw("is not in UTF-8", remedy: "save the file as UTF-8", line: next.number)
     }
     return next
   }
@@ -91,14 +91,18 @@ struct KeyFileText {
         line = next.number
         guard "{[".utf8.contains(first) else {
           throw flaw(
-            "is not JSON", cause: "/#".utf8.contains(first) ? "JSON has no comments" : "it should begin with { or [")
+            "is not JSON",
+            cause: "/#".utf8.contains(first)
+              ? "JSON does not allow comments" : "expected { or [ at the start of the line")
         }
       }
       try meter.add(bytes: next.bytes.count + 1)
       nesting.add(next.bytes[...])
       text += next.bytes
       if nesting.isInString {
-        throw flaw("ends within a string", cause: "a quote is missing, or the file was cut short", line: next.number)
+        throw flaw(
+          "ends within a string", plainly: "has an unterminated string",
+          cause: "a quote is missing, or the file was truncated", line: next.number)
       }
       if nesting.depth <= 0 {
         do throws(Document.Flaw) {
@@ -110,29 +114,36 @@ struct KeyFileText {
       text.append(UInt8(ascii: "\n"))
     }
     if text.isEmpty { return nil }
-    throw flaw("begins JSON that has no end", cause: "the file may have been cut short")
+    throw flaw(
+      "begins JSON that has no end", plainly: "starts a JSON value that is never closed",
+      cause: "the file may have been truncated")
   }
 
   private func refuseForeignFile(_ head: [UInt8]) throws(ShellError) {
     if let file = ForeignFile(head: head) { throw error("\(name) \(file.kind)", remedy: file.remedy) }
     if ForeignFile.isDatabase(head: head) {
       throw error(
-        "\(name) is a snapshot", remedy: "name its file, or /dev/stdin for a pipe")
+        "\(name) is a snapshot",
+        remedy: "pass the path of the snapshot file, or /dev/stdin to read a snapshot from a pipe")
     }
     if head.starts(with: "```".utf8) {
-      throw flaw("begins a code block of Markdown", remedy: "remove the lines with ```")
+      throw flaw(
+        "begins a code block of Markdown", plainly: "starts a Markdown code block", remedy: "remove the lines with ```")
     }
     if head.prefix(2).contains(0) {
-      throw flaw("is not in UTF-8", cause: "this looks like UTF-16 without a byte order mark; save the file as UTF-8")
+      throw flaw(
+        "is not in UTF-8", cause: "this looks like UTF-16 without a byte order mark", remedy: "save the file as UTF-8")
     }
   }
 
   // MARK: Errors and warnings
 
-  func error(_ message: String, cause: String? = nil, remedy: String? = nil) -> ShellError {
+  func error(_ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil)
+    -> ShellError
+  {
     ShellError(
-      message.escapingControls, cause: cause?.escapingControls,
-      remedy: remedy ?? "`help import` shows the formats that it reads", status: ExitStatus.invalidInput)
+      message.escapingControls, plainly: plainMessage?.escapingControls, cause: cause?.escapingControls,
+      remedy: remedy ?? "see `help import` for the supported formats", status: ExitStatus.invalidInput)
   }
 
   func error(_ format: UnreadFormat) -> ShellError {
@@ -140,8 +151,11 @@ struct KeyFileText {
   }
 
   /// - Parameter line: nil for that of the last JSON value.
-  func flaw(_ what: String, cause: String? = nil, remedy: String? = nil, line: Int? = nil) -> ShellError {
-    error("line \(line ?? self.line) of \(name) \(what)", cause: cause, remedy: remedy)
+  func flaw(
+    _ what: String, plainly plainText: String? = nil, cause: String? = nil, remedy: String? = nil, line: Int? = nil
+  ) -> ShellError {
+    let place = "line \(line ?? self.line) of \(name)"
+    return error("\(place) \(what)", plainly: plainText.map { "\(place) \($0)" }, cause: cause, remedy: remedy)
   }
 
   /// - Parameter kind: only the first warning of a kind is shown.
@@ -154,8 +168,10 @@ struct KeyFileText {
   }
 
   /// Warns that something is missing from the file, or can't be imported. Strict mode and `--prune` refuse that.
-  mutating func reportGap(_ what: String, line: Int?, remedy: String? = nil) throws(ShellError) {
-    if let remedyForGaps { throw flaw(what, remedy: remedy ?? remedyForGaps, line: line) }
-    warn(what, kind: what, line: line)
+  mutating func reportGap(_ what: String, plainly plainText: String? = nil, line: Int?, remedy: String? = nil)
+    throws(ShellError)
+  {
+    if let remedyForGaps { throw flaw(what, plainly: plainText, remedy: remedy ?? remedyForGaps, line: line) }
+    warn(plainText ?? what, kind: what, line: line)
   }
 }

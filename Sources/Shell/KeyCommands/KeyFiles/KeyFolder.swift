@@ -41,8 +41,10 @@ struct KeyFolder {
       && String(validating: line, as: UTF8.self) != nil
   }
 
-  private func refusal(_ name: String, _ what: String, remedy: String) -> ShellError {
-    ShellError("\(Quoting.quoted("\(path)/\(name)".utf8)) \(what)", remedy: remedy, status: ExitStatus.invalidInput)
+  private func refusal(_ name: String, _ what: String, plainly plainText: String? = nil, remedy: String) -> ShellError {
+    let file = Quoting.quoted("\(path)/\(name)".utf8)
+    return ShellError(
+      "\(file) \(what)", plainly: plainText.map { "\(file) \($0)" }, remedy: remedy, status: ExitStatus.invalidInput)
   }
 
   // MARK: Listing
@@ -72,18 +74,24 @@ struct KeyFolder {
         var real = "\(parents[parents.count - 1])/\(entry)"
         guard lstat("\(path)/\(name)", &status) == 0 else { throw DiskError(.open, "\(path)/\(name)", errno: errno) }
         if status.st_mode & S_IFMT == S_IFLNK {
-          guard followsLinks else { throw refusal(name, "is a link", remedy: "remove it, or choose another folder") }
+          guard followsLinks else {
+            throw refusal(name, "is a link", remedy: "remove the symbolic link, or export to another directory")
+          }
           real = withoutLinks(real)
           guard stat(real, &status) == 0, real.utf8.starts(with: "\(root)/".utf8), !parents.contains(real) else {
             throw refusal(
               name, "is a link that is broken, or leads out of the folder or in a circle",
-              remedy: "replace it by a copy")
+              plainly: "is a symbolic link that is broken, forms a loop or points outside the directory",
+              remedy: "replace the link with a copy of its target")
           }
         }
         switch status.st_mode & S_IFMT {
         case S_IFDIR: try add(name + "/", within: parents + [real])
         case S_IFREG: listing.files.append(name)
-        default: throw refusal(name, "is neither a file nor a folder", remedy: "move it out of the folder")
+        default:
+          throw refusal(
+            name, "is neither a file nor a folder", plainly: "is not a regular file or a directory",
+            remedy: "move the file out of the directory")
         }
       }
     }
@@ -99,18 +107,19 @@ struct KeyFolder {
       let listing = try listing(followsLinks: true)
       if let mark = listing.hidden.first(where: { $0.hasSuffix(Self.unfinishedMark) }) {
         throw refusal(
-          mark, "shows that an export has not finished", remedy: "export again; files may be missing or old")
+          mark, "shows that an export has not finished",
+          remedy: "run the export again, because files may be missing or out of date")
       }
       if let name = listing.files.first(where: { $0.contains(/(~|\.orig|\.bak|Thumbs\.db|desktop\.ini)$/) }) {
-        warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a leftover file, and is taken for a key")
+        warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a leftover file, but is treated as a key")
       }
       // git keeps no empty folder, except for a submodule that is not checked out.
-      if let name = listing.empty.first { warn("the folder \(Quoting.quoted(name.utf8)) in \(path) is empty") }
+      if let name = listing.empty.first { warn("the subdirectory \(Quoting.quoted(name.utf8)) in \(path) is empty") }
       var hidden = ChangeSet.Sample()
       for name in listing.hidden where !name.contains(/(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/) {
         hidden.add(Data(name.utf8))
       }
-      if hidden.count > 0 { warn("hidden files in \(path) are left out: \(hidden.listed)") }
+      if hidden.count > 0 { warn("hidden files in \(path) are ignored: \(hidden.listed)") }
       var marked = ChangeSet.Sample()
       var meter = InputMeter(path, limit: .database)
       let keys = try listing.files.map { name in
@@ -118,14 +127,19 @@ struct KeyFolder {
         let kv = KeyValue(directory + name.utf8, try value(in: name))
         try meter.addItem(bytes: kv.value.count)
         if kv.value.split(separator: 0x0a).contains(where: { $0.starts(with: "<<<<<<< ".utf8) }) {
-          warn("\(Quoting.quoted(name.utf8)) in \(path) has the marks of a conflict of git")
+          warn("\(Quoting.quoted(name.utf8)) in \(path) contains git conflict markers")
         }
         if Self.hasBOMOrCRLF(kv.value) { marked.add(kv.key) }
         if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { warn(warning) }
         return kv
       }
       if marked.count > 0 {
-        warn("files in \(path) have a byte order mark or the line ends of Windows, which are kept: \(marked.listed)")
+        warn(
+          """
+          files in \(path) have a byte order mark or Windows line endings, which are kept in the values: \
+          \(marked.listed)
+          """
+        )
       }
       return KeptKeys(keys, skipped: listing.hidden.map { directory + "\($0)/".utf8 })
     } catch let error as DiskError {
@@ -144,10 +158,14 @@ struct KeyFolder {
     let size = try file.size()
     var bytes = try file.read(min(size, Self.fileSizeMax), at: 0)
     if ForeignFile.isDatabase(head: bytes) {
-      throw refusal(name, "is a database of etcd", remedy: "name the snapshot or its data folder, or move it away")
+      throw refusal(
+        name, "is a database of etcd", plainly: "is an etcd database",
+        remedy: "to read the database, pass the snapshot file or its data directory; otherwise move the file elsewhere")
     }
     guard size <= Self.fileSizeMax else {
-      throw refusal(name, "has \(size) bytes, more than etcd takes", remedy: "move it out of the folder")
+      throw refusal(
+        name, "has \(size) bytes, more than etcd takes", plainly: "is too large for an etcd value (\(size) bytes)",
+        remedy: "move the file out of the directory")
     }
     if bytes.last == 0x0a, Self.isOneLine(bytes) { bytes.removeLast(bytes.suffix(2) == [0x0d, 0x0a] ? 2 : 1) }
     return Data(bytes)
@@ -191,12 +209,13 @@ struct KeyFolder {
       // Some file systems ignore case, or change the spelling of accents.
       let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
       if let lost = Set(keys.map { Array($0.key) }).subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
-        throw Self.invalidFileName(lost, cause: "this file system has changed its name")
+        throw Self.invalidFileName(lost, cause: "the file system stored the file under a different name")
       }
       try disk.remove(mark)
     } catch let error as DiskError {
       throw ShellError(
-        error.description, cause: "the folder may be incomplete, and can't be imported until an export succeeds",
+        error.description,
+        cause: "the exported directory may be incomplete and can't be imported until an export succeeds",
         remedy: error.remedy, status: ExitStatus.io)
     }
   }
@@ -234,27 +253,31 @@ struct KeyFolder {
   private static func checkName(_ name: [UInt8], among names: Set<[UInt8]>) throws(ShellError) {
     let parts = name.split(separator: slash, omittingEmptySubsequences: false)
     if name.first == slash, parts.count > 1, !parts[1].isEmpty {
-      throw invalidFileName(name, cause: "it begins with a slash", remedy: "take its directory off with --strip")
+      throw invalidFileName(
+        name, cause: "the key begins with a slash",
+        remedy: "use --strip to remove the leading directory from the key names")
     }
     if parts.contains(where: \.isEmpty) {
-      throw invalidFileName(name, cause: "it ends with a slash, or has two in a row")
+      throw invalidFileName(name, cause: "the key ends with a slash or contains two slashes in a row")
     }
     if parts.contains(where: { $0.first == UInt8(ascii: ".") }) {
-      throw invalidFileName(name, cause: "a part that begins with a dot would be hidden, or lead out of the folder")
+      throw invalidFileName(
+        name, cause: "a path segment that begins with a dot would be hidden or point outside the directory")
     }
     if name.contains(0) || String(validating: name, as: UTF8.self) == nil {
-      throw invalidFileName(name, cause: "it is not text")
+      throw invalidFileName(name, cause: "the key contains a zero byte or is not valid UTF-8")
     }
     if parts.contains(where: { $0.count > nameSizeMax }) {
-      throw invalidFileName(name, cause: "a part of it has more than \(nameSizeMax) bytes")
+      throw invalidFileName(name, cause: "a path segment of the key is longer than \(nameSizeMax) bytes")
     }
     for part in parts.dropLast() where names.contains(Array(name[..<part.endIndex])) {
-      throw invalidFileName(Array(name[..<part.endIndex]), cause: "it is also a directory of other keys")
+      throw invalidFileName(
+        Array(name[..<part.endIndex]), cause: "the key is also a directory that contains other keys")
     }
   }
 
   private static func invalidFileName(
-    _ name: [UInt8], cause: String, remedy: String = "export with --format yaml, which holds any key"
+    _ name: [UInt8], cause: String, remedy: String = "export with --format yaml, which supports any key name"
   ) -> ShellError {
     ShellError("\(Quoting.shown(name)) cannot be the name of a file", cause: cause, remedy: remedy)
   }

@@ -25,9 +25,10 @@ struct KeyList {
     let what = "gives \(Quoting.shown(Array(key))) a second value"
     guard lastWins else {
       throw text.flaw(
-        what, cause: first.line.map { "the first is in line \($0)" }, remedy: "remove one of them", line: line)
+        what, cause: first.line.map { "the first value is on line \($0)" }, remedy: "remove one of the two entries",
+        line: line)
     }
-    text.warn("\(what); the last one counts", kind: what, line: line)
+    text.warn("\(what); the last value is used", kind: what, line: line)
     keys[first.index].value = value
   }
 }

@@ -73,20 +73,24 @@ struct KeyRecords {
     isBase64 = false
     let couldBeBase64 = records.allSatisfy { $0["key"]?.base64 != nil && ($0["value"] ?? .text([])).base64 != nil }
     if couldBeBase64, revision != nil {
-      throw text.flaw("could be text or Base64", cause: "its fields were sorted, so they don't show who wrote them")
+      throw text.flaw(
+        "could be text or Base64",
+        cause:
+          "the fields were reordered, so etch cannot tell whether etcdctl (Base64) or `export` (text) wrote the file")
     }
     // Any word of four or eight letters is valid Base64, but it rarely decodes to printable text.
     let looksEncoded = couldBeBase64 && records.allSatisfy { $0["key"]?.base64?.isPrintable == true }
     defer { isMeantAsText = true }
     guard looksEncoded else { return }
-    let remedy = "if it is Base64, name the fields key_base64 and value_base64"
+    let remedy = "if the data is Base64, rename the fields to key_base64 and value_base64"
     guard isMeantAsText else {
       throw text.flaw(
-        "looks like Base64", cause: "without the field create_revision, a dump of etcdctl can't be told from text",
-        remedy: "import the whole output of etcdctl; \(remedy); --format ndjson takes it as text",
+        "looks like Base64",
+        cause: "without the create_revision field, etch cannot distinguish etcdctl's Base64 output from plain text",
+        remedy: "\(remedy), or import etcdctl's unmodified output; if it is plain text, add --format ndjson",
         line: first.place?.line)
     }
-    text.warn("looks like Base64, but is taken as text; \(remedy)", kind: "Base64", line: first.place?.line)
+    text.warn("looks like Base64, but is treated as plain text; \(remedy)", kind: "Base64", line: first.place?.line)
   }
 
   private mutating func keys(inResponse response: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue]
@@ -95,12 +99,14 @@ struct KeyRecords {
     let records = response["kvs"]?.items ?? previous.map { $0.items ?? [$0] } ?? []
     // A file without any value would empty every key.
     guard records.isEmpty || previous != nil || records.contains(where: { $0["value"] != nil }) else {
-      throw text.flaw("has keys without values", cause: "it may have been written with --keys-only")
+      throw text.flaw("has keys without values", cause: "the file may have been written with --keys-only")
     }
     let count = response["count"]?.string.flatMap { Int($0) } ?? 0
     if count > records.count || response["more"]?.meaning == .bool(true) {
       let share = count > records.count ? "\(records.count) of \(count) keys" : "a part of the keys"
-      try text.reportGap("has only \(share), as after `get --limit`", line: text.line)
+      try text.reportGap(
+        "has only \(share), as after `get --limit`",
+        plainly: "has only \(share); it may have been written by `get --limit`", line: text.line)
     }
     var keys: [KeyValue] = []
     for record in records {
@@ -115,10 +121,12 @@ struct KeyRecords {
   {
     let line = record.place?.line
     for member in record.members ?? [] where !Self.fields.contains(member.key) {
-      text.warn("has the unknown field \(Quoting.shown(member.key)), which is left out", kind: member.name, line: line)
+      text.warn("has the unknown field \(Quoting.shown(member.key)), which is ignored", kind: member.name, line: line)
     }
     let flags = record["flags"]?.string
-    if let flags, flags != "0" { text.warn("has Consul's flags, which etcd can't keep", kind: "flags", line: line) }
+    if let flags, flags != "0" {
+      text.warn("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
+    }
     let file = text
     let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }
     func field(_ name: String, isBase64: Bool) throws(ShellError) -> Data? {
@@ -142,8 +150,8 @@ struct KeyRecords {
     }
     if ttl != nil {
       throw text.flaw(
-        "gives \(Quoting.shown(Array(key))) a ttl",
-        cause: "in etcd only a lease has one, so the key would never expire",
+        "gives \(Quoting.shown(Array(key))) a ttl", plainly: "sets a ttl field on the key \(Quoting.shown(Array(key)))",
+        cause: "in etcd only leases have a TTL, so the imported key would never expire",
         remedy: "remove the field, or write the key with `put --ttl`", line: line)
     }
     guard let value = try field("value", isBase64: isBase64 || flags != nil) ?? (isBase64 ? Data() : nil) else {
@@ -160,7 +168,7 @@ struct KeyRecords {
     guard let lease = record["lease"], lease.meaning != .null, lease.string != "" else { return 0 }
     let isNumber = isDecimal || lease.meaning != .text
     guard let id = lease.string.flatMap({ isNumber ? Int64($0) : Numbers.lease($0) }) else {
-      throw text.flaw("has a lease that is not an ID", line: record.place?.line)
+      throw text.flaw("has a lease that is not an ID", plainly: "has an invalid lease ID", line: record.place?.line)
     }
     return id
   }

@@ -44,8 +44,9 @@ struct MapLayout: Equatable {
       }
       if document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?.members != nil {
         throw text.flaw(
-          "begins a Kubernetes manifest", cause: "each of its fields would become a key",
-          remedy: "give it to `kubectl apply`; to move stored objects, `export` them without --format", line: line)
+          "begins a Kubernetes manifest", cause: "each field of the manifest would become a separate key",
+          remedy: "use `kubectl apply` for manifests; to copy stored Kubernetes objects, use `export` without --format",
+          line: line)
       }
       try add(members, below: nil, level: 1, to: &list, &text)
     }
@@ -63,7 +64,7 @@ struct MapLayout: Equatable {
         // The author has written out a key, so the map is likely to be its value.
         if depth == nil, member.value.members != nil, member.key.dropFirst().dropLast().contains(Self.slash) {
           text.warn(
-            "has a map at \(name), which is split into keys; --depth \(level) keeps it as one JSON value",
+            "has a map at \(name), which is split into keys; use --depth \(level) to store it as one JSON value",
             kind: "map", line: line)
         }
         try add(inner, below: key, level: level + 1, to: &list, &text)
@@ -74,7 +75,7 @@ struct MapLayout: Equatable {
       }
       if depth == nil, member.value.items != nil {
         text.warn(
-          "has a list at \(name); lists are stored as JSON in one key, unless --spread-lists is given", kind: "list",
+          "has a list at \(name); lists are stored as JSON in one key, unless you pass --spread-lists", kind: "list",
           line: line)
       }
       let value = depth != nil && member.value.bytes == nil ? member.value.withJSONLiterals(&text) : member.value
@@ -171,7 +172,7 @@ extension Document {
       if ["true", "false"].contains(word.lowercased()) { return .plain(word.lowercased()) }
       if (try? json()) != word {
         text.warn(
-          "has \(word), which is not a word of JSON, and is stored as a string", kind: "word", line: place?.line)
+          "has \(word), which is not a JSON literal and is stored as a string", kind: "word", line: place?.line)
       }
       return self
     }

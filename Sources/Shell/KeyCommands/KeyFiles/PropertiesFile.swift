@@ -23,7 +23,9 @@ enum PropertiesFile {
       guard let first = part.first, !"#!".utf8.contains(first) else { continue }
       // Any line is a property to Java.
       if part.starts(with: "<<<<<<< ".utf8) {
-        throw text.flaw("begins a conflict of git", remedy: "resolve it first", line: number)
+        throw text.flaw(
+          "begins a conflict of git", plainly: "has a git conflict marker", remedy: "resolve the merge conflict first",
+          line: number)
       }
       var line: [UInt8] = []
       while !part.reversed().prefix(while: { $0 == backslash }).count.isMultiple(of: 2) {
@@ -37,11 +39,12 @@ enum PropertiesFile {
       if value.first.map(isSeparator) == true {
         value = value.dropFirst().drop(while: isBlank)
       } else {
-        text.warn("has no = or : after its first word, which is taken for the key", kind: "=", line: number)
+        text.warn("has no = or : after its first word, so that word is used as the key", kind: "=", line: number)
       }
       if value.count > 1, value.first == value.last, "\"'".utf8.contains(value.first!) {
         text.warn(
-          "has quotes around a value, which Java keeps; --format env takes them off", kind: "quotes", line: number)
+          "has quotes around a value, which are stored as part of it; use --format env to remove them", kind: "quotes",
+          line: number)
       }
       let key = try unescaped(line[..<end], line: number, &text)
       try list.add(key, try unescaped(value, line: number, &text), line: number, lastWins: true, &text)
@@ -64,7 +67,9 @@ enum PropertiesFile {
       if next == UInt8(ascii: "u") {
         let digits = String(decoding: rest.prefix(4), as: UTF16.self)
         guard digits.count == 4, digits.allSatisfy(\.isHexDigit), let code = UInt16(digits, radix: 16) else {
-          throw text.flaw(#"has \u without four hexadecimal digits"#, remedy: "write a backslash twice", line: line)
+          throw text.flaw(
+            #"has \u without four hexadecimal digits"#, remedy: "double the backslash to store it literally", line: line
+          )
         }
         units.append(code)
         rest.removeFirst(4)
@@ -72,12 +77,15 @@ enum PropertiesFile {
       }
       let escaped = UInt8(exactly: next).flatMap { escapes[$0] }
       if escaped == nil, Unicode.Scalar(next)?.properties.isAlphabetic == true {
-        text.warn("has a backslash that Java drops; write it twice to keep it", kind: "\\", line: line)
+        text.warn(
+          "has a backslash that the properties format drops; double the backslash to keep it", kind: "\\", line: line)
       }
       units.append(escaped ?? next)
     }
     guard let result = String(validating: units, as: UTF16.self) else {
-      throw text.flaw(#"has a \u escape that is half of a character"#, line: line)
+      throw text.flaw(
+        #"has a \u escape that is half of a character"#,
+        plainly: #"has a \u escape that is an unpaired UTF-16 surrogate"#, line: line)
     }
     return Data(result.utf8)
   }

@@ -6,7 +6,7 @@ struct UnreadFormat {
   let name: String
   let remedy: String
 
-  private init(_ name: String, remedy: String = "convert it to JSON or YAML") {
+  private init(_ name: String, remedy: String = "convert the file to JSON or YAML") {
     self.name = name
     self.remedy = remedy
   }
@@ -52,7 +52,7 @@ struct UnreadFormat {
     } else if map["action"]?.string == "get",
       map["node"]?["nodes"]?.items != nil || map["node"]?["modifiedIndex"] != nil
     {
-      self.init("an answer of etcd's v2 API", remedy: "convert it to a map of keys and values")
+      self.init("an answer of etcd's v2 API", remedy: "convert the file to a map of keys and values")
     } else if case .integer? = map["code"]?.meaning, let message = map["message"]?.string,
       map["error"]?.string == message
     {

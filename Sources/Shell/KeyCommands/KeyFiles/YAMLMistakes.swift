@@ -42,19 +42,19 @@ struct YAMLMistakes {
     let typed = line.dropFirst(place.column - 1).drop { $0 == " " }
     if value.isEmpty, typed.first == "#", typed.dropFirst().first?.properties.isWhitespace == false {
       text.warn(
-        "has a value that begins with #, taken as a comment; put the value in quotes to keep it", kind: "#",
+        "has a value that begins with #, which YAML treats as a comment; put the value in quotes to keep it", kind: "#",
         line: place.line)
     }
     guard typed.first == "&" else { return }
     let anchor = typed.dropFirst().prefix(while: Self.isInAnchor)
     if let next = typed[anchor.endIndex...].first, !next.properties.isWhitespace, !",]}".unicodeScalars.contains(next) {
       throw text.flaw(
-        "has a value that begins with &", cause: "YAML takes its beginning for an anchor",
+        "has a value that begins with &", cause: "YAML treats the start of the value as an anchor",
         remedy: "put the value in quotes", line: place.line)
     }
     if !aliases.contains(ArraySlice(anchor.map { UInt8($0.value) })) {
       text.warn(
-        "has a value that begins with &, taken as an anchor; put the value in quotes to keep it", kind: "&",
+        "has a value that begins with &, which YAML treats as an anchor; put the value in quotes to keep it", kind: "&",
         line: place.line)
     }
   }

@@ -7,21 +7,25 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let within = Flag.duration("within", "try again until it holds, for this long")
+  private static let within = Flag.duration("within", "keep retrying for up to this long until the assertion is true")
   private static let fails = Flag.beforeCommand("fails", "expect the command that follows to fail")
-  private static let failsWith = Flag.textBeforeCommand("fails-with", "expect it to fail with this text in its error")
+  private static let failsWith = Flag.textBeforeCommand(
+    "fails-with", "expect the command that follows to fail with an error that contains this text")
 
   package static let assertion = Command(
-    "assert", group: .keys, summary: "Fails unless a comparison holds",
+    "assert", group: .keys, summary: "Fails unless a comparison is true",
     parameters: [Parameter("comparison", .text, repeated: true)], flags: [within, fails, failsWith],
     details: """
-      Takes the comparisons of txn, joined by and: version, create, mod, value or lease; =, !=, < or >. A missing key has
-      the version 0, and no value that could be compared. Prints nothing if they hold. Otherwise shows what it found, and
-      fails with exit status 4. Values are compared as bytes, so 10 is less than 9; number(KEY) compares them as numbers.
+      Checks one or more comparisons, joined by `and`. If they are all true, nothing is printed. Otherwise assert
+      shows the actual value and fails with exit status 4.
 
-      With --fails, the rest of the line is a command, and the assertion holds if that fails for any reason, even a cluster
-      that doesn't answer. --fails-with names the reason. A mistake in the command itself, such as an unknown flag, stays an
-      error.
+      Comparisons are written as in `txn`: version(KEY), create(KEY), mod(KEY), value(KEY) or lease(KEY), followed by
+      =, !=, < or > and the expected value. Values are compared as bytes, so 10 is less than 9; use number(KEY) to
+      compare them as numbers. A missing key has version 0, and any comparison of its value is false.
+
+      With --fails, the rest of the line is a command that is expected to fail. Any failure counts, even an
+      unreachable cluster, so use --fails-with to require a specific error message. A usage error in the command, such
+      as an unknown flag, is still reported as an error.
       """,
     examples: [
       "put /app/port 8080", "assert value(/app/port) = 8080 and version(/app/old) = 0",
@@ -88,11 +92,16 @@ extension Command {
       }
       if message.lowercased().contains(expected.lowercased()), !expected.isEmpty { return nil }
       return ShellError(
-        "assertion failed: \(name) has failed for another reason", cause: message, status: ExitStatus.badFeature,
+        "assertion failed: \(name) has failed for another reason",
+        plainly: "assertion failed: \(name) failed with a different error than expected", cause: message,
+        status: ExitStatus.badFeature,
         at: invocation.words[0])
     }
     if session.script.leftOut.count > leftOutCount { return nil }
-    return ShellError("assertion failed: \(name) has succeeded", status: ExitStatus.badFeature, at: invocation.words[0])
+    return ShellError(
+      "assertion failed: \(name) has succeeded",
+      plainly: "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.badFeature,
+      at: invocation.words[0])
   }
 }
 
@@ -112,7 +121,7 @@ extension Invocation {
       }
     ).map(\.kvs.first)
     for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
-      console.writeErrorLine("warning: \(comparison.text) compares bytes; assert number(KEY) compares numbers")
+      console.writeErrorLine("warning: \(comparison.text) compares bytes; use `assert number(KEY)` to compare numbers")
     }
     return comparisons.indices.first { !comparisons[$0].holds(for: found[$0]) }.map {
       ($0, comparisons[$0].fact(about: found[$0]))

@@ -104,7 +104,7 @@ package struct Comparison {
   private static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
     let line = words.map(\.shown).joined(separator: " ")
     let malformed = ShellError(
-      "malformed comparison: \(line)", remedy: "write it as mod(/app/port) = 3", at: words.first)
+      "malformed comparison: \(line)", remedy: "use the form `mod(/app/port) = 3`", at: words.first)
 
     // Each byte, and whether it was typed. The value of a variable is never a parenthesis or an operator.
     var pieces = words.map { word in
@@ -148,7 +148,7 @@ package struct Comparison {
   ) throws(ShellError) -> Compare {
     let bytes = Array(line.trimmed)
     let line = String(decoding: bytes, as: UTF8.self)
-    func malformed(_ remedy: String = #"write it as mod("KEY") = "3""#) -> ShellError {
+    func malformed(_ remedy: String = #"use the form `mod("KEY") = "3"`"#) -> ShellError {
       ShellError("malformed comparison: \(line)", remedy: remedy)
     }
     guard let parenthesis = bytes.firstIndex(of: UInt8(ascii: "(")) else { throw malformed() }
@@ -181,7 +181,7 @@ package struct Comparison {
     }
     let value: [UInt8]
     (value, position) = try string(at: position)
-    guard skipBlanks(position) == bytes.count else { throw malformed("nothing may follow the value") }
+    guard skipBlanks(position) == bytes.count else { throw malformed("remove the text after the value") }
     return try compare(target, key, sign, value, in: line)
   }
 
@@ -196,7 +196,7 @@ package struct Comparison {
     case ">": compare.result = .greater
     case "<": compare.result = .less
     default:
-      throw ShellError("malformed comparison: \(line)", remedy: "use one of =, !=, < and >")
+      throw ShellError("malformed comparison: \(line)", remedy: "use one of the operators =, !=, < and >")
     }
     func number() throws(ShellError) -> Int64 {
       let text = String(decoding: value, as: UTF8.self)

@@ -7,16 +7,15 @@ import ShellOutput
 
 extension Command {
   fileprivate static let replacedRevision = Flag.integer(
-    "if-rev", "only when the keys to replace were last modified at this revision or before; 0 when there must be none")
+    "if-rev", "overwrite only keys that were last modified at or before this revision; 0 never overwrites a key")
   private static let places = [Parameter("key", .key), Parameter("new_key", .key)]
 
   package static let cp = Command(
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: places,
     flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
-    details:
-      """
-      Overwrites an existing key. A new_key that ends with a slash is the directory for the copy. The copy has no \
-      lease.
+    details: """
+      Copies the value to new_key, overwriting any existing value. If new_key ends with a slash, the key is copied
+      into that directory. The copy is not attached to a lease.
       """,
     examples: ["put /app/port 8080", "cp /app/port /app/old-port", "cp --prefix /app/ /copy/"],
     effects: [.readsKeys, .writesKeys]
@@ -28,8 +27,9 @@ extension Command {
     "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: places,
     flags: Flag.list(Scope.prefix, replacedRevision) + Plan.flags,
     details: """
-      Overwrites an existing key. A new_key that ends with a slash is the directory to move the key into. Each key moves in
-      one transaction, together with its lease; a transaction moves as many keys as fit into it.
+      Renames the key to new_key, overwriting any existing value. If new_key ends with a slash, the key is moved into
+      that directory. Each key moves atomically and keeps its lease, but moving many keys can take several
+      transactions.
       """,
     examples: ["put /app/port 8080", "mv /app/port /app/http-port", "mv --prefix /app/ /web/"], effects: .writesKeys
   ) { invocation in
@@ -51,7 +51,9 @@ private struct Transfer {
     // Keys of the past don't change, so the copy may replace their present values.
     let past = isMove ? 0 : invocation.viewpoint.revision
     if isPrefix, past == 0, old != new { try refuseOverlap(old, new) }
-    if old == new, past == 0 { throw ShellError.badArguments("both names are the same key", at: invocation.words[1]) }
+    if old == new, past == 0 {
+      throw ShellError.badArguments("the source and the destination are the same key", at: invocation.words[1])
+    }
     if invocation.session.isAttended { try refuseDotSegments() }
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
     let target = isPrefix || !invocation.asks ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
@@ -76,7 +78,8 @@ private struct Transfer {
           if let replaced {
             if target.old?.modRevision ?? 0 > replaced {
               throw ShellError(
-                "\(Quoting.quoted(name)) was modified after revision \(replaced)", cause: "nothing was written")
+                "\(Quoting.quoted(name)) was modified after revision \(replaced)",
+                cause: "the --if-rev condition failed, so nothing was written")
             }
             conditions.append(
               .with {
@@ -98,7 +101,7 @@ private struct Transfer {
     let moved = outcome.summary.stepCount
     invocation.report("\(keyCount(moved)) \(done)", ["keys": .count(moved)] + outcome.fields)
     if target != nil, !plan.isPreviewed {
-      invocation.console.writeErrorLine("\(Quoting.quoted(new)) was overwritten; undo brings its value back")
+      invocation.console.writeErrorLine("\(Quoting.quoted(new)) was overwritten; `undo` restores its previous value")
     }
   }
 
@@ -109,12 +112,14 @@ private struct Transfer {
     guard !isIntoDirectory, !invocation.isGiven(Command.replacedRevision),
       (try? await invocation.etcd.isDirectoryEmpty(name)) == false
     else { return nil }
-    var words = invocation.words
-    words[1].bytes.append(DirectoryPath.separator)
-    let revision = invocation.flags.given(Revision.start).map { "--rev \($0) " } ?? ""
+    let keys = [invocation.words[0].data, name + [DirectoryPath.separator]]
+    var start: SuggestedCommand = "\(syntax: invocation.command.name)"
+    if let revision = invocation.flags.given(Revision.start) { start = "\(start) --rev \(revision)" }
+    if invocation[DryRun.flag] { start = "\(start) --dry-run" }
     throw ShellError(
-      "\(Quoting.quoted(name)) is a directory", cause: "nothing was written; --if-rev 0 would make a key of this name",
-      remedy: "\(invocation.command.name) \(revision)\(Quoting.arguments(words))", status: ExitStatus.badFeature,
+      "\(Quoting.quoted(name)) is a directory",
+      remedy: "add --if-rev 0 to create a key with this name, or add a slash to put the key in the directory",
+      run: [invocation.suggestion(start, keys: keys)], status: ExitStatus.badFeature,
       at: invocation.words[1])
   }
 
@@ -126,8 +131,9 @@ private struct Transfer {
     else { return }
     throw .badArguments(
       "the dots in \(invocation.words[1].shown) would become part of a key's name",
-      cause: ". and .. are directories only at the start of a name, after cd",
-      remedy: "name the directory itself, with its slash; --if-rev 0 keeps the dots", at: invocation.words[1])
+      cause: ". and .. refer to directories only at the start of a name, and only after you have used `cd`",
+      remedy: "specify the destination directory with a trailing slash, or add --if-rev 0 to keep the dots in the name",
+      at: invocation.words[1])
   }
 
   private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {
@@ -135,9 +141,10 @@ private struct Transfer {
     guard overlap(old, new) else { return }
     let isNested = overlap(DirectoryPath.prefix(of: old), DirectoryPath.prefix(of: new))
     throw .badArguments(
-      "one prefix includes keys of the other",
+      "the source and destination prefixes overlap",
       remedy: isNested
-        ? "go in two steps, by way of a prefix outside both" : "end both with a slash, as in /app/ /app2/",
+        ? "use a temporary prefix outside both as an intermediate step"
+        : "end both prefixes with a slash, as in /app/ /app2/",
       at: invocation.words[1])
   }
 }

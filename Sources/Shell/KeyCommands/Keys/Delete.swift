@@ -3,6 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   package static let del = Command(
@@ -10,11 +11,14 @@ extension Command {
     parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
     flags: DeleteFlags.all,
     details: """
-      Prints the number of keys deleted. Refuses two keys without --range: `del a b` usually means these two keys, but
-      etcd would delete everything between them.
+      Deletes one key, or with --prefix all keys that begin with a prefix. At a terminal, del says what was deleted;
+      otherwise it prints only the number of deleted keys.
 
-      At the prompt, shows what a range contains and asks before deleting it, and then says how to get the keys
-      back. Scripts are never asked.
+      Before deleting a range, the prompt shows the affected keys and asks for confirmation. Scripts are never asked.
+      Use `undo` to restore keys that you deleted in this session.
+
+      Two keys are accepted only with --range, because `del a b` looks as if it deletes two keys, while etcd deletes
+      every key from a up to, but not including, b.
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
     output: .plain, wordsMessage: "del command needs one argument as key and an optional argument as range_end",
@@ -30,20 +34,28 @@ extension Command {
       let first = Quoting.quoted(invocation.words[0].bytes)
       let last = Quoting.quoted(invocation.words[1].bytes)
       invocation.console.writeErrorLine(
-        "warning: every key from \(first) up to, not including, \(last) is deleted; --range says that this is meant")
+        """
+        warning: deleting every key from \(first) up to, but not including, \(last); pass --range to suppress this \
+        warning
+        """
+      )
     }
     guard let response = try await plan.carryOut(request) else { return }
-    try await invocation.show(.deleteRange(response))
-    guard invocation.audience == .person else { return }
+    guard invocation.audience == .person else { return try await invocation.show(.deleteRange(response)) }
+    try await invocation.show(.deleteRange(response)) {
+      let isOneKey = range.isSingleKey && response.deleted == 1
+      invocation.console.writeLine("deleted \(isOneKey ? Quoting.quoted(range.key) : keyCount(Int(response.deleted)))")
+      try await invocation.show(.range(.with { $0.kvs = response.prevKvs }))
+    }
     if response.deleted > 0 {
       if invocation.session.conventions.givesAdvice {
-        let them = response.deleted == 1 ? "it" : "them"
+        let keys = response.deleted == 1 ? "the key" : "the keys"
         invocation.console.writeErrorLine(
           await invocation.etcd.isFull
-            ? "undo cannot bring \(them) back while the database is full" : "undo brings \(them) back")
+            ? "`undo` cannot restore \(keys) while the database is full" : "use `undo` to restore \(keys)")
       }
     } else if let hint = await invocation.wildcardHint(for: request.key) {
-      invocation.console.writeErrorLine("* is an ordinary character here; \(hint)")
+      invocation.note(hint.text, run: hint.commands)
     } else if range.isSingleKey {
       await invocation.warnOfDirectory(range.key)
     }
@@ -87,12 +99,12 @@ extension Plan {
 /// The flags of `del`, which also has them in a transaction.
 enum DeleteFlags {
   static let fromKey = Flag.scope(
-    "from-key", "delete all keys from this one on, in the order of bytes")
+    "from-key", "delete this key and all keys that sort after it in byte order")
   static let previous = Flag.bool("prev-kv", "print the deleted keys with their values")
   static let range = Flag.scope(
-    "range", "treat two keys as a range: delete from the first up to, not including, the second")
+    "range", "delete every key from the first argument up to, but not including, the second")
 
-  static let all = Flag.list(Scope.prefix, fromKey, previous, range) + Plan.flags
+  static let all = Flag.list(Scope.prefix, fromKey, previous, range) + Plan.deletionFlags
 }
 
 extension Invocation {
@@ -104,15 +116,14 @@ extension Invocation {
       let first = Quoting.quoted(words[0].bytes)
       let second = Quoting.quoted(words[1].bytes)
       throw .badArguments(
-        "del takes one key, and \(second) is a second one",
-        cause: "etcdctl would delete every key from \(first) up to, not including, \(second)",
-        remedy: "`del --range \(Quoting.arguments(words))` for that, or `del \(Quoting.argument(words[0].bytes))` and "
-          + "`del \(Quoting.argument(words[1].bytes))` for the two keys",
+        "del takes one key, but got a second argument: \(second)",
+        cause: "etcdctl would delete every key from \(first) up to, but not including, \(second)",
+        remedy: "use a separate `del` for each key, or add --range to delete the whole range",
         at: words[1])
     }
     if isRange, words.count < 2 {
       throw .badArguments(
-        "--range needs two keys, the first and the one to stop before", at: word(of: DeleteFlags.range))
+        "--range needs two keys: the start of the range and its exclusive end", at: word(of: DeleteFlags.range))
     }
     var request = DeleteRangeRequest()
     request.range = range

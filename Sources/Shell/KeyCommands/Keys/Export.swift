@@ -10,31 +10,39 @@ import ShellTerminal
 extension Command {
   private static let format = Flag.choice(
     "format", default: ExportFormat.ndjson,
-    "only ndjson keeps leases; json and yaml are maps, and a folder has a file for each key")
-  private static let nests = Flag.bool("nested", "write a map for each directory; --depth and --spread-lists do so too")
+    "the output format: json and yaml write a map, folder writes one file per key, and only ndjson preserves leases")
+  private static let nests = Flag.bool(
+    "nested", "write each directory as a nested JSON or YAML map (implied by --depth and --spread-lists)")
   private static let prunes = Flag.bool(
-    "prune", "delete the folder's files that have the prefix and are not among the keys")
+    "prune", "with --format folder, delete files under the prefix that no longer correspond to a key")
   private static let allowsEmpty = Flag.bool(
-    "allow-empty", "replace a file by no keys, or let --prune delete all files of a folder")
+    "allow-empty", "allow an empty export to overwrite a file, and allow --prune to delete every existing file")
 
   package static let export = Command(
-    "export", group: .keys, summary: "Writes all keys with a prefix to a file, for import",
+    "export", group: .keys, summary: "Exports all keys with a prefix to a file",
     parameters: [Parameter("prefix", .key), Parameter("file", .file, optional: true)],
-    flags: Flag.list(format, KeyFileFlags.strip, nests) + KeyFileFlags.ofMaps
-      + Flag.list(prunes, allowsEmpty, Confirmation.yes),
+    flags: Flag.list(
+      format, KeyFileFlags.strip, nests,
+      Flag.integer("depth", "nest key names at most this many levels deep, and expand JSON values at the last level"),
+      Flag.bool("spread-lists", "write the keys NAME/0, NAME/1 and so on as a JSON or YAML list"), prunes, allowsEmpty,
+      Confirmation.yes),
     details: """
-      Writes one line of JSON per key, as `get --prefix -w ndjson` does, all at one revision. A line before the first
-      key of each lease records its time to live. Without a file, or with -, prints the lines. The file gets its name
-      only when it is complete; pipes and devices get the lines as they come. An export of no keys doesn't
-      replace a file that has some.
+      Saves the keys, all read at the same revision, in a form that `import` can read. If the file is omitted or is -,
+      the keys go to standard output. The default format has one line of JSON per key, like `get --prefix -w ndjson`,
+      and also records the TTL of each lease.
 
-      --format json and --format yaml write a map for people to edit. Only YAML can hold values that are not text.
-
-      An import with the same --depth and --spread-lists, and with --into for --strip, gives the keys back, apart
-      from the spacing and escapes of JSON values. Keys for which it would not are refused. A file that is replaced keeps
-      its owner and mode; only the owner can read a new one. See `help files`.
+      Use --format json or --format yaml to write a map that is easy to edit. YAML can hold binary values, but JSON
+      cannot. Use --format folder to write one file per key:
 
         export /app/ config --format folder --strip /app --prune
+
+      To restore the keys, import them with the same --depth and --spread-lists flags, and with --into in place of
+      --strip. Only the spacing and escapes inside JSON values may change; the export fails if the format cannot
+      represent a key.
+
+      A file is replaced only when the export is complete, and keeps its owner and permissions. A new file is readable
+      only by its owner. Pipes and devices receive the lines as they are read. An export that finds no keys does not
+      overwrite a file that has content. See `help files`.
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
     effects: [.readsKeys, .backsUp, .writesFiles],
@@ -55,8 +63,9 @@ extension Command {
       guard let path, !hasKeys, !invocation[allowsEmpty], hasContent(path) else { return }
       throw ShellError(
         "\(Quoting.shown(Array(path.utf8))) has content, and this export has no keys",
-        cause: "the file is left as it is",
-        remedy: "check the prefix; --allow-empty empties the file", at: invocation.words[0])
+        plainly: "no keys were found, so \(Quoting.shown(Array(path.utf8))) was not overwritten",
+        remedy: "check the prefix, or add --allow-empty to overwrite the file with an empty export",
+        at: invocation.words[0])
     }
     func report(_ count: Int) {
       invocation.report(
@@ -85,7 +94,8 @@ extension Command {
     }
     if PeekedFile.isFolder(name) {
       throw ShellError(
-        "\(invocation.words[1].shown) is a folder", remedy: "--format folder writes a file for each key there",
+        "\(invocation.words[1].shown) is a folder", plainly: "\(invocation.words[1].shown) is a directory",
+        remedy: "specify a file, or add --format folder to write one file per key into the directory",
         status: ExitStatus.io, at: invocation.words[1])
     }
     let path = withoutLinks(name)
@@ -114,7 +124,11 @@ extension Command {
         let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
       {
         invocation.warn(
-          "the file has lines of JSON; --format \(meant) writes \(meant == "env" ? "NAME=VALUE" : "YAML")")
+          """
+          the file was written as lines of JSON; use --format \(meant) to write \
+          \(meant == "env" ? "NAME=VALUE" : "YAML")
+          """
+        )
       }
     } catch {
       // Removes the incomplete file. If that fails, the first error matters more.
@@ -132,14 +146,16 @@ extension Command {
     guard invocation[prunes] else {
       throw ShellError(
         "\(folder.shown) has files that are not among the keys: \(names)",
-        cause: "an import would take them for keys; nothing was written",
-        remedy: "choose an empty folder, or add --prune to delete these files", at: folder)
+        plainly: "\(folder.shown) contains files that do not correspond to an exported key: \(names)",
+        cause: "a later import would treat these files as keys, so nothing was written",
+        remedy: "choose an empty directory, or add --prune to delete these files", at: folder)
     }
     guard files.hasKeys || invocation[allowsEmpty] else {
       throw ShellError(
         "\(folder.shown) has none of the keys, so --prune would delete every file: \(names)",
-        cause: "nothing was written",
-        remedy: "check the folder and the prefix; if this is meant, add --allow-empty", at: folder)
+        plainly:
+          "no file in \(folder.shown) corresponds to an exported key, so --prune would delete every file: \(names)",
+        remedy: "check the local directory and the prefix, or add --allow-empty to delete the files anyway", at: folder)
     }
     try await invocation.confirm("delete the files \(names) in \(folder.shown)?")
   }
@@ -150,13 +166,14 @@ extension Command {
     let isNested = invocation[nests] || layout != MapLayout()
     if isNested, chosen != .json, chosen != .yaml {
       throw .badArguments(
-        "--nested, --depth and --spread-lists are for maps", remedy: "add --format yaml or --format json")
+        "--nested, --depth and --spread-lists apply only to JSON and YAML maps",
+        remedy: "add --format yaml or --format json")
     }
     if invocation[prunes], chosen != .folder {
-      throw .badArguments("--prune is for --format folder", at: invocation.word(of: prunes))
+      throw .badArguments("--prune requires --format folder", at: invocation.word(of: prunes))
     }
     if chosen == .folder, invocation.words.count < 2 || ["", "-"].contains(invocation.words[1].text) {
-      throw .badArguments("--format folder needs the name of a folder", at: invocation.word(of: format))
+      throw .badArguments("--format folder needs the path of a local directory", at: invocation.word(of: format))
     }
     return ExportForm(
       format: chosen, nesting: isNested ? layout : nil,

@@ -8,21 +8,26 @@ import StoredValues
 
 extension Command {
   private static let isStreamed = Flag.bool(
-    "stream", "let the server send the result in parts, for very large ones (etcd 3.7)")
+    "stream",
+    """
+    ask the server to stream the result (etcd 3.7); a range without sorting, limits or filters is always read in \
+    parts, on any release
+    """
+  )
 
   package static let get = Command(
     "get", group: .keys, summary: "Reads a key, or a range of keys",
     parameters: [Parameter("key", .key), Parameter("range_end", .key, optional: true)],
     flags: GetFlags.all + [isStreamed.flag],
     details: """
-      Prints each key on one line and its value on the next. A range_end selects every key from the first up to, not
-      including, it.
+      Prints each key on one line and its value on the next. Use --prefix to read all keys that begin with a prefix.
+      With range_end, reads every key from the first argument up to, but not including, range_end.
 
-      In a pipe or a file that the line names, the value of a single key stands alone, without a newline after it:
-      get /app | jq .port, get /app > app.json. With -w yaml, a Kubernetes object is written as kubectl prints it.
+      When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
+      the value is written, with no newline added. With -w yaml, a Kubernetes object is printed as kubectl prints it.
 
-      Fails with error 100 and exit status 4 if the key is missing, except with --missing-ok, with a range, or in a
-      format for programs (-w fields, json, protobuf, ndjson).
+      If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
+      range, or in a machine-readable format (-w fields, json, protobuf or ndjson).
       """,
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,
@@ -54,6 +59,9 @@ extension Command {
     if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
+    if invocation.audience == .person, response.count == 0, !request.rangeEnd.isEmpty {
+      reader.noteEmptyRange()
+    }
     if isTable {
       return try invocation.show(
         KeyRows(kvs: response.kvs, showsValues: !invocation[GetFlags.keysOnly]).records(for: invocation))
@@ -63,32 +71,33 @@ extension Command {
     if invocation.audience.isPipe, isPlain, request.rangeEnd.isEmpty, !invocation[GetFlags.valueOnly] {
       guard let kv = response.kvs.first else { return }
       if invocation.audience.hasPerson, invocation.console.result == nil, KubernetesObject(kv.value)?.isJSON == false {
-        invocation.console.writeErrorLine("these are the stored bytes; -w yaml prints the object as kubectl does")
+        invocation.console.writeErrorLine(
+          "this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
       }
       invocation.console.result?.take(kv)
       return invocation.console.write([UInt8](kv.value))
     }
     let isValueOnly = invocation[GetFlags.valueOnly] || invocation.format == .yaml && request.rangeEnd.isEmpty
     try await invocation.show(.range(response, valueOnly: isValueOnly, keysOnly: request.keysOnly), part: part)
-    if invocation.audience.hasPerson, invocation.words.count == 2 { try await reader.warnOfLeftOutEnd(request) }
+    if invocation.audience.hasPerson, invocation.words.count == 2 { try await reader.warnOfExcludedEnd(request) }
   }
 }
 
 /// The flags of `get`, which also has them in a transaction.
 enum GetFlags {
   static let fromKey = Flag.scope(
-    "from-key", "read all keys from this one on, in the order of bytes")
+    "from-key", "read this key and all keys that sort after it in byte order")
   static let limit = Flag.integer("limit", "read at most this many keys")
   static let order = Flag.choice("order", of: Order.self, "the direction in which to sort") { "bad sort order \($0)" }
   static let target = Flag.choice("sort-by", of: Target.self, "the field to sort by") { "bad sort target \($0)" }
-  static let keysOnly = Flag.bool("keys-only", "leave out the values")
+  static let keysOnly = Flag.bool("keys-only", "print only the keys, without their values")
   static let countOnly = Flag.bool(
-    "count-only", "print only how many keys there are (in a script with -w fields, json or ndjson)")
-  static let minModRevision = Flag.integer("min-mod-rev", "leave out keys modified before this revision")
-  static let maxModRevision = Flag.integer("max-mod-rev", "leave out keys modified after this revision")
-  static let minCreateRevision = Flag.integer("min-create-rev", "leave out keys created before this revision")
-  static let maxCreateRevision = Flag.integer("max-create-rev", "leave out keys created after this revision")
-  static let valueOnly = Flag.bool("print-value-only", "leave out the keys (with -w simple)")
+    "count-only", "print only the number of keys (in a script, requires -w fields, json or ndjson)")
+  static let minModRevision = Flag.integer("min-mod-rev", "omit keys modified before this revision")
+  static let maxModRevision = Flag.integer("max-mod-rev", "omit keys modified after this revision")
+  static let minCreateRevision = Flag.integer("min-create-rev", "omit keys created before this revision")
+  static let maxCreateRevision = Flag.integer("max-create-rev", "omit keys created after this revision")
+  static let valueOnly = Flag.bool("print-value-only", "print only the values, without their keys (requires -w simple)")
   static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error")
 
   static let all = Flag.list(
@@ -148,7 +157,8 @@ extension Invocation {
     if high > 0, low > high {
       throw ShellError(
         "--\(lowest.flag.name) \(low) is above --\(highest.flag.name) \(high)",
-        remedy: "no key lies between them; exchange the two", status: ExitStatus.badFeature, at: word(of: lowest))
+        remedy: "swap the two values, because no key can match both limits", status: ExitStatus.badFeature,
+        at: word(of: lowest))
     }
     return (low, high)
   }
@@ -188,8 +198,22 @@ private struct RangeReader {
     return (response, RangePart(isFirst: isFirst, isLast: true))
   }
 
-  /// Warns that two words are a range. A user who means two keys gets only the first, and may not notice.
-  func warnOfLeftOutEnd(_ request: RangeRequest) async throws {
+  /// Says what was searched, since an empty result prints nothing.
+  func noteEmptyRange() {
+    let keys = invocation.words.map { Quoting.quoted($0.bytes) }
+    let scope =
+      if keys.count == 2 {
+        "from \(keys[0]) up to, but not including, \(keys[1])"
+      } else if invocation[GetFlags.fromKey] {
+        "at or after \(keys[0])"
+      } else {
+        "with the prefix \(keys[0])"
+      }
+    invocation.console.writeErrorLine("no keys found \(scope)")
+  }
+
+  /// Warns that two arguments are a range. A user who means two keys gets only the first, and may not notice.
+  func warnOfExcludedEnd(_ request: RangeRequest) async throws {
     let end = try await invocation.etcd.range(
       .with {
         $0.key = request.rangeEnd
@@ -197,13 +221,9 @@ private struct RangeReader {
         $0.revision = request.revision
       })
     guard end.count > 0 else { return }
-    let first = Quoting.argument(invocation.words[0].bytes)
-    let second = Quoting.argument(invocation.words[1].bytes)
-    invocation.console.writeErrorLine(
-      """
-      \(Quoting.quoted(invocation.words[1].bytes)) ends the range, and is left out; `get \(first)` and `get \
-      \(second)` show both keys
-      """
-    )
+    let start: SuggestedCommand = request.revision == 0 ? "get" : "get --rev \(request.revision)"
+    invocation.note(
+      "\(Quoting.quoted(request.rangeEnd)) is not shown, because a range excludes its end; read that key separately",
+      run: [invocation.suggestion(start, keys: [request.rangeEnd])])
   }
 }

@@ -7,34 +7,38 @@ import ShellOutput
 
 extension Command {
   package static let `import` = Command(
-    "import", group: .keys, summary: "Puts the keys from a file, a folder, a backup or another cluster",
+    "import", group: .keys, summary: "Imports keys from files, a backup or another cluster",
     parameters: [Parameter("file", .file), Parameter("name", .key, optional: true, repeated: true)],
     flags: Plan.flags + KeyFileFlags.all,
     details: """
-      Skips keys that already have the same value, so an interrupted import can simply be run again. A lease that has
-      ended is granted anew, with the time to live from the file. Reads standard input if the file is -.
+      Writes the keys from a file, or from standard input if the file is -. Keys that already have the same value are
+      skipped, so you can safely repeat an interrupted import. An expired lease is granted again with the TTL recorded
+      in the file.
 
-      Keys that the source lacks are left alone, unless --prune deletes them. Keys with a lease then stay as they are.
+      Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
+      deletes a key that has a lease.
 
         import config --into /app --prune
 
-      The name and the first lines of the file show its format. See `help files`.
+      The format is detected from the file's name and first lines. See `help files`.
 
-        ndjson       what export, `etcdctl get -w json` and `consul kv export` write
-        json, yaml   a map; the names of nested maps are joined with /, and a list is stored as JSON
+        ndjson       output of export, `etcdctl get -w json` or `consul kv export`
+        json, yaml   a map; nested names are joined with /, lists are stored as JSON
         env          lines of NAME=VALUE
-        properties   as Java reads them
+        properties   a Java properties file
         csv          a table whose header has the columns key and value
-        folder       a file for each key; needs --into or --format
+        folder       a local directory with one file per key; needs --into or --format
 
-      Values stay as they are typed: 1.10, no and 007 are not converted. A file with an error writes nothing. From a
-      pipe, records are written as they come, and an error says how many were.
-
-      In place of the file, it takes a snapshot, a member's data folder, or context:NAME. Names limit it to those keys
-      and all below them, and may be patterns as for `find`. See `help recovery`.
+      The source can also be a snapshot, a member's data directory, or another cluster (context:NAME). To import only
+      some keys or directories, list their names after the source. Names may contain wildcards, as in `find`. See
+      `help recovery`.
 
         import backup.db /app '/registry/*/shop/'
         import backup.db --strip /prod --into /staging
+
+      Values are stored exactly as written: `1.10`, `no` and `007` are not converted. If a file contains an error,
+      nothing is imported. Records from a pipe are written as they arrive; after an error, etch reports how many were
+      written.
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "del /app/port", "import backup.ndjson"],
     effects: [.writesKeys, .readsInput],
@@ -49,7 +53,8 @@ extension Command {
     if let document { invocation.session.push(ScriptReader(name: "-", text: document.bytes, line: document.line + 1)) }
     defer { if document != nil { invocation.session.pop() } }
     if let empty = names.first(where: \.bytes.isEmpty) {
-      throw ShellError.badArguments("a name is empty", remedy: "to import every key, give no name", at: empty)
+      throw ShellError.badArguments(
+        "a key name to import is empty", remedy: "to import every key, specify only the source", at: empty)
     }
     let importer = try Importer(invocation, from: file, names: names)
     let plan = Plan(invocation: invocation)
@@ -69,12 +74,12 @@ extension Command {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || invocation.audience != .person {
+      let unchanged = invocation.audience == .person ? "unchanged" : "the same already"
+      var sentence = "\(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
+      sentence += ", \(summary.idleCount) \(unchanged)"
+      if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
       invocation.report(
-        """
-        \(keyCount(count)): \(summary[.create].count) new, \(summary[.overwrite].count) changed, \(summary.idleCount) \
-        the same already
-        """
-          + (importer.prunes ? "; \(summary[.delete].count) deleted" : ""),
+        sentence,
         ["keys": .count(count), "unchanged": .count(summary.idleCount)] + outcome.fields + [
           "dry run": .flag(plan.isDryRun)
         ])

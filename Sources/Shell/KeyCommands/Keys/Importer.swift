@@ -40,31 +40,33 @@ struct Importer {
     for flag in [KeyFileFlags.allowsIncomplete, GlobalFlags.salvage] where invocation[flag] {
       throw .badArguments(
         "--prune and --\(flag.flag.name) cannot be combined",
-        cause: "the keys that the source has lost would be deleted",
+        cause: "keys that are missing from a damaged or incomplete source would be deleted",
         remedy: "import without --prune", at: invocation.word(of: flag))
     }
     let flagWords = Flag.list(KeyFileFlags.into, KeyFileFlags.strip).compactMap(invocation.word)
     if let word = (names + flagWords).first(where: { $0.endsInEmptyVariable(asPrefix: false) }) {
       throw .badArguments(
-        "a variable is empty, so --prune would reach further than meant", cause: "nothing was changed",
-        remedy: "check the `let` or -v that sets it", at: word)
+        "a variable is empty, so --prune could delete more keys than intended",
+        remedy: "check the `let` command or -v flag that sets the variable", at: word)
     }
     let into = invocation[KeyFileFlags.into]
     if into.isEmpty, names.isEmpty || !renaming.strip.isEmpty {
       throw .badArguments(
         "--prune needs a target",
-        remedy: "name the directory with --into"
-          + (renaming.strip.isEmpty ? ", or the keys to take from the source" : ""),
+        remedy: "specify the directory to prune with --into"
+          + (renaming.strip.isEmpty ? ", or list the key names after the source" : ""),
         at: invocation.word(of: KeyFileFlags.prunes))
     }
     let word = invocation.word(of: KeyFileFlags.into)
     if let word, word.bytes.isEmpty || word.text == "--into=" {
       throw .badArguments(
-        "--prune needs a target, and --into is empty", remedy: "name a directory, such as .", at: word)
+        "--prune needs a target, and --into is empty",
+        remedy: "specify a directory, such as `--into .` for the current directory", at: word)
     }
     if names.isEmpty, into == Data([DirectoryPath.separator]) {
       throw .badArguments(
-        "--prune with --into / would reach every key", remedy: "if that is meant, also give '/*' as the name to take",
+        "--prune with --into / could delete keys in every directory",
+        remedy: "if you intend this, also pass '/*' after the source",
         at: word)
     }
     // A shell expands "/env/$NAME" to "/env/" if the variable is unset. The prompt is safe, because it asks first.
@@ -73,10 +75,13 @@ struct Importer {
     if !invocation.asks, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
       throw .badArguments(
         "with --prune, \(names.isEmpty ? "--into" : "a name") must not end in a slash",
-        cause: "a variable that is not set leaves one, and its whole parent directory would be pruned",
+        cause: """
+          a trailing slash can come from an unset variable, as in /env/$NAME, and the whole parent directory would be \
+          pruned
+          """,
         remedy: names.isEmpty
-          ? "if \(Quoting.quoted(into)) is meant, leave out the slash"
-          : "if all below it is meant, write \(Quoting.quoted(target.bytes + "*".utf8, always: true))", at: target)
+          ? "to prune \(Quoting.quoted(into)), remove the trailing slash"
+          : "to prune the whole directory, write \(Quoting.quoted(target.bytes + "*".utf8, always: true))", at: target)
     }
   }
 
@@ -116,7 +121,9 @@ struct Importer {
           if group.isLast { break }
         }
         try checkComplete(keys)
-        if puts.released.count > 0 { invocation.warn("these keys lose their leases: \(puts.released.listed)") }
+        if puts.released.count > 0 {
+          invocation.warn("these keys lose their leases and will no longer expire: \(puts.released.listed)")
+        }
       }
     }
   }
@@ -151,21 +158,31 @@ struct Importer {
     if isUnrelated, !invocation[KeyFileFlags.allowsEmpty] {
       refusal = ShellError(
         "\(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count)",
+        plainly: """
+          \(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count) existing \
+          keys
+          """,
         cause: changes.first.map {
-          "it has \(Quoting.quoted($0.key)), and the target \(Quoting.quoted(deletions[0].key))"
+          """
+          for example, the source has \(Quoting.quoted($0.key)), but the target has \
+          \(Quoting.quoted(deletions[0].key))
+          """
         },
-        remedy: "check the source and the flags; if this is meant, add --allow-empty for this one run",
+        remedy: "check the source and the flags, or add --allow-empty this once to replace all the keys",
         status: ExitStatus.invalidInput)
     } else if contested.count > 0 {
       refusal = ShellError(
         "\(sourceName) has other values for keys with a lease: \(contested.listed)",
-        cause: "such keys belong to running programs, so --prune leaves them as they are",
-        remedy: "take them out of the source, or overwrite them by an import without --prune",
+        plainly: "\(sourceName) would change keys that are attached to a lease: \(contested.listed)",
+        cause: "keys with a lease usually belong to running programs, so --prune never changes them",
+        remedy: "remove these keys from the source, or import without --prune to overwrite them",
         status: ExitStatus.invalidInput)
     }
     // A diff shows the differences first.
     if let refusal, invocation.command.effects.contains(.writesKeys) { throw refusal }
-    if leased.count > 0 { invocation.console.writeErrorLine("kept, since they have a lease: \(leased.listed)") }
+    if leased.count > 0 {
+      invocation.console.writeErrorLine("kept these keys because they have a lease: \(leased.listed)")
+    }
 
     // The first write goes alone. If the server refuses the largest value, nothing has been written.
     let sizes = changes.map { $0.new!.value.count }
@@ -185,7 +202,7 @@ struct Importer {
     }
     guard let refusal = refusal?.rewording({ "the import would be refused: \($0)" }) else { return }
     guard invocation.flags[Command.setsStatus] else { throw refusal }
-    invocation.warn(refusal.message)
+    invocation.warn(refusal.plainMessage ?? refusal.message)
   }
 
   /// Passes on all keys that differ, the stored one as the old side, with the revision that was read.
@@ -201,7 +218,7 @@ struct Importer {
       }
       hasKeys = hasKeys || sameCount > 0
       warnOfNames(in: keys)
-      if keys.count == 0, hasKeys { invocation.warn("\(sourceName) has none of these keys") }
+      if keys.count == 0, hasKeys { invocation.warn("\(sourceName) has none of the keys being compared") }
     }
     return hasKeys
   }
@@ -218,19 +235,20 @@ struct Importer {
 
   private func warnOfNames(in keys: ImportScope.ImportedKeys) {
     if keys.outside.count > 0 {
-      invocation.warn("keys that are not below \(Quoting.quoted(renaming.strip)) are left out: \(keys.outside.listed)")
+      invocation.warn("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
     }
     if invocation.isGiven(KeyFileFlags.into), invocation[KeyFileFlags.into].isEmpty {
-      invocation.warn("--into is empty, so the keys are not put below a directory")
+      invocation.warn("--into is empty, so the keys keep their original names")
     }
     if !renaming.strip.isEmpty, keys.leased.count > 0 {
-      invocation.warn("these keys share the leases of their originals, and end with them: \(keys.leased.listed)")
+      invocation.warn(
+        "these keys share the leases of their originals and will expire at the same time: \(keys.leased.listed)")
     }
     if let key = keys.doubled, let name = renaming.newName(of: key) {
       invocation.warn(
         """
-        \(Quoting.quoted(key)) becomes \(Quoting.quoted(name)); --strip \(Quoting.quoted(renaming.into)) would keep \
-        its name
+        \(Quoting.quoted(key)) becomes \(Quoting.quoted(name)); add `--strip \(Quoting.quoted(renaming.into))` to \
+        keep the original name
         """
       )
     }
@@ -241,8 +259,9 @@ struct Importer {
     warnOfNames(in: keys)
     if prunes, keys.content == .nothing, isPipe {
       throw ShellError(
-        "nothing came from \(sourceName)", cause: "a program that has failed looks the same, so nothing is pruned",
-        remedy: "for a source without keys, let it print {}, as `export --format json` does",
+        "nothing came from \(sourceName)", plainly: "no data was received from \(sourceName)",
+        cause: "the program that writes to the pipe may have failed, so nothing was pruned",
+        remedy: "if the source really has no keys, make the program print {}, as `export --format json` does",
         status: ExitStatus.invalidInput)
     }
     let allowance = prunes ? "--allow-empty" : "--allow-incomplete"
@@ -255,9 +274,9 @@ struct Importer {
       let directory = renaming.strip.isEmpty ? renaming.into : renaming.strip
       let remedy =
         directory.first == DirectoryPath.separator && name.bytes.first != DirectoryPath.separator
-        ? "a name is a whole key, such as \(Quoting.quoted(directory + name.bytes))"
-        : "a name ends at a slash; add * for all keys that begin with it"
-          + (prunes ? "; --allow-empty deletes the keys there" : "")
+        ? "specify the full key name, such as \(Quoting.quoted(directory + name.bytes))"
+        : "a name must match a whole key or directory; append * to match a prefix"
+          + (prunes ? ", or add --allow-empty to delete the existing keys under that name" : "")
       throw ShellError(message, remedy: remedy, at: name)
     }
     guard keys.count == 0 else { return }
@@ -274,8 +293,8 @@ struct Importer {
       return invocation.warn(message)
     }
     throw ShellError(
-      message, cause: prunes ? "--prune would delete every key of the target" : nil,
-      remedy: "if that is meant, add \(allowance)", status: ExitStatus.invalidInput)
+      message, cause: prunes ? "--prune would delete every key in the target" : nil,
+      remedy: "add \(allowance) to accept a source without keys", status: ExitStatus.invalidInput)
   }
 }
 

@@ -39,7 +39,7 @@ extension Invocation {
         etcd = try await copy(of: BackupSource(path, salvages: salvages))
       } catch var error as ShellError where mayHaveKeys {
         let other = error.remedy.map { "; otherwise, \($0)" } ?? ""
-        error.remedy = "if it has a file for each key, add --into or --format folder\(other)"
+        error.remedy = "if the directory contains one file per key, add --into or --format folder\(other)"
         throw error
       }
     } else {
@@ -75,7 +75,8 @@ extension Invocation {
   private func refuse(_ flags: [Flag], for source: Word) throws(ShellError) {
     for flag in flags where isGiven(flag) {
       throw .badArguments(
-        "--\(flag.name) is for files of keys, and \(source.shown) is none", remedy: "leave it out", at: word(of: flag))
+        "--\(flag.name) applies only to text files of keys, not to \(source.shown)", remedy: "omit --\(flag.name)",
+        at: word(of: flag))
     }
   }
 }
@@ -102,7 +103,7 @@ extension Invocation {
         // Released scripts keep a whole pattern in a variable.
         if name.isOneVariable {
           if name.bytes[literal.removeFirst()].contains(where: isWildcard) {
-            console.writeErrorLine("warning: \(name.shown) comes from a variable, and is taken for a pattern")
+            console.writeErrorLine("warning: \(name.shown) comes from a variable, but is treated as a wildcard pattern")
           }
         }
         if name.bytes.starts(with: viewpoint.directory) { literal.append(viewpoint.directory.indices) }

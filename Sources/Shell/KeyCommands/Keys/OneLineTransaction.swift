@@ -20,13 +20,16 @@ package struct OneLineTransaction {
   init(_ words: [Word]) throws(ShellError) {
     guard let first = words.first, first.isKeyword("if") || Self.requests.contains(where: first.isKeyword) else {
       throw .badArguments(
-        "txn command does not accept argument", remedy: "on one line: txn if mod(/a) = 3 then put /a 1 ; del /b",
+        "txn command does not accept argument",
+        remedy: "write a one-line transaction in the form `txn if mod(/a) = 3 then put /a 1 ; del /b`",
         at: words.first)
     }
     var rest = Self.withSemicolonsApart(words)[...]
     if first.isKeyword("if") {
       guard let then = rest.firstIndex(where: { $0.isKeyword("then") }) else {
-        throw .badArguments("txn if … needs then", remedy: "for example txn if mod(/a) = 3 then put /a 1", at: first)
+        throw .badArguments(
+          "`txn if` needs `then` after the comparisons", remedy: "use the form `txn if mod(/a) = 3 then put /a 1`",
+          at: first)
       }
       comparisons = try Self.comparisons(in: rest[1..<then], after: first)
       rest = rest[(then + 1)...]
@@ -46,7 +49,7 @@ package struct OneLineTransaction {
   ) throws(ShellError) -> [ArraySlice<Word>] {
     let parts = words.split(omittingEmptySubsequences: false) { $0.isKeyword(separator) }
     if parts.contains(where: \.isEmpty) {
-      throw .badArguments("a part of the transaction is empty", at: words.first ?? before)
+      throw .badArguments("a comparison or request is missing", at: words.first ?? before)
     }
     return parts
   }

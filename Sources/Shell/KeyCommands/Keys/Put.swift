@@ -10,13 +10,17 @@ extension Command {
     parameters: [Parameter("key", .key), Parameter("value", .value, optional: true)],
     flags: PutFlags.all,
     details: """
-      A value that begins with a dash is taken for a flag: put -- before it. Without a value, `put` reads it
-      from standard input, which must not be empty. An empty value is ''. `put KEY < FILE` stores a file byte for byte,
-      with its last newline.
+      Stores the value under the key, creating the key or replacing its current value. Use --ttl or --lease to make
+      the key expire.
 
-      <<EOF takes the lines that follow as the value, up to a line EOF. `help scripts` explains quotes and escapes.
+      To store a file byte for byte, including its final newline, use `put KEY < FILE`. To type a multi-line value,
+      use `put KEY <<EOF` and finish with a line that contains only EOF. If you omit the value, it is read from
+      standard input, which must not be empty. See `help scripts` for quoting and escapes.
 
-      If a condition does not hold, fails with exit status 4 and error 105 (--if-absent) or 101 (--if-rev).
+      The flags --if-absent and --if-rev make the write conditional. If the condition is not met, put fails with exit
+      status 4 and error 105 (--if-absent) or 101 (--if-rev).
+
+      Write an empty value as ''. If a value begins with a dash, type -- before it so that it is not read as a flag.
       """,
     examples: [
       "put /app/port 8080", "put /app/lock me --ttl 30s", "put /app/once 1 --if-absent",
@@ -45,7 +49,11 @@ extension Command {
       try await invocation.show(.put(response))
       if let lost {
         invocation.console.writeErrorLine(
-          "the key no longer ends with lease \(leaseText(lost)); --ignore-lease keeps a lease")
+          """
+          the key will no longer expire, because it was detached from lease \(leaseText(lost)); use --ignore-lease to \
+          keep a key's lease
+          """
+        )
       }
     case .refused(let current, let revision):
       let failure =
@@ -64,13 +72,15 @@ extension Command {
 
 /// The flags of `put`, which also has most of them in a transaction.
 enum PutFlags {
-  static let lease = Flag.lease("lease", "delete the key when the lease with this hexadecimal ID ends")
-  static let previous = Flag.bool("prev-kv", "print the key with the value that it had before")
-  static let ignoresValue = Flag.bool("ignore-value", "keep the value that the key has")
-  static let ignoresLease = Flag.bool("ignore-lease", "keep the lease that the key has")
-  static let timeToLive = Flag.duration("ttl", "attach a new lease with this time to live").adding(.changesLeases)
-  static let ifAbsent = Flag.bool("if-absent", "only when the key does not exist")
-  static let ifRevision = Flag.integer("if-rev", "only when the key was last modified at this revision")
+  static let lease = Flag.lease(
+    "lease", "attach the key to the lease with this hexadecimal ID, so that it is deleted when the lease expires")
+  static let previous = Flag.bool("prev-kv", "print the key's previous value")
+  static let ignoresValue = Flag.bool("ignore-value", "keep the key's current value")
+  static let ignoresLease = Flag.bool("ignore-lease", "keep the key's current lease")
+  static let timeToLive = Flag.duration("ttl", "make the key expire after this time, by attaching it to a new lease")
+    .adding(.changesLeases)
+  static let ifAbsent = Flag.bool("if-absent", "write only if the key does not exist")
+  static let ifRevision = Flag.integer("if-rev", "write only if the key was last modified at this revision")
 
   static let all = Flag.list(lease, previous, ignoresValue, ignoresLease) + notInTransactions
   static let notInTransactions = Flag.list(timeToLive, ifAbsent, ifRevision)
@@ -109,12 +119,13 @@ extension Invocation {
       guard !input.isEmpty else {
         throw ShellError.badArguments(
           command.wordsMessage!, plainly: "put needs a key and a value", cause: "standard input is empty",
-          remedy: "an empty value is written put KEY \"\"", at: words[0])
+          remedy: "to store an empty value, use `put KEY ''`", at: words[0])
       }
       request.value = Data(input)
     } else {
       throw ShellError.badArguments(
-        command.wordsMessage!, plainly: "put needs a key and a value", remedy: "usage: \(command.usage)", at: words[0])
+        command.wordsMessage!, plainly: "put needs a key and a value", remedy: "use the form `put KEY VALUE`",
+        at: words[0])
     }
     return request
   }

@@ -18,21 +18,27 @@ enum Registry {
     // Other programs keep a /registry too.
     if kinds.isEmpty, !neighbours.isEmpty { return nil }
     let name = Quoting.quoted(key)
-    let failure = "and the API server would fail to list its neighbours"
-    guard let object = KubernetesObject(value) else { return "\(name) would be no object of Kubernetes, \(failure)" }
+    let failure = "so the API server would fail to list objects of this resource"
+    guard let object = KubernetesObject(value) else {
+      return "the new value of \(name) is not a valid Kubernetes object, \(failure)"
+    }
     if let usual = kinds.first(where: { !$0.isEmpty }), !kinds.contains(object.kind) {
-      return "\(name) would be of the kind \(object.kind), not \(usual), \(failure)"
+      return "the new value of \(name) has the kind \(object.kind), not \(usual), \(failure)"
     }
     guard let path = object.path, !key.reversed().starts(with: "/\(path)".utf8.reversed()) else { return nil }
-    return "the API server would take \(name) for \(path), and drop that object from its lists when this key is deleted"
+    return
+      """
+      the object at \(name) is named \(path), so deleting this key later would make the API server drop the real \
+      \(path) from its lists
+      """
   }
 }
 
 extension Invocation {
-  /// Asks before a value goes among the objects of Kubernetes that would do harm there.
+  /// Asks for confirmation before writing a value that would harm a Kubernetes cluster.
   func confirmHarmless(_ value: Data, at key: Data, otherwise state: String = Question.declined) async throws {
     guard Registry.contains(key), asks, let harm = await harm(of: value, at: key) else { return }
-    try await confirm(Question("\(harm). write it?"), otherwise: state)
+    try await confirm(Question("\(harm); write it anyway?"), otherwise: state)
   }
 
   func harm(of value: Data, at key: Data) async -> String? {

@@ -5,24 +5,25 @@ import ShellLanguage
 
 extension Command {
   fileprivate static let interactive = Flag.bool(
-    "interactive", short: "i", "print a heading before each part, as etcdctl does")
+    "interactive", short: "i", "prompt for each of the transaction's three parts, as etcdctl does")
 
   package static let txn = Command(
     "txn", group: .keys, summary: "Compares keys, then reads and writes in one atomic step",
     parameters: [Parameter("request", .text, optional: true, repeated: true)],
     flags: [interactive.flag] + Plan.flags,
     details: """
-      On one line:
+      Runs a transaction. If all comparisons are true, the requests after `then` run; otherwise the requests after
+      `else` run. Without `if`, the requests always run.
 
         txn if mod(/app/port) = 3 and value(/app/host) != a then put /app/port 8081 ; get /app/host else get /app/port
 
-      The requests after else run when a comparison fails. Without if, the requests always run. A key or value that is
-      and, then, else or ; needs quotes. As in etcdctl, FAILURE has exit status 0; with fail as the last request after
-      else, it has status 4, and so stops a script.
+      As in etcdctl, a failed comparison prints FAILURE but exits with status 0. To exit with status 4 and stop a
+      script, add `fail` as the last request after `else`. Quote any key or value that is literally `and`, `then`,
+      `else` or `;`.
 
-      Without arguments, txn reads three parts as in etcdctl, each ended by an empty line: comparisons, the requests
-      to run when all hold, and those to run when one fails. A here-document (txn <<EOF) can hold them, too. Lines
-      that begin with # are comments.
+      Without arguments, txn reads three parts as etcdctl does: the comparisons, the requests to run on success, and
+      the requests to run on failure. End each part with an empty line. You can also pass the parts in a here-document
+      (`txn <<EOF`). Lines that begin with # are comments.
 
         mod("/app/port") = "3"            version, create, mod, value or lease; =, !=, < or >
         value("/app/host") != "a"
@@ -32,7 +33,7 @@ extension Command {
 
         get /app/port
 
-      The prompt reports a line that it cannot read and asks again; in a script it is an error, exit status 3.
+      If a line is invalid, the prompt asks you to type it again; a script fails with exit status 3.
       """,
     examples: [
       "txn if version(/app/port) = 0 then put /app/port 8080 else get /app/port",
@@ -162,7 +163,8 @@ struct TransactionReader {
       if line.trimmed.isEmpty || line.trimmed.first == UInt8(ascii: "#") { continue }
       throw ShellError(
         "a transaction has only three parts, and this line begins a fourth",
-        remedy: "an empty line ends a part: compares, success requests, failure requests",
+        remedy:
+          "remove the extra empty line; empty lines separate the comparisons, success requests and failure requests",
         status: ExitStatus.invalidInput, at: Word([], line: input.lineNumber))
     }
   }
@@ -186,7 +188,8 @@ struct TransactionReader {
         throw failure
           ?? ShellError(
             "the transaction ended before the empty line that ends its part \"\(heading)\"",
-            remedy: "three parts, each ended by an empty line: compares, success requests, failure requests",
+            plainly: "the input ended in the \"\(heading)\" part of the transaction",
+            remedy: "end each of the three parts (comparisons, success requests, failure requests) with an empty line",
             status: ExitStatus.invalidInput)
       }
       if line.trimmed.isEmpty {
@@ -234,7 +237,7 @@ struct TransactionReader {
     guard words.count >= 2 else { throw ShellError("invalid txn request: \(line)", at: words.first) }
     guard OneLineTransaction.requests.contains(words[0].text) else {
       throw ShellError(
-        "invalid txn request: \(line)", remedy: "a transaction can contain put, get and del", at: words[0])
+        "invalid txn request: \(line)", remedy: "a transaction can contain only put, get and del", at: words[0])
     }
     let parsed = try invocation.session.table.parse(words, globals: [])
     let nested = try await invocation.nested(parsed)

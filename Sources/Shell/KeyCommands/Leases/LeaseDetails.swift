@@ -8,7 +8,10 @@ extension Command {
   package static let leaseOf = Command(
     "lease of", group: .leases, summary: "Shows the lease that a key is attached to",
     parameters: [Parameter("key", .key)],
-    details: "Like `lease timetolive`, but takes the key. A key without a lease is an error, exit status 4.",
+    details: """
+      Shows the same information as `lease timetolive`, but takes a key instead of a lease ID. Fails with exit status
+      4 if the key has no lease.
+      """,
     examples: ["put /app/lock me --ttl 60s", "lease of /app/lock"], effects: .readsKeys, output: .plain
   ) { invocation in
     let word = invocation.words[0]
@@ -17,7 +20,8 @@ extension Command {
     guard let kv = found else { throw await invocation.missingKey(word.data, at: revision) }
     guard kv.lease != 0 else {
       throw ShellError(
-        "\(word.shown) has no lease: it stays until it is deleted", remedy: "put KEY VALUE --ttl TIME gives it one",
+        "\(word.shown) has no lease: it stays until it is deleted",
+        remedy: "to make a key expire, use `put KEY VALUE --ttl DURATION`",
         status: ExitStatus.badFeature, at: word)
     }
     let response = try await invocation.etcd.leaseTimeToLive(.with { $0.id = kv.lease })

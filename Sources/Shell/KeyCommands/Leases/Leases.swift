@@ -7,7 +7,7 @@ extension Command {
   package static let leaseGrant = Command(
     "lease grant", group: .leases, summary: "Creates a lease with a time to live",
     parameters: [Parameter("ttl", .text)],
-    details: "The time to live is in seconds, or as in 1m30s. Prints the lease's ID in hexadecimal.",
+    details: "Specify the TTL in seconds, or as a duration such as 1m30s. Prints the lease ID in hexadecimal.",
     examples: ["lease grant 60"], effects: [.administers, .changesLeases],
     output: .plain, wordsMessage: "lease grant command needs TTL argument"
   ) { invocation in
@@ -17,9 +17,9 @@ extension Command {
     guard let ttl = Int64(word.text) ?? time else {
       throw ShellError.badArguments(
         "bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)",
-        plainly: "\(word.shown) is not a time, such as 60 or 1m30s", at: word)
+        plainly: "\(word.shown) is not a valid TTL; use seconds (60) or a duration (1m30s)", at: word)
     }
-    if ttl < 0 { throw ShellError.badArguments("bad TTL (\(ttl)): expected a number of seconds from 0 on", at: word) }
+    if ttl < 0 { throw ShellError.badArguments("bad TTL (\(ttl)): the TTL must not be negative", at: word) }
     do {
       try await invocation.show(.leaseGrant(try await invocation.etcd.leaseGrant(.with { $0.ttl = ttl })))
     } catch let error as EtcdError {
@@ -28,10 +28,10 @@ extension Command {
   }
 
   package static let leaseRevoke = Command(
-    "lease revoke", group: .leases, summary: "Ends a lease, and deletes its keys",
+    "lease revoke", group: .leases, summary: "Revokes a lease and deletes its keys",
     parameters: [Parameter("lease_id", .lease)],
-    flags: Plan.flags,
-    details: "Deletes the keys that are attached to the lease, too. `undo` cannot take it back.",
+    flags: Plan.deletionFlags,
+    details: "All keys that are attached to the lease are deleted. This cannot be reversed with `undo`.",
     examples: ["lease revoke 37e5a20db1ebf907"],
     effects: [.administers, .changesLeases],
     output: .leaseRevoke, wordsMessage: "lease revoke command needs 1 argument"
@@ -39,7 +39,7 @@ extension Command {
     let id = invocation.lease(at: 0)
     do {
       let isConfirmed = try await Plan(invocation: invocation).confirmUnguarded(.revoking(id, on: invocation.etcd)) {
-        "undo cannot take this back. end the lease" + ($0.stepCount == 0 ? "?" : ", and \($0.text)?")
+        "this cannot be undone; revoke the lease" + ($0.stepCount == 0 ? "?" : " and \($0.text)?")
       }
       guard isConfirmed else { return }
       try await invocation.show(.leaseRevoke(id: id, try await invocation.etcd.leaseRevoke(.with { $0.id = id })))
@@ -48,7 +48,7 @@ extension Command {
     }
   }
 
-  private static let withKeys = Flag.bool("keys", "with the keys that it holds")
+  private static let withKeys = Flag.bool("keys", "also list the keys that are attached to the lease")
 
   package static let leaseTimeToLive = Command(
     "lease timetolive", group: .leases, summary: "Shows how long a lease has left",
@@ -69,7 +69,7 @@ extension Command {
   }
 
   private static let isLong = Flag.bool(
-    "long", short: "l", "with the time granted, the time left, and the keys attached")
+    "long", short: "l", "also show each lease's granted TTL, remaining TTL and attached keys")
 
   package static let leaseList = Command(
     "lease list", group: .leases, summary: "Lists the leases",
@@ -86,12 +86,13 @@ extension Command {
   private static let once = Flag.bool("once", "renew the lease once and exit")
 
   package static let leaseKeepAlive = Command(
-    "lease keep-alive", group: .leases, summary: "Renews a lease again and again",
+    "lease keep-alive", group: .leases, summary: "Keeps a lease alive by renewing it periodically",
     parameters: [Parameter("lease_id", .lease)],
     flags: [once],
     details: """
-      Renews the lease after each third of its time to live, until Ctrl-C or until it has expired. Goes on after an
-      interruption, as long as the lease lives. With a trailing & it does so in the background.
+      Renews the lease at intervals of one third of its TTL, until you press Ctrl-C or the lease expires. If the
+      connection fails, etch keeps retrying for as long as the lease is valid. End the command with & to run it in the
+      background.
       """,
     examples: ["lease keep-alive --once 37e5a20db1ebf907"], effects: [.administers, .keepsRunning],
     except: { .keepsRunning.when($0.flags[once]) }, output: .plain, runsInBackground: true,

@@ -7,20 +7,22 @@ import ShellTerminal
 
 extension Command {
   private static let timeToLive = Flag.seconds(
-    "ttl", default: 10, "time after which the lock of a dead client is released")
-  private static let leaderTimeToLive = Flag.seconds("ttl", default: 60, "time after which a dead leader is replaced")
+    "ttl", default: 10, "release the lock after this time if the client stops responding")
+  private static let leaderTimeToLive = Flag.seconds(
+    "ttl", default: 60, "give up leadership after this time if the client stops responding")
 
   package static let lock = Command(
-    "lock", group: .locks, summary: "Waits for a lock, and holds it",
+    "lock", group: .locks, summary: "Acquires a lock and holds it",
     parameters: [Parameter("lockname", .key), Parameter("command", .text, optional: true, repeated: true)],
     flags: [timeToLive],
     details: """
-      Waits for the lock, then runs the program with ETCD_LOCK_KEY and ETCD_LOCK_REV in its environment, and exits
-      with the program's status. Without a program, prints the key that holds the lock, and holds it until Ctrl-C. Put
-      -- before a program with flags.
+      Waits for the lock, runs the program, releases the lock, and exits with the program's status. The program
+      receives the environment variables ETCD_LOCK_KEY and ETCD_LOCK_REV. Put -- before the program if it has flags.
+      Without a program, etch prints the lock's key and holds the lock until you press Ctrl-C.
 
-      With a trailing & the next command can follow as soon as the lock is held. `unwatch` releases it, and so does the
-      end of the session. A script stops if it loses the lock, and waits for the program before it ends.
+      End the command with & to hold the lock in the background; the next command runs as soon as the lock is
+      acquired. The lock is released by `unwatch` or when the session ends. A script stops if it loses the lock, and
+      does not exit until the background program has finished.
       """,
     examples: ["lock /locks/backup echo nobody else does this now"],
     effects: [.administers, .runsPrograms, .keepsRunning],
@@ -44,15 +46,17 @@ extension Command {
     }
   }
 
-  private static let listens = Flag.bool("listen", short: "l", "print who is elected, without standing")
+  private static let listens = Flag.bool(
+    "listen", short: "l", "observe the election and print each leader, without campaigning")
 
   package static let elect = Command(
-    "elect", group: .locks, summary: "Stands for an election, or follows who is elected",
+    "elect", group: .locks, summary: "Campaigns in a leader election, or observes it",
     parameters: [Parameter("election-name", .key), Parameter("proposal", .value, optional: true)],
     flags: [listens, leaderTimeToLive],
     details: """
-      Waits until it is elected, prints its key and proposal, and stays leader until Ctrl-C. With -l, prints the
-      current leader's proposal and each one that follows. With a trailing & it goes on in the background.
+      Waits until this client is elected, prints its key and proposal, and remains the leader until you press Ctrl-C.
+      With -l, prints the proposal of the current leader and of every later leader. End the command with & to run it
+      in the background.
       """,
     examples: ["elect /elections/leader node-a", "elect -l /elections/leader"], effects: [.administers, .keepsRunning],
     except: { .administers.when($0.flags[listens]) }, output: .plain, runsInBackground: true,
@@ -64,7 +68,7 @@ extension Command {
       guard invocation[listens] else {
         throw ShellError.badArguments(
           "no proposal argument but -l not set",
-          plainly: "elect \(name) VALUE stands for election, elect -l \(name) shows who is elected")
+          plainly: "elect needs a proposal to campaign with, or -l to observe the election")
       }
       if invocation.isBackground {
         return invocation.session.jobs.start("watching the election \(name)") { _ in
@@ -145,7 +149,7 @@ private struct Contender {
       .holder(Fence(kv)),
       {
         try await lease.lost()
-        throw ShellError(message, cause: "its lease could not be renewed in time")
+        throw ShellError(message, cause: "the session's lease could not be renewed in time")
       }
     )
   }
@@ -153,7 +157,7 @@ private struct Contender {
   /// Terminates the program if the lock is lost. A single command lets it continue, as etcdctl does.
   func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
     guard invocation.session.mode != .oneShot else { return try await run(program, holding: lock) }
-    let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) ran")
+    let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) was running")
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { try await run(program, holding: lock) }
       group.addTask {

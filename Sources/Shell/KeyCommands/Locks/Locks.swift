@@ -7,14 +7,13 @@ import ShellOutput
 
 extension Command {
   package static let locks = Command(
-    "locks", group: .locks, summary: "Lists the clients that hold or wait for locks and elections",
+    "locks", group: .locks, summary: "Lists the holders and waiters of locks and elections",
     parameters: [Parameter("lockname", .key, optional: true)],
     details: """
-      Shows one line per client, in the order of their turns: the first one holds the lock or is elected. The time to
-      live is what is left of the client's lease in seconds, the value an election's proposal.
+      Shows one line per client, in queue order. The first client holds the lock or leads the election. The ttl column
+      is the time left on the client's lease, in seconds, and the value column is its election proposal.
 
-      Without a name, finds all of them by their leases, since a client's key is named after its lease. A name
-      that ends in a slash finds those in that directory.
+      Without a name, lists all locks and elections. If the name ends with a slash, lists those in that directory.
       """,
     examples: ["locks", "locks /locks/backup"], output: .records
   ) { invocation in
@@ -33,7 +32,11 @@ extension Command {
       let contenders = try await etcd.contenders(in: name)
       if let first = contenders.first, lockName(of: first.key, on: first.lease) != name {
         invocation.console.writeErrorLine(
-          "\(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), which lies below its name")
+          """
+          \(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), because all keys under a lock \
+          are in its queue
+          """
+        )
       }
       let leases = try await etcd.leases(contenders.map(\.lease).filter { $0 != 0 })
       for (index, contender) in contenders.enumerated() where lockName(of: contender.key, on: contender.lease) == name {

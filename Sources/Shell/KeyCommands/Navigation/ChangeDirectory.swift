@@ -9,8 +9,9 @@ extension Command {
     "cd", group: .navigation, summary: "Changes the directory that keys are relative to",
     parameters: [Parameter("directory", .directory, optional: true)],
     details: """
-      In /app/ the key port means /app/port; a key that begins with a slash is absolute. .. is the directory above.
-      Without a directory, returns to the top, where keys are taken as typed. - returns to the last directory.
+      After `cd /app`, the key `port` means /app/port. A key that begins with a slash is always absolute. Use `cd ..`
+      to go to the parent directory and `cd -` to return to the previous one. Without an argument, cd returns to the
+      top level, where keys are used exactly as typed.
       """,
     examples: ["put /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in
@@ -21,14 +22,15 @@ extension Command {
     }
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
-      invocation.console.writeErrorLine("nothing is in \(Quoting.quoted(directory)) yet")
+      invocation.console.writeErrorLine("there are no keys in \(Quoting.quoted(directory)) yet")
     }
     session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable(asPrefix: false))
   }
 
   package static let printDirectory = Command(
     "pwd", group: .navigation, summary: "Prints the current directory",
-    details: "An empty line is the top, where keys are taken as typed.", examples: ["pwd"], place: .session
+    details: "Prints an empty line at the top level, where keys are used exactly as typed.", examples: ["pwd"],
+    place: .session
   ) { invocation in
     let directory = Data(invocation.viewpoint.directory)
     invocation.report(["key": .key(directory)]) { invocation.console.writeLine(invocation.shownKey(directory)) }

@@ -8,16 +8,17 @@ import ShellOutput
 
 extension Command {
   private static let countOnly = Flag.bool("count-only", short: "c", "count the keys without reading them")
-  private static let order = Flag.choice("sort", default: ListOrder.name, "size and count put the largest entry first")
+  private static let order = Flag.choice(
+    "sort", default: ListOrder.name, "the sort order; sorting by size or count lists the largest entry first")
 
   package static let diskUsage = Command(
-    "du", group: .navigation, summary: "Shows the size and number of keys of each entry in a directory",
+    "du", group: .navigation, summary: "Shows the size and key count of each directory entry",
     parameters: [Parameter("directory", .directory, optional: true)],
     flags: [countOnly, order, Scope.prefix],
     details: """
-      Prints bytes, keys and name; the directory itself comes last. The bytes are those of current keys and values,
-      without the history in the backend file. Reads every value, because etcd does not report sizes; --count-only
-      only counts the keys.
+      Prints the size, number of keys and name of each entry, followed by the total for the directory. Sizes include
+      current keys and values, but not the history stored in the database. Because etcd does not report sizes, du
+      reads every value; use --count-only to avoid this.
       """,
     examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
   ) { invocation in
@@ -26,7 +27,8 @@ extension Command {
     let isMeasured = !invocation[countOnly]
     let order = invocation[order]
     if order == .size, !isMeasured {
-      throw ShellError.badArguments("--count-only reads no sizes to sort by", at: invocation.word(of: countOnly))
+      throw ShellError.badArguments(
+        "--count-only and --sort size cannot be combined", at: invocation.word(of: countOnly))
     }
     var table = UsageTable(invocation: invocation, hasSizes: isMeasured)
     var total = EntryUsage(name: prefix)

@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
@@ -9,11 +10,13 @@ extension Command {
     parameters: [Parameter("pattern", .text), Parameter("directory", .directory, optional: true)],
     flags: [Scope.prefix],
     details: """
-      In a pattern, * stands for anything within a segment, ? for one byte, [a-z] for one of these. A pattern is
-      matched against the last segments of a key: port finds /app/port and /app/db/port, db/* everything in a
-      directory db. One that begins with a slash must match the whole key, and one that ends with a slash finds
-      directories. Reads the name of every key below the
-      directory. The directory may also come first, as in `find /app port`.
+      Lists the keys whose last path segments match the pattern. For example, `port` finds /app/port and /app/db/port,
+      and `db/*` finds the keys in any directory named db. In a pattern, * matches any text within a segment, ?
+      matches one byte, and [a-z] matches one byte in that range.
+
+      A pattern that begins with a slash must match the whole key. A pattern that ends with a slash finds directories.
+      You can also put the directory first, as in `find /app port`. The search reads the name of every key under the
+      directory.
       """,
     examples: ["put /app/db/port 5432", "find port", "find 'd*/port' /app"], effects: .readsKeys, output: .records
   ) { invocation in
@@ -50,16 +53,17 @@ extension Command {
     }
     try await listing.end()
     guard let first = directories.first.first, listing.isEmpty || invocation.audience.hasPerson else { return }
+    let also = listing.isEmpty ? "" : "also "
     if directories.count == 1 {
-      let also = listing.isEmpty ? "" : " too"
-      return invocation.console.writeErrorLine("a directory is named so\(also): ls -r \(Quoting.argument(first))")
+      return invocation.note(
+        "1 directory \(also)matches: \(directories.listed)", run: [invocation.suggestion("ls -r", keys: [first])])
     }
-    let place = prefix.isEmpty ? "" : " \(invocation[Scope.prefix] ? "--prefix " : "")\(Quoting.argument(prefix))"
-    invocation.console.writeErrorLine(
-      """
-      \(directories.count) directories are named so\(listing.isEmpty ? "" : " too"), such as \
-      \(Quoting.quoted(first)): 
-      """
-        + "find \(Quoting.argument(text + [DirectoryPath.separator]))\(place)")
+    let start: SuggestedCommand = invocation[Scope.prefix] && !prefix.isEmpty ? "find --prefix" : "find"
+    var operands = [Data(text + [DirectoryPath.separator])]
+    if invocation.words.count == 2 { operands.append(invocation.argument(forKey: prefix)) }
+    let listAll: SuggestedCommand = "\(start) \(operands: operands)"
+    invocation.note(
+      "\(directories.count) directories \(also)match: \(directories.listed)",
+      run: directories.count > directories.first.count ? [listAll] : [])
   }
 }

@@ -10,12 +10,12 @@ extension Command {
   private static let keysOnly = Flag.bool("keys-only", short: "l", "print only the keys whose values match")
 
   package static let grep = Command(
-    "grep", group: .navigation, summary: "Finds lines in values",
+    "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
     parameters: [Parameter("pattern", .text), Parameter("directory", .directory, optional: true)],
     flags: [ignoresCase, keysOnly, Scope.prefix],
     details: """
-      Prints key:line for every line that matches the pattern, a regular expression. Reads every value below the
-      directory. Searches Kubernetes objects both as kubectl prints them and as they are stored.
+      Prints key:line for every line that matches the pattern, which is a regular expression. The search reads every
+      value under the directory. Kubernetes objects are searched both as YAML and in their stored form.
       """,
     examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
     output: .records
@@ -42,7 +42,7 @@ extension Command {
     try await listing.end()
     if encryptedCount > 0 {
       invocation.console.writeErrorLine(
-        "not searchable, because Kubernetes has encrypted them: \(keyCount(encryptedCount))")
+        "could not search \(keyCount(encryptedCount)) encrypted by Kubernetes")
     }
   }
 }

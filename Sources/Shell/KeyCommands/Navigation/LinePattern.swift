@@ -29,7 +29,7 @@ struct LinePattern {
     } catch {
       throw ShellError(
         "\(word.shown) is not a regular expression", cause: "\(error)",
-        remedy: "put \\ before characters to match literally",
+        remedy: "escape special characters with \\ to match them literally",
         at: word)
     }
     let alternatives = word.bytes.split(separator: UInt8(ascii: "|"), omittingEmptySubsequences: false)

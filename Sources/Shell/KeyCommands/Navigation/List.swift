@@ -7,16 +7,19 @@ import ShellOutput
 
 extension Command {
   private static let isRecursive = Flag.scope("recursive", short: "r", "list every key below the directory")
-  private static let isLong = Flag.bool("long", short: "l", "with the size of each value, its revision and its lease")
+  private static let isLong = Flag.bool("long", short: "l", "also show each key's value size, revision and lease")
 
   package static let ls = Command(
     "ls", group: .navigation, summary: "Lists the keys and directories in a directory",
     parameters: [Parameter("directory", .directory, optional: true)],
     flags: [isRecursive, isLong],
     details: """
-      A directory is a prefix that ends with a slash, and is listed with the slash. The cost depends on the number of
-      entries, not on the number of keys below them. With -l it reads the values, because etcd does not report sizes.
-      A key that has the directory's own name, with the slash, is listed by that whole name; in a script, on standard error.
+      A directory is a key prefix that ends with a slash, and is listed with that slash. Listing takes time in
+      proportion to the number of entries, however many keys the subdirectories contain. With -l, the values are read
+      too, because etcd does not report sizes.
+
+      If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
+      a script, that key is reported on standard error instead.
       """,
     examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
   ) { invocation in
@@ -36,8 +39,8 @@ extension Command {
           listing.add(entry)
           continue
         }
-        invocation.console.writeErrorLine(
-          "there is also a key with the directory's name: get \(Quoting.argument(entry))")
+        invocation.note(
+          "there is also a key with the same name as the directory", run: [invocation.suggestion("get", keys: [entry])])
         isKey = true
       }
     }

@@ -9,9 +9,10 @@ extension Command {
   private static let depth = Flag.integer("depth", short: "L", "descend at most this many levels")
 
   package static let tree = Command(
-    "tree", group: .navigation, summary: "Shows the directories and keys below a directory as a tree",
+    "tree", group: .navigation, summary: "Shows directories and keys as a tree",
     parameters: [Parameter("directory", .directory, optional: true)],
-    flags: [depth, Scope.prefix], details: "A dot stands for a key that has its directory's name, with the slash.",
+    flags: [depth, Scope.prefix],
+    details: "A key that has the same name as its directory, such as /app/, is shown as a dot.",
     examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], effects: .readsKeys, output: .lines
   ) { invocation in
     let directory = invocation.directory(at: 0)

@@ -9,11 +9,13 @@ extension Command {
     "at", group: .revisions, summary: "Reads the store as it was at a revision",
     parameters: [Parameter("revision", .revision, optional: true)],
     details: """
-      From then on, commands read keys as they were at that revision, and commands that write are refused. -3 goes
-      three revisions back, now returns. Without a revision, prints the one in use.
+      Makes the following commands read keys as they were at the specified revision. Writes are refused until you
+      return to the present with `at now`. A negative number is relative: `at -3` goes back three revisions. Without
+      an argument, prints the revision in use.
 
-      At the prompt, 5m is five minutes ago, and 10:00 or 10:00:30 the last time that clocks showed this. etcd keeps no
-      times: a prompt notes them about once a second while it is open.
+      At the prompt you can also specify a time: 5m means five minutes ago, and 10:00 or 10:00:30 is a time of day
+      within the last 24 hours. Because etcd does not store timestamps, the prompt records the current revision about
+      once a second while it is open.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "at -1", "get /app/port", "at now"], place: .session,
     checkForm: { invocation in

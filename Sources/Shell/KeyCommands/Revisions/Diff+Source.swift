@@ -12,8 +12,8 @@ extension Comparer {
   func showDifferences(from source: Word, isPrefix: Bool, keysOnly: Bool) async throws -> Bool {
     guard invocation.words.count <= 1 else {
       throw ShellError.badArguments(
-        "with --with, diff takes one key",
-        remedy: "a revision follows the key: \(Quoting.argument(invocation.words[0].bytes))@-1",
+        "`diff --with` takes only one key",
+        remedy: "to specify a revision, append it to the key, as in `KEY@-1`",
         at: invocation.words[1])
     }
     let importer = try Importer(

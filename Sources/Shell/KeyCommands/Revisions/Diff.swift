@@ -7,11 +7,11 @@ import ShellOutput
 
 extension Command {
   private static let keysOnly = Flag.bool(
-    "keys-only", "with --prefix or --with: only the keys, each after - (removed), + (added) or ~ (changed)")
+    "keys-only", "list only key names, marked - (removed), + (added) or ~ (changed); applies to --prefix and --with")
 
   private static let source = Flag.file(
-    "with", "compare with a source of import: a file, folder, backup or context:NAME")
-  static let setsStatus = Flag.bool("exit-code", "end with status 4 if there are differences")
+    "with", "compare with a file, a local directory, a backup or another cluster (context:NAME)")
+  static let setsStatus = Flag.bool("exit-code", "exit with status 4 if there are differences")
 
   package static let diff = Command(
     "diff", group: .revisions, summary: "Compares two revisions or keys, or keys and a backup",
@@ -19,28 +19,33 @@ extension Command {
       Parameter("key", .pastKey, optional: true), Parameter("from", .revision, optional: true),
       Parameter("to", .revision, optional: true),
     ],
-    flags: Flag.list(Scope.prefix, keysOnly, setsStatus, source) + KeyFileFlags.all,
+    flags: Flag.list(Scope.prefix, keysOnly, setsStatus, source) + KeyFileFlags.ofDiff
+      + Flag.list(Flag.revision("rev", "the revision to compare from; -3 means three revisions ago")),
     details: """
-      With a key alone, shows its last change.
+      With only a key, shows the key's most recent change. Lines that begin with - are from the old version, and lines
+      that begin with + are from the new version.
 
-      A revision is a number, now, or -N for N revisions back, and may follow the key: /app/port@3. Without a second
-      revision, compares with now. These are the same:
+      To compare specific revisions, pass a revision number, `now`, or -N for N revisions ago. The second revision
+      defaults to `now`. You can also append a revision to a key, so these commands are equivalent:
 
-        diff /app/port 3 5        diff /app/port@3 /app/port@5
+        diff /app/port 3 5
+        diff /app/port@3 /app/port@5
 
-      With --with and a key, the first side is what `import` would read there, and the key is a name as for `import`:
+      At the prompt, you can use a time instead of a revision: `diff --prefix /app/ 5m` shows the changes of the last
+      five minutes.
 
-        diff /app/ --with backup.db        diff '/registry/*/shop/' --with context:prod --keys-only
+      Use --with to compare the cluster with any source that `import` can read. If you specify a key, directory or
+      pattern, the source is shown as the old version and the cluster as the new version:
 
-      Without a key, or with --prune, it shows what `import` would change with the same flags. The first side is then
-      the cluster:
+        diff /app/ --with backup.db
+        diff '/registry/*/shop/' --with context:prod --keys-only
+
+      Without a key, or with --prune, diff instead previews what `import` would change with the same flags, so the
+      cluster is shown as the old version:
 
         diff --with config --into /app --prune --exit-code
 
-      Lines that begin with - are from the first revision, those with + from the second. At the prompt, a time can stand
-      for a revision: diff --prefix /app/ 5m shows the changes of the last five minutes.
-
-      On a terminal and with -w yaml, Kubernetes objects are compared as kubectl prints them.
+      At a terminal, or with -w yaml, Kubernetes objects are compared in the form that kubectl prints.
       """,
     examples: [
       "put /app/port 8080", "put /app/port 8081", "diff /app/port", "diff /app/port@2 /app/port@3",
@@ -67,7 +72,8 @@ extension Command {
         from: Word(path), isPrefix: invocation[Scope.prefix], keysOnly: invocation[keysOnly])
     }
     if invocation.words.isEmpty {
-      throw ShellError.badArguments("diff needs a key, or --with", remedy: "usage: \(invocation.command.usage)")
+      throw ShellError.badArguments(
+        "diff needs a key, or --with", remedy: "use the form `diff KEY` or `diff --with SOURCE`")
     }
     for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes) + KeyFileFlags.ofMaps where invocation.isGiven(flag)
     {
@@ -77,7 +83,9 @@ extension Command {
     let differences = Differences(invocation)
     if invocation[Scope.prefix] {
       guard old.key == new.key else {
-        throw ShellError.badArguments("--prefix compares one prefix at two revisions", at: invocation.words[1])
+        throw ShellError.badArguments(
+          "--prefix compares one prefix at two revisions; it cannot compare two different prefixes",
+          at: invocation.words[1])
       }
       var changes = KeyChanges(KeyRange(prefix: old.key), on: invocation.etcd, from: old.revision, to: new.revision)
       var isDifferent = false
@@ -142,8 +150,10 @@ struct Comparer {
     }
     guard let first = sides.first, sides.count <= 2 else {
       throw ShellError.badArguments(
-        sides.isEmpty ? "diff needs a revision" : "diff compares two revisions, and this is a third",
-        remedy: "for example diff \(isPrefix ? "--prefix " : "")\(Quoting.argument(key))@-1", at: invocation.words.last)
+        sides.isEmpty ? "diff needs a revision" : "diff compares two revisions, but three were specified",
+        remedy: "for example, compare with the previous revision",
+        run: [invocation.suggestion(isPrefix ? "diff --prefix --rev -1" : "diff --rev -1", keys: [key])],
+        at: invocation.words.last)
     }
     return (first, sides.count == 2 ? sides[1] : (key, invocation.viewpoint.revision))
   }

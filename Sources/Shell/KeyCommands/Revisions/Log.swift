@@ -9,13 +9,15 @@ extension Command {
   private static let limit = Flag.integer("limit", "show only this many of the newest changes")
 
   package static let log = Command(
-    "log", group: .revisions, summary: "Shows the changes of a key that are still kept",
+    "log", group: .revisions, summary: "Shows the change history of a key",
     parameters: [Parameter("key", .key), .start],
     flags: [Scope.prefix, limit, WholeValues.flag],
     details: """
-      The newest change comes last. The label before each, such as /app/port@3, can be given to diff and revert. A
-      terminal gets what has changed, and the prompt adds the time if it knows it. The node reads its whole history for this, which takes long if it is never
-      compacted.
+      Lists the changes since the last compaction, oldest first. Each change has a label, such as /app/port@3, that
+      you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown, and the
+      prompt adds the time of the change if it is known.
+
+      The server scans its whole history for this command, which can be slow if the history is never compacted.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"], output: .plain
   ) { invocation in

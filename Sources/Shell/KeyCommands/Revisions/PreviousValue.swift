@@ -30,14 +30,16 @@ extension Invocation {
     guard extent.isCertain else {
       throw ShellError(
         "no previous value of \(name) is known", cause: KeyHistory.uncertaintyReason,
-        remedy: "name a revision; `log \(Quoting.argument(key))` shows those found", at: words.first)
+        remedy: "choose a revision from the key's history and specify it with --rev",
+        run: [suggestion("log", keys: [key])], at: words.first)
     }
     if let deletion { return deletion - 1 }
     guard let present else { throw await missingKey(key, at: now) }
     throw ShellError(
       "\(name) has no previous value"
         + (extent.compacted > 0 ? " since the compaction at revision \(extent.compacted)" : ""),
-      cause: "it was created in revision \(present.createRevision)", status: ExitStatus.badFeature, at: words.first)
+      cause: "the key was created in revision \(present.createRevision)", status: ExitStatus.badFeature, at: words.first
+    )
   }
 }
 

@@ -7,19 +7,23 @@ import ShellOutput
 
 extension Command {
   private static let prefix = Flag.scope(
-    "prefix", "all keys with this prefix, removing those that did not exist then")
+    "prefix", "revert all keys with this prefix, deleting keys that did not exist at the revision")
 
   package static let revert = Command(
     "revert", group: .revisions, summary: "Restores the values that keys had at a revision",
     parameters: [Parameter("key", .pastKey), .start],
-    flags: [prefix, DryRun.described("show what would change, and change nothing"), Confirmation.yes],
+    flags: [
+      prefix, DryRun.described("show the changes without writing them"), Confirmation.yes,
+      Flag.revision("rev", "the revision to restore; -3 means three revisions ago"),
+    ],
     details: """
-      With a key alone, restores its previous value, also after a deletion. At the prompt, shows what changes, and asks
-      before it replaces a value that this session has not written.
+      With only a key, restores the key's previous value, even if the key was deleted. Specify a revision to restore
+      an older value. The prompt shows the change, and asks for confirmation before it replaces a value that another
+      client wrote.
 
-      Writes the old values as a new revision, and keeps the history. Up to 128 changes are made in one transaction.
-      Never overwrites a change that another client makes in the meantime. A key gets its old lease back if that has
-      not ended.
+      The old values are written as a new revision, so the history is preserved. Each transaction contains up to 128
+      changes, and concurrent changes by other clients are never overwritten. A key is reattached to its old lease if
+      that lease still exists.
       """,
     examples: [
       "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
@@ -31,7 +35,11 @@ extension Command {
     if typed == 0 || typed == nil && isPrefix {
       throw ShellError.badArguments(
         "revert needs a revision",
-        remedy: "for example revert \(isPrefix ? "--dry-run --prefix " : "")\(Quoting.argument(key))@-1",
+        remedy: "for example, preview a revert to the previous revision",
+        run: [
+          invocation.suggestion(
+            isPrefix ? "revert --dry-run --prefix --rev -1" : "revert --dry-run --rev -1", keys: [key])
+        ],
         at: invocation.words[0])
     }
     let now = try await invocation.etcd.currentRevision()
@@ -61,7 +69,7 @@ extension Command {
           try await plan.revertOneKey(changes, as: done)
         }
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
-      throw ShellError.noSpace(error, savedBy: invocation.session.rescueLines(for: revision))
+      throw ShellError.noSpace(error, restoring: revision, in: invocation.session)
     }
     guard let outcome else { return }
     let count = outcome.summary.stepCount
@@ -80,7 +88,7 @@ extension Plan {
     let lines = invocation.lines(of: change, after: change.kind.sign + Quoting.quoted(change.key))
     let journal = invocation.session.withWriteLog { $0.journal }
     if let old = change.old, !journal.hasWritten(old) {
-      let text = "this session has not written the value of revision \(old.modRevision). \(survey.summary.text)?"
+      let text = "another client wrote the current value (revision \(old.modRevision)); \(survey.summary.text)?"
       try await invocation.confirm(Question(text, facts: lines))
     } else if Question.askInView != nil {
       try await invocation.confirm(Question("restore this value?", facts: lines))

@@ -6,18 +6,19 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  fileprivate static let isPartial = Flag.bool("partial", "take back what can be, and leave the rest of that command")
+  fileprivate static let isPartial = Flag.bool("partial", "undo as much of the command as possible, and skip the rest")
 
   package static let undo = Command(
-    "undo", group: .revisions, summary: "Takes back this session's writes, the last one first",
+    "undo", group: .revisions, summary: "Undoes this session's most recent write",
     flags: [isPartial.flag] + Plan.flags,
     details: """
-      Restores the keys as they were before the command, from the store's history. Changes nothing if another client has
-      written one of them since, or if its lease has ended. At the prompt, takes back one typed line, also if that ran
-      several commands, and asks unless it is the line before and has written one key.
+      Restores the keys to their state before the last command that wrote to them, using etcd's history. Repeat undo
+      to go further back. At the prompt, undo reverses one whole input line, even if that line ran several commands.
+      It asks for confirmation, except when you undo a single-key write from the previous line.
 
-      Stops at a command that got no answer, or that changed leases, locks, users, members or the history. Only --partial
-      gets past it.
+      Nothing is changed if another client has since written one of the keys, or if a key's lease has expired. A
+      command cannot be undone if etcd did not confirm it, or if it changed leases, locks, users, members or the
+      history. Use --partial to skip whatever cannot be undone.
       """,
     examples: ["put /app/port 8080", "del /app/port", "undo"], effects: .undoes, place: .session
   ) { invocation in
@@ -26,27 +27,35 @@ extension Command {
       let others = log.otherClusters.joined(separator: " and ")
       throw ShellError(
         "this session has no write to take back" + (others.isEmpty ? "" : " on this cluster"),
-        cause: others.isEmpty ? nil : "it has written to \(others), and undo works there after switching back",
-        remedy: "revert KEY restores a key's previous value")
+        plainly: "there is nothing to undo \(others.isEmpty ? "in this session" : "on this cluster")",
+        cause: others.isEmpty ? nil : "this session wrote to \(others); switch back to undo those writes",
+        remedy: "use `revert KEY` to restore a key's previous value")
     }
     if let obstacle = write.obstacle, !invocation[isPartial] {
+      let remedy =
+        write.commits.isEmpty
+        ? "skip this command, so that the next `undo` applies to the command before it"
+        : "undo only the key changes that etcd confirmed"
+      let partial: SuggestedCommand = invocation[DryRun.flag] ? "undo --partial --dry-run" : "undo --partial"
+      if obstacle == .irreversible {
+        throw ShellError(
+          "\(write.title) cannot be taken back", plainly: "`\(write.title)` cannot be undone",
+          cause: "the command changed something other than keys", remedy: remedy, run: [partial])
+      }
       throw ShellError(
-        obstacle == .irreversible
-          ? "\(write.title) cannot be taken back" : "it is not known what \(write.title) has written",
-        cause: obstacle == .irreversible
-          ? "it changed more than keys" : "etcd did not confirm it; `log KEY` shows what happened",
-        remedy: write.commits.isEmpty
-          ? "undo --partial leaves it as it is, so that the next undo reaches the command before"
-          : "undo --partial takes back the writes that were confirmed")
+        "it is not known what \(write.title) has written",
+        plainly: "`\(write.title)` cannot be undone, because its outcome is unknown",
+        cause: "etcd did not confirm the write; `log KEY` shows whether it was applied", remedy: remedy, run: [partial])
     }
     do {
       try await undoWrite(write, of: log, by: invocation)
     } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
-        "\(write.title) can no longer be taken back", cause: "the values from before it have been compacted away",
-        remedy: "a backup may have them: see `help recovery`")
+        "\(write.title) can no longer be taken back", plainly: "`\(write.title)` can no longer be undone",
+        cause: "a compaction removed the previous values",
+        remedy: "restore the values from a backup; see `help recovery`")
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
-      throw write.revisionBefore.map { ShellError.noSpace(error, savedBy: invocation.session.rescueLines(for: $0)) }
+      throw write.revisionBefore.map { ShellError.noSpace(error, restoring: $0, in: invocation.session) }
         ?? error
     }
   }
@@ -56,7 +65,9 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   let journal = log.journal
   let reversal = Reversal(of: write, in: journal, on: invocation.etcd, isPartial: invocation[Command.isPartial])
   let changes = ChangeSet { take in
-    do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal { throw ShellError(refusal) }
+    do { try await reversal.changes.walk(take) } catch let refusal as Reversal.Refusal {
+      throw ShellError(refusal, of: invocation)
+    }
   }
   let plan = Plan(invocation: invocation)
   if try await plan.showIfDryRun(changes) { return }
@@ -66,34 +77,44 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   let isExpected = write.line == log.expectedLine
   let isAsked = invocation.asks && planned.stepCount > (isExpected ? 1 : 0)
   if isAsked {
-    let doubt = isExpected ? "" : "the last write is from an earlier line. "
+    let command = isExpected ? "`\(write.title)`" : "the earlier `\(write.title)` command"
     try await invocation.confirm(
-      await survey.question("\(doubt)take back \(write.title): \(planned.text)?", by: invocation))
+      await survey.question("undo \(command) (this will \(planned.text))?", by: invocation))
   }
-  let outcome = try await plan.write(survey.changes, as: "taken back", total: planned.stepCount) {
+  let outcome = try await plan.write(survey.changes, as: "restored", total: planned.stepCount) {
     journal.noteRestored($0, at: $1)
   }
   journal.removeLast(wholeLine: invocation.session.isAttended)
   invocation.session.withWriteLog { $0.noteUndone(write) }
   if !isAsked { (invocation.session.isAttended ? survey.lines : planned.firstKeys).forEach(invocation.announce) }
   if write.obstacle == .unknownOutcome, !write.commits.isEmpty {
-    invocation.console.writeErrorLine("warning: the writes that etcd did not confirm stay, if they were made")
+    invocation.console.writeErrorLine("warning: any writes that etcd applied but did not confirm were not undone")
   }
   let count = outcome.summary.stepCount
+  let sentence =
+    if invocation.audience == .person {
+      write.commits.isEmpty
+        ? "skipped `\(write.title)` without undoing it" : "undid `\(write.title)`: \(keyCount(count))"
+    } else {
+      write.commits.isEmpty ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(count))"
+    }
   invocation.report(
-    write.commits.isEmpty ? "left \(write.title) as it is" : "took back \(write.title): \(keyCount(count))",
+    sentence,
     ["command": .text(write.title), "keys": .count(count)] + outcome.fields)
 }
 
 extension ShellError {
   /// The usual remedy would destroy the values that the user is trying to get back.
-  static func noSpace(_ error: any Error, savedBy line: String) -> ShellError {
+  static func noSpace(_ error: any Error, restoring revision: Int64, in session: Session) -> ShellError {
     var failure = ShellError(any: error)
-    failure.remedy = "save the old values first, with \(line): `fix nospace` frees space, but compacts them away"
+    failure.remedy = "`fix nospace` frees space but discards the history, so save the old values first"
+    // The empty prefix covers all keys only at the top level.
+    failure.commands = session.viewpoint.directory.isEmpty ? [] : ["cd"]
+    failure.commands.append("export '' --rev \(revision) > before.ndjson")
     return failure
   }
 
-  fileprivate init(_ refusal: Reversal.Refusal) {
+  fileprivate init(_ refusal: Reversal.Refusal, of invocation: Invocation) {
     let name = Quoting.quoted(refusal.key)
     let message =
       switch refusal.reason {
@@ -102,7 +123,16 @@ extension ShellError {
       case .expired: "\(name) has ended with its lease since"
       case .leaseEnded: "the lease of \(name) has ended, so the key would never expire"
       }
+    let reason =
+      switch refusal.reason {
+      case .changed: "\(name) was modified afterwards"
+      case .deleted: "\(name) was deleted afterwards"
+      case .expired: "\(name) has expired"
+      case .leaseEnded: "the lease of \(name) no longer exists, so the restored key would never expire"
+      }
     self.init(
-      message, remedy: "log \(Quoting.argument(refusal.key)) shows its values; undo --partial leaves such keys out")
+      message, plainly: "cannot undo the last write: \(reason)",
+      remedy: "use `undo --partial` to skip this key, or check its history first",
+      run: [invocation.suggestion("log", keys: [refusal.key])])
   }
 }

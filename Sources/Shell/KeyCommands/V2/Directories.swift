@@ -3,11 +3,11 @@ import ShellCore
 
 extension Command {
   package static let mkdir = Command(
-    "mkdir", group: .v2, summary: "Checks that no directory or key has this name; writes nothing",
+    "mkdir", group: .v2, summary: "Checks that a directory name is unused; writes nothing",
     parameters: [Parameter("directory", .key)],
     details: """
-      Directories need not be created: `set /app/port 8080` is enough for /app/ to exist. This command is for scripts
-      written for etcdctl v2. It fails with error 105 and exit status 4 if a directory or key of that name exists.
+      This command exists for scripts written for etcdctl v2. You do not need to create directories: /app/ exists as
+      soon as it contains a key. Fails with error 105 and exit status 4 if a directory or key with this name exists.
       """,
     examples: ["mkdir /new"], effects: .readsKeys
   ) { invocation in
@@ -25,8 +25,9 @@ extension Command {
     "rmdir", group: .v2, summary: "Checks that a directory is empty; writes nothing",
     parameters: [Parameter("directory", .key)],
     details: """
-      The counterpart of mkdir. It fails with exit status 4 if the directory is not empty (error 108) or is a key
-      (error 104). `rm --recursive` removes a directory and everything in it.
+      This command exists for scripts written for etcdctl v2. Fails with exit status 4 if the directory is not empty
+      (error 108) or if the name is a key (error 104). Use `rm --recursive` to remove a directory and everything in
+      it.
       """,
     examples: ["rmdir /new"], effects: .readsKeys
   ) { invocation in
@@ -34,7 +35,8 @@ extension Command {
     let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.directoryNotEmpty(directory).error(
-        at: revision, word: invocation.words[0], remedy: "`rm --recursive` removes a directory and everything in it")
+        at: revision, word: invocation.words[0],
+        remedy: "use `rm --recursive` to remove a directory and everything in it")
     }
     if file != nil { throw V2Error.notADirectory(directory).error(at: revision, word: invocation.words[0]) }
   }

@@ -3,20 +3,21 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 // The writing commands of etcdctl v2, on the v3 store. Keys are stored as typed.
 
 extension Command {
   private static let keyAndValue = [Parameter("key", .key), Parameter("value", .value)]
 
-  private static let swapWithValue = Flag.bytes("swap-with-value", "only when the key has this value")
+  private static let swapWithValue = Flag.bytes("swap-with-value", "write only if the key has this value")
   private static let swapWithIndex = Flag.integer(
-    "swap-with-index", "only when the key was last modified at this revision")
+    "swap-with-index", "write only if the key was last modified at this revision")
 
   package static let set = Command(
     "set", group: .v2, summary: "Writes a value to a key, and prints it", parameters: keyAndValue,
     flags: [PutFlags.timeToLive, swapWithValue, swapWithIndex],
-    details: "Fails with exit status 4 if a condition does not hold (error 101) or the key is missing (error 100).",
+    details: "Fails with exit status 4 if a condition is not met (error 101) or the key is missing (error 100).",
     examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys, output: .plain
   ) { invocation in
     let writer = V2Writer(invocation: invocation)
@@ -42,20 +43,22 @@ extension Command {
   }
 
   private static let isRecursive = Flag.scope("recursive", short: "r", "remove the directory and everything in it")
-  private static let withValue = Flag.bytes("with-value", "only when the key has this value")
-  private static let withIndex = Flag.integer("with-index", "only when the key was last modified at this revision")
+  private static let withValue = Flag.bytes("with-value", "remove only if the key has this value")
+  private static let withIndex = Flag.integer("with-index", "remove only if the key was last modified at this revision")
 
   package static let rm = Command(
-    "rm", group: .v2, summary: "Removes a key, or with --recursive a directory",
+    "rm", group: .v2, summary: "Removes a key or, with --recursive, a directory",
     parameters: [Parameter("key", .key)],
-    flags: Flag.list(isRecursive, withValue, withIndex) + Plan.flags,
-    details: "Prints the value that the key had. Fails with error 100 and exit status 4 if the key is missing.",
+    flags: Flag.list(isRecursive, withValue, withIndex) + Plan.deletionFlags,
+    details: "Prints the deleted value. Fails with error 100 and exit status 4 if the key is missing.",
     examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain
   ) { invocation in
     let writer = V2Writer(invocation: invocation)
     let condition = try writer.condition(value: withValue, index: withIndex)
     if let index = invocation.given(withIndex), index < 1 {
-      throw ShellError("--with-index \(index): expected a number from 1 on", at: invocation.word(of: withIndex))
+      throw ShellError(
+        "--with-index \(index): expected a number from 1 on",
+        plainly: "--with-index must be at least 1, but is \(index)", at: invocation.word(of: withIndex))
     }
     let key = Data(invocation.words[0].bytes)
     for scope in [isRecursive, Scope.prefix] where invocation[scope] {
@@ -77,9 +80,10 @@ private struct V2Writer {
     where invocation.words[0].bytes == invocation.viewpoint.key(Array(setting.name.utf8))
       && setting.values.contains(invocation.words[1].text)
     {
-      let rest = "\(setting.name) \(invocation.words[1].text)"
       throw .badArguments(
-        "set writes keys, and \(setting.name) is a setting", remedy: ":set \(rest), or for a key: put \(rest)",
+        "`set` writes keys, but \(setting.name) is the name of a setting",
+        remedy: "use `put` to write a key with this name, or `:set` to change the setting",
+        run: [":set \(setting.name) \(invocation.words[1].text)"],
         at: invocation.words[0])
     }
   }
@@ -129,13 +133,15 @@ private struct V2Writer {
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
       try await invocation.show(.deleteRange(response)) {
-        invocation.console.write("PrevNode.Value: ")
+        let isForPerson = invocation.audience == .person
+        invocation.console.write(isForPerson ? "deleted \(Quoting.quoted(key)); its value was: " : "PrevNode.Value: ")
         try await invocation.show(.range(.with { $0.kvs = response.prevKvs }, valueOnly: true))
       }
     case .refused(let current, let revision):
       if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {
         throw V2Error.notAFile(key).error(
-          at: revision, word: invocation.words[0], remedy: "`rm --recursive` removes a directory and everything in it")
+          at: revision, word: invocation.words[0],
+          remedy: "use `rm --recursive` to remove a directory and everything in it")
       }
       throw condition.failure(of: key, current).error(at: revision, word: invocation.words[0])
     }
@@ -158,7 +164,9 @@ private struct V2Writer {
           $0.header = response.header
           $0.deleted = deleted
         })
-    ) {}
+    ) {
+      if invocation.audience == .person { invocation.console.writeLine("deleted \(keyCount(Int(deleted)))") }
+    }
   }
 }
 

@@ -23,11 +23,11 @@ package enum V2Error {
   private var plainText: String {
     func shown(_ key: Data) -> String { Quoting.quoted(key) }
     return switch self {
-    case .keyNotFound(let key): "no key \(shown(key))"
+    case .keyNotFound(let key): "key \(shown(key)) not found"
     case .compareFailed(let expected, let actual): "expected \(expected), but found \(actual)"
     case .notAFile(let key): "\(shown(key)) is a directory"
-    case .notADirectory(let key): "\(shown(key)) is a key, and not a directory"
-    case .keyAlreadyExists(let key): "\(shown(key)) exists already"
+    case .notADirectory(let key): "\(shown(key)) is a key, not a directory"
+    case .keyAlreadyExists(let key): "\(shown(key)) already exists"
     case .directoryNotEmpty(let key): "\(shown(key)) is not empty"
     }
   }

@@ -9,12 +9,12 @@ extension Command {
   private static let timeLimit = Flag.duration("timeout", "give up after this time")
 
   package static let awaitChanges = Command(
-    "await", group: .watches, summary: "Waits for changes of a key, and shows them",
+    "await", group: .watches, summary: "Waits for a key to change and shows the changes",
     parameters: [Parameter("key", .key), .start],
     flags: [Scope.prefix, changeCount, timeLimit, WholeValues.flag],
     details: """
-      Like watch, but ends by itself: with success after the given number of changes, with status 5 when the time is
-      up. With --rev, no change is missed between two commands.
+      Works like `watch`, but exits successfully after --count changes. If --timeout elapses first, it exits with
+      status 5. Use --rev to include changes that happened before the command started.
       """,
     examples: ["put /jobs/1/state done", "await /jobs/1/state --rev 2 --timeout 30s"], effects: .waits, output: .plain
   ) { invocation in

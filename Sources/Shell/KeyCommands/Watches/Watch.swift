@@ -11,33 +11,37 @@ import Synchronization
 extension Command {
   private static let watchesInteractively = Flag.bool(
     "interactive", short: "i", "read the watches to create from standard input")
-  fileprivate static let previous = Flag.bool("prev-kv", "with the value that each change replaced")
+  fileprivate static let previous = Flag.bool("prev-kv", "also print the value that each change replaced")
   fileprivate static let progress = Flag.bool(
-    "progress-notify", "let the server report its revision while nothing changes")
+    "progress-notify", "ask the server to report its current revision periodically while no keys change")
   fileprivate static let settle = Flag.duration(
-    "settle", "run the program at the start, and then whenever the keys have changed and been left alone for this time")
+    "settle",
+    "run the program once at startup, then after each burst of changes, once the keys have been quiet for this long")
 
   package static let watch = Command(
-    "watch", group: .watches, summary: "Shows the changes of keys as they happen",
+    "watch", group: .watches, summary: "Shows changes to keys as they happen",
     parameters: [
       Parameter("key", .key, optional: true), Parameter("range_end", .key, optional: true),
       Parameter("command", .text, optional: true, repeated: true),
     ],
     flags: [watchesInteractively, Scope.prefix, Revision.start, previous, progress, settle, WholeValues.flag],
     details: """
-      Prints each event: PUT or DELETE, the key, its value. A terminal gets what has changed, with the time and the
-      revision, and no more than 50 events in a second; the others are counted. Ctrl-C ends it. With a trailing &
-      it runs in the background. A program after -- runs for each event, with ETCD_WATCH_KEY, ETCD_WATCH_VALUE,
-      ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION in its environment.
+      Prints the type (PUT or DELETE), key and value of each event until you press Ctrl-C. End the command with & to
+      run it in the background. After a lost connection, the watch resumes where it stopped.
 
-      With --settle, the program runs once at the start and once after each burst of changes, never twice at once. It
-      gets no event, and none is printed. Changes that don't pause wait for at most \(Bursts.lengthMax) times the duration. If the program
-      fails, the watch ends. It also runs after an outage or a restore, and finds the cluster in ETCH_ENDPOINTS.
+      At a terminal, each event shows the time, the revision and the part of the value that changed. At most 50 events
+      per second are displayed; the rest are only counted.
 
-      After a lost connection, the watch resumes where it stopped.
+      To run a program for each event, put it after --. The program receives the environment variables ETCD_WATCH_KEY,
+      ETCD_WATCH_VALUE, ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION.
 
-      With -i, each input line creates a watch, as in `watch --prefix /app/`, or asks all watches how far they have
-      come: `progress`.
+      With --settle, the program instead runs once at startup, once after each burst of changes, and after an outage
+      or a restore. Runs never overlap. Events are neither printed nor passed to the program, which can read the keys
+      from the cluster in ETCH_ENDPOINTS. If the keys never stop changing, the program runs after \(Bursts.lengthMax)
+      times the --settle duration. The watch stops if the program fails.
+
+      With -i, commands are read from standard input: a line such as `watch --prefix /app/` starts a watch, and
+      `progress` asks every watch to report its current revision.
       """,
     examples: ["watch --prefix /app/ &", "watch --prefix /app/ --settle 1s -- true &"],
     effects: [.keepsRunning, .runsPrograms, .readsInput],
@@ -79,7 +83,7 @@ extension Command {
       return
     }
     // The person at the prompt waits, even if a file gets the events.
-    if invocation.audience.hasPerson { invocation.console.writeErrorLine("\(title); Ctrl-C ends it") }
+    if invocation.audience.hasPerson { invocation.console.writeErrorLine("\(title); press Ctrl-C to stop") }
     try await watch.follow(stream, running: program)
   }
 }
@@ -107,6 +111,7 @@ struct Watch {
       } catch var ended as ShellError {
         ended.cause = error.cause
         ended.remedy = error.remedy
+        ended.commands = error.commands
         throw ended
       }
       throw error
@@ -158,12 +163,13 @@ struct Watch {
         "bad number of arguments (found separator --, but no commands)", at: invocation.words.last)
     }
     if program.isEmpty, let word = invocation.flags.word(of: Command.settle) {
-      throw ShellError.badArguments("--settle needs a program", remedy: "name it after --", at: word)
+      throw ShellError.badArguments("--settle needs a program", remedy: "specify the program after --", at: word)
     }
     guard (1...2).contains(keys) else {
       throw ShellError.badArguments(
         "bad number of arguments", plainly: keys == 0 ? "watch needs a key" : "watch takes a key, or two for a range",
-        remedy: "usage: \(invocation.command.usage); put -- before the command", at: invocation.words.last)
+        remedy: "use the form `watch KEY [RANGE_END]`; to run a program for each event, put -- before its name",
+        at: invocation.words.last)
     }
     if keys == 2, invocation[Scope.prefix] {
       throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: invocation.words[1])
@@ -212,7 +218,7 @@ struct Watch {
       var error = ShellError.watchEnded
       if response.compactRevision > 0 {
         error.cause = "the history before revision \(response.compactRevision) was compacted"
-        error.remedy = "watch from revision \(response.compactRevision) on: --rev \(response.compactRevision)"
+        error.remedy = "add `--rev \(response.compactRevision)` to watch from the oldest available revision"
       }
       throw error
     }

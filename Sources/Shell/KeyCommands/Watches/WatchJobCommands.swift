@@ -5,10 +5,14 @@ import ShellOutput
 extension Command {
   package static let watches = Command(
     "watches", aliases: ["jobs"], group: .watches, summary: "Lists the background jobs",
-    details: "watch, lock, elect and lease keep-alive start one when & follows.",
+    details: "To start a background job, end a `watch`, `lock`, `elect` or `lease keep-alive` command with &.",
     examples: ["watch --prefix /app/ &", "watches"], output: .list, place: .session
   ) { invocation in
-    for job in invocation.session.jobs.all {
+    let jobs = invocation.session.jobs.all
+    if jobs.isEmpty, invocation.audience == .person {
+      invocation.console.writeErrorLine("no background jobs are running")
+    }
+    for job in jobs {
       invocation.reportRow(["job": .count(job.number), "title": .text(job.title)]) {
         invocation.console.writeLine("[\(job.number)] \(job.title)")
       }
@@ -16,8 +20,10 @@ extension Command {
   }
 
   package static let foreground = Command(
-    "fg", group: .watches, summary: "Brings a background job to the foreground; Ctrl-C ends it",
-    parameters: [Parameter("watch", .watch, optional: true)], examples: ["watch --prefix /app/ &", "fg 1"],
+    "fg", group: .watches, summary: "Brings a background job to the foreground",
+    parameters: [Parameter("watch", .watch, optional: true)],
+    details: "Without a job number, selects the most recent job. Press Ctrl-C to stop the job.",
+    examples: ["watch --prefix /app/ &", "fg 1"],
     effects: .keepsRunning, place: .session
   ) { invocation in
     let jobs = invocation.session.jobs
@@ -27,19 +33,20 @@ extension Command {
     } else if let last = jobs.all.last {
       job = last
     } else {
-      throw ShellError("no job is running", remedy: "watch KEY & starts one")
+      throw ShellError("no job is running", remedy: "start a background job with `watch KEY &`")
     }
     invocation.console.writeErrorLine("[\(job.number)] \(job.title)")
     await jobs.waitForEnd(of: job)
     try Task.checkCancellation()
   }
 
-  private static let allJobs = Flag.bool("all", "end every job")
+  private static let allJobs = Flag.bool("all", "stop all background jobs")
 
   package static let unwatch = Command(
-    "unwatch", group: .watches, summary: "Ends watches in the background, and releases locks",
+    "unwatch", group: .watches, summary: "Stops background jobs and releases their locks",
     parameters: [Parameter("watch", .watch, optional: true, repeated: true)], flags: [allJobs],
-    details: "Without a number, ends the only job.", examples: ["watch --prefix /app/ &", "unwatch 1"],
+    details: "Takes the job numbers that `watches` lists. You can omit the number if only one job is running.",
+    examples: ["watch --prefix /app/ &", "unwatch 1"],
     place: .session, checkForm: checkJobsAreNamedOnce
   ) { invocation in
     try checkJobsAreNamedOnce(invocation)
@@ -49,7 +56,7 @@ extension Command {
       guard let last = stopping.last else { return invocation.console.writeErrorLine("no job is running") }
       throw ShellError.badArguments(
         "\(stopping.count) jobs are running: \(stopping.map { String($0.number) }.joined(separator: ", "))",
-        remedy: "name one, as in `unwatch \(last.number)`, or end them all with `unwatch --all`")
+        remedy: "specify a job number, as in `unwatch \(last.number)`, or stop all jobs with `unwatch --all`")
     }
     for (index, word) in invocation.words.enumerated() {
       stopping.append(try jobs.job(invocation.integer(at: index), at: word))
@@ -59,6 +66,7 @@ extension Command {
 
   @Sendable private static func checkJobsAreNamedOnce(_ invocation: Invocation) throws {
     guard invocation[allJobs], let word = invocation.words.first else { return }
-    throw ShellError.badArguments("--all takes no number", remedy: "unwatch --all", at: word)
+    throw ShellError.badArguments(
+      "--all cannot be combined with a job number", remedy: "omit either --all or the number", at: word)
   }
 }

@@ -107,7 +107,7 @@ struct Trial {
   // MARK: The promises
 
   private func overwritesOtherClient(_ write: Write) -> Bool {
-    guard write.old != nil, exchange?.question.contains("may not read") != true else { return false }
+    guard write.old != nil, exchange?.question.contains("cannot be shown") != true else { return false }
     let last = ledger.states[..<write.index].lastIndex { $0.writes[write.key] != nil }!
     if ledger.states[last].isByShell { return false }
     if case .undo = line.meaning { return true }
@@ -133,7 +133,7 @@ struct Trial {
 
   /// The question has counted what is done.
   private func wrongQuestion(_ writes: [Write]) -> String? {
-    guard let question = exchange?.question, !question.contains("may not read") else { return nil }
+    guard let question = exchange?.question, !question.contains("cannot be shown") else { return nil }
     let counts = [
       ("create", writes.count { $0.old == nil }), ("overwrite", writes.count { $0.old != nil && $0.new != nil }),
       ("delete", writes.count { $0.new == nil }),

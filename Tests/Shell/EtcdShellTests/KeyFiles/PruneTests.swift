@@ -45,7 +45,7 @@ struct PruneTests {
     let (puts, flags) = ("put /app/x 1 --ttl 1h\nput /app/y 1 --ttl 1h\n", "%f.yaml --into /app --prune")
     let pruned = try await after(puts + "import \(flags)\ndiff --exit-code --with \(flags)", ["f.yaml": "a: 2\ny: 1\n"])
     #expect(pruned.keys == "/app=0 /app/a=2 /app/x=1 /app/y=1 /apple=1" && !pruned.errors.contains("Error"))
-    #expect(pruned.errors.hasPrefix("kept, since they have a lease: /app/x /app/y\n"))
+    #expect(pruned.errors.hasPrefix("kept these keys because they have a lease: /app/x /app/y\n"))
     let refused = try await after(
       puts + "import \(flags)", ["f.yaml": "a: 2\ny: 2\n"])
     #expect(refused.keys.contains("/app/b=1 /app/x=1 /app/y=1"))
@@ -54,7 +54,7 @@ struct PruneTests {
     #expect(
       review.output.hasSuffix("~ /app/y\n- /app/b\n") && review.errors.contains("Error: the import would be refused"))
     #expect(
-      try await after(puts + "import %f.yaml --into /app").errors == "warning: these keys lose their leases: /app/y\n")
+      try await after(puts + "import %f.yaml --into /app").errors == "warning: these keys lose their leases and will no longer expire: /app/y\n")
   }
 
   @Test("A value that the server refuses fails the import before anything is written")
@@ -103,11 +103,11 @@ struct PruneTests {
       (#"{"key":"/app/a","value":"9"}"# + "\n" + #"{"error":"the export was cut short""#, "/app", "has no end"),
       ("/app/a: 9", "/app/a /app/b", "no key at or below /app/b"),
       ("/app/a: 9", "--strip /ap --into /app", "no key below"),
-      ("/app/a: 2\n/app/b: 1", "--into /app", "--strip /app/ would keep"),
+      ("/app/a: 2\n/app/b: 1", "--into /app", "`--strip /app/` to keep"),
       ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
       ("a: 9", "--into /app/", "must not end in a slash"), ("a: 9", "/app --salvage", "cannot be combined"),
       ("/app/a: 9", "/app/", "write '/app/*'"), ("a: 9", "a --into /app", "such as /app/a"),
-      ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"), ("a: 9", "--into /", "every key"),
+      ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"), ("a: 9", "--into /", "keys in every directory"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
       ("a: 9", "--into /app --allow-incomplete", "cannot be combined"),
     ])
@@ -146,11 +146,11 @@ struct PruneTests {
     #expect(try await after("cd /app\nimport %f --into '' --prune", ["f": "a: 2"]).errors.contains("--into is empty"))
   }
 
-  @Test("A conflict of git and an empty subfolder are warned of")
+  @Test("A git conflict markers and an empty subfolder are warned of")
   func doubtfulFolder() async throws {
     try FileManager.default.createDirectory(atPath: folder.file("d/sub"), withIntermediateDirectories: true)
     let errors = try await after("import %d --into /d", ["d/a": "<<<<<<< HEAD\n1\n=======\n"]).errors
-    #expect(errors.contains("conflict of git") && errors.contains("sub/ in %d is empty"))
+    #expect(errors.contains("git conflict markers") && errors.contains("sub/ in %d is empty"))
   }
 
   @Test("--allow-empty empties the target")
