@@ -6,6 +6,9 @@
 
 // The compiler embeds the pages, so there is no copy to update.
 static const struct ManualPageFile files[] = {
+  {"getting-started", page {
+#embed "../../etch/etch.docc/getting-started.md"
+    , 0}},
   {"shell", page {
 #embed "../../etch/etch.docc/shell.md"
     , 0}},
@@ -33,6 +36,9 @@ static const struct ManualPageFile files[] = {
   {"kubernetes", page {
 #embed "../../etch/etch.docc/kubernetes.md"
     , 0}},
+  {"access", page {
+#embed "../../etch/etch.docc/access.md"
+    , 0}},
   {"fault-lab", page {
 #embed "../../etch/etch.docc/fault-lab.md"
     , 0}},
@@ -50,6 +56,12 @@ static const struct ManualPageFile files[] = {
     , 0}},
   {"etcd-tools", page {
 #embed "../../etch/etch.docc/etcd-tools.md"
+    , 0}},
+  {"compatibility", page {
+#embed "../../etch/etch.docc/compatibility.md"
+    , 0}},
+  {"glossary", page {
+#embed "../../etch/etch.docc/glossary.md"
     , 0}},
   {"metrics", page {
 #embed "../../etch/etch.docc/metrics.md"

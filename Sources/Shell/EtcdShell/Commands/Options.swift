@@ -6,12 +6,11 @@ extension Command {
     details: "A session has set those of the connection at its start. `context` and `use` change them.",
     examples: ["options"], place: .offline
   ) { invocation in
-    let table = invocation.session.table
-    let isOneShot = invocation.session.mode == .oneShot
-    var text = "With every command\n" + HelpPage.table(of: isOneShot ? table.globalFlags : GlobalFlags.everywhere)
-    if isOneShot, table.program == .etch {
-      text += "\nTo start a prompt or a script\n" + HelpPage.table(of: GlobalFlags.program)
+    let session = invocation.session
+    var groups = [GlobalFlags.commonGroup]
+    if session.mode == .oneShot {
+      groups = session.program == .etch ? GlobalFlags.groups : groups + GlobalFlags.connectionGroups
     }
-    invocation.report(page: invocation.console.fitted(text))
+    invocation.report(page: HelpLayout(for: invocation.console).lists(of: groups))
   }
 }

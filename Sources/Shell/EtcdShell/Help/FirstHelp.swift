@@ -1,27 +1,30 @@
 import ShellCore
 
-/// The text of `help` at a terminal: the commands to begin with, and the ways to all others. With the line that asked
+/// The text of `help` at a terminal: the most common commands, and how to find the others. With the line that asked
 /// for it and the next prompt, it fits on a screen of 80x24.
 struct FirstHelp {
   let session: Session
 
   var text: String {
+    let titleWidth = 9
+    let nameWidth = 15
     let lines = sections.flatMap { title, commands in
       commands.filter(applies).enumerated().map { index, command in
-        HelpPage.pad(index == 0 ? title : "", 9) + HelpPage.pad(command.name, 15) + command.summary + "\n"
+        HelpLayout.pad(index == 0 ? title : "", titleWidth) + HelpLayout.pad(command.name, nameWidth) + command.summary
+          + "\n"
       }
     }
     return lines.joined() + """
 
-      help put      explains a command      help all    lists all commands and pages
-      help backup   searches by purpose     help shell  is a tour of the prompt
-      help @leases  lists a group; so do \(groups.map { "@" + $0.rawValue }.joined(separator: " "))
+      help put      explains a command    help all              lists everything
+      help backup   searches all help     help getting-started  shows the tutorial
+      help @leases  lists a group (also \(groups.map { "@" + $0.rawValue }.joined(separator: " ")))
 
       """
   }
 
   private var sections: [(title: String, commands: [Command])] {
-    // A single embedded node takes no members, and the nodes of a lab are there to be broken.
+    // Members cannot be added to a single embedded node, and an embedded cluster is mainly for injecting faults.
     let members: [Command] = session.node.isEmbedded ? [.labKill, .labStart] : [.memberAdd, .memberRemove]
     return [
       ("Keys", [.get, .put, .del, .ls, .browse, .edit, .log, .diff, .undo]),

@@ -4,9 +4,15 @@ import ShellTerminal
 
 extension Command {
   static let help = Command(
-    "help", aliases: ["?"], group: .session, summary: "Lists the commands, explains one, or prints a manual page",
+    "help", aliases: ["?"], group: .session, summary: "Shows help for a command, a manual page or a term",
     parameters: [Parameter("command", .command, optional: true, repeated: true)],
-    details: "At a terminal, `help` alone shows the commands to begin with, and `help all` every one.",
+    details: """
+      Specify a command, a group of commands such as @keys, or the name of a manual page. Any other text is looked up in
+      the glossary and searched for in the commands and the manual, as in `help quorum` or `help certificate expiry`.
+
+      At a terminal, `help` without an argument lists only the most common commands. `help all` lists every command and
+      manual page.
+      """,
     examples: ["help", "help all", "help lease grant", "help @keys", "help scripts"], place: .offline
   ) { invocation in
     let session = invocation.session
@@ -15,17 +21,18 @@ extension Command {
     {
       return invocation.report(page: page)
     }
-    if invocation.words.count == 1, let page = ManualPage.named(invocation.words[0].text) {
-      let width = invocation.console.isTerminal ? min(Terminal.size?.columns ?? 80, 100) : 80
+    let layout = HelpLayout(for: invocation.console)
+    // `help getting started` also names a page.
+    if let page = ManualPage.named(invocation.words.map(\.text).joined(separator: "-")) {
       return invocation.report(["text": .text(page.markdown)]) {
-        invocation.console.writeRaw(page.text(width: width, style: invocation.terminalStyle))
+        invocation.console.writeRaw(page.text(width: layout.width, style: invocation.terminalStyle))
       }
     }
     let isBrief = invocation.console.isTerminal && !invocation.printsFields
-    let page =
-      isBrief && invocation.words.isEmpty
-      ? FirstHelp(session: session).text
-      : try HelpPage(table: session.table, listsCommonFlags: !isBrief).text(for: invocation.words)
-    invocation.report(page: invocation.console.fitted(page))
+    if isBrief, invocation.words.isEmpty {
+      return invocation.report(page: invocation.console.fitted(FirstHelp(session: session).text))
+    }
+    let page = HelpPage(table: session.table, layout: layout, listsCommonFlags: !isBrief)
+    invocation.report(page: try page.text(for: invocation.words))
   }
 }

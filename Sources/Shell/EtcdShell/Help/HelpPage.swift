@@ -4,43 +4,51 @@ import ShellLanguage
 /// Help text, generated from the command table.
 struct HelpPage {
   let table: CommandTable
-  /// False to leave the flags that every command takes out of a command's page.
+  var layout = HelpLayout()
+  /// False to omit the flags that every command accepts from a command's page.
   var listsCommonFlags = true
 
-  /// The word after `help` that asks for the full list.
+  /// The argument of `help` that asks for the full list.
   static let all = "all"
 
-  /// Help for all commands, a group (`@keys`), a family (`lease`), or one command.
+  /// Help for all commands, a group (`@keys`), a family (`lease`), one command, or a search term.
   func text(for words: [Word]) throws(ShellError) -> String {
     guard let first = words.first else { return overview() }
-    let name = words.map(\.text).joined(separator: " ")
-    if [Self.all, "commands"].contains(name.lowercased()) { return overview() }
-    if name.hasPrefix("@") {
-      let typed = String(name.dropFirst()).lowercased()
-      guard let group = Command.Group(rawValue: typed) else {
-        let names = Command.Group.allCases.map { "@" + $0.rawValue }
-        throw .badArguments("no group \(first.shown)", remedy: "there are: \(names.joined(separator: " "))", at: first)
-      }
-      return section(group)
+    let query = words.map(\.text).joined(separator: " ")
+    if [Self.all, "commands"].contains(query.lowercased()) { return overview() }
+    if query.hasPrefix("@") { return try groupPage(String(query.dropFirst()).lowercased(), at: first) }
+    if let command = table[query] { return page(command) }
+    let family = table.family(first.text)
+    if words.count == 1, !family.isEmpty { return definition(of: query) + list(family) }
+
+    let answers = HelpSearch(table: table).answers(for: query)
+    // `help snapshot backup` is a search, but `help snapshot svae` is a typo.
+    if !family.isEmpty, !answers.contains(where: \.matchesAllWords) {
+      throw CommandTable.notInFamily(first.text, family, words[1], first)
     }
-    if let command = table[name] { return page(command) }
-    let family = words.count == 1 ? table.family(name) : []
-    if !family.isEmpty { return list(family) }
-    if words.count > 1, !table.family(first.text).isEmpty {
-      throw CommandTable.notInFamily(first.text, table.family(first.text), words[1], first)
-    }
-    let found = HelpSearch(table: table).answers(for: words)
-    if !found.isEmpty {
-      return "no command \(name); these may help:\n" + Self.list(found.map { ($0.name, $0.summary) })
-        + "\nhelp NAME explains one.\n"
-    }
-    throw table.unknownCommand(first)
+    if answers.isEmpty { throw table.unknownCommand(first) }
+    let rows = answers.map { (label: "help \($0.name)", text: $0.summary) }
+    return definition(of: query) + "Related commands and manual pages:\n" + layout.list(rows)
   }
 
   func overview() -> String {
-    Command.Group.allCases.map(section).filter { !$0.isEmpty }.joined(separator: "\n")
-      + "\nManual\n" + Self.list(ManualPage.all.map { ($0.name, $0.summary) })
-      + "\nhelp COMMAND and help PAGE explain more; help @\(Command.Group.keys.rawValue) lists one group;\nhelp WORD searches, as in help backup; Tab completes.\n"
+    let groups = Command.Group.allCases.map(section).filter { !$0.isEmpty }
+    let manual = "Manual\n" + layout.list(ManualPage.all.map { ($0.name, $0.summary) })
+    let footer = layout.paragraph(
+      """
+      Use `help COMMAND` or `help PAGE` for details, `help @keys` to list one group of commands, and `help WORD` to \
+      search (for example, `help backup`).
+      """)
+    return (groups + [manual, footer]).joined(separator: "\n")
+  }
+
+  private func groupPage(_ name: String, at word: Word) throws(ShellError) -> String {
+    guard let group = Command.Group(rawValue: name) else {
+      let names = Command.Group.allCases.map { "@" + $0.rawValue }.joined(separator: " ")
+      throw .badArguments("unknown command group \(word.shown)", remedy: "use one of \(names)", at: word)
+    }
+    let pages = group.manualPages.map { "`help \($0)`" }.joined(separator: " and ")
+    return section(group) + "\n" + layout.paragraph("For a guide, see \(pages).")
   }
 
   private func section(_ group: Command.Group) -> String {
@@ -48,32 +56,42 @@ struct HelpPage {
     return commands.isEmpty ? "" : "\(group.title)\n" + list(commands)
   }
 
-  private func list(_ commands: [Command]) -> String { Self.list(commands.map { ($0.name, $0.summary) }) }
+  private func list(_ commands: [Command]) -> String { layout.list(commands.map { ($0.name, $0.summary) }) }
 
-  private static func list(_ rows: [(name: String, summary: String)]) -> String {
-    let width = rows.map(\.name.count).max() ?? 0
-    return rows.map { "  \(pad($0.name, width))  \($0.summary)\n" }.joined()
+  /// The glossary's entry followed by an empty line, or nothing if the term has no entry.
+  private func definition(of term: String) -> String {
+    guard table.program == .etch, let entry = GlossaryEntry.defining(SearchText(term)) else { return "" }
+    return "\(entry.title)\n\(layout.paragraph(entry.definition, after: "  "))\n"
   }
 
   private func page(_ command: Command) -> String {
-    var text = "\(command.name) - \(command.summary)\n\nusage: \(command.usage)\n"
-    if !command.aliases.isEmpty { text += "also:  \(command.aliases.joined(separator: ", "))\n" }
-    if !command.details.isEmpty { text += "\n\(command.details)\n" }
-    if !command.flags.isEmpty { text += "\nFlags\n" + Self.table(of: command.flags) }
-    if listsCommonFlags { text += "\nWith every command\n" + Self.table(of: GlobalFlags.everywhere) }
+    var usage = layout.paragraph(command.usage, after: "usage: ")
+    if !command.aliases.isEmpty { usage += "alias: \(command.aliases.joined(separator: ", "))\n" }
+    var parts = [layout.paragraph(command.summary, after: "\(command.name) - "), usage]
     if !command.examples.isEmpty {
-      text += "\nExamples\n" + command.examples.map { "  \($0.replacing("\n", with: "\n  "))\n" }.joined()
+      parts.append("Examples\n" + command.examples.map { "  \($0.replacing("\n", with: "\n  "))\n" }.joined())
     }
-    return text
+    if !command.details.isEmpty { parts.append(layout.details(command.details)) }
+    if !command.flags.isEmpty { parts.append("Flags\n" + layout.list(of: command.flags)) }
+    if listsCommonFlags { parts.append(layout.lists(of: [GlobalFlags.commonGroup])) }
+    return parts.joined(separator: "\n")
   }
+}
 
-  static func table(of flags: [Flag]) -> String {
-    let left = flags.map { ($0.shorthand == nil ? "    " : "") + $0.usage }
-    let width = left.map(\.count).max() ?? 0
-    return zip(left, flags).map { "  \(pad($0, width))  \($1.explanation)\n" }.joined()
-  }
-
-  static func pad(_ text: String, _ width: Int) -> String {
-    text + String(repeating: " ", count: max(0, width - text.count))
+extension Command.Group {
+  /// The manual pages that introduce the group's commands.
+  var manualPages: [String] {
+    switch self {
+    case .keys: ["shell", "files"]
+    case .navigation, .watches, .leases, .locks: ["shell"]
+    case .revisions: ["time-travel"]
+    case .members: ["clusters"]
+    case .health: ["incidents"]
+    case .lab: ["fault-lab"]
+    case .auth: ["access"]
+    case .maintenance: ["clusters", "recovery"]
+    case .session: ["scripts", "contexts"]
+    case .v2: ["etcd-tools"]
+    }
   }
 }

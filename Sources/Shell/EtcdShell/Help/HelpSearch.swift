@@ -1,76 +1,110 @@
+import Platform
 import ShellCore
-import ShellLanguage
 
-/// Finds commands and manual pages by what they are for: `help backup`, `help disk full`, `help quoting`.
+/// Finds commands and manual pages by subject: `help backup`, `help disk full`, `help certificate expiry`.
+///
+/// Ranks every command and every section of the manual by the words of the query. Rare words count more than common
+/// ones, and headings more than body text. ``HelpTopics`` and the glossary add words that the texts don't use.
 struct HelpSearch {
-  /// A command or a page, by the name to type after `help`.
-  struct Answer: Equatable {
-    var name: String
-    var summary: String
+  struct Answer {
+    /// The argument of `help` that shows the command or the page.
+    let name: String
+    let summary: String
+    let matchesAllWords: Bool
+    fileprivate let score: Double
   }
 
-  private static let answersMax = 12
-  /// Words that say nothing about the subject.
-  private static let fillers: Set<String> = [
-    "key", "keys", "the", "how", "what", "can", "with", "from", "for", "all", "and", "does", "are", "show", "get",
-    "use", "etcd",
-    "etch",
-  ]
-
-  /// Parsed once, because every search reads them all.
-  private static let headingsOfPages = ManualPage.all.map { ($0, $0.headings) }
-
-  let table: CommandTable
-
-  /// The best answers first: the commands that ``HelpTopics`` has for these words, those with all words in the name or the
-  /// group, and pages with them in a heading. If there are few, the summaries and explanations count as well.
-  func answers(for words: [Word]) -> [Answer] {
-    let typed = words.flatMap { $0.text.lowercased().split { !$0.isLetter }.map(String.init) }.filter { $0.count > 2 }
-    let telling = typed.filter { !Self.fillers.contains($0) }
-    let sought = telling.isEmpty ? typed : telling
-    if sought.isEmpty { return [] }
-
-    var found: [Answer] = []
-    func add(_ answers: [Answer]) { for answer in answers where !found.contains(answer) { found.append(answer) } }
-    let topics = HelpTopics.all.map { topic in (topic, count: Self.matchCount(sought, in: topic.words)) }
-    let most = topics.map(\.count).max() ?? 0
-    if most > 0 {
-      for (topic, count) in topics where count == most { add(topic.commands.compactMap { table[$0] }.map(Answer.init)) }
-    }
-    func matches(_ text: String) -> Bool { Self.matchCount(sought, in: text) == sought.count }
-    let commands = table.commands
-    add(commands.filter { matches("\($0.name) \($0.group.title)") }.map(Answer.init))
-    if most == 0 { add(commands.filter { matches("\($0.name) \($0.summary)") }.map(Answer.init)) }
-    for (page, headings) in table.program == .etch ? Self.headingsOfPages : [] {
-      add(headings.filter(matches).prefix(1).map { Answer(name: page.name, summary: "manual page: \($0)") })
-    }
-    if found.count < 2 {
-      add(commands.filter { matches("\($0.name) \($0.summary) \($0.details)") }.map(Answer.init))
-    }
-    if found.isEmpty, table.program == .etch {
-      add(ManualPage.all.filter { matches($0.markdown) }.map { Answer(name: $0.name, summary: $0.summary) })
-    }
-    return Array(found.prefix(Self.answersMax))
+  /// A word of the query.
+  private struct Term {
+    let stem: String
+    /// The inverse document frequency.
+    let rarity: Double
+    /// The relevance of the commands and pages that the topics and the glossary recommend for the word.
+    let recommendations: [String: Double]
   }
 
-  /// The number of these words that the text has, perhaps with another ending.
-  private static func matchCount(_ sought: [String], in text: String) -> Int {
-    let words = text.lowercased().split { !$0.isLetter }
-    return sought.count { typed in
-      let stem = stem(typed)
-      return words.contains { $0.hasPrefix(typed) || $0.hasPrefix(stem) && Self.stem(String($0)) == stem }
-    }
+  private static let answerLimit = 8
+  /// The rest of a longer query is ignored, which bounds the time that a search takes.
+  private static let queryLengthLimit = 200
+  /// Answers that score less than this share of the best one are omitted.
+  private static let cutoff = 0.15
+  /// The relevance of a topic's first recommendation, which is more than any heading gets.
+  private static let topicRelevance = 4.0
+  /// The same for a glossary entry that defines the entire query.
+  private static let definitionRelevance = 6.0
+  /// The relevance of each further recommendation, relative to the previous one.
+  private static let decay = 0.85
+  /// The weight of a document's own text beside a recommendation: enough to choose among the sections of a page.
+  private static let tieBreaker = 0.1
+  /// Applies if the words occur next to each other.
+  private static let phraseFactor = 1.3
+  /// Applies to pages and commands that mention many subjects without being the place to learn about them.
+  private static let secondaryFactor = 0.6
+  private static let secondaryPages: Set = ["changes", "benchmarks", "metrics", "results", GlossaryEntry.pageName]
+
+  private static let topics = (HelpTopics.all + HelpTopics.searchOnly).map { (SearchText($0.words), $0.names) }
+
+  private let table: CommandTable
+  private let documents: [HelpDocument]
+
+  init(table: CommandTable) {
+    self.table = table
+    documents = table.commands.map { HelpDocument($0) } + (table.program == .etch ? HelpDocument.manual : [])
   }
 
-  /// The word without its ending: `quotes` and `quoting` -> `quot`.
-  private static func stem(_ word: String) -> String {
-    let ending = ["ings", "ing", "ies", "es", "ed", "s", "e", "y"].first {
-      word.hasSuffix($0) && word.count - $0.count > 2
-    }
-    return String(word.dropLast(ending?.count ?? 0))
+  /// The best answer comes first. A page is listed once, with its best section.
+  func answers(for text: String) -> [Answer] {
+    let query = SearchText(text.prefix(Self.queryLengthLimit))
+    let terms = query.stems.map { term($0, in: query) }
+    let ranked = documents.compactMap { answer(from: $0, terms, query) }.sorted { $0.score > $1.score }
+    guard let best = ranked.first else { return [] }
+    // The caller prints the definition itself.
+    var listed: Set<String> = GlossaryEntry.defining(query) == nil ? [] : [GlossaryEntry.pageName]
+    let answers = ranked.filter { $0.score >= best.score * Self.cutoff && listed.insert($0.name).inserted }
+    return Array(answers.prefix(Self.answerLimit))
   }
-}
 
-extension HelpSearch.Answer {
-  fileprivate init(_ command: Command) { self.init(name: command.name, summary: command.summary) }
+  private func term(_ typed: String, in query: SearchText) -> Term {
+    var recommendations: [String: Double] = [:]
+    func recommend(_ names: [String], startingAt first: Double) {
+      var relevance = first
+      for name in names {
+        recommendations[name] = max(relevance, recommendations[name] ?? 0)
+        relevance *= Self.decay
+      }
+    }
+    for (words, names) in Self.topics where words.contains(typed) { recommend(names, startingAt: Self.topicRelevance) }
+    for entry in GlossaryEntry.all {
+      for name in entry.names where name.contains(typed) && name.share(foundIn: query) == 1 {
+        recommend(entry.references, startingAt: Self.definitionRelevance * query.share(foundIn: name))
+      }
+    }
+    let stem = recommendations.isEmpty ? completed(typed) : typed
+    let frequency = Double(documents.count { $0.contains(stem) })
+    let rarity = log(1 + Double(documents.count) / (1 + frequency))
+    return Term(stem: stem, rarity: rarity, recommendations: recommendations)
+  }
+
+  /// Treats a word that occurs nowhere as the beginning of a longer one: `help kubern`.
+  private func completed(_ stem: String) -> String {
+    if documents.contains(where: { $0.contains(stem) }) { return stem }
+    return documents.lazy.flatMap(\.body.stems).first { $0.hasPrefix(stem) } ?? stem
+  }
+
+  private func answer(from document: HelpDocument, _ terms: [Term], _ query: SearchText) -> Answer? {
+    let isSecondary = Self.secondaryPages.contains(document.name) || table[document.name]?.group == .v2
+    var score = 0.0
+    var matchCount = 0
+    for term in terms {
+      let own = document.relevance(of: term.stem, in: query) * (isSecondary ? Self.secondaryFactor : 1)
+      let relevance = max(own, term.recommendations[document.name] ?? 0) + own * Self.tieBreaker
+      if relevance > 0 { matchCount += 1 }
+      score += term.rarity * relevance
+    }
+    guard matchCount > 0 else { return nil }
+    score *= Double(matchCount) / Double(terms.count)
+    let matchesAllWords = matchCount == terms.count
+    if matchesAllWords, terms.count > 1, document.body.stems.contains(query.stems) { score *= Self.phraseFactor }
+    return Answer(name: document.name, summary: document.summary, matchesAllWords: matchesAllWords, score: score)
+  }
 }

@@ -15,10 +15,9 @@ extension ManualPage {
       switch block {
       case .heading(_, let text): lines = [style.paint(Self.plain(text), TerminalStyle.heading)]
       case .paragraph(let text, let marker):
-        let indent = marker.map { $0.count + 1 } ?? 0
-        lines = wrapped(Self.plain(text), at: width - 2 - indent).enumerated().map { index, line in
-          "  " + (index == 0 ? marker.map { $0 + " " } ?? "" : String(repeating: " ", count: indent)) + line
-        }
+        let label = marker.map { "  \($0) " } ?? "  "
+        lines = HelpLayout(width: width).paragraph(Self.plain(text), after: label).split(separator: "\n").map(
+          String.init)
         isInList = marker != nil
       case .code(_, let code): lines = code.map { $0.isEmpty ? "" : "    " + $0 }
       case .table(let rows): lines = Self.lines(of: rows, width: width - 2).map { "  " + $0 }

@@ -6,12 +6,27 @@ struct ManualPage: Sendable {
   let name: String
   let markdown: String
 
+  /// A heading, and everything up to the next heading.
+  struct Section {
+    let heading: String
+    /// The text of each paragraph, table and code block.
+    var texts: [String] = []
+  }
+
   /// The sentence below the title, without its full stop.
   var summary: String { String(markdown.split(separator: "\n", maxSplits: 2)[1].dropLast()) }
 
-  /// The title and the headings of the sections.
-  var headings: [String] {
-    MarkdownBlock.blocks(in: markdown).compactMap { if case .heading(_, let text) = $0 { text } else { nil } }
+  /// The first section is the page's title and introduction.
+  var sections: [Section] {
+    var sections: [Section] = []
+    for block in MarkdownBlock.blocks(in: markdown) {
+      if case .heading(_, let heading) = block {
+        sections.append(Section(heading: heading))
+      } else if let last = sections.indices.last {
+        sections[last].texts.append(block.text)
+      }
+    }
+    return sections
   }
 
   /// In the manual's order.

@@ -8,6 +8,15 @@ enum MarkdownBlock: Equatable, Sendable {
   /// Rows of cells. The first has the headings, which are empty if the table has none.
   case table([[String]])
 
+  /// The content without its layout.
+  var text: String {
+    switch self {
+    case .heading(_, let text), .paragraph(let text, _): text
+    case .code(_, let lines): lines.joined(separator: "\n")
+    case .table(let rows): rows.joined().joined(separator: " ")
+    }
+  }
+
   static func blocks(in markdown: String) -> [MarkdownBlock] {
     var blocks: [MarkdownBlock] = []
     var lines = markdown.split(separator: "\n", omittingEmptySubsequences: false)[...]
@@ -40,7 +49,9 @@ enum MarkdownBlock: Equatable, Sendable {
   }
 
   private static func marker(of line: Substring) -> String? {
-    line.prefixMatch(of: /(-|\d+\.)\ /).map { String($0.1) }
+    if line.hasPrefix("- ") { return "-" }
+    let number = line.prefix(while: \.isNumber)
+    return !number.isEmpty && line[number.endIndex...].hasPrefix(". ") ? "\(number)." : nil
   }
 
   /// `| a | b \| c |` -> `a`, `b | c`

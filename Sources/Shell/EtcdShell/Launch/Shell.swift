@@ -40,7 +40,7 @@ public struct Shell: Sendable {
   private func run(_ launch: Launch, _ console: Console, _ environment: [String: String]) async throws -> Int32 {
     switch launch.mode {
     case .usage:
-      let page = UsagePage(table: launch.table)
+      let page = UsagePage(table: launch.table, layout: HelpLayout(for: console))
       console.write(console.isTerminal ? page.briefText : page.text)
     case .manual: console.write(ShellManual(table: launch.table).text)
     default: return try await runSession(launch, console, environment)

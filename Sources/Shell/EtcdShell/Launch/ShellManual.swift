@@ -9,9 +9,12 @@ struct ShellManual {
   var text: String {
     var page = ManPage("etch", section: 1, source: "etch \(Version.etch)", summary: "the shell for etcd")
     page.section("SYNOPSIS")
-    for (line, explanation) in UsagePage.ways { page.item(line, explanation) }
+    for (line, explanation) in UsagePage.synopsis { page.item(line, explanation) }
     page.section("OPTIONS")
-    for flag in GlobalFlags.program + GlobalFlags.all { page.item(flag.usage, flag.explanation) }
+    for group in GlobalFlags.groups {
+      page.subsection(group.title)
+      for flag in group.flags { page.item(flag.usage, flag.explanation) }
+    }
     page.section("COMMANDS")
     for group in Command.Group.allCases {
       page.subsection(group.title)

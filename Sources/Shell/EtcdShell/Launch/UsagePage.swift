@@ -3,54 +3,50 @@ import ShellCore
 /// The text of `etch --help`.
 struct UsagePage {
   let table: CommandTable
+  var layout = HelpLayout()
 
   private static let shells = CompletionScript.allCases.map(\.rawValue).joined(separator: ", ")
 
-  static let ways = [
-    ("etch", "a prompt on a node in memory, or ETCDCTL_ENDPOINTS"),
-    ("etch --endpoints A,B,C", "a prompt on remote nodes"),
-    ("etch --data-dir DIR", "a prompt on a node that keeps its data in DIR"),
-    ("etch --nodes 5", "a prompt on five nodes in this process"),
-    ("etch --listen URL", "a prompt on a node that other clients can reach"),
-    ("etch COMMAND [flags]", "one command, as with etcdctl"),
-    ("etch -f FILE, etch ./FILE", "a script; also on standard input"),
-    ("etch -c 'LINE' -c 'LINE'", "a script of these lines"),
-    ("etch serve [flags]", "a server, with etcd's flags (etch serve --help)"),
-    ("etch completion SHELL", "completion for \(shells)"),
-    ("etch manual", "the manual page, for `man -l -`"),
+  static let synopsis: [HelpLayout.Row] = [
+    ("etch", "open a prompt on a new in-memory node, or on the cluster in ETCDCTL_ENDPOINTS if that is set"),
+    ("etch --endpoints A,B,C", "open a prompt on a running cluster"),
+    ("etch --data-dir DIR", "open a prompt on a node that stores its data in DIR"),
+    ("etch --nodes 5", "open a prompt on an embedded five-node cluster"),
+    ("etch --listen URL", "open a prompt on a node that other clients can use"),
+    ("etch COMMAND [flags]", "run a single command, like etcdctl"),
+    ("etch -f FILE, etch ./FILE", "run a script (or pipe it to standard input)"),
+    ("etch -c 'LINE' -c 'LINE'", "run the specified lines as a script"),
+    ("etch serve [flags]", "run an etcd server (see `etch serve --help`)"),
+    ("etch completion SHELL", "print completions for \(shells)"),
+    ("etch manual", "print the man page (pipe it to `man -l -`)"),
   ]
+
+  static let variables = """
+    Connection, TLS and authentication flags can also be set as environment variables, such as ETCDCTL_ENDPOINTS for \
+    --endpoints. Flags take precedence.
+    """
 
   /// All flags and commands.
   var text: String {
-    """
-    \(head)
-    Flags
-    \(HelpPage.table(of: GlobalFlags.program + GlobalFlags.all))
-    \(Self.variables)
-
-
-    """ + HelpPage(table: table).overview()
+    let commands = HelpPage(table: table, layout: layout).overview()
+    return [head, layout.lists(of: GlobalFlags.groups), layout.paragraph(Self.variables), commands]
+      .joined(separator: "\n")
   }
 
   /// One screen, for a terminal.
   var briefText: String {
-    """
-    \(head)
-    With TLS and users: --cacert FILE --cert FILE --key FILE --user NAME
-    \(Self.variables)
-
-      etch help                  the commands to begin with; etch help all for all
-      etch options               every flag
-
-    """
+    let more = layout.list([
+      ("etch help", "list the common commands (`etch help all` for all)"),
+      ("etch options", "list all flags, grouped by purpose"),
+      ("etch help getting-started", "read the tutorial"),
+    ])
+    return """
+      \(head)
+      TLS and authentication: --cacert FILE --cert FILE --key FILE --user NAME
+      \(layout.paragraph(Self.variables))
+      \(more)
+      """
   }
 
-  static let variables = """
-    Each connection flag is also a variable: --endpoints is ETCDCTL_ENDPOINTS.
-    The flag wins.
-    """
-
-  private var head: String {
-    "etch - the shell for etcd\n\n" + Self.ways.map { "  \(HelpPage.pad($0, 25))  \($1)\n" }.joined()
-  }
+  private var head: String { "etch - the shell for etcd\n\n" + layout.list(Self.synopsis) }
 }

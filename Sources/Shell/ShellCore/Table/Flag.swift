@@ -17,6 +17,8 @@ package struct Flag: Sendable {
   package var role: Role?
   /// The effects that the flag adds to its command's.
   var effects: Effects = []
+  /// Overrides the ``placeholder`` that the flag's name and kind suggest.
+  var valueName: String?
 
   /// The meaning of a flag for the guards.
   package enum Role: Sendable {
@@ -46,7 +48,7 @@ package struct Flag: Sendable {
     case choice([String])
     case text
 
-    /// The word for the value in help and hints.
+    /// The generic name for a value of this kind.
     package var placeholder: String {
       switch self {
       case .bool: ""
@@ -61,12 +63,22 @@ package struct Flag: Sendable {
     }
   }
 
-  /// The variable that stands for a global flag: `command-timeout` is `ETCDCTL_COMMAND_TIMEOUT`.
+  /// The name of the flag's value in help and hints. Most flags end in a word for it: `--wal-dir=DIR`.
+  package var placeholder: String {
+    if let valueName { return valueName }
+    let nouns: [Substring] = ["dir", "endpoints", "name", "password", "token", "urls", "user", "value", "version"]
+    guard kind == .text || kind == .file, let noun = name.split(separator: "-").last, nouns.contains(noun) else {
+      return kind.placeholder
+    }
+    return noun.uppercased()
+  }
+
+  /// The environment variable for a global flag: `command-timeout` is `ETCDCTL_COMMAND_TIMEOUT`.
   package var variable: String { "ETCDCTL_" + name.uppercased().replacing("-", with: "_") }
 
   /// `-w, --write-out=simple|fields|json`
   package var usage: String {
-    (shorthand.map { "-\($0), " } ?? "") + "--\(name)" + (kind == .bool ? "" : "=\(kind.placeholder)")
+    (shorthand.map { "-\($0), " } ?? "") + "--\(name)" + (kind == .bool ? "" : "=\(placeholder)")
   }
 
   /// The summary, with the default if there is one.
@@ -104,6 +116,8 @@ package final class TypedFlag<Value: Sendable>: CommandFlag {
   fileprivate func with(_ role: Flag.Role) -> TypedFlag { changed { $0.role = role } }
 
   package func adding(_ effects: Effects) -> TypedFlag { changed { $0.effects.formUnion(effects) } }
+
+  package func withPlaceholder(_ name: String) -> TypedFlag { changed { $0.valueName = name } }
 
   private func changed(_ change: (inout Flag) -> Void) -> TypedFlag {
     var flag = flag

@@ -100,4 +100,29 @@ package enum GlobalFlags {
   package static let script = Flag.list(variable, strict) + onlyForScripts
 
   package static let program = launch + script
+
+  // MARK: Groups for help
+
+  package typealias Group = (title: String, flags: [Flag])
+
+  package static let commonGroup: Group = ("Flags for every command", everywhere)
+
+  package static let connectionGroups: [Group] = [
+    ("Connection flags", Flag.list(endpoints, context, discoveryDomain, discoveryName, insecureDiscovery)),
+    ("TLS flags", Flag.list(caFile, certificateFile, keyFile, serverName, skipsVerification, allowsPlaintext)),
+    ("Authentication flags", Flag.list(user, password, token)),
+    (
+      "Advanced connection flags",
+      Flag.list(dialTimeout, keepAliveTime, keepAliveTimeout, requestLimit, responseLimit, debug)
+    ),
+  ]
+
+  private static let programGroups: [Group] = [
+    ("Embedded node flags", Flag.list(dataDirectory, nodeCount, listen, snapshot, salvage)),
+    ("Script flags", Flag.list(file, line, keepGoing) + script),
+    ("Other flags", Flag.list(readOnly, version)),
+  ]
+
+  /// Contains each flag of ``all`` and ``program`` once.
+  package static let groups = [commonGroup] + connectionGroups + programGroups
 }

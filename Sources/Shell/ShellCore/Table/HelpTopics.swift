@@ -1,16 +1,15 @@
-/// Words that people look for, with the commands that do it, for `help WORD` and for an unknown command. `help` also finds the
-/// words in the names, summaries and explanations of commands and in the headings of the manual.
+/// Words that people search for but that help texts may not use, with the commands and manual pages that they mean.
 package enum HelpTopics {
-  package typealias Topic = (words: String, commands: [String])
+  package typealias Topic = (words: String, names: [String])
 
   /// The commands for a word from the table.
   package static func commands(for word: String) -> [String] {
-    // The word may be megabytes of a file that is no script.
+    // The word may be megabytes of a file that is not a script.
     let letters = word.prefix(100).lowercased().filter(\.isLetter)
-    return all.first { $0.words.split(separator: " ").contains { $0 == letters } }?.commands ?? []
+    return all.first { $0.words.split(separator: " ").contains { $0 == letters } }?.names ?? []
   }
 
-  /// If a question has words from several topics, the answers come in this order.
+  /// For `help WORD` and for correcting an unknown command. The most useful command comes first.
   package static let all: [Topic] = [
     ("delete remove drop erase", ["del"]),
     ("backup dump save archive", ["snapshot save", "export"]),
@@ -57,5 +56,24 @@ package enum HelpTopics {
     ("production protect safe readonly", ["context", ":set"]),
     ("man manual explanation", ["help"]),
     ("test sandbox demo chaos failure partition", ["lab status", "lab kill", "lab partition"]),
+  ]
+
+  /// Only for `help WORD`, so these may also name manual pages.
+  package static let searchOnly: [Topic] = [
+    ("tutorial quickstart introduction beginner install installation", ["getting-started"]),
+    ("repl interactive keyboard keybindings", ["shell"]),
+    ("quoting escaping pipes redirection heredoc", ["scripts"]),
+    ("cron automation ci", ["unattended", "scripts"]),
+    ("troubleshooting debugging runbook problem failure corruption", ["incidents", "health", "status"]),
+    ("security secure ssl https x509 certificate", ["access", "serving"]),
+    ("membership reconfiguration scaling resize", ["clusters", "member add", "member remove"]),
+    ("bootstrap maintenance", ["clusters", "serving"]),
+    ("disaster", ["recovery", "snapshot restore", "incidents"]),
+    ("prometheus grafana alerting observability monitoring", ["metrics", "health"]),
+    ("systemd daemon tuning", ["serving"]),
+    ("k8s kubectl kubeadm apiserver", ["kubernetes"]),
+    ("guarantees durability", ["promises"]),
+    ("changelog news", ["changes"]),
+    ("terminology concepts definitions", ["glossary"]),
   ]
 }

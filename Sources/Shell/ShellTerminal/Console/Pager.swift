@@ -18,6 +18,13 @@ package final class Pager: Sendable {
     return ChildProcess.isInstalled(program[0]) ? program : nil
   }
 
+  /// Makes `less` exit on Ctrl-C (-K) and say how to quit (-Ps, whose text ends at `$`). The user's own options come
+  /// last, so they take precedence. The default is git's: show colours, and leave the text on the screen.
+  private static var lessOptions: String {
+    let personal = getenv("LESS").map { String(cString: $0) } ?? "-FRX"
+    return "-K -Psq quits, space scrolls down, / searches?e (end).$ \(personal)"
+  }
+
   /// - Parameters:
   ///   - variables: additions to the program's environment.
   ///   - output: receives what the program prints; nil for the terminal.
@@ -30,11 +37,10 @@ package final class Pager: Sendable {
     signal(SIGPIPE, SIG_IGN)
     let pipe = ChildProcess.Pipe()
     input = pipe.write
-    // The same options as git's: show colours, and leave the text on the screen.
-    let options = getenv("LESS") == nil ? [("LESS", "FRX")] : []
     process = Task {
       let status = try? await ChildProcess.run(
-        program, adding: options + variables, printingOn: output, withErrors: false, input: .pipe(pipe.read),
+        program, adding: [("LESS", Self.lessOptions)] + variables, printingOn: output, withErrors: false,
+        input: .pipe(pipe.read),
         endsWhenCancelled: false)
       whenLeft()
       return status ?? Self.commandNotFound

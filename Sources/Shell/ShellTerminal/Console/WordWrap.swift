@@ -26,24 +26,34 @@ extension String {
     return lines.joined(separator: "\n")
   }
 
+  /// Breaks a paragraph between words into lines of at most this width. Text in backticks is never broken.
+  package func lines(fitting width: Int) -> [String] { Self.fill(self[...], firstWidth: width, width: width) }
+
   private static func wrap(_ line: Substring, _ width: Int) -> String {
     let label = line.prefixMatch(of: /\ *(?:\S+:\ +|\S.*?\ {2,})?/)?.0 ?? ""
     // Below a wide label, such as a long flag, a small indent has to do.
     let isWide = String(label).columnCount > width / 2
     let indent = isWide ? label.prefix { $0 == " " }.count + 4 : String(label).columnCount
     let margin = String(repeating: " ", count: indent)
-    var lines = [String(label)]
-    for word in unbreakableParts(of: line[label.endIndex...]) {
-      let last = lines[lines.count - 1]
-      if last == margin || last == label {
-        lines[lines.count - 1] += word
-      } else if last.columnCount + 1 + String(word).columnCount <= width {
-        lines[lines.count - 1] += " " + word
+    let lines = fill(line[label.endIndex...], firstWidth: width - String(label).columnCount, width: width - indent)
+    return String(label) + lines.joined(separator: "\n" + margin)
+  }
+
+  private static func fill(_ text: Substring, firstWidth: Int, width: Int) -> [String] {
+    var lines: [String] = []
+    var line = ""
+    for word in unbreakableParts(of: text).map(String.init) {
+      let limit = lines.isEmpty ? firstWidth : width
+      if line.isEmpty {
+        line = word
+      } else if line.columnCount + 1 + word.columnCount <= limit {
+        line += " " + word
       } else {
-        lines.append(margin + word)
+        lines.append(line)
+        line = word
       }
     }
-    return lines.joined(separator: "\n")
+    return lines + [line]
   }
 
   /// Splits at spaces, except inside a pair of backticks, which marks something to type.
