@@ -45,7 +45,9 @@ extension LabEvent.Kind {
   /// commits, which are too many.
   public var notice: String? {
     switch self {
-    case .leads, .removed, .failed: text
+    case .leads: text
+    case .removed(let node): "\(node) stopped because it was removed from the cluster"
+    case .failed(let node, let reason): "\(node) failed: \(reason)"
     // The prompt itself shows how many members are left.
     case .quorumLost: "the quorum is lost"
     case .done, .campaigns, .commits: nil

@@ -6,13 +6,13 @@ extension Command {
   private static let replaceable = [clear.name, `let`.name]
 
   static let alias = Command(
-    "alias", group: .session, summary: "Defines a short name for a command, or lists them",
+    "alias", group: .session, summary: "Defines a short name for a command, or lists the aliases",
     parameters: [
       Parameter("name", .text, optional: true), Parameter("command", .command, optional: true, repeated: true),
     ],
     details: """
-      Words that follow the name are added to the command. A name lasts as long as the session; define it in ~/.etchrc
-      to have it at every prompt.
+      When you use an alias, any arguments after it are appended to the command. An alias lasts until the session ends.
+      To make it available whenever you open the prompt, define it in ~/.etchrc.
       """,
     examples: ["alias ll lease list -l", "alias"], effects: .configures, output: .list, place: .session,
     syntax: .definition
@@ -30,7 +30,7 @@ extension Command {
     }
     guard words.count > 1 else {
       guard let expansion = aliases[name.text] else {
-        throw ShellError("no alias \(name.shown)", remedy: "alias NAME COMMAND… makes one", at: name)
+        throw ShellError("no alias \(name.shown)", remedy: "define it with `alias NAME COMMAND`", at: name)
       }
       return show(name.text, expansion)
     }

@@ -21,8 +21,8 @@ extension Command {
   fileprivate static let getValue = Command(
     "get", group: .keys, summary: "Prints the value of a key", parameters: [Parameter("key", .key)],
     flags: [
-      Flag.bool("sort", "ignored: only one key is read"),
-      Flag.bool("quorum", short: "q", "ignored: every read needs a quorum"),
+      Flag.bool("sort", "ignored, because only one key is read"),
+      Flag.bool("quorum", short: "q", "ignored, because every read already requires quorum"),
     ], examples: ["get /app/port"]
   ) { invocation in
     let key = Data(invocation.words[0].bytes)
@@ -50,7 +50,7 @@ extension Command {
   }
 
   fileprivate static let memberRemovedLine = Command(
-    "member remove", group: .members, summary: "Takes a member out of the cluster for good",
+    "member remove", group: .members, summary: "Permanently removes a member from the cluster",
     parameters: [Parameter("member", .member)], examples: ["member remove 8211f1d0f64f3269"], effects: .administers
   ) { invocation in
     let id = try await invocation.member(at: 0)
@@ -80,18 +80,18 @@ extension Command {
   }
 
   fileprivate static let unsupported: [Command] = [
-    ("backup", "`etcdctl snapshot save` saves all data"), ("setdir", "directories need not be created"),
-    ("updatedir", "directories have no time to live; `etcdctl put KEY VALUE --lease LEASE` gives a key one"),
-    ("watch", "`etcdctl watch`"), ("exec-watch", "`etcdctl watch KEY -- COMMAND`"), ("import", nil),
-    ("user", "`etcdctl user`"), ("role", "`etcdctl role`"), ("auth", "`etcdctl auth`"),
-  ].map { (name: String, now: String?) in
+    ("backup", "then use `etcdctl snapshot save`"), ("setdir", "in v3 you do not need to create directories"),
+    ("updatedir", "in v3 only keys can expire, with `etcdctl put KEY VALUE --lease LEASE`"),
+    ("watch", "then use `etcdctl watch`"), ("exec-watch", "then use `etcdctl watch KEY -- COMMAND`"), ("import", nil),
+    ("user", "then use `etcdctl user`"), ("role", "then use `etcdctl role`"), ("auth", "then use `etcdctl auth`"),
+  ].map { (name: String, advice: String?) in
     Command(
       name, group: .keys, summary: "Is not supported with ETCDCTL_API=2",
       parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: [name], syntax: .literal
     ) { _ in
       throw ShellError(
         "\(name) is not supported with ETCDCTL_API=2",
-        remedy: "unset the variable to use etcdctl v3" + (now.map { ": \($0)" } ?? ""),
+        remedy: "unset ETCDCTL_API to use etcdctl v3" + (advice.map { "; \($0)" } ?? ""),
         status: ExitStatus.badFeature)
     }
   }

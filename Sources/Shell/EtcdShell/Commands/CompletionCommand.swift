@@ -2,15 +2,18 @@ import ShellCore
 
 extension Command {
   static let completion = Command(
-    "completion", aliases: ["completions"], group: .session, summary: "Prints a completion script",
+    "completion", aliases: ["completions"], group: .session,
+    summary: "Prints a tab completion script for your system shell",
     parameters: [Parameter("shell", .choice(CompletionScript.allCases.map(\.rawValue)))],
     details: """
-      It completes the program under the name that it was started with.
+      To enable completion, run the line for your shell (bash, zsh, fish or PowerShell):
 
-      bash: source <(etch completion bash)
-      zsh: etch completion zsh > "${fpath[1]}/_etch"
-      fish: etch completion fish > ~/.config/fish/completions/etch.fish
-      PowerShell: etch completion powershell | Out-String | Invoke-Expression
+        source <(etch completion bash)
+        etch completion zsh > "${fpath[1]}/_etch"
+        etch completion fish > ~/.config/fish/completions/etch.fish
+        etch completion powershell | Out-String | Invoke-Expression
+
+      If you run etch under the name etcdctl or etcdutl, the script provides completion for that name.
       """,
     examples: ["completion bash"], place: .offline
   ) { invocation in

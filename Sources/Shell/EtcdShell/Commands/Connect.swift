@@ -5,19 +5,25 @@ import ShellLanguage
 
 extension Command {
   static let connect = Command(
-    "connect", group: .session, summary: "Connects to other nodes",
+    "connect", group: .session, summary: "Connects the session to different endpoints",
     parameters: [Parameter("endpoint", .endpoint, repeated: true)],
     flags: Flag.list(Confirmation.yes) + GlobalFlags.identity,
     details: """
-      Separate endpoints with commas or blanks. Certificates and user stay the same, unless flags name others.
-      From TLS to plain text, the prompt leaves the credentials behind unless --user is given, and a script warns.
-      Stops background watches, and discards an in-memory node with its data. At the prompt, asks before it does.
+      Separate the endpoints with commas or spaces. The session keeps its current certificates and user unless you
+      override them with flags.
+
+      Connecting stops background watches. If the session is using an in-memory node, the node and its keys are
+      discarded; the prompt asks for confirmation before any keys are lost.
+
+      If you switch from TLS to an unencrypted endpoint at the prompt, your credentials are not sent unless you pass
+      --user. In a script, they are sent and a warning is printed.
       """,
     examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], place: .session
   ) { invocation in
     let endpoints = invocation.words.flatMap { Connection.endpoints(in: $0.text) }
     guard !endpoints.isEmpty else {
-      throw ShellError.badArguments("no endpoint in \"\(invocation.words[0].shown)\"", at: invocation.words[0])
+      throw ShellError.badArguments(
+        "\"\(invocation.words[0].shown)\" does not contain an endpoint", at: invocation.words[0])
     }
     try await invocation.confirmLeaving()
     var connection = invocation.session.connection
@@ -45,11 +51,11 @@ extension Invocation {
     else { return }
     // Released scripts may rely on the user staying the same.
     guard session.mode == .prompt else {
-      return console.writeErrorLine("warning: \(plain) has no TLS, so the credentials are sent unencrypted")
+      return console.writeErrorLine("warning: \(plain) does not use TLS, so the credentials are sent unencrypted")
     }
     connection.user = nil
     connection.password = nil
     connection.token = nil
-    console.writeErrorLine("\(plain) has no TLS, so your credentials are not sent; to log in there, give --user")
+    console.writeErrorLine("\(plain) does not use TLS, so your credentials are not sent; to log in anyway, pass --user")
   }
 }

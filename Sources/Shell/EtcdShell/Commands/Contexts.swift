@@ -4,13 +4,15 @@ import ShellOutput
 
 extension Command {
   static let context = Command(
-    "context", group: .session, summary: "Names a cluster, with its endpoints and credentials",
+    "context", group: .session, summary: "Defines a name for a cluster's endpoints and credentials",
     parameters: [Parameter("name", .text)],
     flags: ContextFlags.all + GlobalFlags.connection.filter { $0.name != GlobalFlags.context.flag.name },
     details: """
-      Takes the connection flags of etch itself. With --readonly, sessions on this cluster refuse commands that may write,
-      until `:set readonly off`. Define contexts in ~/.etchrc: then `use NAME` connects to the cluster in every session,
-      and `etch --context NAME …` starts there.
+      A context is a named set of connection flags. Switch to it with `use NAME`, or start etch with `etch --context
+      NAME`. To make a context available in every session, put its `context` command in ~/.etchrc.
+
+      With --readonly, sessions that use the context reject commands that could write, until you run `:set readonly
+      off`.
       """,
     examples: [
       "context dev --endpoints 10.0.0.1:2379,10.0.0.2:2379 --cacert ca.pem --user alice",
@@ -22,11 +24,14 @@ extension Command {
   }
 
   static let use = Command(
-    "use", group: .session, summary: "Switches to a context, or lists them",
+    "use", group: .session, summary: "Switches to a context, or lists the contexts",
     parameters: [Parameter("context", .context, optional: true)], flags: [Confirmation.yes],
     details: """
-      `context` defines contexts, here or in ~/.etchrc. Takes a missing password from ETCDCTL_PASSWORD, or asks for
-      it. Stops background watches, and discards an in-memory node with its data. At the prompt, asks before it does.
+      Define contexts with the `context` command, in the session or in ~/.etchrc. If the context has a user but no
+      password, etch reads the password from ETCDCTL_PASSWORD or prompts for it.
+
+      Switching stops background watches. If the session is using an in-memory node, the node and its keys are
+      discarded; the prompt asks for confirmation before any keys are lost.
       """,
     examples: ["context local --endpoints 127.0.0.1:2379", "use"], place: .session,
     checkForm: { if $0.words.isEmpty { try $0.show(Records([])) } }
@@ -57,9 +62,9 @@ extension Command {
 
 /// The flags of `context` that mark a cluster.
 private enum ContextFlags {
-  static let isReadOnly = Flag.bool("readonly", "begin sessions on this cluster read-only")
+  static let isReadOnly = Flag.bool("readonly", "start sessions that use this context in read-only mode")
   static let color = Flag.choice(
-    "color", of: Connection.ClusterColor.self, "show the cluster's name at the prompt on this background"
+    "color", of: Connection.ClusterColor.self, "background colour of the context's name in the prompt"
   ) { "no colour \($0)" }
 
   static let all = Flag.list(isReadOnly, color)
@@ -74,7 +79,8 @@ extension Connection {
     readOnlyContext = flags[ContextFlags.isReadOnly] ? name.text : nil
     color = flags[ContextFlags.color]
     if !namesNodes {
-      throw .badArguments("the context \(name.shown) has no endpoint", remedy: "give it --endpoints", at: name)
+      throw .badArguments(
+        "the context \(name.shown) has no endpoint", remedy: "add --endpoints to its definition", at: name)
     }
   }
 
@@ -101,13 +107,14 @@ extension Connection {
 extension ShellError {
   static func noContext(_ word: Word, among contexts: Contexts) -> ShellError {
     let names = contexts.known.keys.sorted()
-    let near = NearMiss.best(for: word.text, among: names)
-    return ShellError(
-      "no context \(word.shown)", cause: contexts.failure?.message,
-      remedy: near.map { "did you mean \($0)?" }
-        ?? (names.isEmpty
-          ? "put a line `context \(word.shown) --endpoints …` into ~/.etchrc"
-          : "there are: \(names.joined(separator: ", "))"),
-      at: word)
+    let remedy: String
+    if let near = NearMiss.best(for: word.text, among: names) {
+      remedy = "did you mean \(near)?"
+    } else if names.isEmpty {
+      remedy = "define it by adding `context \(word.shown) --endpoints …` to ~/.etchrc"
+    } else {
+      remedy = "use one of the defined contexts: \(names.joined(separator: ", "))"
+    }
+    return ShellError("no context \(word.shown)", cause: contexts.failure?.message, remedy: remedy, at: word)
   }
 }

@@ -4,7 +4,7 @@ import ShellOutput
 
 extension Command {
   static let echo = Command(
-    "echo", group: .session, summary: "Prints its words",
+    "echo", group: .session, summary: "Prints its arguments",
     parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: ["echo done"], syntax: .literal
   ) { invocation in
     let line = Array(invocation.words.map(\.bytes).joined(separator: [UInt8(ascii: " ")])) + [UInt8(ascii: "\n")]

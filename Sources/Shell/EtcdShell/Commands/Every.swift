@@ -8,23 +8,26 @@ import ShellTerminal
 
 extension Command {
   static let every = Command(
-    "every", group: .session, summary: "Shows a command's output on the whole screen, again and again",
+    "every", group: .session, summary: "Reruns a command periodically and shows its latest output",
     parameters: [Parameter("pause", .duration), Parameter("command", .command, repeated: true)],
     details: """
-      The pause between runs is in seconds, or as in 500ms. q ends it. For commands that only read. In a pipe or a file,
-      prints one output after the other until Ctrl-C.
+      Specify the pause between runs in seconds, or with a unit such as 500ms. Press q to quit. Only read-only commands
+      are allowed.
+
+      If the output goes to a pipe or a file, the output of each run is appended until you press Ctrl-C.
       """,
     examples: ["every 2 status", "every 500ms get /app/port"], effects: .keepsRunning, syntax: .wrapper
   ) { invocation in
     let session = invocation.session
     let effects = invocation.inner?.allEffects ?? []
     let refusal = ShellError.badArguments(
-      "every is for commands that only read", remedy: "repeat COUNT PAUSE COMMAND runs any command",
+      "`every` can only run read-only commands", remedy: "to repeat a write, use `repeat COUNT PAUSE COMMAND`",
       at: invocation.words[1])
     if effects.writes { throw refusal }
     if !effects.isDisjoint(with: [.keepsRunning, .readsInput]) {
       throw ShellError.badArguments(
-        "every is for commands that end by themselves", remedy: "run this one without every", at: invocation.words[1])
+        "`every` cannot repeat a command that keeps running or reads input", remedy: "run the command without `every`",
+        at: invocation.words[1])
     }
     let pause = invocation.duration(at: 0)
     @Sendable func run(on console: Console) async {

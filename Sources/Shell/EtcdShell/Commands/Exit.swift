@@ -5,7 +5,10 @@ extension Command {
   static let exit = Command(
     "exit", aliases: ["quit"], group: .session, summary: "Ends the session",
     parameters: [Parameter("status", .integer, optional: true)], flags: [Confirmation.yes],
-    details: "At the prompt, asks before it discards an in-memory node with keys.", examples: ["exit", "exit 3"],
+    details: """
+      If the session uses an in-memory node that contains keys, the prompt asks for confirmation first, because the keys
+      will be lost.
+      """, examples: ["exit", "exit 3"],
     place: .session
   ) { invocation in
     let status = try invocation.words.first.map { word in

@@ -4,11 +4,11 @@ import ShellTerminal
 
 extension Command {
   static let explain = Command(
-    "explain", group: .session, summary: "Shows the requests that a command would send, without sending them",
+    "explain", group: .session, summary: "Shows a command's requests without sending them",
     parameters: [Parameter("command", .command, repeated: true)],
     details: """
-      Prints each call by its name in etcd's gRPC services, with the fields of its request. If a request depends on an
-      earlier response, the output ends before it.
+      Prints the gRPC method and the fields of each request that the command would send to etcd. The output stops at the
+      first read, because later requests may depend on its response.
       """,
     examples: ["explain get --prefix /app/ --limit 10", "explain put /app/lock me --ttl 30s"], output: .list,
     syntax: .quotation

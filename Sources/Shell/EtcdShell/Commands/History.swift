@@ -5,13 +5,15 @@ import ShellOutput
 
 extension Command {
   static let history = Command(
-    "history", group: .session, summary: "Lists the lines typed at the prompt, in this session and earlier ones",
+    "history", group: .session, summary: "Lists the commands previously entered at the prompt",
     parameters: [Parameter("count", .integer, optional: true)],
     details: """
-      The newest come last. Lines that hold a password or begin with a space are not kept. Ctrl-R searches. Up finds
-      the lines that begin with what you have typed, but none that other sessions have added since this one began.
+      Lists commands from this session and earlier ones, oldest first. Press Ctrl-R to search the history, or the Up
+      arrow to recall commands that start with what you have typed. The Up arrow does not recall commands that other
+      sessions added after this session started.
 
-      The lines are in ~/.etch_history, or in the file that ETCH_HISTORY names. If that is empty, none are saved.
+      The history is saved in ~/.etch_history. Set the environment variable ETCH_HISTORY to use another file, or set it
+      to an empty string to save nothing. Lines that contain a password or start with a space are never saved.
       """,
     examples: ["history 20"], output: .list, place: .session
   ) { invocation in

@@ -6,15 +6,15 @@ import ShellTerminal
 
 extension Command {
   static let `let` = Command(
-    "let", group: .session, summary: "Keeps the result of a command for later lines, as a variable",
+    "let", group: .session, summary: "Stores the result of a command in a variable",
     parameters: [
       Parameter("name", .text, optional: true), Parameter("=", .choice(["="]), optional: true),
       Parameter("command", .command, optional: true, repeated: true),
     ],
     details: """
-      $NAME then stands for the value that get has read, the ID of the lease that lease grant has made, or the revision
-      that put has written; after any other command, for its output. $NAME_revision is the revision at which the key was
-      last changed, or that of the write.
+      Use the variable in later commands as $NAME. What is stored depends on the command: the value for `get`, the lease
+      ID for `lease grant`, the new revision for `put`, and the output for any other command. A second variable,
+      $NAME_revision, holds the modification revision of the key that was read, or the revision of the write.
 
         let id = lease grant 60
         put /app/leader me --lease $id
@@ -25,7 +25,7 @@ extension Command {
         let old = get /app/port
         put /app/port 8081 --if-rev $old_revision
 
-      Without a command, prints the variable; without a name, lists all. `help scripts` tells more.
+      `let NAME` prints one variable, and `let` alone lists all variables. See `help scripts` for more.
       """,
     examples: ["let port = echo 8080", "put /app/port $port", "let id = lease grant 60", "let"], place: .session,
     syntax: .assignment
@@ -42,7 +42,7 @@ extension Command {
     guard invocation.inner != nil else {
       guard let value = session.variables.values[name.text] else {
         throw ShellError(
-          "there is no variable \(name.shown)", remedy: "let \(name.shown) = COMMAND makes one", at: name)
+          "there is no variable \(name.shown)", remedy: "define it with `let \(name.shown) = COMMAND`", at: name)
       }
       return invocation.report(record(name.text, value)) { invocation.console.write(value + [UInt8(ascii: "\n")]) }
     }
@@ -63,7 +63,7 @@ extension Command {
     if result.isFull {
       throw ShellError(
         "the value for \(name.text) is larger than \(KeptResult.limit)",
-        remedy: "filter the output, or write it to a file with > FILE", status: ExitStatus.invalidInput, at: name)
+        remedy: "filter the output, or write it to a file with `> FILE`", status: ExitStatus.invalidInput, at: name)
     }
     if session.script.leftOut.count == leftOutCount {
       session.changeVariables {
@@ -74,8 +74,9 @@ extension Command {
         invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.writes.runsKeptPrograms
       throw ShellError(
         "a dry run has no value for \(name.text)",
-        remedy: (isComputed ? "let it run such programs with --run-let, or " : "")
-          + "give it one with -v \(name.text)=VALUE",
+        plainly: "the variable \(name.text) has no value, because the dry run skipped the command that sets it",
+        remedy: (isComputed ? "pass --run-let to run the program anyway, or " : "")
+          + "set the variable with -v \(name.text)=VALUE",
         status: ExitStatus.badFeature, at: name)
     }
   }

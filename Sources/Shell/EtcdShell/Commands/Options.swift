@@ -2,8 +2,12 @@ import ShellCore
 
 extension Command {
   static let options = Command(
-    "options", group: .session, summary: "Lists the flags that every command takes",
-    details: "A session has set those of the connection at its start. `context` and `use` change them.",
+    "options", group: .session, summary: "Lists the global flags",
+    details: """
+      In a session, lists the flags that every command accepts. Run `etch options` from your system shell to also see
+      the flags for connections, embedded nodes and scripts. To change the connection of a running session, run
+      `connect` or `use`.
+      """,
     examples: ["options"], place: .offline
   ) { invocation in
     let session = invocation.session

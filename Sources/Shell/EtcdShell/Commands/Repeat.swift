@@ -8,7 +8,9 @@ extension Command {
       Parameter("count", .integer), Parameter("pause", .duration, optional: true),
       Parameter("command", .command, repeated: true),
     ],
-    details: "The pause between runs is in seconds, or as in 500ms. Stops at the first error.",
+    details: """
+      Specify the pause between runs in seconds, or with a unit such as 500ms. Repetition stops at the first error.
+      """,
     examples: ["repeat 3 put /app/port 8080", "repeat 2 0.1 get /app/port"], syntax: .wrapper
   ) { invocation in
     let count = invocation.integer(at: 0)

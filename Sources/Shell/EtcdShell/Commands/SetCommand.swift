@@ -3,13 +3,21 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
+  private static func helpRow(for setting: Setting) -> String {
+    let nameWidth = 10
+    return "  \(HelpLayout.pad(setting.name, nameWidth))  \(setting.summary) (\(setting.values.joined(separator: "|")))"
+  }
+
   static let settings = Command(
     ":set", group: .session, summary: "Shows or changes the session's settings",
     parameters: [
       Parameter("setting", .choice(Setting.all.map(\.name)), optional: true), Parameter("value", .text, optional: true),
     ],
-    details: Setting.all.map { "\($0.name)  \($0.values.joined(separator: "|"))\n    \($0.summary)" }
-      .joined(separator: "\n"),
+    details: """
+      Without arguments, prints the current value of every setting. The settings are:
+
+      \(Setting.all.map(helpRow).joined(separator: "\n"))
+      """,
     examples: [":set", ":set output json", ":set timing on"], effects: .configures, place: .session
   ) { invocation in
     let session = invocation.session

@@ -6,8 +6,11 @@ extension Command {
   static let source = Command(
     "source", group: .session, summary: "Runs the commands in a file", parameters: [Parameter("file", .file)],
     details: """
-      The lines run in this session and may change its settings. Stops at the first error, unless keep-going is on
-      (:set keep-going on). A file that isn't in the working folder is looked for beside the script.
+      The commands run in the current session and can change its settings. Execution stops at the first error, unless
+      you have run `:set keep-going on`.
+
+      A relative path is looked up in the local working directory first, and then in the directory of the calling
+      script.
       """,
     examples: ["source setup.etch"], effects: .runsLines, place: .session
   ) { invocation in

@@ -3,10 +3,10 @@ import ShellLanguage
 
 extension Command {
   static let system = Command(
-    "!", group: .session, summary: "Runs a line in the system's shell", parameters: [Parameter("line", .text)],
+    "!", group: .session, summary: "Runs a command in the system shell", parameters: [Parameter("line", .text)],
     details: """
-      Passes everything after the ! to `sh` as typed: quotes, pipes, redirections and variables are that shell's.
-      `let day = !date +%F` keeps what the line prints.
+      Everything after the ! is passed unchanged to `sh`, which interprets any quotes, pipes, redirections and
+      variables. To store the output in a variable, use `let`, as in `let day = !date +%F`.
       """,
     examples: ["!ls | head -n 3"], effects: .runsPrograms, place: .session, syntax: .literal
   ) { invocation in

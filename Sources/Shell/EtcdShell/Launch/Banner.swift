@@ -17,12 +17,12 @@ enum Banner {
       switch launch.node {
       case _ where node.lab != nil: place(of: node, launch)
       case .memory:
-        "an in-memory node, whose data is lost at exit;\netch --data-dir DIR keeps it"
+        "an in-memory node, whose data is lost at exit\nTo keep your data, start etch with --data-dir DIR."
       case .durable(let folder): "an embedded node; its data is kept in \(folder)"
       case .copy(let snapshot, nil):
         """
         a copy of \(snapshot) in memory: \(await contents(of: node.etcd)).
-        The original is not changed, and the copy is lost at exit; --data-dir DIR keeps it
+        The original is not changed. The copy is lost at exit unless you use --data-dir.
         """
       case .copy(let snapshot, let folder?):
         """
@@ -31,19 +31,19 @@ enum Banner {
         """
       case .remote, .cluster: node.name
       }
-    let door = node.urls.isEmpty ? "" : "other clients reach it at \(node.urls.joined(separator: ", "))\n"
-    return "etch \(Version.etch) on \(place)\n\(door)help lists the commands, Tab completes, Ctrl-D exits\n"
+    let listening = node.urls.isEmpty ? "" : "Other clients can connect at \(node.urls.joined(separator: ", "))\n"
+    return "etch \(Version.etch) on \(place)\n\(listening)Type help to list the commands. Tab completes, Ctrl-D exits\n"
   }
 
   /// Even without `--nodes`, a data directory may contain a cluster.
   private static func place(of node: Session.Node, _ launch: Launch) -> String {
     let count = node.lab?.members.count ?? 0
     let nodes = "a cluster of \(count) \(count == 1 ? "node" : "nodes") in this process"
-    let more = "help @lab lists the faults you can inject"
+    let more = "Type help @lab to list the faults you can inject."
     switch launch.node {
     case .cluster(_, let folder?), .durable(let folder): return "\(nodes); its data is kept in \(folder)\n\(more)"
     default:
-      return "\(nodes), whose data is lost at exit;\n--data-dir DIR keeps it; \(more)"
+      return "\(nodes), whose data is lost at exit\nUse --data-dir DIR to keep it. \(more)"
     }
   }
 
@@ -54,7 +54,7 @@ enum Banner {
         $0.range = all
         $0.countOnly = true
       })
-    guard let counted else { return "it does not answer" }
+    guard let counted else { return "the keys could not be counted" }
     return "\(keyCount(Int(counted.count))) at revision \(counted.header.revision)"
   }
 }

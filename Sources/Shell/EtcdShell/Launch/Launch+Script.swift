@@ -20,7 +20,9 @@ extension Launch {
     guard let extra = try readLeadingFlags(Array(rest.dropFirst()), known, table, into: &flags).first else {
       return flags
     }
-    throw .badArguments("a script does not take \"\(extra.shown)\"", remedy: "give it parameters with -v NAME=VALUE")
+    throw .badArguments(
+      "unexpected argument \"\(extra.shown)\" after the script's path",
+      remedy: "pass parameters to a script with -v NAME=VALUE")
   }
 
   /// - Parameter inherited: the flags that the ETCDCTL_ variables stand for.
@@ -35,7 +37,7 @@ extension Launch {
     if flags[GlobalFlags.dryRun] {
       settings.writes = .dryRun(isAtomic: isAtomic, runsKeptPrograms: runsKeptPrograms)
     } else if runsKeptPrograms {
-      throw .badArguments("--run-let needs --dry-run")
+      throw .badArguments("--run-let requires --dry-run")
     } else if isAtomic {
       settings.writes = .atomic
     } else {
@@ -43,21 +45,24 @@ extension Launch {
     }
     onlyChecks = flags[GlobalFlags.check]
     if settings.writes.isAtomic, settings.keepsGoing {
-      throw .badArguments("--atomic and --keep-going cannot be combined", cause: "after an error nothing is written")
+      throw .badArguments(
+        "--atomic and --keep-going cannot be combined", cause: "an atomic script writes nothing if any command fails")
     }
     if settings.writes.isDryRun, case .copy(_, let folder?) = node {
-      throw .badArguments("a dry run does not restore a snapshot to \(folder)", remedy: "leave out --data-dir")
+      throw .badArguments(
+        "cannot restore a snapshot to \(folder) during a dry run",
+        remedy: "omit --data-dir to load the snapshot into memory")
     }
     let isScript = if case .script = mode { true } else { false }
     if case .prompt = mode, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {
-      throw .badArguments("--\(flag.name) needs a script", remedy: "for example etch --\(flag.name) -f FILE")
+      throw .badArguments("--\(flag.name) requires a script", remedy: "specify one with -f FILE or -c LINE")
     }
     guard node == .memory, listenURLs.isEmpty else { return }
     // Environment variables count only for a script. A prompt's banner names its node, and they may be for `connect`.
     let endpoints = GlobalFlags.endpoints.flag.variable
     let evidence: String
     if let flag = GlobalFlags.identity.first(where: flags.isGiven) {
-      evidence = "--\(flag.name) is given"
+      evidence = "--\(flag.name) was passed"
     } else if isScript, let flag = GlobalFlags.identity.first(where: inherited.isGiven) {
       evidence = "\(flag.variable) is set"
     } else if isScript, environment[endpoints] != nil {
@@ -66,8 +71,10 @@ extension Launch {
       return
     }
     unmeantNode = LintWarning(
-      "\(evidence), but no cluster is named: this is a new, empty node in memory",
-      remedy: isScript ? "give --endpoints or --context" : "connect ENDPOINTS, or repeat the line to stay here")
+      "\(evidence), but no cluster was specified, so etch is using a new, empty in-memory node",
+      remedy: isScript
+        ? "pass --endpoints or --context"
+        : "use `connect ENDPOINTS`, or repeat the command to run it on the in-memory node")
   }
 
   /// Reads `NAME=VALUE` or `NAME`.
@@ -76,13 +83,13 @@ extension Launch {
     let name = String(decoding: bytes, as: UTF8.self)
     guard Word.isVariableName(bytes) else {
       throw .badArguments(
-        "-v needs a name of letters, digits and underscores, not \"\(Quoting.shown(Array(bytes)))\"",
-        remedy: "for example -v env=prod")
+        "invalid variable name \"\(Quoting.shown(Array(bytes)))\" for -v",
+        remedy: "use letters, digits and underscores, as in `-v env=prod`")
     }
     if bytes.count < text.count { return variables.give(Array(text[(bytes.count + 1)...]), as: name) }
     guard let value = environment[name] else {
       throw .badArguments(
-        "-v \(name): the environment has no such variable", remedy: "export it, or give -v \(name)=VALUE")
+        "-v \(name): the environment variable \(name) is not set", remedy: "export it, or pass -v \(name)=VALUE")
     }
     variables.give(Array(value.utf8), as: name)
   }

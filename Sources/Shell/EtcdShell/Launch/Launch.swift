@@ -142,7 +142,8 @@ struct Launch: Sendable {
     settings.keepsGoing = flags[GlobalFlags.keepGoing]
     listenURLs = Connection.endpoints(in: flags[GlobalFlags.listen])
     if flags.isGiven(GlobalFlags.listen), listenURLs.isEmpty {
-      throw .badArguments("--listen contains no address", remedy: "for example --listen http://127.0.0.1:2379")
+      throw .badArguments(
+        "--listen contains no address", remedy: "specify a URL, as in `--listen http://127.0.0.1:2379`")
     }
   }
 
@@ -158,7 +159,8 @@ struct Launch: Sendable {
     }
     if rest.first?.text == "serve" {
       throw .badArguments(
-        "`serve` must come first, followed by its flags", remedy: "for example etch serve --data-dir DIR")
+        "`serve` must come first, followed by its flags",
+        remedy: "move the flags after it, as in `etch serve --data-dir DIR`")
     }
     if rest.map(\.text) == ["manual"] {
       mode = .manual
@@ -166,8 +168,8 @@ struct Launch: Sendable {
     }
     if !sources.isEmpty, !rest.isEmpty {
       throw .badArguments(
-        "give either a command, or -c and -f",
-        remedy: "a command's own flags follow it: etch get -c …")
+        "a command cannot be combined with -c or -f",
+        remedy: "if the flag belongs to the command, put it after the command's name")
     }
     if flags[GlobalFlags.help], rest.isEmpty {
       mode = .usage
@@ -186,24 +188,26 @@ struct Launch: Sendable {
     let remote = Flag.list(GlobalFlags.endpoints, GlobalFlags.context, GlobalFlags.discoveryDomain)
     if let one = embedded.first(where: flags.isGiven), let other = remote.first(where: flags.isGiven) {
       throw .badArguments(
-        "--\(one.name) starts an embedded node and --\(other.name) names remote ones; give only one")
+        "--\(one.name) and --\(other.name) cannot be combined",
+        cause: "--\(one.name) starts an embedded node, but --\(other.name) connects to an existing cluster")
     }
     let folder = flags.given(GlobalFlags.dataDirectory)
-    if folder?.isEmpty == true { throw .badArguments("--data-dir is empty") }
+    if folder?.isEmpty == true { throw .badArguments("--data-dir requires a path, but its value is empty") }
     salvages = flags[GlobalFlags.salvage]
     if salvages, !flags.isGiven(GlobalFlags.snapshot) {
       throw .badArguments(
-        "--salvage needs --from-snapshot",
-        remedy: "for example etch --salvage --from-snapshot DIR; with `import` and `diff`, it follows the command")
+        "--salvage requires --from-snapshot",
+        remedy: "add `--from-snapshot PATH`; for `import` or `diff`, put --salvage after the command's name")
     }
     if let count = flags.given(GlobalFlags.nodeCount) {
       guard [1, 3, 5, 7].contains(count) else {
         throw .badArguments(
-          "--nodes takes 1, 3, 5 or 7", cause: "an even number tolerates no more failures than the odd one below it",
+          "--nodes must be 1, 3, 5 or 7",
           at: flags.word(of: GlobalFlags.nodeCount))
       }
       if flags.isGiven(GlobalFlags.snapshot) {
-        throw .badArguments("--from-snapshot starts a single node, and --nodes a cluster; give only one")
+        throw .badArguments(
+          "--from-snapshot and --nodes cannot be combined", cause: "--from-snapshot always starts a single node")
       }
       node = .cluster(nodeCount: Int(count), folder: folder)
       return
@@ -211,7 +215,8 @@ struct Launch: Sendable {
     if let snapshot = flags.given(GlobalFlags.snapshot) {
       if snapshot == "-" || snapshot == "/dev/stdin", readsStandardInput {
         throw .badArguments(
-          "standard input can't hold both the snapshot and the commands", remedy: "give a command, -c or -f")
+          "cannot read both the snapshot and the commands from standard input",
+          remedy: "pass a command as an argument, or use -c or -f")
       }
       node = .copy(snapshot: snapshot, folder: folder)
       return
@@ -358,9 +363,10 @@ struct Launch: Sendable {
 
   private mutating func warnAbout(_ variable: String) {
     if let flag = V2GlobalFlags.successor(ofVariable: variable) {
-      return warnings.append("warning: \(variable) is read only with ETCDCTL_API=2; use \(flag.variable)")
+      return warnings.append("warning: \(variable) is ignored unless ETCDCTL_API=2; use \(flag.variable)")
     }
     let near = NearMiss.best(for: variable, among: Self.variableFlags.map(\.variable))
-    warnings.append("warning: \(variable) is not a known variable" + (near.map { "; did you mean \($0)?" } ?? ""))
+    warnings.append(
+      "warning: \(variable) is not a known environment variable" + (near.map { "; did you mean \($0)?" } ?? ""))
   }
 }

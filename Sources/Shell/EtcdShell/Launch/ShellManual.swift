@@ -22,10 +22,10 @@ struct ShellManual {
     }
     page.section("ENVIRONMENT")
     page.paragraphs(UsagePage.variables)
-    page.item("ETCH_HISTORY", "The file for the prompt's history. If it is empty, no lines are saved.")
+    page.item("ETCH_HISTORY", "The path of the command history file. Set it to an empty string to save no history.")
     page.section("FILES")
-    page.item("~/.etch_history", "The lines typed at the prompt, unless ETCH_HISTORY is set.")
-    page.item("~/.etchrc", "Lines that run at the start of every prompt: contexts, aliases, settings.")
+    page.item("~/.etch_history", "The default command history file.")
+    page.item("~/.etchrc", "The startup file. Its commands run whenever you open the prompt.")
     page.section("EXIT STATUS")
     for (status, meaning) in Self.statuses { page.item("\(status)", meaning) }
     page.section("SEE ALSO")
@@ -43,13 +43,13 @@ struct ShellManual {
   }
 
   private static let statuses = [
-    (ExitStatus.success, "The command was carried out."),
+    (ExitStatus.success, "The command succeeded."),
     (ExitStatus.error, "The command failed, or there is no such command or flag."),
-    (ExitStatus.badConnection, "No connection, or a wrong flag for it."),
-    (ExitStatus.invalidInput, "The input could not be used."),
-    (ExitStatus.badFeature, "The output format is not supported, or (v2 commands) a key is missing or exists."),
-    (ExitStatus.interrupted, "Interrupted, or the cluster is unhealthy."),
+    (ExitStatus.badConnection, "The connection failed, or a connection flag is invalid."),
+    (ExitStatus.invalidInput, "The input is invalid."),
+    (ExitStatus.badFeature, "The output format is not supported, or a key is missing or already exists."),
+    (ExitStatus.interrupted, "The command was interrupted, or the cluster is unhealthy."),
     (ExitStatus.io, "A file could not be read or written."),
-    (ExitStatus.badArguments, "Wrong words or flags for the command."),
+    (ExitStatus.badArguments, "The command's arguments or flags are invalid."),
   ]
 }

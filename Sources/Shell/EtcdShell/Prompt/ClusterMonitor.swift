@@ -79,8 +79,8 @@ struct ClusterMonitor: Sendable {
     let failover = session.failover
     if failover?.url == last { return last }
     report([
-      failover.map { "going on with \($0.name) at \($0.url), a member of the same cluster" }
-        ?? "back at \(session.connection.endpoints.joined(separator: ", "))"
+      failover.map { "failed over to \($0.name) at \($0.url), a member of the same cluster" }
+        ?? "reconnected to \(session.connection.endpoints.joined(separator: ", "))"
     ])
     promptChanged()
     return failover?.url

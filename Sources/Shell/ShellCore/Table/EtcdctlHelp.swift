@@ -32,7 +32,8 @@ package struct EtcdctlHelp {
 
   private func overview() -> String {
     let about =
-      program == .etcdutl ? "etch as a tool for etcd's files" : "etch as a client of etcd"
+      program == .etcdutl
+      ? "etch's tool for etcd snapshots and data directories" : "etch's command-line client for etcd"
     let commands = table.commands.filter { table.listed?.contains($0.name) ?? true }
     return """
       NAME:

@@ -13,48 +13,53 @@ package enum GlobalFlags {
   package static let hex = Flag.bool("hex", "print keys and values in hexadecimal")
   package static let commandTimeout = Flag.duration(
     "command-timeout", default: .seconds(5), "timeout for a command, not counting the time to connect")
-  package static let help = Flag.bool("help", short: "h", "explain the command")
+  package static let help = Flag.bool("help", short: "h", "show help for the command")
 
   package static let everywhere = Flag.list(format, hex, commandTimeout, help)
 
   /// etcdutl takes it with every command, and the shell with those that lock a file.
   package static let lockTimeout = Flag.duration(
-    "timeout", "how long to wait until no etcd uses the data (0 for no limit; etcdutl waits 10s by default)")
+    "timeout", "how long to wait for another process to unlock the database (0 waits forever; etcdutl's default is 10s)"
+  )
 
   // MARK: For connecting: on the program's command line, and with `context`
 
   package static let endpoints = Flag.text(
-    "endpoints", default: "127.0.0.1:2379", "addresses of the nodes, separated by commas; may be repeated")
+    "endpoints", default: "127.0.0.1:2379", "comma-separated addresses of the members to connect to; may be repeated")
   package static let context = Flag.text(
-    "context", "use the context of this name from ~/.etchrc (see `help context`)")
-  package static let caFile = Flag.file("cacert", "the authorities that sign the servers' certificates (PEM)")
-  package static let certificateFile = Flag.file("cert", "the certificate to show to the servers (PEM)")
-  package static let keyFile = Flag.file("key", "the key of that certificate (PEM)")
+    "context", "connect using this context from ~/.etchrc (see `help context`)"
+  ).withPlaceholder("NAME")
+  package static let caFile = Flag.file("cacert", "CA bundle for verifying server certificates (PEM)")
+  package static let certificateFile = Flag.file("cert", "client certificate for mutual TLS (PEM)")
+  package static let keyFile = Flag.file("key", "private key of the client certificate (PEM)")
   static let serverName = Flag.text(
-    "server-name", "name expected in the TLS server's certificate instead of the endpoint's host")
+    "server-name", "verify the server's certificate against this name instead of the endpoint's host name")
   package static let user = Flag.secret(
-    .account, "user", "log in as NAME or NAME:PASSWORD; a missing password is asked for")
-  package static let password = Flag.secret(.password, "password", "the user's password")
+    .account, "user",
+    "user to log in as, in the form NAME or NAME:PASSWORD; prompts for the password if none is specified")
+  package static let password = Flag.secret(.password, "password", "password for --user")
   static let token = Flag.secret(
     .password, "auth-jwt-token", "log in with this JWT instead of a user and a password")
   static let dialTimeout = Flag.duration(
-    "dial-timeout", default: .seconds(2), "timeout for a node to accept a connection")
+    "dial-timeout", default: .seconds(2), "timeout for establishing a connection")
   static let keepAliveTime = Flag.duration(
-    "keepalive-time", default: .seconds(2), "time after which a silent connection is probed")
+    "keepalive-time", default: .seconds(2), "send a keepalive ping after the connection has been idle for this long")
   static let keepAliveTimeout = Flag.duration(
-    "keepalive-timeout", default: .seconds(6), "time after which a probed connection is given up")
+    "keepalive-timeout", default: .seconds(6),
+    "close the connection if a keepalive ping gets no response within this time")
   static let skipsVerification = Flag.bool(
-    "insecure-skip-tls-verify", "do not verify the server's certificate (only for tests)")
+    "insecure-skip-tls-verify", "do not verify the server's certificate (insecure; for testing only)")
   package static let allowsPlaintext = Flag.bool("insecure-transport", default: true, "allow connections without TLS")
   static let insecureDiscovery = Flag.bool(
-    "insecure-discovery", default: true, "accept SRV records of endpoints without TLS")
+    "insecure-discovery", default: true, "accept discovered endpoints that do not use TLS")
   package static let discoveryDomain = Flag.text(
-    "discovery-srv", short: "d", "find the nodes by the SRV records of this domain")
+    "discovery-srv", short: "d", "discover the endpoints from this domain's DNS SRV records"
+  ).withPlaceholder("DOMAIN")
   static let discoveryName = Flag.text(
-    "discovery-srv-name", "name of the cluster in the SRV records, if the domain has several")
-  static let requestLimit = Flag.integer("max-request-bytes", "ignored: only the server limits requests")
-  static let responseLimit = Flag.integer("max-recv-bytes", "ignored: responses may have any size")
-  static let debug = Flag.bool("debug", "log every call to a remote node on standard error")
+    "discovery-srv-name", "cluster name to look up, if the domain has SRV records for several clusters")
+  static let requestLimit = Flag.integer("max-request-bytes", "ignored (accepted for compatibility with etcdctl)")
+  static let responseLimit = Flag.integer("max-recv-bytes", "ignored (accepted for compatibility with etcdctl)")
+  static let debug = Flag.bool("debug", "print every remote request on standard error")
 
   package static let connection = Flag.list(
     endpoints, context, caFile, certificateFile, keyFile, serverName, user, password, token, dialTimeout,
@@ -69,16 +74,20 @@ package enum GlobalFlags {
   // MARK: Only on the program's command line, before the command
 
   package static let file = Flag.file("file", short: "f", "run the commands in a file; may be repeated")
-  package static let line = Flag.bytes("command", short: "c", "run this line; may be repeated")
-  package static let keepGoing = Flag.bool("keep-going", "continue after an error")
-  package static let readOnly = Flag.bool("readonly", "refuse every command that may write")
-  package static let dataDirectory = Flag.file("data-dir", "start an embedded node that keeps its data in this folder")
+  package static let line = Flag.bytes("command", short: "c", "run this command line; may be repeated").withPlaceholder(
+    "LINE")
+  package static let keepGoing = Flag.bool("keep-going", "continue the script after a command fails")
+  package static let readOnly = Flag.bool("readonly", "reject all commands that could modify the cluster")
+  package static let dataDirectory = Flag.file(
+    "data-dir", "start an embedded node that stores its data in this directory")
   package static let snapshot = Flag.file(
-    "from-snapshot", "start an embedded node from a copy of a snapshot or data folder")
-  package static let salvage = Flag.bool("salvage", "read what is sound in a damaged snapshot or data folder")
+    "from-snapshot", "start an embedded node from a copy of a snapshot or data directory"
+  ).withPlaceholder("PATH")
+  package static let salvage = Flag.bool("salvage", "read the intact parts of a damaged snapshot or data directory")
   package static let version = Flag.bool("version", "print the version")
   package static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
   package static let listen = Flag.text("listen", "let other clients connect to the embedded node at this URL")
+    .withPlaceholder("URL")
 
   /// The flags that may stand before a command.
   package static let launch = Flag.list(
@@ -87,14 +96,19 @@ package enum GlobalFlags {
   // MARK: Only without a command, which may have flags of the same names
 
   package static let variable = Flag.bytes(
-    "variable", short: "v", "set a variable: NAME=VALUE, or NAME from the environment; may be repeated")
-  package static let strict = Flag.bool("strict", "refuse what scripts are warned of, and replace variables everywhere")
+    "variable", short: "v", "set a script variable; without =VALUE, copy the environment variable NAME; may be repeated"
+  ).withPlaceholder("NAME=VALUE")
+  package static let strict = Flag.bool(
+    "strict", "treat script warnings as errors, and also expand variables in JSON strings and here-documents")
   package static let echo = Flag.bool("echo", "print each line of a script on standard error before it runs")
-  package static let check = Flag.bool("check", "report the mistakes in a script, without running it or connecting")
-  package static let dryRun = DryRun.described("run a script without changing anything, and print the differences")
-  package static let runsKeptPrograms = Flag.bool("run-let", "in a dry run, run the programs whose output let keeps")
-  package static let atomic = Flag.bool("atomic", "make all writes of a script in one transaction, or none")
-  package static let batch = Flag.bool("batch", "send consecutive put and del lines of a script together")
+  package static let check = Flag.bool(
+    "check", "check a script for errors without running it or connecting to a cluster")
+  package static let dryRun = DryRun.described("show the changes that a script would make, without making them")
+  package static let runsKeptPrograms = Flag.bool(
+    "run-let", "with --dry-run, still run external programs whose output is assigned by `let`")
+  package static let atomic = Flag.bool("atomic", "apply all of a script's writes in a single transaction")
+  package static let batch = Flag.bool(
+    "batch", "speed up a script by sending consecutive `put` and `del` commands in batches")
 
   package static let onlyForScripts = Flag.list(echo, check, dryRun, runsKeptPrograms, atomic, batch)
   package static let script = Flag.list(variable, strict) + onlyForScripts

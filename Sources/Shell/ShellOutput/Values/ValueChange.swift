@@ -33,9 +33,11 @@ package struct ValueChange {
       return
     }
     if old == new {
-      notes = ["the same value"]
+      notes = ["value unchanged"]
     } else if let structured, let before = StructuredValue(old), compare(before, structured) {
-      if case .yaml = structured, Self.comments(in: old) != Self.comments(in: new) { notes.append("and comments") }
+      if case .yaml = structured, Self.comments(in: old) != Self.comments(in: new) {
+        notes.append("comments also changed")
+      }
     } else {
       compareText(old, new)
     }
@@ -103,7 +105,7 @@ package struct ValueChange {
     guard parts.isEmpty, notes.isEmpty else { return true }
     // A comment in YAML is worth seeing.
     if case .yaml = new { return false }
-    notes = ["the same fields, written differently"]
+    notes = ["only the formatting changed"]
     return true
   }
 
