@@ -23,6 +23,20 @@ extension LabAction {
     case .heal: "the network is whole"
     }
   }
+
+  /// A clearer version of ``text`` for a terminal. Scripts may match ``text``, so that cannot change.
+  public var plainText: String {
+    switch self {
+    case .delay(.zero, let from, let to): "messages from \(from) to \(to) are no longer delayed"
+    case .delay(let delay, let from, let to): "messages from \(from) to \(to) are delayed by \(GoValue.text(delay))"
+    case .drop(0, let from, let to): "messages from \(from) to \(to) are no longer dropped"
+    case .drop(let share, let from, let to): "\(Percent.text(share)) of messages from \(from) to \(to) are dropped"
+    case .slowDisk(let node, .zero): "fsync on \(node) is no longer delayed"
+    case .slowDisk(let node, let delay): "each fsync on \(node) is delayed by \(GoValue.text(delay))"
+    case .heal: "removed all network and disk faults"
+    case .stop, .kill, .start, .pause, .resume, .partition: text
+    }
+  }
 }
 
 extension LabEvent.Kind {

@@ -15,18 +15,18 @@ struct ValueChangeTests {
   @Test(
     "A change is shown by its fields, its lines or its words",
     arguments: [
-      ("8080", "9090", "PUT k 8080 → 9090"), ("a", "a ", "PUT k a → 'a '"), ("a", "a", "PUT k  the same value"),
+      ("8080", "9090", "PUT k 8080 → 9090"), ("a", "a ", "PUT k a → 'a '"), ("a", "a", "PUT k  value unchanged"),
       (#"{"a":{"b":3},"c":1}"#, #"{"c":1,"a":{"b":"3"},"d":[1]}"#, #"PUT k a.b 3 → "3", + d [1]"#),
       (#"{"a":[1,2,3]}"#, #"{"a":[0,1,2,3]}"#, "PUT k + a[0] 0"),
       (
         #"[{"name":"x","v":1},{"name":"y"}]"#, #"[{"name":"y"},{"name":"x","v":2}]"#,
         #"PUT k [x].v 1 → 2, ["x","y"] → ["y","x"]"#
       ),
-      (#"{"a":1}"#, #"{ "a": 1 }"#, "PUT k  the same fields, written differently"),
+      (#"{"a":1}"#, #"{ "a": 1 }"#, "PUT k  only the formatting changed"),
       (#"{"a":9007199254740993}"#, #"{"a":9007199254740992}"#, "PUT k a 9007199254740993 → 9007199254740992"),
       ("db:\n  port: 1\n", "db:\n  port: 2\n", "PUT k db.port 1 → 2"),
       ("a: 1\n# old\n", "a: 1\n# new\n", "PUT k\n  - # old\n  + # new"),
-      ("a: 1 # old\nb: x\n", "a: 2 # new\nb:\n", "PUT k a 1 → 2, b x → null  and comments"),
+      ("a: 1 # old\nb: x\n", "a: 2 # new\nb:\n", "PUT k a 1 → 2, b x → null  comments also changed"),
       (#"{"a.b":1,"a":{"b":2}}"#, #"{"a.b":2,"a":{"b":1}}"#, #"PUT k "a.b" 1 → 2, a.b 2 → 1"#),
       ("one\ntwo\nthree", "one\n2\nthree", "PUT k\n  - two\n  + 2"),
       (#"{"a":"x"}"#, #"{"a":"\u001b[2J"}"#, #"PUT k a x → "\u001b[2J""#),

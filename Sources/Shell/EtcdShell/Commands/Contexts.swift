@@ -24,7 +24,7 @@ extension Command {
   }
 
   static let use = Command(
-    "use", group: .session, summary: "Switches to a context, or lists the contexts",
+    "use", group: .session, summary: "Switches to a cluster by context name, or lists contexts",
     parameters: [Parameter("context", .context, optional: true)], flags: [Confirmation.yes],
     details: """
       Define contexts with the `context` command, in the session or in ~/.etchrc. If the context has a user but no

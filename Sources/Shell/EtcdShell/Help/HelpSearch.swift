@@ -36,12 +36,16 @@ struct HelpSearch {
   private static let decay = 0.85
   /// The weight of a document's own text beside a recommendation: enough to choose among the sections of a page.
   private static let tieBreaker = 0.1
+  /// A synonym is rare only because the texts use another word, so it must not outweigh the rest of the query.
+  private static let maximumSynonymRarity = 3.0
   /// Applies if the words occur next to each other.
   private static let phraseFactor = 1.3
   /// Applies to pages and commands that mention many subjects without being the place to learn about them.
   private static let secondaryFactor = 0.6
   private static let secondaryPages: Set = ["changes", "benchmarks", "metrics", "results", GlossaryEntry.pageName]
 
+  /// Dropped from a query, in this order, as long as other words remain.
+  private static let vagueWords = SearchText("keys many")
   private static let topics = (HelpTopics.all + HelpTopics.searchOnly).map { (SearchText($0.words), $0.names) }
 
   private let table: CommandTable
@@ -55,7 +59,11 @@ struct HelpSearch {
   /// The best answer comes first. A page is listed once, with its best section.
   func answers(for text: String) -> [Answer] {
     let query = SearchText(text.prefix(Self.queryLengthLimit))
-    let terms = query.stems.map { term($0, in: query) }
+    var stems = query.stems
+    for vague in Self.vagueWords.stems where stems.contains(where: { $0 != vague }) {
+      stems.removeAll { $0 == vague }
+    }
+    let terms = stems.map { term($0, in: query) }
     let ranked = documents.compactMap { answer(from: $0, terms, query) }.sorted { $0.score > $1.score }
     guard let best = ranked.first else { return [] }
     // The caller prints the definition itself.
@@ -73,7 +81,12 @@ struct HelpSearch {
         relevance *= Self.decay
       }
     }
-    for (words, names) in Self.topics where words.contains(typed) { recommend(names, startingAt: Self.topicRelevance) }
+    // The words of a known phrase lose their separate meanings: `certificate expiry` is not about leases.
+    if query.stems.count == 1 || GlossaryEntry.defining(query) == nil {
+      for (words, names) in Self.topics where words.contains(typed) {
+        recommend(names, startingAt: Self.topicRelevance)
+      }
+    }
     for entry in GlossaryEntry.all {
       for name in entry.names where name.contains(typed) && name.share(foundIn: query) == 1 {
         recommend(entry.references, startingAt: Self.definitionRelevance * query.share(foundIn: name))
@@ -81,7 +94,8 @@ struct HelpSearch {
     }
     let stem = recommendations.isEmpty ? completed(typed) : typed
     let frequency = Double(documents.count { $0.contains(stem) })
-    let rarity = log(1 + Double(documents.count) / (1 + frequency))
+    var rarity = log(1 + Double(documents.count) / (1 + frequency))
+    if !recommendations.isEmpty { rarity = min(rarity, Self.maximumSynonymRarity) }
     return Term(stem: stem, rarity: rarity, recommendations: recommendations)
   }
 

@@ -12,7 +12,8 @@ struct SearchText: Sendable {
   ]
   /// Longer suffixes come before the shorter ones that they end with.
   private static let suffixes = [
-    "ations", "ation", "ating", "ates", "ated", "ate", "ions", "ion", "ings", "ing", "ies", "ied", "es", "ed", "s", "e",
+    "ations", "ation", "ating", "ates", "ated", "ate", "ions", "ion", "ings", "ing", "ity", "ies", "ied", "es", "ed",
+    "s", "e",
     "y",
   ]
   private static let minimumStemLength = 3
