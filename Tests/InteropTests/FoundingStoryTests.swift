@@ -68,7 +68,7 @@ import Testing
       try await prompt.insist("status", until: "cluster is degraded")
       try await prompt.insist("cluster-health", until: "cluster is degraded")
       if first == "a" {
-        try await prompt.isTold("* going on with node-", after: start)
+        try await prompt.isTold("* failed over to node-", after: start)
         try await prompt.isTold("\(cluster.clientURL("a")) via node-", after: start)
         let script = try await etch("--endpoints", cluster.clientURL("a"), "-c", "get one")
         #expect(script.errorText.contains("cannot reach etcd"), "\(script)")
@@ -76,7 +76,7 @@ import Testing
       try await cluster.start(first)
       try await cluster.start(second)
       try await prompt.insist("status", until: "cluster is healthy")
-      if first == "a" { try await prompt.isTold("* back at \(cluster.clientURL("a"))", after: start) }
+      if first == "a" { try await prompt.isTold("* reconnected to \(cluster.clientURL("a"))", after: start) }
     }
 
     for letter in cluster.running { await cluster.kill(letter) }

@@ -12,7 +12,7 @@ public struct PrettyJSON {
     /// `{"a":1,"b":2}`
     case none
     /// `{"a": 1, "b": 2}`
-    case afterSigns
+    case afterPunctuation
     /// `{ "a": 1, "b": 2 }`
     case insideBrackets
     case lines
@@ -89,7 +89,7 @@ public struct PrettyJSON {
     if spacing == .lines {
       text.append(UInt8(ascii: "\n"))
       text.append(contentsOf: repeatElement(0x20, count: depth * 2))
-    } else if spacing == .insideBrackets || spacing == .afterSigns && isAfterComma {
+    } else if spacing == .insideBrackets || spacing == .afterPunctuation && isAfterComma {
       text.append(0x20)
     }
   }

@@ -29,7 +29,7 @@ struct ClusterMonitorTests {
       ) { try $0.open(console) }
       self.session = session
       monitor = Task {
-        await ClusterMonitor(session: session, announce: console.writeErrorLine, pause: pause, looksPerConnection: 1)
+        await ClusterMonitor(session: session, announce: console.writeErrorLine, pause: pause, pollsPerConnection: 1)
           .run()
       }
     }

@@ -69,7 +69,7 @@ struct CompletionTests {
       ("ge", ["get"]), ("lease ", []), ("get --pre", ["--prefix"]), ("get -w js", ["json"]),
       ("get --write-out=js", ["--write-out=json"]),
       ("get a -w n", ["ndjson"]), (":set tim", ["timing"]), (":set timing o", ["on", "off"]), ("time ge", ["get"]),
-      ("time get /appl", ["/apple"]), ("help ge", ["get"]), ("help @se", ["@session"]), ("get a # to", []),
+      ("time get /appl", ["/apple"]), ("help ge", ["get", "getting-started"]), ("help @se", ["@session"]), ("get a # to", []),
       ("bogus to", []),
       ("put a to", []), ("get -- to", ["top"]), ("exit ", []), ("put a <<EOF\nto", []), ("get a\nget to", ["top"]),
     ])

@@ -69,7 +69,7 @@ struct ConnectionTests {
       arguments: arguments.map { Array($0.utf8) }, environment: [:], isInteractive: true)
     let sink = CapturedSession.Sink()
     let console = Console(sink: sink)
-    guard case .oneShot(let words) = launch.way else { preconditionFailure("no one-shot: \(arguments)") }
+    guard case .oneShot(let words) = launch.mode else { preconditionFailure("no one-shot: \(arguments)") }
     let shell = Shell(localNodes: .forTests)
     let node = try launch.connection.open(console)
     let session = shell.session(node, launch, console, .oneShot, CapturedSession.NoInput())

@@ -42,7 +42,7 @@ struct GuardTests {
       switch self {
       case .readOnly: "this session is read-only"
       case .past: "this session reads revision 2"
-      case .every, .explain: "every is for commands that only read"
+      case .every, .explain: "`every` can only run read-only commands"
       }
     }
   }

@@ -26,7 +26,7 @@ struct LaunchTests {
     }
   }
 
-  static func describe(_ way: Launch.Way) -> String {
+  static func describe(_ way: Launch.Mode) -> String {
     switch way {
     case .prompt: "prompt"
     case .script(let sources): sources.map(describe).joined(separator: ", ")
@@ -58,7 +58,7 @@ struct LaunchTests {
     ])
   func ways(_ line: String, _ way: String, _ node: Launch.Node) throws {
     let launch = try Self.launch(line)
-    #expect(Self.describe(launch.way) == way)
+    #expect(Self.describe(launch.mode) == way)
     #expect(launch.node == node)
   }
 
@@ -74,7 +74,7 @@ struct LaunchTests {
   func earlyFlags(_ line: String, _ command: String, _ flag: String) throws {
     for program in ["etch", "etcdctl"] {
       let launch = try Self.launch(line, program: program)
-      guard case .oneShot(let words) = launch.way else { throw ShellError("no one-shot") }
+      guard case .oneShot(let words) = launch.mode else { throw ShellError("no one-shot") }
       let parsed = try launch.table.parse(words)
       #expect(parsed.command.name == command)
       #expect(parsed.flags.isGiven(try #require(parsed.command.flags.first { $0.name == flag })))
@@ -127,7 +127,7 @@ struct LaunchTests {
     #expect(try endpoints(["ETCDCTL_PEERS": "a:1", "ETCDCTL_ENDPOINTS": "c:1"]) == ["c:1"])
     #expect(
       try Self.launch("get a", ["ETCDCTL_PEERS": "a:1"]).warnings
-        == ["warning: ETCDCTL_PEERS is read only with ETCDCTL_API=2; use ETCDCTL_ENDPOINTS"])
+        == ["warning: ETCDCTL_PEERS is ignored unless ETCDCTL_API=2; use ETCDCTL_ENDPOINTS"])
   }
 
   @Test(
@@ -314,7 +314,7 @@ struct LaunchTests {
 
   @Test("Without a terminal, standard input is a script")
   func standardInput() throws {
-    #expect(Self.describe(try Self.launch("", isInteractive: false).way) == "stdin")
+    #expect(Self.describe(try Self.launch("", isInteractive: false).mode) == "stdin")
   }
 
   @Test(
@@ -325,7 +325,7 @@ struct LaunchTests {
       ("get a", "one-shot get a"),
     ])
   func watchedKey(_ line: String, _ way: String) throws {
-    #expect(Self.describe(try Self.launch(line, ["ETCDCTL_WATCH_KEY": "/k"]).way) == way)
+    #expect(Self.describe(try Self.launch(line, ["ETCDCTL_WATCH_KEY": "/k"]).mode) == way)
     #expect(try Self.launch(line, ["ETCDCTL_WATCH_KEY": "/k"]).warnings.isEmpty)
   }
 
@@ -335,7 +335,7 @@ struct LaunchTests {
     #expect(try Self.launch("", environment).connection.serverName == "a.example")
     let flagged = try Self.launch("get k --server-name b.example --prefix", environment)
     #expect(flagged.connection.serverName == "b.example")
-    #expect(Self.describe(flagged.way) == "one-shot get k --prefix")
+    #expect(Self.describe(flagged.mode) == "one-shot get k --prefix")
     #expect(throws: ShellError.self) { try Self.launch("--server-name ''") }
   }
 
@@ -383,15 +383,15 @@ struct LaunchTests {
   func mistypedVariable() throws {
     #expect(
       try Self.launch("", ["ETCDCTL_ENDPONTS": "a"]).warnings
-        == ["warning: ETCDCTL_ENDPONTS is not a known variable; did you mean ETCDCTL_ENDPOINTS?"])
+        == ["warning: ETCDCTL_ENDPONTS is not a known environment variable; did you mean ETCDCTL_ENDPOINTS?"])
   }
 
   @Test("Under the name etcdctl, the program behaves like etcdctl")
   func standIn() throws {
     #expect(try Self.launch("get a", program: "/usr/bin/etcdctl").program == .etcdctl)
     #expect(try Self.launch("get a").program == .etch)
-    #expect(Self.describe(try Self.launch("", program: "etcdctl").way) == "one-shot help")
-    #expect(Self.describe(try Self.launch("get --help", program: "etcdctl").way) == "one-shot get --help")
+    #expect(Self.describe(try Self.launch("", program: "etcdctl").mode) == "one-shot help")
+    #expect(Self.describe(try Self.launch("get --help", program: "etcdctl").mode) == "one-shot get --help")
     let refused = #expect(throws: ShellError.self) { try Self.launch("--data-dir d", program: "etcdctl") }
     #expect(refused?.message == "unknown flag: --data-dir")
   }
@@ -401,23 +401,23 @@ struct LaunchTests {
     arguments: [
       (
         "--endpoints a --data-dir d", 128,
-        "--data-dir starts an embedded node and --endpoints names remote ones; give only one"
+        "--data-dir and --endpoints cannot be combined"
       ),
-      ("-c 'get a' get a", 128, "give either a command, or -c and -f"),
-      ("./x y", 128, "a script does not take \"y\""), ("--atomic", 128, "--atomic needs a script"),
-      ("--endpoints ,", 128, "--endpoints contains no address"), ("--data-dir ''", 128, "--data-dir is empty"),
-      ("--nodes 2", 128, "--nodes takes 1, 3, 5 or 7"),
+      ("-c 'get a' get a", 128, "a command cannot be combined with -c or -f"),
+      ("./x y", 128, "unexpected argument \"y\" after the script's path"), ("--atomic", 128, "--atomic requires a script"),
+      ("--endpoints ,", 128, "--endpoints contains no address"), ("--data-dir ''", 128, "--data-dir requires a path, but its value is empty"),
+      ("--nodes 2", 128, "--nodes must be 1, 3, 5 or 7"),
       (
         "--nodes 3 --from-snapshot f", 128,
-        "--from-snapshot starts a single node, and --nodes a cluster; give only one"
+        "--from-snapshot and --nodes cannot be combined"
       ),
       (
         "--nodes 3 --endpoints a", 128,
-        "--nodes starts an embedded node and --endpoints names remote ones; give only one"
+        "--nodes and --endpoints cannot be combined"
       ),
       (
         "--listen http://127.0.0.1:2379 --endpoints a", 128,
-        "--listen starts an embedded node and --endpoints names remote ones; give only one"
+        "--listen and --endpoints cannot be combined"
       ),
       ("--listen ,", 128, "--listen contains no address"),
       ("--data-dir d serve --name x", 128, "`serve` must come first, followed by its flags"),

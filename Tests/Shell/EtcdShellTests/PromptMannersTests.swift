@@ -52,7 +52,7 @@ struct PromptMannersTests {
   func greeting() throws {
     let terminal = try prompt(
       "--endpoints", (0..<4).map { _ in "http://127.0.0.1:\(FreePort.pick())" }.joined(separator: ","))
-    try terminal.wait(for: "\r\nhelp lists the commands")
+    try terminal.wait(for: "\r\nType help to list the commands")
   }
 
   @Test("An embedded node shows no address at which it doesn't listen")

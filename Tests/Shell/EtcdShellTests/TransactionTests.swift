@@ -40,7 +40,7 @@ import Testing
     }
     let typed = try Tokenizer.statements(in: "txn put a 'b'; get a")[0].words
     #expect(try requests(typed) == [["put", "a", "b"], ["get", "a"]])
-    guard case .oneShot(let words) = try LaunchTests.launch("txn put a 'b;' ';' get a").way else {
+    guard case .oneShot(let words) = try LaunchTests.launch("txn put a 'b;' ';' get a").mode else {
       Issue.record("no one-shot")
       return
     }

@@ -204,7 +204,7 @@ private struct LabControl {
         error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
         at: word)
     }
-    invocation.report(action.text, fields)
+    invocation.report(invocation.audience == .person && !invocation.printsFields ? action.plainText : action.text, fields)
   }
 
   /// Checks that a word names a node, and returns the name. `leader` stands for the node that leads.

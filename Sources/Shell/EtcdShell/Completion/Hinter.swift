@@ -32,7 +32,7 @@ struct Hinter: Sendable {
     case .member(let family):
       return family.map { String($0.name[$0.name.index(after: $0.name.firstIndex(of: " ")!)...]) }.joined(
         separator: "|")
-    case .flagValue(let flag, _): return flag.kind.placeholder
+    case .flagValue(let flag, _): return flag.placeholder
     case .keyword(let words): return words.joined(separator: "|")
     case .comparison: return "value(<key>) = <value>"
     case .parameter(let parameter, let command, let words):
@@ -48,7 +48,7 @@ struct Hinter: Sendable {
     var given = line
     given.words.append(Word(line.typed))
     given.typed = []
-    if case .flagValue(let flag, _) = table.expectation(at: given) { return " " + flag.kind.placeholder }
+    if case .flagValue(let flag, _) = table.expectation(at: given) { return " " + flag.placeholder }
     return nil
   }
 }

@@ -17,7 +17,7 @@ struct ClusterMonitor: Sendable {
   var pause = Duration.seconds(1)
   /// Opens a new connection after this many polls, to test whether that still works. Only done with TLS, where a
   /// certificate may have expired.
-  var looksPerConnection = 60
+  var pollsPerConnection = 60
   /// A page of metrics costs a member far more than the rest of a poll.
   private static let pollsPerMetrics = 30
 
@@ -65,7 +65,7 @@ struct ClusterMonitor: Sendable {
       failover = reportFailover(after: failover)
       last = observation
       pollCount += 1
-      if pollCount % looksPerConnection == 0, connection.usesTLS, !observation.reached.isEmpty {
+      if pollCount % pollsPerConnection == 0, connection.usesTLS, !observation.reached.isEmpty {
         report(notices.sentences(afterNewConnection: await failureOfNewConnection(connection)))
       }
       try? await Task.sleep(for: pause)

@@ -47,7 +47,7 @@ struct EditedValue {
   /// The JSON spacing that best reproduces the length of the stored value.
   private static func closestSpacing(to stored: Data) -> PrettyJSON.Spacing? {
     let storedLength = stored.count { $0 != .newline }
-    let candidates = [PrettyJSON.Spacing.none, .afterSigns, .insideBrackets].map { spacing in
+    let candidates = [PrettyJSON.Spacing.none, .afterPunctuation, .insideBrackets].map { spacing in
       let length = PrettyJSON.text(of: stored, spacing: spacing)?.utf8.count ?? 0
       return (spacing: spacing, distance: abs(length - storedLength))
     }

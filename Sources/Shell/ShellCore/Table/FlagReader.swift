@@ -72,7 +72,7 @@ package struct FlagReader {
   ) throws(ShellError) {
     guard position < words.endIndex else {
       throw ShellError(
-        "flag needs an argument: \(shown)", remedy: "--\(flag.name) \(flag.kind.placeholder)", at: word)
+        "flag needs an argument: \(shown)", remedy: "--\(flag.name) \(flag.placeholder)", at: word)
     }
     try values.set(flag, to: words[position].bytes, word: words[position])
     position += 1
