@@ -1,7 +1,9 @@
 extension Tokenizer {
   /// Splits a complete text into statements.
-  public static func statements(in text: String) throws(ShellError) -> [Statement] {
-    var tokenizer = Tokenizer()
+  public static func statements(in text: String, rule: SystemLineRule = .firstWordOnly) throws(ShellError)
+    -> [Statement]
+  {
+    var tokenizer = Tokenizer(rule: rule)
     let bytes = Array(text.utf8)
     var position = 0
     var found: [Statement] = []
@@ -13,8 +15,10 @@ extension Tokenizer {
   }
 
   /// The statement that a text begins with; nil if it has none.
-  public static func firstStatement(in text: String) throws(ShellError) -> Statement? {
-    var tokenizer = Tokenizer()
+  public static func firstStatement(in text: String, rule: SystemLineRule = .firstWordOnly) throws(ShellError)
+    -> Statement?
+  {
+    var tokenizer = Tokenizer(rule: rule)
     var position = 0
     let first = try Array(text.utf8).withUnsafeBufferPointer { buffer throws(ShellError) in
       try tokenizer.next(buffer, &position)
@@ -24,14 +28,16 @@ extension Tokenizer {
   }
 
   /// The last word of a text, quoted as necessary, with its variables. Nil if there is none, or if it is a here-document.
-  public static func lastWord(of text: String) -> String? {
-    guard let word = (try? statements(in: text))?.last?.words.last, word.origin != .hereDocument else { return nil }
+  public static func lastWord(of text: String, rule: SystemLineRule = .firstWordOnly) -> String? {
+    guard let word = (try? statements(in: text, rule: rule))?.last?.words.last, word.origin != .hereDocument else {
+      return nil
+    }
     return Quoting.quoted(word)
   }
 
   /// True if the text needs another line: it ends inside a quote, a here-document or a continued line.
-  public static func isIncomplete(_ text: String) -> Bool {
-    var tokenizer = Tokenizer()
+  public static func isIncomplete(_ text: String, rule: SystemLineRule = .firstWordOnly) -> Bool {
+    var tokenizer = Tokenizer(rule: rule)
     let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
     var position = 0
     do {

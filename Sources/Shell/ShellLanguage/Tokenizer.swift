@@ -42,7 +42,7 @@ public struct Tokenizer {
     case carriageReturn(inWord: Bool)
     case hereDocument
     /// After a `!` in the place of a command.
-    case systemLine
+    case systemLine(mustBeAttached: Bool)
     /// After an error, up to the end of the line.
     case skip
   }
@@ -86,6 +86,7 @@ public struct Tokenizer {
   public internal(set) var line: Int
   var consumedOfLine = 0
   private let isTyped: Bool
+  public var rule: SystemLineRule
 
   /// A longer statement is a mistake, such as an unclosed quote; etcd refuses requests of more than 1.5 MiB.
   public static let statementLimit = SizeLimit.standard.bytes
@@ -96,9 +97,10 @@ public struct Tokenizer {
 
   /// - Parameter isTyped: true at a prompt. There a row after an open bracket was meant to belong to it, while in a script
   ///   it may be the next command.
-  public init(line: Int = 1, isTyped: Bool = false) {
+  public init(line: Int = 1, isTyped: Bool = false, rule: SystemLineRule = .firstWordOnly) {
     self.line = line
     self.isTyped = isTyped
+    self.rule = rule
   }
 
   /// True if a statement has begun that needs more input.
@@ -192,11 +194,11 @@ public struct Tokenizer {
           position += 1
           isCommentNew = !words.isEmpty
           mode = .comment
-        case UInt8(ascii: "!") where words.isEmpty || isBeforeInnerCommand:
+        case UInt8(ascii: "!") where exclamationMarkMeaning != .text:
           position += 1
           if words.isEmpty { statementLine = line }
           wordStart = (line, column)
-          mode = .systemLine
+          mode = .systemLine(mustBeAttached: exclamationMarkMeaning == .systemLineIfAttached)
         default:
           if words.isEmpty { statementLine = line }
           wordStart = (line, column)
@@ -327,6 +329,10 @@ public struct Tokenizer {
         if end < input.count { mode = .gap }
       case .hereDocument:
         if let ended = readHereDocument(input, &position, &lineStart) { return ended }
+      case .systemLine(mustBeAttached: true) where current.isEmpty && RequestLine.isBlank(byte):
+        current = [UInt8(ascii: "!")]
+        bareCount = nil
+        mode = .bare
       case .systemLine:
         let end = Self.endOfLine(input, position)
         current.append(contentsOf: UnsafeBufferPointer(rebasing: input[position..<end]))
@@ -426,11 +432,11 @@ public struct Tokenizer {
     if case .bare = mode { consumedOfLine == 0 } else { continues && !words.isEmpty }
   }
 
-  /// True after `let NAME =` and `assert --fails`, where a command begins as it does in a new line.
-  private var isBeforeInnerCommand: Bool {
-    guard tail == nil, hereDocuments.isEmpty, let last = words.last, last.origin == .bare else { return false }
-    let name = words[0].text.lowercased()
-    return name == "let" && words.count == 3 && last.text == "=" || name == "assert" && last.text == "--fails"
+  /// What a `!` would mean at the start of the next word.
+  private var exclamationMarkMeaning: SystemLineRule.Meaning {
+    if words.isEmpty { return .systemLine }
+    guard tail == nil, hereDocuments.isEmpty else { return .text }
+    return rule.meaning(words)
   }
 
   private var isSkipping: Bool {

@@ -68,11 +68,12 @@ package final class Completer: Sendable {
   package func complete(_ line: String, cursor: Int) async -> Completion {
     let head = String(decoding: Array(line.utf8.prefix(cursor)), as: UTF8.self)
     if session.transactionPart == .comparisons { return await completeComparison(Array(head.utf8)) }
-    guard let given = TypedLine(head) else { return Completion(replacing: cursor..<cursor, candidates: []) }
-    if let completion = completeVariable(given, cursor) { return completion }
-    let typed = given.expanded(session.settings)
-    let isFile = session.table.expectsFile(at: given, session.settings)
-    let expectation = isFile ? .file : session.table.expectation(at: typed)
+    guard let typed = TypedLine(head, rule: session.systemLineRule) else {
+      return Completion(replacing: cursor..<cursor, candidates: [])
+    }
+    if let completion = completeVariable(typed, cursor) { return completion }
+    let isFile = session.table.expectsFile(at: typed, settings)
+    let expectation = isFile ? .file : session.table.expectation(at: typed, settings)
     let found = await find(expectation, typed)
     var prefix = typed.typed
     if case .flagValue(_, let before) = expectation { prefix = Array(prefix.dropFirst(before.utf8.count)) }

@@ -15,7 +15,7 @@ extension CommandTable {
       guard let close = word.bytes.lastIndex(of: UInt8(ascii: ")")) else { return .nothing }
       return .keyword(close + 1 == word.bytes.count ? Comparison.signs : ["and", "then"])
     }
-    if !part.isEmpty { return expectation(after: part, typed: typed) }
+    if !part.isEmpty { return expectation(for: role(of: typed, after: part, Settings()), typed: typed) }
     if last != nil { return .keyword(OneLineTransaction.requests) }
     let first = Parameter("request", .choice(["if"] + OneLineTransaction.requests), repeated: true)
     return .parameter(first, of: self["txn"]!, words: given)

@@ -26,7 +26,7 @@ struct Highlighter: Sendable {
   }
 
   func highlights(_ text: String, _ settings: Settings, _ variables: Variables = Variables()) -> [Highlight] {
-    let line = ScannedLine(Array(text.utf8)) { readsOwnLines($0, settings) }
+    let line = ScannedLine(Array(text.utf8), rule: table.systemLineRule(settings)) { readsOwnLines($0, settings) }
     var styles = line.places.map { place in
       switch place {
       case .quoted, .hereDocument: Style.string
@@ -75,11 +75,11 @@ struct Highlighter: Sendable {
   private func styles(
     of words: ArraySlice<Word>, in line: ScannedLine, _ settings: Settings
   ) -> [(word: Word, style: String)] {
-    let meant = settings.expanded(Array(words))
     var styles: [(Word, String)] = []
     for (index, word) in words.enumerated().prefix(Self.wordLimit) {
-      let before = meant[..<(index == 0 ? 0 : index + meant.count - words.count)]
+      let before = words.prefix(index)
       let range = line.range(of: word)
+      if !range.isEmpty, line.isSystemLineStart(at: range.lowerBound) { break }
       // Unfinished JSON is split as if it were not JSON, but its places show that it may become one word.
       if range.lowerBound > 0, line.places[range.lowerBound - 1] == .word { break }
       let isTyped = range.upperBound == line.places.count
@@ -94,18 +94,18 @@ struct Highlighter: Sendable {
       if isKnown { return Style.command }
       return isTyped && names.contains { $0.hasPrefix(word.text.lowercased()) } ? nil : Style.bad
     }
-    if let first = words.first, table[table.fullFirst(first.text)]?.syntax == .requests,
+    let role = table.role(of: word.bytes, after: words, settings)
+    if case .argument(let command, _) = role, command.syntax == .requests,
       OneLineTransaction.keywords.contains(where: word.isKeyword)
     {
       return Style.command
     }
-    switch table.expectation(after: words, typed: word.bytes) {
+    switch table.expectation(for: role, typed: word.bytes) {
     case .command:
       // The program's own flags may stand before the command.
       if word.looksLikeFlag { return nil }
-      let aliases = words.isEmpty ? Array(settings.aliases.keys) : []
-      let name = table.fullFirst(word.text)
-      let isKnown = aliases.contains(word.text) || table[name] != nil || !table.family(name).isEmpty
+      let aliases = Array(settings.aliases.keys)
+      let isKnown = aliases.contains(word.text) || table.beginsCommand(word.text)
       return style(isKnown, among: aliases + table.commands.flatMap { [$0.name] + $0.aliases })
     case .member(let family):
       let first = String(family[0].name.prefix { $0 != " " })
@@ -126,18 +126,9 @@ struct Highlighter: Sendable {
   }
 
   private func isFlag(_ word: Word, of command: Command, isTyped: Bool) -> Bool {
-    let flags = command.flags + GlobalFlags.everywhere
-    let text = word.text
-    if text.hasPrefix("--") {
-      let name = text.dropFirst(2).prefix { $0 != "=" }
-      return flags.contains { $0.name == name || isTyped && $0.name.hasPrefix(name) }
-    }
-    // The text after a shorthand that takes a value is the value.
-    for letter in text.dropFirst() {
-      guard let flag = flags.first(where: { $0.shorthand == letter }) else { return false }
-      if flag.kind != .bool { return true }
-    }
-    return true
+    let reader = table.flagReader(for: command)
+    if reader.lastFlag(in: word) != nil { return true }
+    return isTyped && reader.flags.contains { "--\($0.name)".hasPrefix(word.text) }
   }
 
   private static func joined(_ styles: [String]) -> [Highlight] {
@@ -162,10 +153,12 @@ private struct ScannedLine {
   private(set) var variables: [(name: String, range: Range<Int>)] = []
   private var lineStarts = [0]
 
+  private static let placesAfterWords: [Tokenizer.Place] = [.hereDocument, .comment, .systemLine]
+
   /// - Parameter isLast: true if no statements follow this one. The rest of the text stays plain.
-  init(_ bytes: [UInt8], until isLast: (Statement) -> Bool) {
-    var tokenizer = Tokenizer()
-    /// The words before a here-document or a comment.
+  init(_ bytes: [UInt8], rule: SystemLineRule, until isLast: (Statement) -> Bool) {
+    var tokenizer = Tokenizer(rule: rule)
+    /// The words before a here-document, a comment or a system shell line.
     var introduction: [Word] = []
     for (position, byte) in bytes.enumerated() {
       let before = tokenizer.place
@@ -176,7 +169,8 @@ private struct ScannedLine {
       }
       let isNewline = byte == UInt8(ascii: "\n")
       if isNewline { lineStarts.append(places.count + 1) }
-      if isNewline || byte == UInt8(ascii: "#"), before != .hereDocument, before != .comment {
+      let mayEndWords = isNewline || byte == UInt8(ascii: "#") || (byte == UInt8(ascii: "!") && before == .gap)
+      if mayEndWords, !Self.placesAfterWords.contains(before) {
         introduction = Self.words(in: tokenizer)
       }
       let statement = Self.read(byte, &tokenizer)
@@ -197,7 +191,7 @@ private struct ScannedLine {
       }
     }
     if tokenizer.place != .quoted { openQuote = nil }
-    let isAfterWords = tokenizer.place == .hereDocument || tokenizer.place == .comment
+    let isAfterWords = Self.placesAfterWords.contains(tokenizer.place)
     let words = isAfterWords ? introduction : Self.words(in: tokenizer)
     guard !words.isEmpty else { return }
     statements.append(Statement(words: words))

@@ -9,24 +9,24 @@ struct Hinter: Sendable {
 
   /// Nil if nothing is missing. Starts with a space if the cursor is right after a word.
   func hint(_ line: String, _ settings: Settings = Settings()) -> String? {
-    guard let typed = TypedLine(line)?.expanded(settings), typed.quote == nil else { return nil }
+    guard let typed = TypedLine(line, rule: table.systemLineRule(settings)), typed.quote == nil else { return nil }
     if typed.words.isEmpty, typed.typed.isEmpty { return nil }
     // The word at the cursor counts as complete, so the hint starts after it.
     let isInWord = typed.start < line.utf8.count
     if isInWord, typed.typed.first == UInt8(ascii: "-"), !typed.words.isEmpty {
-      return flagHint(typed)
+      return flagHint(typed, settings)
     }
     var given = typed
     if isInWord {
       given.words.append(Word(typed.typed))
       given.typed = []
     }
-    guard let missing = missing(given) else { return nil }
+    guard let missing = missing(given, settings) else { return nil }
     return (isInWord ? " " : "") + missing
   }
 
-  private func missing(_ line: TypedLine) -> String? {
-    switch table.expectation(at: line) {
+  private func missing(_ line: TypedLine, _ settings: Settings) -> String? {
+    switch table.expectation(at: line, settings) {
     case .command: return line.words.isEmpty ? nil : "<command>"
     case .flag, .file, .nothing: return nil
     case .member(let family):
@@ -38,17 +38,17 @@ struct Hinter: Sendable {
     case .parameter(let parameter, let command, let words):
       let index = command.parameters.firstIndex { $0.name == parameter.name }!
       let rest = command.parameters[index...].map { $0.isRepeated && !words.isEmpty ? "[\($0.name)]..." : $0.usage }
-      let isFresh = words.isEmpty && !line.words.contains(where: \.looksLikeFlag)
+      let isFresh = words.isEmpty && !settings.expanded(line.words).contains(where: \.looksLikeFlag)
       return (rest + (isFresh && !command.flags.isEmpty ? ["[flags]"] : [])).joined(separator: " ")
     }
   }
 
   /// The placeholder for the value of a flag that is fully typed.
-  private func flagHint(_ line: TypedLine) -> String? {
+  private func flagHint(_ line: TypedLine, _ settings: Settings) -> String? {
     var given = line
     given.words.append(Word(line.typed))
     given.typed = []
-    if case .flagValue(let flag, _) = table.expectation(at: given) { return " " + flag.placeholder }
+    if case .flagValue(let flag, _) = table.expectation(at: given, settings) { return " " + flag.kind.placeholder }
     return nil
   }
 }

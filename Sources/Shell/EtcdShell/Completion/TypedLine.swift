@@ -15,8 +15,8 @@ struct TypedLine: Sendable {
   var quote: Character?
 
   /// Nil if there is nothing to complete: in a comment, a here-document, or after an error.
-  init?(_ text: some StringProtocol) {
-    var tokenizer = Tokenizer()
+  init?(_ text: some StringProtocol, rule: SystemLineRule = .firstWordOnly) {
+    var tokenizer = Tokenizer(rule: rule)
     let bytes = Array(text.utf8)
     var position = 0
     do {
@@ -37,12 +37,5 @@ struct TypedLine: Sendable {
     var lineStart = 0
     for _ in 1..<found.typed.line { lineStart = bytes[lineStart...].firstIndex(of: UInt8(ascii: "\n"))! + 1 }
     start = lineStart + found.typed.column - 1
-  }
-
-  /// The line with an alias at its start replaced by its command.
-  func expanded(_ settings: Settings) -> TypedLine {
-    var line = self
-    line.words = settings.expanded(words)
-    return line
   }
 }

@@ -52,6 +52,9 @@ package final class ScriptReader: LineInput {
     state.withLock { $0.tokenizer = Tokenizer(line: line, isTyped: isTyped) }
   }
 
+  /// Sets the rule for `!`. Call this before reading statements.
+  package func use(_ rule: SystemLineRule) { state.withLock { $0.tokenizer.rule = rule } }
+
   /// Returns the next statement; nil at the end.
   package func nextStatement() async throws -> Statement? {
     while true {
@@ -115,7 +118,7 @@ package final class ScriptReader: LineInput {
   /// Forgets the start of a statement whose end has not been typed yet.
   package func dropUnfinished() {
     state.withLock { state in
-      state.tokenizer = Tokenizer(isTyped: isTyped)
+      state.tokenizer = Tokenizer(isTyped: isTyped, rule: state.tokenizer.rule)
       state.position = state.input.count
     }
   }

@@ -87,6 +87,30 @@ struct LineReader {
 
   // MARK: Wrappers
 
+  /// Follows aliases and wrappers as ``command(from:depth:)`` does, but without validating any arguments.
+  ///
+  /// - Parameter entersDefinitions: whether the command in `alias NAME COMMAND` counts as a command.
+  mutating func roleOfLastWord(entersDefinitions: Bool) throws(ShellError) -> WordRole {
+    var start = 0
+    for _ in 0..<Self.depthLimit {
+      if start == words.count - 1 { return .command }
+      _ = try expandAlias(at: start)
+      let last = words.count - 1
+      let first = words[start]
+      // Building the error for an unknown command would be too slow for every keystroke.
+      guard first.looksLikeFlag || table.beginsCommand(first.text) else { return .unknown }
+      let family = table.family(table.fullFirst(first.text))
+      if start + 1 == last, !family.isEmpty { return .subcommand(family: family) }
+
+      let head = try readHead(in: start..<last)
+      let command = head.parsed.command
+      guard entersDefinitions || command.syntax != .definition, let inner = try innerStart(after: head), inner <= last
+      else { return .argument(of: command, after: head.earlyFlags + words[head.end..<last]) }
+      start = inner
+    }
+    return .unknown
+  }
+
   /// The position at which a wrapper's inner command begins; nil if the line has none.
   ///
   /// For an incomplete assignment, the position is past the last word.
@@ -241,7 +265,7 @@ struct LineReader {
     case .usual, .programAfterDashes:
       try expandVariables(upTo: index, for: command)
       var before = head.parsed
-      try before.sort((head.earlyFlags + words[head.end..<index])[...], globals: table.commonFlags)
+      try before.readArguments((head.earlyFlags + words[head.end..<index])[...], globals: table.commonFlags)
       if command.effects.contains(.runsPrograms), before.wordsBeforeDashes != nil {
         return "the program gets it as an argument; -- sh -c '…' takes the sign; \(keep)"
       }

@@ -44,6 +44,7 @@ package struct ScriptRunner {
     var batch = ScriptBatch(in: session)
     var isWarned = false
     let isBatched = session.settings.writes == .batched
+    reader.use(session.systemLineRule)
     session.push(session.input(of: reader))
     defer { session.pop() }
     while !outcome.isOver {

@@ -17,7 +17,7 @@ extension SecretDetector {
   /// True if a line has such a value, also after flags or in a comparison, or a value with a secret field.
   package func holdsSecretValue(_ text: String, settings: Settings = Settings(), in directory: [UInt8] = []) -> Bool {
     let lines =
-      (try? Tokenizer.statements(in: text).map { settings.expanded($0.words) })
+      (try? Tokenizer.statements(in: text, rule: table.systemLineRule(settings)).map { settings.expanded($0.words) })
       ?? text.split(separator: "\n").map { Self.pieces(String($0)).map { Word($0) } }
     return lines.contains { line in
       let command = line.first.flatMap { table[$0.text.lowercased()] }

@@ -34,13 +34,14 @@ package struct SecretDetector: Sendable {
     })
 
   package func holdsSecret(_ text: String, settings: Settings = Settings()) -> Bool {
-    guard let statements = try? Tokenizer.statements(in: text) else {
+    guard let statements = try? Tokenizer.statements(in: text, rule: table.systemLineRule(settings)) else {
       // A line with a syntax error may contain a password, too.
       return text.split(separator: "\n").contains { holdsSecret(Self.pieces(String($0))) }
     }
     return statements.contains { statement in
       let words = settings.expanded(statement.words).map(\.text)
-      return holdsSecret(words.first == "!" ? words.flatMap(Self.pieces) : words)
+      let endsInSystemLine = words.dropLast().last == "!"
+      return holdsSecret(endsInSystemLine ? words.dropLast() + Self.pieces(words[words.count - 1]) : words)
     }
   }
 

@@ -109,7 +109,7 @@ extension CommandTable {
     let rest = head.earlyFlags.isEmpty ? words : (head.earlyFlags + words)[...]
     if command.readsFlags {
       try checkTyping(of: rest, flags: command.flags + (globals ?? commonFlags))
-      try parsed.sort(rest, globals: globals ?? commonFlags)
+      try parsed.readArguments(rest, globals: globals ?? commonFlags)
     } else {
       parsed.words += rest
     }
@@ -202,7 +202,12 @@ extension CommandTable.Parsed {
 
   private var isBeforeCommand: Bool { command.flags.contains { $0.role == .command && flags.isGiven($0) } }
 
-  package mutating func sort(_ rest: ArraySlice<Word>, globals: [Flag]) throws(ShellError) {
+  /// Separates flags from positional arguments.
+  ///
+  /// - Parameter onInvalidFlag: if set, receives the position of each invalid flag, which is skipped instead of thrown.
+  package mutating func readArguments(_ rest: ArraySlice<Word>, globals: [Flag], onInvalidFlag: ((Int) -> Void)? = nil)
+    throws(ShellError)
+  {
     var position = rest.startIndex
     words.reserveCapacity(rest.count)
     while position < rest.endIndex {
@@ -218,7 +223,13 @@ extension CommandTable.Parsed {
         words.append(contentsOf: rest[(position + 1)...])
         return
       }
-      try FlagReader(flags: command.flags + globals, commandName: command.name).read(rest, &position, into: &flags)
+      let flagPosition = position
+      do {
+        try FlagReader(flags: command.flags + globals, commandName: command.name).read(rest, &position, into: &flags)
+      } catch {
+        guard let onInvalidFlag else { throw error }
+        onInvalidFlag(flagPosition)
+      }
       if words.isEmpty, isBeforeCommand { return words += rest[position...] }
     }
   }

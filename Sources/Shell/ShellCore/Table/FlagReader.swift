@@ -14,33 +14,42 @@ package struct FlagReader {
   {
     let word = words[position]
     position += 1
-    if word.bytes[1] == UInt8(ascii: "-") {
-      try readLong(word, words, &position, &values)
-    } else {
-      try readShort(word, words, &position, &values)
+    try forEachFlag(in: word) { flag, inlineValue throws(ShellError) in
+      if let inlineValue {
+        try values.set(flag, to: Array(inlineValue), word: word)
+      } else if flag.kind == .bool {
+        values.switchOn(flag, word: word)
+      } else {
+        guard position < words.endIndex else { throw missingValue(of: flag, in: word) }
+        try values.set(flag, to: words[position].bytes, word: words[position])
+        position += 1
+      }
     }
   }
 
-  private func readLong(
-    _ word: Word, _ words: ArraySlice<Word>, _ position: inout Int, _ values: inout FlagValues
-  ) throws(ShellError) {
+  /// The last flag in a word, and its value if that is in the same word. Nil unless all of the word's flags are known.
+  package func lastFlag(in word: Word) -> (flag: Flag, inlineValue: ArraySlice<UInt8>?)? {
+    guard word.looksLikeFlag else { return nil }
+    var last: (Flag, ArraySlice<UInt8>?)?
+    do { try forEachFlag(in: word) { last = ($0, $1) } } catch { return nil }
+    return last
+  }
+
+  private typealias Visitor = (Flag, _ inlineValue: ArraySlice<UInt8>?) throws(ShellError) -> Void
+
+  private func isLongFlag(_ word: Word) -> Bool { word.bytes[1] == UInt8(ascii: "-") }
+
+  private func forEachFlag(in word: Word, _ visit: Visitor) throws(ShellError) {
+    guard isLongFlag(word) else { return try forEachShorthand(in: word, visit) }
     let body = word.bytes.dropFirst(2)
     let equals = body.firstIndex(of: UInt8(ascii: "="))
     let name = String(decoding: body[..<(equals ?? body.endIndex)], as: UTF8.self)
     guard let flag = flags.first(where: { $0.name == name }) else { throw unknown(word, name) }
-    if let equals {
-      try values.set(flag, to: Array(body[(equals + 1)...]), word: word)
-    } else if flag.kind == .bool {
-      values.switchOn(flag, word: word)
-    } else {
-      try takeNext(flag, word, "--\(name)", words, &position, &values)
-    }
+    try visit(flag, equals.map { body[($0 + 1)...] })
   }
 
-  /// Reads `-w json`, `-wjson`, `-w=json`, and several shorthands in one word, of which the last may take a value.
-  private func readShort(
-    _ word: Word, _ words: ArraySlice<Word>, _ position: inout Int, _ values: inout FlagValues
-  ) throws(ShellError) {
+  /// Reads `-w`, `-wjson`, `-w=json`, and several shorthands in one word, of which the last may take a value.
+  private func forEachShorthand(in word: Word, _ visit: Visitor) throws(ShellError) {
     var rest = word.bytes.dropFirst()
     while let byte = rest.popFirst() {
       let letter = Character(Unicode.Scalar(byte))
@@ -51,31 +60,16 @@ package struct FlagReader {
           remedy: isNumber || commandName != nil
             ? "for a key or value that begins with a dash, put -- before it" : nil, at: word)
       }
-      if rest.first == UInt8(ascii: "=") {
-        try values.set(flag, to: Array(rest.dropFirst()), word: word)
-        return
-      }
-      if flag.kind == .bool {
-        values.switchOn(flag, word: word)
-      } else if rest.isEmpty {
-        try takeNext(flag, word, "'\(letter)' in \(word.shown)", words, &position, &values)
-      } else {
-        try values.set(flag, to: Array(rest), word: word)
-        return
-      }
+      if rest.first == UInt8(ascii: "=") { return try visit(flag, rest.dropFirst()) }
+      if flag.kind != .bool, !rest.isEmpty { return try visit(flag, rest) }
+      try visit(flag, nil)
     }
   }
 
-  private func takeNext(
-    _ flag: Flag, _ word: Word, _ shown: String, _ words: ArraySlice<Word>, _ position: inout Int,
-    _ values: inout FlagValues
-  ) throws(ShellError) {
-    guard position < words.endIndex else {
-      throw ShellError(
-        "flag needs an argument: \(shown)", remedy: "--\(flag.name) \(flag.placeholder)", at: word)
-    }
-    try values.set(flag, to: words[position].bytes, word: words[position])
-    position += 1
+  private func missingValue(of flag: Flag, in word: Word) -> ShellError {
+    var shown = "--\(flag.name)"
+    if !isLongFlag(word), let letter = flag.shorthand { shown = "'\(letter)' in \(word.shown)" }
+    return ShellError("flag needs an argument: \(shown)", remedy: "--\(flag.name) \(flag.kind.placeholder)", at: word)
   }
 
   private func unknown(_ word: Word, _ name: String) -> ShellError {

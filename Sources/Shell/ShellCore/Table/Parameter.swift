@@ -11,6 +11,8 @@ package struct Parameter: Sendable {
   private(set) var isAccount = false
   /// True for ``start``.
   private(set) var isStart = false
+  /// True if the argument is a prefix even without `--prefix`.
+  private(set) var isPrefix = false
 
   /// The kind of word, which decides how it is checked and completed.
   package enum Kind: Sendable, Equatable {
@@ -75,8 +77,12 @@ package struct Parameter: Sendable {
     return parameter
   }
 
-  /// True if the word is a prefix even without `--prefix`.
-  var isPrefix: Bool { kind == .key && name == "prefix" }
+  /// A key prefix.
+  package static func prefix(optional: Bool = false) -> Parameter {
+    var parameter = Parameter("prefix", .key, optional: optional)
+    parameter.isPrefix = true
+    return parameter
+  }
 
   /// True if the word names a key, perhaps at a revision.
   var isKey: Bool { kind == .key || kind == .pastKey }

@@ -1,0 +1,43 @@
+import ShellLanguage
+
+extension CommandTable {
+  /// No command begins this far into a line. Without a limit, a line of words such as `!a` would take quadratic time.
+  private static let wrapperWordLimit = 256
+
+  /// The rule that makes `!` start a system shell line wherever a command can begin.
+  package func systemLineRule(_ settings: Settings = Settings()) -> SystemLineRule {
+    SystemLineRule { [self] words in meaningOfExclamationMark(after: words, settings, Variables()) }
+  }
+
+  fileprivate func meaningOfExclamationMark(after words: [Word], _ settings: Settings, _ variables: Variables)
+    -> SystemLineRule.Meaning
+  {
+    guard words.count <= Self.wrapperWordLimit,
+      case .command = role(of: [UInt8(ascii: "!")], after: words[...], settings, variables, entersDefinitions: false)
+    else { return .text }
+    return allowsSpaceAfterExclamationMark(after: words) ? .systemLine : .systemLineIfAttached
+  }
+
+  /// Existing scripts rely on two readings of a `!` that is followed by a space. In `let x = ! ls -l` and
+  /// `assert --fails ! ls -l` it takes the rest of the line. Elsewhere it takes one argument: `time ! 'ls -l' > FILE`.
+  private func allowsSpaceAfterExclamationMark(after words: [Word]) -> Bool {
+    guard let first = words.first, let last = words.last, let wrapper = self[fullFirst(first.text)] else {
+      return false
+    }
+    if wrapper.syntax == .assignment { return words.dropFirst().count == LineReader.assignmentWordCount }
+    return wrapper.flags.contains { $0.role == .command && last.isKeyword("--\($0.name)") }
+  }
+}
+
+extension Session {
+  /// The table's rule, with the aliases and variables that this session has when a line is read.
+  package var systemLineRule: SystemLineRule {
+    // Weak, because the session may own the reader that keeps this rule.
+    SystemLineRule { [weak self] words in
+      guard let self else { return .text }
+      // The fast path for `put KEY !VALUE`.
+      if !hasAliases, table.soleCommands[words[0].bytes]?.syntax.takesCommand == false { return .text }
+      return table.meaningOfExclamationMark(after: words, settings, variables)
+    }
+  }
+}
