@@ -26,7 +26,7 @@ public enum GoString {
     func bad() -> ShellError {
       ShellError(
         "bad escape \\\(Quoting.shown([letter]))",
-        remedy: #"Go's escapes are \a \b \f \n \r \t \v \\ \" \x41 \101 \u0041 \U00000041"#,
+        remedy: #"the valid escape sequences are \a \b \f \n \r \t \v \\ \" \x41 \101 \u0041 \U00000041"#,
         at: Word([], column: column))
     }
     func digits(_ count: Int, radix: Int) throws(ShellError) -> UInt32 {

@@ -12,11 +12,13 @@ struct JSONFiller {
 
   func filling(_ value: [UInt8], of name: String, in word: Word) throws(ShellError) -> [UInt8] {
     guard String(validating: value, as: UTF8.self) != nil else {
-      throw .badArguments("$\(name) cannot be part of JSON, because it isn't UTF-8", at: word)
+      throw .badArguments("$\(name) cannot be inserted into JSON because its value is not valid UTF-8", at: word)
     }
     if nesting.isInString { return value.flatMap(Self.escaped) }
     guard (try? JSONScanner.only(value[...])) != nil else {
-      throw .badArguments("$\(name) is not a JSON value", remedy: "for a string, write \"$\(name)\"", at: word)
+      throw .badArguments(
+        "the value of $\(name) is not valid JSON", remedy: "to insert the value as a JSON string, write \"$\(name)\"",
+        at: word)
     }
     return value
   }

@@ -9,6 +9,8 @@ public struct ShellError: Error, Sendable, Equatable {
   /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
   public var plainMessage: String?
   public var cause: String?
+  /// The syntax of the command, if it was used incorrectly.
+  public var usage: String?
   public var remedy: String?
   /// The commands that carry out the remedy.
   public var commands: [SuggestedCommand]
@@ -20,12 +22,13 @@ public struct ShellError: Error, Sendable, Equatable {
   public var column: Int?
 
   public init(
-    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil,
-    run commands: [SuggestedCommand] = [], status: Int32 = ExitStatus.error, at word: Word? = nil
+    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, usage: String? = nil,
+    remedy: String? = nil, run commands: [SuggestedCommand] = [], status: Int32 = ExitStatus.error, at word: Word? = nil
   ) {
     self.message = message
     self.plainMessage = plainMessage
     self.cause = cause
+    self.usage = usage
     self.remedy = remedy
     self.commands = commands
     self.status = status
@@ -35,11 +38,12 @@ public struct ShellError: Error, Sendable, Equatable {
 
   /// An error in the arguments of a command; exits with ``ExitStatus/badArguments``.
   public static func badArguments(
-    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil,
-    run commands: [SuggestedCommand] = [], at word: Word? = nil
+    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, usage: String? = nil,
+    remedy: String? = nil, run commands: [SuggestedCommand] = [], at word: Word? = nil
   ) -> ShellError {
     ShellError(
-      message, plainly: plainMessage, cause: cause, remedy: remedy, run: commands, status: ExitStatus.badArguments,
+      message, plainly: plainMessage, cause: cause, usage: usage, remedy: remedy, run: commands,
+      status: ExitStatus.badArguments,
       at: word)
   }
 
@@ -81,17 +85,18 @@ public struct ShellError: Error, Sendable, Equatable {
     var text = message
     if isForPerson, let plainMessage { text = plainMessage }
     if let cause { text += "\n  cause:  \(cause)" }
+    if let usage { text += "\n  usage: \(usage)" }
     if let remedy { text += "\n  remedy: \(remedy)" }
     for command in commands { text += "\n  \(formatter(command))" }
     if let footnote { text += "\n\(footnote)" }
     return text
   }
 
-  /// The remedy and its commands on one line, for output that has a single field for both.
+  /// The usage, the remedy and its commands on one line, for output that has a single field for them.
   public var remedyWithCommands: String? {
-    if commands.isEmpty { return remedy }
-    let list = commands.map(\.text).joined(separator: ", ")
-    guard let remedy else { return list }
-    return "\(remedy): \(list)"
+    var advice = [usage.map { "usage: \($0)" }, remedy].compactMap(\.self).joined(separator: "; ")
+    if !advice.isEmpty, !commands.isEmpty { advice += ": " }
+    advice += commands.map(\.text).joined(separator: ", ")
+    return advice.isEmpty ? nil : advice
   }
 }

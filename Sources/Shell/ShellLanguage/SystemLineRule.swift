@@ -1,6 +1,7 @@
 /// Tells the tokenizer what a `!` means at the start of a word other than a statement's first.
 ///
-/// That depends on the commands, which the tokenizer doesn't know: `time !ls` runs a program, and `put key !ls` stores text.
+/// That depends on the commands, which the tokenizer doesn't know: `time !ls` runs a program, and `put key !ls` stores
+/// text.
 public struct SystemLineRule: Sendable {
   public enum Meaning: Sendable {
     case text

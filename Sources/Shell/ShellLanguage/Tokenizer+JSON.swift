@@ -25,12 +25,13 @@ extension Tokenizer {
     reset()
     mode = isClosed ? .skip : .gap
     return .badArguments(
-      isClosed ? "this is not valid JSON" : "the bracket is never closed",
-      remedy: "to store it as it stands, put it between single quotes, or between <<EOF and a line EOF", at: place)
+      isClosed ? "the multi-line value is not valid JSON" : "the opening bracket is never closed",
+      remedy: "to store the value exactly as typed, enclose it in single quotes or use a here-document (<<EOF)",
+      at: place)
   }
 
-  /// Reads text that began like JSON, but isn't, as ordinary words. After a line break in it, there can only be spaces and
-  /// the start of the next command.
+  /// Reads text that began like JSON, but isn't, as ordinary words. After a line break in it, there can only be spaces
+  /// and the start of the next command.
   ///
   /// - Returns: the statement that the text ends.
   mutating func readHeldBack() throws(ShellError) -> Statement? {

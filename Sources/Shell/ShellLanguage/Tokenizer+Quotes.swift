@@ -94,7 +94,8 @@ extension Tokenizer {
       let place = Word([], line: line, column: column - 1)
       abandon()
       throw .badArguments(
-        "\\\(Quoting.shown([byte])) is not an escape in $'…'", remedy: "write a backslash as \\\\", at: place)
+        "\\\(Quoting.shown([byte])) is not a valid escape sequence in $'…'",
+        remedy: "for a literal backslash, write \\\\", at: place)
     }
   }
 
@@ -120,6 +121,6 @@ extension Tokenizer {
     }
     let place = Word([], line: line, column: column - digits)
     abandon()
-    throw .badArguments("a number is missing or too large in an escape of $'…'", at: place)
+    throw .badArguments("a numeric escape sequence in $'…' has no digits or is out of range", at: place)
   }
 }

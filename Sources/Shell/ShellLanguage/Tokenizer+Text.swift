@@ -27,7 +27,8 @@ extension Tokenizer {
     return try tokenizer.finish()
   }
 
-  /// The last word of a text, quoted as necessary, with its variables. Nil if there is none, or if it is a here-document.
+  /// The last word of a text, quoted as necessary, with its variables. Nil if there is none, or if it is a
+  /// here-document.
   public static func lastWord(of text: String, rule: SystemLineRule = .firstWordOnly) -> String? {
     guard let word = (try? statements(in: text, rule: rule))?.last?.words.last, word.origin != .hereDocument else {
       return nil

@@ -1,8 +1,8 @@
 import Platform
 
 /// Splits bytes into statements of words, as a POSIX shell does: quotes, backslashes, `#` comments, `\` at the end of a
-/// line, `<<EOF` here-documents, and `$'…'` with escapes such as `\x00`. There are no globs or lists. Variables are only
-/// marked, because their values are known when the statement runs.
+/// line, `<<EOF` here-documents, and `$'…'` with escapes such as `\x00`. There are no globs or lists. Variables are
+/// only marked, because their values are known when the statement runs.
 /// Unlike in a shell, a JSON object or array is a word as it stands, with its quotes, spaces and line breaks.
 ///
 ///     put "a b" $'\x00' <<EOF     # what follows is the value
@@ -95,8 +95,8 @@ public struct Tokenizer {
   /// True after a statement that was too long. Its end is unknown, so the rest of the input may be its data.
   public private(set) var isLost = false
 
-  /// - Parameter isTyped: true at a prompt. There a row after an open bracket was meant to belong to it, while in a script
-  ///   it may be the next command.
+  /// - Parameter isTyped: true at a prompt. There a row after an open bracket was meant to belong to it, while in a
+  ///   script it may be the next command.
   public init(line: Int = 1, isTyped: Bool = false, rule: SystemLineRule = .firstWordOnly) {
     self.line = line
     self.isTyped = isTyped
@@ -177,7 +177,8 @@ public struct Tokenizer {
         let place = Word([], line: line, column: position - lineStart)
         abandon()
         throw .badArguments(
-          "a NUL byte in the line", remedy: "write it as $'\\x00'; is this a text file in UTF-8?", at: place)
+          "the line contains a NUL byte",
+          remedy: "check that the input is UTF-8 text; to use a NUL byte in a key or value, write $'\\x00'", at: place)
       }
       switch mode {
       case .gap:
@@ -361,7 +362,8 @@ public struct Tokenizer {
     }
     if isCutAfterBackslash {
       throw .badArguments(
-        "the last line ends with a backslash, and none follows", cause: "the input may have been cut off",
+        "the last line ends with a backslash, but no continuation line follows",
+        cause: "the input may have been truncated",
         at: words.first)
     }
     switch mode {
@@ -371,7 +373,7 @@ public struct Tokenizer {
         "the quote \(quote) is never closed", at: Word([], line: quoteStart.line, column: quoteStart.column))
     case .escape, .escapedReturn(isQuoted: false):
       throw .badArguments(
-        "nothing follows the backslash", at: Word([], line: quoteStart.line, column: quoteStart.column))
+        "unexpected end of input after a backslash", at: Word([], line: quoteStart.line, column: quoteStart.column))
     case .hereDocument:
       takeHereLine(line)
       if hereDocuments.isEmpty { return takeStatement() }
@@ -389,8 +391,11 @@ public struct Tokenizer {
     if let document = hereDocuments.first {
       throw .badArguments(
         "the here-document is never closed",
-        cause: paddedDelimiterLine.map { "line \($0) has blanks beside \(Quoting.shown(document.delimiter))" },
-        remedy: "end it with a line that contains only \(Quoting.shown(document.delimiter))", at: words[document.index])
+        cause: paddedDelimiterLine.map {
+          "line \($0) has extra whitespace around \(Quoting.shown(document.delimiter))"
+        },
+        remedy: "end the here-document with a line that contains only \(Quoting.shown(document.delimiter))",
+        at: words[document.index])
     }
     return words.isEmpty ? nil : takeStatement()
   }
@@ -470,7 +475,8 @@ public struct Tokenizer {
       if delimiter.isEmpty || delimiter[0] == less || delimiter.contains(UInt8(ascii: "\n")) {
         abandon()
         throw .badArguments(
-          "\(word.shown) is not a here-document", remedy: "write <<EOF, then the value's lines, then a line EOF",
+          "\(word.shown) is not a valid start of a here-document",
+          remedy: "write <<EOF, put the value on the following lines, and end with a line that contains only EOF",
           at: word)
       }
       hereDocuments.append((words.count, delimiter, stripsTabs))
@@ -491,7 +497,8 @@ public struct Tokenizer {
       abandon()
       isLost = true
       throw .badArguments(
-        "a statement cannot have more than \(Self.wordLimit) words", remedy: "a value with blanks needs quotes",
+        "a statement cannot have more than \(Self.wordLimit) arguments",
+        remedy: "quote any argument that contains spaces",
         at: word)
     }
     words.append(word)

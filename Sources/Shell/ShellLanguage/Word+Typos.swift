@@ -6,24 +6,29 @@ extension Word {
   public func checkTyping() throws(ShellError) {
     if let verbatim {
       throw .badArguments(
-        "\(Quoting.shown(verbatim)) would become \(shown)",
-        remedy: "to keep it as typed, quote it: \(Quoting.shown(Array(Quoting.quoted(verbatim, always: true).utf8)))",
+        "\(Quoting.shown(verbatim)) would lose its quotes or backslashes and become \(shown)",
+        remedy:
+          """
+          to keep the argument as typed, quote it: \
+          `\(Quoting.shown(Array(Quoting.quoted(verbatim, always: true).utf8)))`
+          """,
         at: self)
     }
     guard origin == .bare, let lookalike = Typography.lookalike(in: bytes) else { return }
     if let plainFlag {
       throw .badArguments(
-        "\(shown) begins with \(lookalike), which is not a plain dash",
-        remedy: "did you mean \(plainFlag)? Quote the word to keep it as typed", at: self)
+        "\(shown) begins with a typographic dash (\(lookalike)) instead of a hyphen (-)",
+        remedy: "did you mean \(plainFlag)? To keep the argument as typed, quote it", at: self)
     }
     guard lookalike.isPrintable else {
       let code = String(lookalike.value, radix: 16, uppercase: true)
       throw .badArguments(
-        "there is a special blank (U+\(String(repeating: "0", count: max(0, 4 - code.count)) + code)) in \(shown)",
-        remedy: "type a plain one; quote the word to keep it as typed", at: self)
+        "found a non-ASCII space (U+\(String(repeating: "0", count: max(0, 4 - code.count)) + code)) in \(shown)",
+        remedy: "use an ordinary space, or quote the argument to keep it as typed", at: self)
     }
     throw .badArguments(
-      "\(lookalike) in \(shown) is not a plain quote", remedy: "type ' or \"; quote the word to keep it as typed",
+      "\(shown) contains a typographic quotation mark (\(lookalike))",
+      remedy: "use ' or \" instead, or quote the whole argument to keep it as typed",
       at: self)
   }
 

@@ -10,8 +10,8 @@ import Synchronization
 /// Finds completions for the word at the cursor: commands, flags, their values, keys, members, leases, watches, files,
 /// variables.
 ///
-/// Waits only briefly for an answer from etcd, and remembers it, so that a second Tab is free. Lists of keys are remembered
-/// for as long as the store doesn't change.
+/// Waits only briefly for an answer from etcd, and remembers it, so that a second Tab is free. Lists of keys are
+/// remembered for as long as the store doesn't change.
 package final class Completer: Sendable {
   typealias Candidate = Completion.Candidate
 
@@ -217,7 +217,7 @@ package final class Completer: Sendable {
 
   private func commandNames(after words: [Word]) -> Matches {
     guard let first = words.first else {
-      let groups = Command.Group.allCases.map { Matches.Word("@\($0.rawValue)", "the group \($0.title)") }
+      let groups = Command.Group.allCases.map { Matches.Word("@\($0.rawValue)", "command group: \($0.title)") }
       let all = Matches.Word(HelpPage.all, "every command and manual page")
       return Matches(words: firstWords() + [all] + groups + ManualPage.all.map { .init($0.name, $0.summary) })
     }

@@ -2,7 +2,8 @@ import DiskIO
 import EtcdAPI
 import ShellLanguage
 
-/// A snapshot, a backend file or a member's directory that a user has named. One that comes through a pipe is held in memory.
+/// A snapshot, a backend file or a member's directory that a user has named. One that comes through a pipe is held in
+/// memory.
 public struct BackupSource: Sendable {
   public let path: String
   public let disk: any Disk
@@ -26,7 +27,7 @@ public struct BackupSource: Sendable {
       throw ShellError(error.message, remedy: "check the path")
     }
     let head = try await file.head(ForeignFile.headSize)
-    if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a snapshot again") }
+    if head.isEmpty { throw ShellError("\(path) is empty", remedy: "take a new snapshot with `snapshot save FILE`") }
     if let foreign = ForeignFile(head: head) { throw ShellError("\(path) \(foreign.kind)", remedy: foreign.remedy) }
     if file.size != nil, name != "-" {
       disk = PosixDisk()
@@ -36,7 +37,8 @@ public struct BackupSource: Sendable {
     try disk.createDirectory(MemoryDisk.folder(of: path))
     let copy = try disk.open(path, .create)
     var size = 0
-    var meter = InputMeter(path, limit: .database, remedy: "save it to a file, and give the name of that file")
+    var meter = InputMeter(
+      path, limit: .database, remedy: "save the snapshot to a file, and pass the file name instead")
     while let piece = try await file.next() {
       try meter.add(bytes: piece.count)
       try copy.write(piece, at: size)
@@ -50,8 +52,10 @@ public struct BackupSource: Sendable {
     guard error.code == .dataLoss, !salvages else { return explained }
     // Not a line to paste: without the user's other words, `import` would take every key.
     explained.remedy =
-      "nothing was changed; to read what is sound and see what is lost, add --salvage before --from-snapshot, "
-      + "or after `import` or `diff`"
+      """
+      nothing was changed; to read the intact data and see what was lost, add --salvage (before --from-snapshot, or \
+      after `import` or `diff`)
+      """
     return explained
   }
 }

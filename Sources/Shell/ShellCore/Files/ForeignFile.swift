@@ -24,6 +24,6 @@ package struct ForeignFile {
     ]
     guard let found = kinds.first(where: { head.dropFirst($0.offset).starts(with: $0.mark) }) else { return nil }
     kind = found.kind
-    remedy = "unpack it first, with \(found.program)"
+    remedy = "unpack the file first with `\(found.program)`"
   }
 }

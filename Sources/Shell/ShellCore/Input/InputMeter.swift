@@ -11,7 +11,7 @@ package struct InputMeter {
   private let remedy: String
   private var size = 0
 
-  package init(_ name: String, limit: SizeLimit = .document, remedy: String = "split it into smaller parts") {
+  package init(_ name: String, limit: SizeLimit = .document, remedy: String = "split the input into smaller parts") {
     self.name = name
     self.limit = limit
     self.remedy = remedy
@@ -23,7 +23,7 @@ package struct InputMeter {
     if size <= limit.bytes { return }
     throw ShellError(
       "\(name) is too large to read into memory",
-      cause: "the limit is \(limit), based on the memory that etch may use", remedy: remedy,
+      cause: "the limit is \(limit), based on the memory available to etch", remedy: remedy,
       status: ExitStatus.invalidInput)
   }
 

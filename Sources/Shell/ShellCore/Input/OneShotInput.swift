@@ -41,7 +41,7 @@ package final class OneShotInput: LineInput {
       guard bytes.count + piece.count <= Tokenizer.statementLimit else {
         throw ShellError(
           "the input is longer than \(Tokenizer.statementLimit >> 20) MiB",
-          cause: "etcd takes requests of 1.5 MiB, unless its --max-request-bytes says otherwise")
+          cause: "by default, etcd accepts requests of up to 1.5 MiB (set by the server's --max-request-bytes)")
       }
       bytes += piece
     }

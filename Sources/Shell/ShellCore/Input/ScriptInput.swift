@@ -34,8 +34,9 @@ struct ScriptInput: LineInput {
     if let next, next.count <= 1 || !beginsCommand(next[0]) && next[0] != "#" { return self }
     if let piped { return piped }
     throw ShellError(
-      "there is no input for this line", cause: "none follows it, and none is piped to etch",
-      remedy: "add < FILE to the line", status: ExitStatus.invalidInput)
+      "there is no input for this line",
+      cause: "no data follows the command in the script, and nothing is piped to etch",
+      remedy: "add `< FILE` to read the input from a file", status: ExitStatus.invalidInput)
   }
 
   private func beginsCommand(_ word: String) -> Bool { word.hasPrefix("!") || isCommand(word) }

@@ -1,5 +1,5 @@
-/// Converts a file in UTF-16 to UTF-8, piece by piece. Editors and PowerShell on Windows write such files, with a byte order
-/// mark in front.
+/// Converts a file in UTF-16 to UTF-8, piece by piece. Editors and PowerShell on Windows write such files, with a byte
+/// order mark in front.
 struct UTF16Reader {
   private let isBigEndian: Bool
   /// Bytes of a character that continues in the next piece.

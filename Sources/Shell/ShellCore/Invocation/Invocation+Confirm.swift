@@ -24,7 +24,7 @@ extension Invocation {
   /// Asks before an in-memory node is left with the keys that it holds.
   package func confirmLeaving() async throws {
     guard asks, let loss = await session.lossOnLeaving() else { return }
-    try await confirm(Question("\(loss). continue?"), otherwise: "the node stays")
+    try await confirm(Question("\(loss). Continue?"), otherwise: "still using the in-memory node")
   }
 
   private func isConfirmed(_ question: Question) async throws -> Bool {
@@ -92,6 +92,6 @@ extension Session {
     }
     let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await etcd.range(request) }
     guard let count = found?.count, count > 0 else { return nil }
-    return "this loses the in-memory node and its \(keyCount(Int(count)))"
+    return "The in-memory node and its \(keyCount(Int(count))) will be lost"
   }
 }

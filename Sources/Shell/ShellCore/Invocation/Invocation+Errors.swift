@@ -17,7 +17,9 @@ extension Invocation {
     }
     guard session.conventions.givesAdvice else { return error }
     if error.is(.userEmpty) {
-      return error.explained(cause: "authentication is enabled, and this session has no user", remedy: "login root")
+      return error.explained(
+        cause: "authentication is enabled, and this session is not logged in",
+        remedy: "log in as root or as another user", run: ["login root"])
     }
     guard error.isSilence, !session.node.isEmbedded else { return error }
     let examiner = session.examiner(through: etcd)
@@ -25,7 +27,8 @@ extension Invocation {
     guard let voters = seen.voters, voters.areTooFew else { return error }
     return error.explained(
       cause: "no quorum: \(voters.shortage)",
-      remedy: "start the others; `status` shows them, and what to do if they are gone for good")
+      remedy:
+        "start the members that are down; `status` lists them and explains how to recover if they are permanently lost")
   }
 
   private func explained(compaction error: EtcdError) async -> EtcdError {
@@ -37,13 +40,16 @@ extension Invocation {
     guard namesRevision else {
       return error.explained(
         cause: "the history was compacted while \(command.name) was reading it",
-        remedy: command.effects.writes ? "run it again" : "run it again; if a pager held it up, write to a file first")
+        remedy: command.effects.writes
+          ? "run the command again"
+          : "run the command again; if it was paused in a pager, redirect its output to a file")
     }
     // etcd's error doesn't name the oldest revision, so ask for it.
     let key = firstKey.flatMap { $0.isEmpty ? nil : $0 } ?? KeyRange.all.key
     guard let oldest = await etcd.oldestRevision(watching: key) else { return error }
     return error.explained(
-      cause: "the history before revision \(oldest) was compacted away", remedy: "use a revision from \(oldest) on")
+      cause: "the history before revision \(oldest) was removed by compaction",
+      remedy: "use revision \(oldest) or later")
   }
 
   /// Nil for a command that isn't about keys.
@@ -54,14 +60,16 @@ extension Invocation {
 }
 
 extension [KeyRange] {
-  /// `joe may read only /app/, /config`
+  /// `user joe can read only /app/, /config`
   package func accessText(of user: String) -> String {
     let names = map { range in
       let first = Quoting.quoted(range.key)
       if range.isSingleKey { return first }
       if range == KeyRange(prefix: range.key) { return range.key.last == DirectoryPath.separator ? first : first + "…" }
-      return range.end == KeyRange.all.end ? "from \(first) on" : "from \(first) up to \(Quoting.quoted(range.end))"
+      return range.end == KeyRange.all.end
+        ? "keys from \(first) onward" : "keys from \(first) up to \(Quoting.quoted(range.end))"
     }
-    return "\(user) may read " + (isEmpty ? "no keys" : "only " + names.joined(separator: ", "))
+    if isEmpty { return "user \(user) is not permitted to read any keys" }
+    return "user \(user) can read only \(names.joined(separator: ", "))"
   }
 }

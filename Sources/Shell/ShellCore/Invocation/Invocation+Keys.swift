@@ -56,7 +56,9 @@ extension Invocation {
     case .before(let count):
       let current = viewpoint.revision == 0 ? try await etcd.currentRevision() : viewpoint.revision
       guard current > count else {
-        throw ShellError("\(word.shown): revision \(current) has only \(current - 1) before it", at: word)
+        throw ShellError(
+          "\(word.shown): revision \(current) has only \(current - 1) before it",
+          plainly: "\(word.shown) goes back too far: the current revision is \(current)", at: word)
       }
       return current - count
     case .time(let time): return try await revision(at: time, word)
@@ -69,22 +71,25 @@ extension Invocation {
     guard let (revision, lastSeen) = times.revision(at: time) else {
       if let (revision, renewed) = await KubernetesClock(of: etcd)?.renewal(before: time) {
         let note =
-          "revision \(revision) was the newest at \(renewed), the last time up to \(time) that Kubernetes has noted"
+          "using revision \(revision) from \(renewed), the last Kubernetes lease renewal at or before \(time)"
         console.writeErrorLine(note)
         return revision
       }
       throw ShellError(
         "no revision is known for \(time)",
-        cause: times.start.map { "etcd keeps no times, and this session has noted them since \($0)" }
-          ?? "etcd keeps no times, and this session hasn't noted any yet",
-        remedy: "`log KEY` shows the revisions of a key", at: word)
+        cause: times.start.map {
+          "etcd does not store timestamps, and this session has recorded revision times only since \($0)"
+        }
+          ?? "etcd does not store timestamps, and this session has not recorded any revision times yet",
+        remedy: "specify a revision number instead; `log KEY` lists the revisions of a key", at: word)
     }
     if let lastSeen {
       throw ShellError(
-        "no revision is known for \(time)", cause: "the cluster didn't answer this session then",
-        remedy: "revision \(revision) was the newest at \(lastSeen); `log KEY` shows what followed", at: word)
+        "no revision is known for \(time)", cause: "the cluster was not responding to this session at that time",
+        remedy: "use revision \(revision), which was current at \(lastSeen), or find a later revision with `log KEY`",
+        at: word)
     }
-    console.writeErrorLine("revision \(revision) was the newest at about \(time)")
+    console.writeErrorLine("using revision \(revision), which was current at about \(time)")
     return revision
   }
 
@@ -97,7 +102,8 @@ extension Invocation {
   /// Reads keys for a list, at the session's revision.
   package func scan(_ range: KeyRange, keysOnly: Bool = false) -> KeyScan {
     KeyScan(range, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) { [console] in
-      console.writeErrorLine("the history was compacted meanwhile, so the rest is read at a later revision")
+      console.writeErrorLine(
+        "the history was compacted during the read, so the remaining keys come from a later revision")
     }
   }
 }

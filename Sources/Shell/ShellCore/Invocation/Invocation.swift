@@ -52,7 +52,7 @@ package struct Invocation: Sendable {
     if parsed.flags[DryRun.flag] {
       throw ShellError(
         "\(parsed.command.name) --dry-run cannot be part of a transaction",
-        remedy: "txn --dry-run … shows the changes of the whole", at: parsed.flags.word(of: DryRun.flag))
+        remedy: "use `txn --dry-run …` to preview the whole transaction", at: parsed.flags.word(of: DryRun.flag))
     }
     let nested = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
@@ -111,7 +111,9 @@ package struct Invocation: Sendable {
   package func count(_ flag: TypedFlag<Int64>) throws(ShellError) -> Int64 {
     let value = self[flag]
     if value < 0 {
-      throw ShellError("--\(flag.flag.name) \(value): expected a number from 0 on", at: word(of: flag))
+      throw ShellError(
+        "--\(flag.flag.name) \(value): expected a number from 0 on",
+        plainly: "--\(flag.flag.name) must be 0 or greater, not \(value)", at: word(of: flag))
     }
     return value
   }

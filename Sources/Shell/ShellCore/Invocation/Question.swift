@@ -34,7 +34,7 @@ package struct Question: Sendable {
 
 /// `--yes`, for commands that ask before they do harm.
 package enum Confirmation {
-  package static let yes = Flag.bool("yes", short: "y", "do not ask")
+  package static let yes = Flag.bool("yes", short: "y", "do not ask for confirmation")
 }
 
 /// An answer to a yes-or-no question.

@@ -64,7 +64,8 @@ struct Spellings: Sendable {
     }
     guard second.isStart else { return found }
     if found == nil { throw ShellError.noRevision(word, withTimes: invocation.takesTimes) }
-    throw ShellError.badArguments("\(invocation.command.name) takes one revision, and this is a second", at: word)
+    throw ShellError.badArguments(
+      "\(invocation.command.name) takes only one revision, but two were specified", at: word)
   }
 }
 
@@ -107,7 +108,11 @@ extension Invocation {
     if isFromVariable {
       if await exists(word.data, as: parameter, at: revision) { return (word.data, nil) }
       console.writeErrorLine(
-        "warning: the end of \(word.shown) comes from a variable, and is taken for a revision; write $key@$revision")
+        """
+        warning: the @ suffix of \(word.shown) comes from a variable and is treated as a revision; to make this \
+        explicit, write $key@$revision
+        """
+      )
     }
     return (Data(key), revision)
   }

@@ -43,7 +43,8 @@ package struct Line: Sendable {
     words = reader.words
   }
 
-  /// The fast path for a write without variables or operators, of which a script may have millions. Nil for other lines.
+  /// The fast path for a write without variables or operators, of which a script may have millions. Nil for other
+  /// lines.
   init?(plain statement: Statement, _ table: CommandTable) {
     let words = statement.words
     guard statement.tail == nil, !statement.isBackground, !words.isEmpty,

@@ -1,3 +1,4 @@
+import EtcdAPI
 import ShellLanguage
 
 /// Reads a statement from left to right: aliases, variables, wrappers, the command's words, and the operator.
@@ -31,7 +32,7 @@ struct LineReader {
   mutating func command(from start: Int, depth: Int = 0) throws(ShellError) -> CommandTable.Parsed {
     guard start < words.count else { throw .noCommand }
     guard depth < Self.depthLimit else {
-      throw .badArguments("more than \(Self.depthLimit) commands run one another here", at: words[start])
+      throw .badArguments("commands cannot be nested more than \(Self.depthLimit) levels deep", at: words[start])
     }
     let argumentCount = words.count - start - 1
     let alias = try expandAlias(at: start)
@@ -167,8 +168,8 @@ struct LineReader {
     let start = words.startIndex + Self.assignmentWordCount
     guard start < words.endIndex, words[start - 1].isKeyword("="), Word.isVariableName(name.bytes) else {
       throw .badArguments(
-        "let needs a name, a = with blanks around it, and a command",
-        remedy: "for example let id = lease grant 60, or let port = echo 8080", at: name)
+        "expected `let NAME = COMMAND`, with spaces around the =",
+        remedy: "for example, `let id = lease grant 60` or `let port = echo 8080`", at: name)
     }
     assignedName = name.text
     variables.areInUse = true
@@ -176,10 +177,8 @@ struct LineReader {
     let first = self.words[start]
     if first.looksLikeFlag || table.beginsCommand(first.text) || settings.aliases[first.text] != nil { return }
     // In most shells a literal value follows the `=`, so that is probably what was meant.
-    var error = table.unknownCommand(first)
-    error.remedy =
-      "for a text: let \(name.text) = echo \(words[start...].map { Quoting.quoted($0) }.joined(separator: " "))"
-    throw error
+    let value = words[start...].map { Quoting.quoted($0) }.joined(separator: " ")
+    throw table.unknownCommand(first, assigning: value, to: name.text)
   }
 
   private mutating func wrapper(_ head: CommandTable.Head, around innerStart: Int, depth: Int) throws(ShellError)
@@ -189,7 +188,8 @@ struct LineReader {
     // Only the inner command's first word is passed, as a placeholder: an alias may still change its words.
     var parsed = try table.parse(words[head.end...innerStart], after: head)
     if parsed.command.syntax == .comparisons, parsed.words.count > 1 {
-      throw .badArguments("\(parsed.command.name) takes either comparisons or a command", at: parsed.words[0])
+      throw .badArguments(
+        "\(parsed.command.name) takes either comparisons or a command, but not both", at: parsed.words[0])
     }
     var inner = try command(from: innerStart, depth: depth + 1)
     parsed.words.replaceSubrange((parsed.words.count - 1)..., with: words[innerStart...].dropLast(tailCount ?? 0))
@@ -219,7 +219,7 @@ struct LineReader {
       if isComparison(at: index, in: head) || separatesNodes(at: index, in: head) { continue }
       guard let remedy = try remedy(forOperatorAsTextAt: index, in: head) else { return index }
       let message =
-        "\(words[index].text) is an ordinary word here, and no \(words[index].sign == .pipe ? "pipe" : "redirection")"
+        "\(words[index].text) is treated as text here, not as a \(words[index].sign == .pipe ? "pipe" : "redirection")"
       if !hasWarned { warnings.append(LintWarning(message, remedy: remedy, at: words[index], refusal: .never)) }
       hasWarned = true
       // Later operators are text, too.
@@ -252,13 +252,13 @@ struct LineReader {
   private mutating func remedy(forOperatorAsTextAt index: Int, in head: CommandTable.Head) throws(ShellError) -> String?
   {
     let command = head.parsed.command
-    let keep = "quote it to keep it without this warning"
+    let keep = "if you mean a literal \(words[index].text), quote it to silence this warning"
     let next = index + 1 < words.count ? words[index + 1] : nil
     let isLast = next?.looksLikeFlag ?? true
     switch command.syntax {
     case .literal:
       guard command.maximumWords == .max else { return nil }
-      return "!\(command.name) … is the system shell's, which takes the sign; \(keep)"
+      return "to pipe or redirect, use the system shell: `!\(command.name) …`; \(keep)"
     case .requests, .comparisons:
       let endsClause = isLast || [";", "and", "then", "else"].contains { next?.isKeyword($0) == true }
       return index > head.end && endsClause ? keep : nil
@@ -267,7 +267,7 @@ struct LineReader {
       var before = head.parsed
       try before.readArguments((head.earlyFlags + words[head.end..<index])[...], globals: table.commonFlags)
       if command.effects.contains(.runsPrograms), before.wordsBeforeDashes != nil {
-        return "the program gets it as an argument; -- sh -c '…' takes the sign; \(keep)"
+        return "to pipe or redirect, run the program with `-- sh -c '…'`; \(keep)"
       }
       guard before.words.count < command.maximumWords else { return nil }
       let parameter = command.parameters[min(before.words.count, command.parameters.count - 1)]
@@ -285,7 +285,7 @@ struct LineReader {
     let rest = words[(index + 1)...]
     let kind = sign.sign!
     if statement.isBackground {
-      throw .badArguments("a command with a pipe or a file cannot run in the background", at: sign)
+      throw .badArguments("a command with a pipe or redirection cannot run in the background", at: sign)
     }
     guard var first = rest.first else {
       throw .badArguments("\(sign.shown) needs a \(kind == .pipe ? "program" : "file") after it", at: sign)
@@ -299,14 +299,15 @@ struct LineReader {
       return rest.count > 1 ? try redirection(at: index + 2, input: first) : Redirection(input: first)
     }
     if kind != .pipe, let late = rest.first(where: { $0.sign == .read }) {
-      throw .badArguments("< must stand before \(sign.text)", at: late)
+      throw .badArguments("the input redirection (<) must come before the output redirection (\(sign.text))", at: late)
     }
     let text = try text(afterOperatorAt: index)
     let line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
     if let name = line.unknownName(in: variables) {
       warnings.append(
         LintWarning(
-          "there is no variable \(name), so it is empty in the file's name", remedy: variables.advice(forUnknown: name),
+          "variable \(name) is not set, so it expands to an empty string in the file name",
+          remedy: variables.advice(forUnknown: name),
           at: rest.first { $0.references.contains { $0.name == name } } ?? first))
     }
     return Redirection(input: input, output: line, sign: sign)
@@ -320,7 +321,8 @@ struct LineReader {
     // The tokenizer keeps the original text only after a statement's first operator, and an alias has only words.
     let rest = words[(index + 1)...]
     if let document = rest.first(where: { $0.origin == .hereDocument }) {
-      throw .badArguments("a here-document cannot be a part of this pipe", remedy: "use a file", at: document)
+      throw .badArguments(
+        "a here-document cannot be used in this pipeline", remedy: "put the text in a file instead", at: document)
     }
     return rest.map { $0.origin == .bare ? $0.text : Quoting.quoted($0) }.joined(separator: " ")
   }
@@ -346,7 +348,9 @@ struct LineReader {
     if settings.isStrict, word.origin != .hereDocument || command?.syntax != .requests {
       word.openTemplate()
     } else if word.template == .jsonWithGaps {
-      throw .badArguments("only strict mode replaces variables in JSON", remedy: ":set strict on", at: word)
+      throw .badArguments(
+        "variables in JSON are expanded only in strict mode", remedy: "turn on strict mode", run: [":set strict on"],
+        at: word)
     }
     do {
       if variables.areInUse { try variables.replace(in: &word, keepingJSON: settings.isStrict) }

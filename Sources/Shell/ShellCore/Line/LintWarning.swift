@@ -48,7 +48,7 @@ extension Session {
       script[\.warningCount] += 1
       let count = script[\.warningCount]
       if count == Self.warningLimit + 1 {
-        console.writeErrorLine("warning: there are more; --check --strict lists all")
+        console.writeErrorLine("warning: further warnings are not shown; pass --check --strict to list them")
       }
       if count > Self.warningLimit { return }
     }
@@ -83,10 +83,11 @@ extension LineReader {
       word.looksLikeFlag && !word.bytes[..<start].contains(UInt8(ascii: "=")) && command?.readsFlags != false
       && !words[..<index].contains { $0.text == "--" }
     if index == 0 {
-      warnings.append(LintWarning("a variable chooses the command here", remedy: "write the command's name", at: word))
+      warnings.append(
+        LintWarning("the command name comes from a variable", remedy: "write the command name literally", at: word))
     } else if isFlag {
-      let remedy = "write the flag's name; before a value with a dash, put --"
-      warnings.append(LintWarning("a variable chooses the flag here", remedy: remedy, at: word))
+      let remedy = "write the flag name literally; if the argument is a key or value, put -- before it"
+      warnings.append(LintWarning("the flag name comes from a variable", remedy: remedy, at: word))
     }
   }
 
@@ -111,7 +112,8 @@ extension LineReader {
       let word = PasswordMask(words.map(\.bytes), table: table).applied(to: last.shown)
       warnings.append(
         LintWarning(
-          "\(word) includes its semicolon; a command needs none at its end", remedy: nil, at: last, refusal: .strict))
+          "the semicolon in \(word) is treated as part of the argument; commands do not need a trailing semicolon",
+          remedy: nil, at: last, refusal: .strict))
     }
     for (index, word) in parsed.words.enumerated() where word.endsBare && parsed.command.syntax != .literal {
       if let warning = LintWarning(embeddedOperatorIn: parsed, at: index) { warnings.append(warning) }
@@ -121,8 +123,9 @@ extension LineReader {
     {
       warnings.append(
         LintWarning(
-          "export writes the keys below a prefix, and sets no variable",
-          remedy: "`connect ENDPOINTS` changes the cluster, and `let NAME = echo VALUE` sets a variable", at: first))
+          "`export` exports the keys under a prefix; it does not set environment variables",
+          remedy: "use `connect ENDPOINTS` to switch clusters, or `let NAME = echo VALUE` to set a variable", at: first)
+      )
     }
   }
 }
@@ -133,9 +136,12 @@ extension LintWarning {
     guard let sign = word.attachedOperator else { return nil }
     let isKnown = Statement.Tail.Operator(rawValue: sign) != nil
     self.init(
-      "\(isSecret() ? "this" : word.shown) is an ordinary word, and no \(sign == "|" ? "pipe" : "redirection")",
-      remedy: (isKnown ? "put a blank after the \(sign)" : "redirect the errors of etch as a whole")
-        + "; quote the word to keep it as typed", at: word)
+      """
+      \(isSecret() ? "this argument" : word.shown) is treated as text, not as a \
+      \(sign == "|" ? "pipe" : "redirection")
+      """,
+      remedy: (isKnown ? "add a space after the \(sign)" : "apply the redirection to etch itself when you start it")
+        + ", or quote the argument to keep it as typed", at: word)
   }
 
   /// `get /a|jq .port`, `put /a< FILE`. Keys may contain these characters, so the following argument decides.
@@ -160,20 +166,23 @@ extension LintWarning {
     let isPipeInFileName = parameters[index].kind == .file && sign == "|"
     guard isPipeInFileName || (isFollowed && (endsInOperator || makesRange)) else { return nil }
     self.init(
-      "the \(sign) in \(word.shown) is an ordinary character",
-      remedy: "put blanks around it; quote the word to keep it as typed",
+      "the \(sign) in \(word.shown) is treated as text, not as a pipe or redirection",
+      remedy: "add spaces around the \(sign), or quote the argument to keep it as typed",
       at: word)
   }
 
   /// `$(date)`, `${name:-default}`
   fileprivate init?(expansionIn word: Word) {
-    let keep = "single quotes keep it as typed"
+    let keep = "to keep the text as typed, use single quotes"
     let parts = word.variableParts.map { String(decoding: word.bytes[$0], as: UTF8.self) }
     if parts.contains(where: { $0.contains("$(") }) {
-      self.init("$(…) runs no program here", remedy: "write let NAME = !PROGRAM, and then $NAME; \(keep)", at: word)
+      self.init(
+        "command substitution with $(…) is not supported",
+        remedy: "save the output with `let NAME = !PROGRAM`, then use $NAME; \(keep)", at: word)
     } else if parts.contains(where: { $0.contains(/\$\{#?\w+[-:=?+#%\/]/) }) {
       self.init(
-        "${…} takes only a name here", remedy: "write let NAME = !echo \"${…}\", and then $NAME; \(keep)", at: word)
+        "${…} supports only a variable name, not shell modifiers such as ${NAME:-default}",
+        remedy: "evaluate the expression with `let NAME = !echo \"${…}\"`, then use $NAME; \(keep)", at: word)
     } else {
       return nil
     }
@@ -189,17 +198,23 @@ extension LintWarning {
     if word.template != nil {
       // JSON and configuration files have their own uses for `$`.
       guard let name = definedName else { return nil }
-      let keep = word.origin == .hereDocument ? "<<'EOF' keeps" : "single quotes keep"
+      let keep = word.origin == .hereDocument ? "<<'EOF'" : "single quotes"
       let flags = known[name] == nil ? "--strict -v \(name)" : ":set strict on"
-      self.init("$\(name) is not replaced here", remedy: "\(flags) replaces it; \(keep) it as typed", at: word)
+      self.init(
+        "$\(name) is not expanded here because strict mode is off",
+        remedy: "to expand the variable, use `\(flags)`; to keep the text as typed, use \(keep)", at: word)
       return
     }
     guard !variables.areInUse, let first = opened.references.first?.name else { return nil }
     // The name may be a part of a password.
     let name = definedName ?? (isSecret() ? "NAME" : first)
     self.init(
-      "$\(name) stays as it is, because the script has no variables",
-      remedy: "start etch with -v \(name)\(definedName == nil ? "=VALUE" : ""); single quotes keep it as typed",
+      "$\(name) is not expanded because the script has not set any variables",
+      remedy:
+        """
+        start etch with `-v \(name)\(definedName == nil ? "=VALUE" : "")`; to keep the text as typed, use single \
+        quotes
+        """,
       at: word)
   }
 }

@@ -42,7 +42,7 @@ package final class Redirection: Sendable {
     defer { if input != nil { session.pop() } }
     guard let (line, sign) = self.output else { return try await invoke(output) }
     let effects = parsed.allEffects
-    let name = isPipe ? "the program" : "the file"
+    let name = isPipe ? "the external program" : "the output file"
     if try !HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
       try await Self.pipe(effects, to: line, sign, session, output, invoke)
     } else if effects.writes || effects.contains(.runsLines) {
@@ -59,8 +59,8 @@ package final class Redirection: Sendable {
     session.console.flush()
     session.console.lendTerminal()
     defer { session.console.takeTerminalBack() }
-    // A program such as `head` may end first. As with SIGPIPE, that ends the command when it prints more, but never in the
-    // middle of a write. A watch ends at once, since its next event may never come.
+    // A program such as `head` may end first. As with SIGPIPE, that ends the command when it prints more, but never in
+    // the middle of a write. A watch ends at once, since its next event may never come.
     let canceller = TaskCanceller<Void, any Error>()
     let isEndless = effects.contains(.keepsRunning)
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)

@@ -49,8 +49,8 @@ package struct SystemLine: Sendable {
 
   /// The arguments that run the line.
   ///
-  /// - Parameter checksPipes: fails the line if a program in the middle of a pipe fails. `pipefail` would also fail it for
-  ///   a `grep` without a match and for a program whose reader exits early, and not every `sh` has it.
+  /// - Parameter checksPipes: fails the line if a program in the middle of a pipe fails. `pipefail` would also fail it
+  ///   for a `grep` without a match and for a program whose reader exits early, and not every `sh` has it.
   func arguments(checkingPipes checksPipes: Bool) -> [String] {
     guard checksPipes, !outline.pipedCommands.isEmpty else { return ["sh", "-c", text] }
     var bytes = Array(text.utf8)
@@ -68,7 +68,8 @@ package struct SystemLine: Sendable {
     // Status 141 means SIGPIPE.
     let check = """
       trap 'exit 1' USR1; etch_check() { case " 141 $3 " in *" $1 "*) ;; \
-      *) echo "$2 has failed with status $1, in the middle of a pipe; (PROGRAM || true) allows that" >&2; kill -USR1 $$;; esac; };
+      *) echo "$2 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
+      kill -USR1 $$;; esac; };
       """
     return ["sh", "-c", check + String(decoding: bytes, as: UTF8.self)]
   }

@@ -22,7 +22,7 @@ package struct HeldWrites {
   func skips(_ parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) -> Bool {
     let effects = parsed.effects
     if parsed.command.runsSystemLine {
-      return try skips(SystemLine(parsed.words[0].text), named: "the program", isKept: isKept)
+      return try skips(SystemLine(parsed.words[0].text), named: "the external program", isKept: isKept)
     }
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
     if administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) {
@@ -33,7 +33,8 @@ package struct HeldWrites {
     for file in parsed.filesToRead {
       if script.leftOut.writes(file.text) { throw unwritten(file.shown, at: file) }
       guard script.leftOut.hasPrograms else { continue }
-      let message = "\(file.shown) is read as it is now; a program that was left out may change it"
+      let message =
+        "the dry run reads the current contents of \(file.shown), but skipped a program that might change the file"
       try session.warnOrThrow(LintWarning(message, remedy: nil, at: file, refusal: .never), isCounted: false)
     }
     return false
@@ -53,8 +54,12 @@ package struct HeldWrites {
 
   private func unwritten(_ file: String, at word: Word?) -> ShellError {
     ShellError(
-      "a dry run cannot read \(file)", cause: "it has left out the step that writes this file",
-      remedy: "pass the value on with let NAME = COMMAND, or run that step first and the rest with --dry-run",
+      "a dry run cannot read \(file)", cause: "the dry run skipped the step that writes this file",
+      remedy:
+        """
+        keep the data in a variable with `let NAME = COMMAND`, or create the file first and use --dry-run on the rest \
+        of the script
+        """,
       status: ExitStatus.badFeature, at: word)
   }
 
@@ -65,7 +70,7 @@ package struct HeldWrites {
 
   private func report(_ step: String) {
     let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""
-    console.writeErrorLine("\(place)a dry run leaves out \(step)")
+    console.writeErrorLine("\(place)the dry run skips \(step)")
   }
 
   /// An overlay belongs to one connection.
@@ -74,8 +79,11 @@ package struct HeldWrites {
     let isGuarded = settings.writes.isAtomic ? await overlay.hasRead : false
     guard await overlay.hasWritten || isGuarded else { return }
     throw ShellError(
-      "\(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot change its cluster or user after it has used keys",
-      remedy: "move this line to the beginning", status: ExitStatus.badFeature)
+      """
+      \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot change its cluster or user after it has \
+      used keys
+      """,
+      remedy: "move this line to the beginning of the script", status: ExitStatus.badFeature)
   }
 
   /// Shows or commits the writes that were held back.
@@ -111,10 +119,11 @@ package struct HeldWrites {
     show(changes, revisions)
     let counts = KeyChange.Kind.allCases.map { kind in changes.count { $0.kind == kind } }
     let summary =
-      changes.isEmpty ? "change no key" : "create \(keyCount(counts[0])), overwrite \(counts[1]), delete \(counts[2])"
+      changes.isEmpty
+      ? "not change any keys" : "create \(keyCount(counts[0])), overwrite \(counts[1]), delete \(counts[2])"
     let skippedCount = script.leftOut.count
     let rewrites = rewrittenCount == 0 ? "" : "; \(keyCount(rewrittenCount)) would be rewritten unchanged"
-    let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(skippedCount == 1 ? "step was" : "steps were") left out"
+    let rest = skippedCount == 0 ? "" : "; \(skippedCount) \(skippedCount == 1 ? "step was" : "steps were") skipped"
     report([
       "dry run": .flag(true), "created": .count(counts[0]), "overwritten": .count(counts[1]),
       "deleted": .count(counts[2]),
@@ -130,7 +139,8 @@ package struct HeldWrites {
     } catch {
       let error =
         error.is(.compacted)
-        ? error.explained(cause: "the history was compacted while the script ran", remedy: "run it again") : error
+        ? error.explained(cause: "the history was compacted while the script ran", remedy: "run the script again")
+        : error
       throw ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     }
     guard let writes else { return }
@@ -149,20 +159,34 @@ package struct HeldWrites {
     switch failure {
     case .conflict(let key):
       ShellError(
-        "\(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") has changed since the script began to read",
-        remedy: "run it again", status: ExitStatus.badFeature)
+        """
+        \(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") has changed since the script began to \
+        read
+        """,
+        remedy: "run the script again", status: ExitStatus.badFeature)
     case .tooLarge(let error):
       ShellError(
         "\(Self.nothingWritten): \(error.message)",
         cause:
-          "\(writes.count) writes, and \(writes.conditionCount) conditions for what was read, do not fit into one transaction",
+          """
+          \(writes.count) writes and \(writes.conditionCount) comparisons (which guard the keys that the script read) \
+          do not fit into one transaction
+          """,
         remedy: "split the script, or run it without --atomic")
     case .refused(let error): ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     case .unknown(let error):
       ShellError(
-        "either all or nothing was written, but etcd has not said which: \(error.message)", cause: error.cause,
-        remedy: "read one of the keys; --dry-run shows what is still to do"
-          + (error.isAlarm ? error.remedy.map { "; \($0)" } ?? "" : ""))
+        "either all or nothing was written, but etcd has not said which: \(error.message)",
+        plainly:
+          "etcd did not confirm the transaction, so either all or none of the writes were applied: \(error.message)",
+        cause: error.cause,
+        remedy: remedy(forUnknownOutcome: error), run: error.isAlarm ? error.commands : [])
     }
+  }
+
+  private func remedy(forUnknownOutcome error: EtcdError) -> String {
+    let check = "read one of the keys to check, or run the script with --dry-run to see which changes are still needed"
+    guard error.isAlarm, let remedy = error.remedy else { return check }
+    return "\(check); \(remedy)"
   }
 }

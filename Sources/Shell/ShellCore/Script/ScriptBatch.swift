@@ -78,7 +78,10 @@ struct ScriptBatch {
       var error = ShellError(await first.invocation.explained(failure))
       if count > 1 {
         let doubt =
-          "lines \(first.line.statement.line) to \(last.line.statement.line) were sent together, and all or none were written"
+          """
+          lines \(first.line.statement.line) to \(last.line.statement.line) were sent as one batch, so either all or \
+          none of them were applied
+          """
         error.cause = error.cause.map { "\($0); \(doubt)" } ?? doubt
       }
       await end(first.line) { throw error }

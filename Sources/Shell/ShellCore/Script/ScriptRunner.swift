@@ -56,7 +56,10 @@ package struct ScriptRunner {
       if !isWarned, let line = reader.firstNonUTF8Line {
         isWarned = true
         session.console.writeErrorLine(
-          "warning: \(reader.name):\(line): not in UTF-8, and taken as it is; if the file has another encoding, save it as UTF-8"
+          """
+          warning: \(reader.name):\(line): the line is not valid UTF-8, and its bytes are used unchanged; if the file \
+          has another encoding, save it as UTF-8
+          """
         )
       }
       let line = session.line(statement)
@@ -102,7 +105,7 @@ package struct ScriptRunner {
     }
   }
 
-  private static let notRun = "this line and the rest were not run"
+  private static let notRun = "this line and the following lines were not run"
 
   /// Reports what has happened to the jobs since the last line.
   ///
@@ -130,7 +133,9 @@ package struct ScriptRunner {
     echo(line)
     do {
       if isStartupFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
-        try await WriteBan.imposing(ShellError("not run, because an earlier line failed")) { try await run(line) }
+        try await WriteBan.imposing(ShellError("this line was skipped because an earlier line failed")) {
+          try await run(line)
+        }
       } else {
         try await run(line)
       }
@@ -147,14 +152,10 @@ package struct ScriptRunner {
   private func explained(_ error: any Error) -> any Error {
     guard var reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
     let own = ShellError(any: error)
-    // Keep the progress of a rolling operation, and the command that resumes it.
-    reason.footnote = own.footnote
-    if !own.commands.isEmpty {
-      reason.remedy = own.remedy
-      reason.commands = own.commands
+    if own.message == FencedEtcd.refusal.message {
+      return reason.adding(cause: own.cause ?? "the write on this line was rejected")
     }
-    if own.message == FencedEtcd.refusal.message { return reason.adding(cause: own.cause ?? "this line was refused") }
-    return reason.adding(cause: own.cause ?? "this line had begun, and may have taken effect")
+    return reason.adding(cause: own.cause ?? "this line had already started and may have taken effect")
   }
 
   private func end(_ statement: Statement, with error: (any Error)?, _ outcome: inout Outcome) {

@@ -4,7 +4,8 @@ import Platform
 import ShellLanguage
 import Synchronization
 
-/// The signals that end a process. Once one has been handled it stays watched, and ends the process when nothing handles it.
+/// The signals that end a process. Once one has been handled it stays watched, and ends the process when nothing
+/// handles it.
 enum Termination {
   static let interrupt = InterruptSource(SIGINT) { SignalWatch.endProcess(by: SIGINT) }
   static let request = InterruptSource(SIGTERM) { SignalWatch.endProcess(by: SIGTERM) }
@@ -81,7 +82,8 @@ extension Session {
     DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd)) { [self] in
       console.takeTerminalBack()
       let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""
-      console.writeErrorLine("\(place)\(ShellError.interrupted(by: number).message); gave up waiting for the end")
+      console.writeErrorLine(
+        "\(place)\(ShellError.interrupted(by: number).message); gave up waiting for the command to stop")
     }
     DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd + 1)) {
       SignalWatch.endProcess(by: number)

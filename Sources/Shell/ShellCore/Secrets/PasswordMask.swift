@@ -1,3 +1,4 @@
+import EtcdAPI
 import ShellLanguage
 
 /// Hides the passwords of a line in the errors that quote it. Those of a script often end up in a log.
@@ -70,8 +71,8 @@ package struct PasswordMask {
   }
 
   private mutating func replace(_ word: String, with shown: String, between before: String = "", _ after: String = "") {
-    // Errors shorten long words, and escape unprintable ones.
-    for form in [word, Quoting.shown(Array(word.utf8))] {
+    // Errors may shorten, escape or quote the word.
+    for form in [word, Quoting.shown(Array(word.utf8)), Quoting.quoted(word.utf8)] {
       replacements.append((before + form + after, before + shown + after))
     }
   }
@@ -93,6 +94,18 @@ package struct PasswordMask {
     return masked == word.text ? nil : masked
   }
 
+  /// True if a command line, or an argument in it, contains a password.
+  ///
+  /// Quoting changes the spelling of a password such as `it's`, so the arguments are unquoted. That is repeated,
+  /// because an argument may itself be a command line, as with `-c`.
+  private func revealsPassword(_ word: Word) -> Bool {
+    let text = word.text
+    if isPassword(word) || applied(to: text) != text { return true }
+    if passwords.contains(where: { text.hasSuffix(":\($0)") }) { return true }
+    let arguments = (try? Tokenizer.statements(in: text))?.flatMap(\.words) ?? []
+    return arguments.contains { $0.bytes.count < word.bytes.count && revealsPassword($0) }
+  }
+
   /// Returns the error itself if it has no password.
   package func applied(to error: any Error) -> any Error {
     let original = ShellError(any: error)
@@ -101,7 +114,7 @@ package struct PasswordMask {
       masked[keyPath: part] = original[keyPath: part].map(applied)
     }
     // A command with a masked password would set or send the mask.
-    masked.commands.removeAll { applied(to: $0.text) != $0.text }
+    masked.commands.removeAll { revealsPassword(Word($0.text)) }
     return masked == original ? error : masked
   }
 }

@@ -1,7 +1,7 @@
 import ShellLanguage
 
-/// Finds lines with a password, which must not go into the history. That includes mistyped commands, which fail but still
-/// contain the password.
+/// Finds lines with a password, which must not go into the history. That includes mistyped commands, which fail but
+/// still contain the password.
 ///
 ///     --password x   --user joe:x   ETCDCTL_USER=joe:x   a flag or a variable
 ///     http://joe:x@host                                  an address

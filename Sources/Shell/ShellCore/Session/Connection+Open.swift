@@ -23,7 +23,7 @@ extension Connection {
   }
 
   package static let authenticationIsDisabled =
-    "authentication is disabled: every client has full access until `auth enable`"
+    "authentication is disabled: every client has full access until you run `auth enable`"
 
   /// The line that etcdctl logs if the server ignores the user.
   private static func etcdctlWarning() -> String {
@@ -37,7 +37,8 @@ extension Connection {
 
   private func noPassword(_ user: String) -> ShellError {
     .badArguments(
-      "user \(user) has no password", remedy: "give --user \(user):PASSWORD, --password or ETCDCTL_PASSWORD")
+      "no password was specified for user \(user)",
+      remedy: "pass `--user \(user):PASSWORD` or --password, or set the environment variable ETCDCTL_PASSWORD")
   }
 
   /// A session opens several clients with the same files.

@@ -50,8 +50,8 @@ package struct Connection: Sendable, Equatable {
   package var isDebugging = false
   /// True if the program runs under the name etcdctl. The first command then waits for a server to start.
   package var followsEtcdctl = false
-  /// Reports on standard error if a command waits for a connection, or if the server ignores the user. The prompt reports
-  /// the first anyway, and `login` the second.
+  /// Reports on standard error if a command waits for a connection, or if the server ignores the user. The prompt
+  /// reports the first anyway, and `login` the second.
   package var reportsProblems = false
 
   package enum ClusterColor: String, FlagChoice {
@@ -98,8 +98,8 @@ package struct Connection: Sendable, Equatable {
 
   package var namesNodes: Bool { !endpoints.isEmpty || !discovery.domain.isEmpty }
 
-  /// Returns the same connection with the endpoints looked up, if it has a domain for that. They replace those given, as
-  /// in etcdctl.
+  /// Returns the same connection with the endpoints looked up, if it has a domain for that. They replace those given,
+  /// as in etcdctl.
   package func withDiscoveredEndpoints() async throws -> Connection {
     if discovery.domain.isEmpty { return self }
     var found = self
@@ -110,7 +110,8 @@ package struct Connection: Sendable, Equatable {
       if found.endpoints.isEmpty {
         throw ShellError(
           "the SRV records of \(discovery.domain) name no endpoint with TLS",
-          remedy: "leave out --insecure-discovery=false, or give the addresses with --endpoints")
+          plainly: "the SRV records of \(discovery.domain) do not list any TLS endpoints",
+          remedy: "remove --insecure-discovery=false, or specify the addresses with --endpoints")
       }
       // The certificates then have to be valid for the domain.
       found.serverName = serverName ?? discovery.domain
@@ -161,7 +162,9 @@ package struct Connection: Sendable, Equatable {
       endpoints = flags.all(GlobalFlags.endpoints).flatMap(Self.endpoints)
       context = nil
       if endpoints.isEmpty {
-        throw .badArguments("--endpoints contains no address", remedy: "for example --endpoints 127.0.0.1:2379")
+        throw .badArguments(
+          "--endpoints contains no address",
+          remedy: "specify at least one address, such as `--endpoints 127.0.0.1:2379`")
       }
     }
     caFile = flags.given(GlobalFlags.caFile) ?? caFile
@@ -169,7 +172,9 @@ package struct Connection: Sendable, Equatable {
     keyFile = flags.given(GlobalFlags.keyFile) ?? keyFile
     if let name = flags.given(GlobalFlags.serverName) {
       if name.isEmpty {
-        throw .badArguments("--server-name is empty", remedy: "for example --server-name etcd.example.com")
+        throw .badArguments(
+          "--server-name is empty",
+          remedy: "specify the host name in the server's certificate, such as `--server-name etcd.example.com`")
       }
       serverName = name
     }

@@ -45,7 +45,8 @@ package struct Guards {
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
       parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory
     {
-      session.console.writeErrorLine("\(parsed.command.name) is about the present, not revision \(viewpoint.revision)")
+      session.console.writeErrorLine(
+        "\(parsed.command.name) uses the current state of the cluster, not revision \(viewpoint.revision)")
     }
   }
 
@@ -54,16 +55,21 @@ package struct Guards {
     if parsed.isBackground, !parsed.command.runsInBackground {
       throw ShellError.badArguments(
         "\(parsed.command.name) cannot run in the background",
-        remedy: "\(session.table.backgroundCommands) take a trailing &; quote it if it is meant literally")
+        remedy:
+          """
+          remove the trailing &, or quote it if it is meant as text; only \(session.table.backgroundCommands) can run \
+          in the background
+          """
+      )
     }
     guard settings.writes.isAtomic else { return }
     let reason =
       if !effects.isDisjoint(with: [.administers, .changesLeases]) {
         "a transaction can change only keys"
       } else if !effects.isDisjoint(with: [.keepsRunning, .waits]) {
-        "the script reads a single revision, and sees no changes"
+        "an atomic script reads from a single revision, so it cannot wait for changes"
       } else if effects.contains(.runsPrograms), !isKept {
-        "what a program does can't be taken back"
+        "the effects of an external program cannot be rolled back"
       } else {
         String?.none
       }
@@ -71,7 +77,7 @@ package struct Guards {
     let flag = parsed.command.flagsWithEffects.first { $0.effects.contains(.changesLeases) }
     throw ShellError(
       "\(parsed.command.name)\(flag.map { " --\($0.name)" } ?? "") cannot be part of an atomic script", cause: reason,
-      remedy: "run it before or after the script", status: ExitStatus.badFeature)
+      remedy: "run the command before or after the script", status: ExitStatus.badFeature)
   }
 
   package func checkPlace(of command: Command) throws(ShellError) {
@@ -79,21 +85,26 @@ package struct Guards {
     switch command.place {
     case .remote where node.isEmbedded:
       throw ShellError(
-        "\(command.name) needs remote nodes; this is the embedded one", remedy: "connect ENDPOINTS",
+        "\(command.name) needs remote nodes; this is the embedded one",
+        plainly: "\(command.name) needs a remote cluster, but this session uses an embedded node",
+        remedy: "connect to a cluster with `connect ENDPOINTS`",
         status: ExitStatus.badFeature)
     case .lab where node.lab == nil:
       throw ShellError(
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)",
-        remedy: "start one with: etch --nodes 5", status: ExitStatus.badFeature)
+        remedy: "start an embedded cluster", run: [.system("\(session.executablePath) --nodes 5")],
+        status: ExitStatus.badFeature)
     case .session where session.mode == .oneShot:
       throw ShellError(
-        "\(command.name) works only at the prompt and in scripts", remedy: "etch -c '\(command.name) …' -c '…'",
+        "\(command.name) works only at the prompt and in scripts",
+        remedy: "to run several commands in one session, use `etch -c '\(command.name) …' -c '…'`",
         status: ExitStatus.badFeature)
     default: break
     }
   }
 
-  /// Warns about or rejects a write that a variable has made wider than its author meant: `del --prefix /tenants/$name`.
+  /// Warns about or rejects a write that a variable has made wider than its author meant: `del --prefix
+  /// /tenants/$name`.
   package func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) {
     if parsed.flags.isEmpty, parsed.command.maximumWords < .max { return }
     let command = parsed.command
@@ -105,8 +116,8 @@ package struct Guards {
     let sources = isRanged ? words.prefix(1) : words[...]
     if let word = sources.first(where: { $0.origin == .variable && $0.withoutRevision.isEmpty }) {
       throw .badArguments(
-        "the variable is empty, so \(command.name) would apply to every key", cause: "nothing was changed",
-        remedy: "check the `let` or -v that sets it", at: word)
+        "the variable is empty, so \(command.name) would apply to every key; nothing was changed",
+        remedy: "check the `let` command or -v flag that sets the variable", at: word)
     }
     for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
       let isRelative = word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty
@@ -114,11 +125,11 @@ package struct Guards {
         if word.endsInEmptyVariable(asPrefix: isRanged && !parsed.flags[Scope.directory]) {
           "a variable is empty"
         } else if !isRanged, word.origin == .variable, word.bytes.allSatisfy("*?/".utf8.contains) {
-          "a variable has only wildcards and slashes"
+          "a variable contains only wildcards and slashes"
         } else if isRelative, session.isDirectoryInDoubt {
-          "a variable was empty in the last cd"
+          "a variable was empty in the last `cd` command"
         } else if isRelative, word.valueParts.contains(where: { word.bytes[$0].hasDotSegment }) {
-          "a variable has . or .. in it"
+          "a variable contains a `.` or `..` path segment"
         } else {
           String?.none
         }
@@ -128,42 +139,53 @@ package struct Guards {
         ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
       try session.warnOrThrow(
         LintWarning(
-          "\(reason), so \(command.name) applies to \(Quoting.quoted(viewpoint.key(Array(key)))) as a whole",
-          remedy: "check the `let` or -v that sets it; if this is meant, write the key without the variable", at: word),
+          "\(reason), so \(command.name) applies to all of \(Quoting.quoted(viewpoint.key(Array(key))))",
+          remedy:
+            """
+            check the `let` command or -v flag that sets the variable; if the range is intended, write the key \
+            without the variable
+            """,
+          at: word),
         isCounted: false)
     }
   }
 
-  /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health mislead.
+  /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health
+  /// mislead.
   func checkNodeIsIntended(by parsed: CommandTable.Parsed) throws(ShellError) {
     guard session.script[\.isNodeUnasked], session.node.isInMemory else { return }
     let effects = parsed.effects
     let replaced = parsed.replacedFiles(session.variables).filter(hasContent)
     if session.script.hasWritten {
-      // A script may well make a file from keys of its own. One that has only left a mark before its backup looks the same.
+      // A script may well make a file from keys of its own. One that has only left a mark before its backup looks the
+      // same.
       for file in replaced where effects.contains(.backsUp) {
-        let message = "no cluster is named, so \(file) is replaced by the keys of a node in memory"
+        let message =
+          "no cluster was specified, so \(file) will be overwritten with the keys of a temporary in-memory node"
         try session.warnOrThrow(
           LintWarning(
-            message, remedy: "give --endpoints or --context; --nodes 1 asks for such a node", refusal: .never),
+            message,
+            remedy: "pass --endpoints or --context to select a cluster, or `--nodes 1` if you want an in-memory node",
+            refusal: .never),
           isCounted: false)
       }
       return
     }
-    let fact = "no cluster is named, so this is a new, empty node in memory"
+    let fact = "no cluster was specified, so etch started a new, empty in-memory node"
     if effects.contains(.judgesHealth) { return session.console.writeErrorLine("note: \(fact)") }
     // `get --prefix / > FILE` is a backup too.
     guard effects.contains(.backsUp) || !replaced.isEmpty else { return }
     throw ShellError.badArguments(
       "\(parsed.command.name) would save nothing", cause: fact,
-      remedy: "give --endpoints or --context; with --nodes 1, an empty node is saved")
+      remedy: "pass --endpoints or --context to select a cluster, or `--nodes 1` to save the empty node anyway")
   }
 }
 
 extension Word {
   /// True for `/tenants/$name` and `$root/` if the variable is empty, but not for `/app$suffix/`.
   ///
-  /// - Parameter asPrefix: false for a directory, where `/app$suffix` names a sibling of `/app-test` and not its parent.
+  /// - Parameter asPrefix: false for a directory, where `/app$suffix` names a sibling of `/app-test` and not its
+  ///   parent.
   package func endsInEmptyVariable(asPrefix: Bool) -> Bool {
     let key = withoutRevision
     let isRoot = key.allSatisfy { $0 == DirectoryPath.separator }

@@ -97,7 +97,8 @@ package final class Jobs: Sendable {
     throw ShellError(
       "no job \(number)",
       remedy: numbers.isEmpty
-        ? "none is running; `watch KEY &` starts one" : "running: \(numbers.joined(separator: ", "))",
+        ? "no background jobs are running; start one with `watch KEY &`"
+        : "specify one of the running jobs: \(numbers.joined(separator: ", "))",
       at: word)
   }
 

@@ -10,9 +10,10 @@ extension Session {
     script[\.bypassedContext] = nil
     change { $0.isReadOnly = $0.staysReadOnly || context != nil }
     if let context, context != connection.context {
-      console.writeErrorLine("read-only, because this looks like the cluster of the context \(context)")
+      console.writeErrorLine(
+        "the session is read-only because this cluster appears to match the read-only context \(context)")
     } else if wasReadOnly, !settings.isReadOnly, conventions.givesAdvice {
-      console.writeErrorLine("no longer read-only")
+      console.writeErrorLine("the session is no longer read-only")
     }
   }
 
@@ -22,7 +23,8 @@ extension Session {
     guardCluster(await ClusterIdentity(of: etcd))
   }
 
-  /// A script depends only on the contexts that it uses, so one that reaches a read-only cluster by its addresses is warned.
+  /// A script depends only on the contexts that it uses, so one that reaches a read-only cluster by its addresses is
+  /// warned.
   package func noteBypass(of contexts: @autoclosure () -> [String: Connection]) {
     guard program == .etch, !node.isEmbedded, connection.context == nil else { return }
     let used = ClusterIdentity(addresses: connection.endpoints)
@@ -32,7 +34,7 @@ extension Session {
 
   func warnOfBypass() {
     guard let context = script.takeBypassedContext() else { return }
-    console.writeErrorLine("warning: this writes to the cluster of the read-only context \(context)")
+    console.writeErrorLine("warning: writing to a cluster that is marked read-only in context \(context)")
   }
 
   /// The name of a read-only context for these nodes; nil if there is none.

@@ -112,7 +112,7 @@ extension Session {
     if let page { await page.end() }
     // Ctrl-C is the usual end of a command that waits, such as for a lock.
     if effects.isDisjoint(with: [.keepsRunning, .runsPrograms]), recorder?.isInterrupted == true {
-      console.writeErrorLine("\nthe write was under way, and may have been applied")
+      console.writeErrorLine("\nthe write was already in progress and may have been applied")
     }
     if let took { failure = console.showTime(took, after: failure) }
     if let failure { throw failure }

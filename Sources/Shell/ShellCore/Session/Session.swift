@@ -26,7 +26,8 @@ package final class Session: Sendable {
     package var isInMemory = false
     /// Controls an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
-    /// How long a command may wait for an embedded cluster. A single node never waits, and a remote client has its own limit.
+    /// How long a command may wait for an embedded cluster. A single node never waits, and a remote client has its own
+    /// limit.
     package var commandTimeout: Duration?
     /// Runs calls to this node without switching threads; nil if it makes no difference.
     package var executor: (any TaskExecutor)?
@@ -209,8 +210,8 @@ package final class Session: Sendable {
   /// True if a person has typed the line that runs.
   package var isAttended: Bool { conventions.asksQuestions && input.person != nil }
 
-  /// True if a time can be typed in the place of a revision. Only a prompt stays open long enough to note them, and in a
-  /// script, `5m` is a key.
+  /// True if a time can be typed in the place of a revision. Only a prompt stays open long enough to note them, and in
+  /// a script, `5m` is a key.
   package var takesTimes: Bool { isAttended }
 
   package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }

@@ -15,18 +15,20 @@ package struct Setting: Sendable {
       read: { $0.format.rawValue }, write: { $0.format = OutputFormat(rawValue: $1)! }),
     onOff("hex", "print byte strings in hexadecimal, like --hex", \.isHex),
     onOff("timing", "print how long each command took", \.showsTiming),
-    onOff("color", "use colours on a terminal", \.isColored),
-    onOff("decode", "on a terminal, format JSON, protobuf and Kubernetes objects", \.decodesValues),
+    onOff("color", "use colors on a terminal", \.isColored),
+    onOff("decode", "decode and format JSON, protobuf and Kubernetes values on a terminal", \.decodesValues),
     onOff("pager", "at the prompt, show long output in a pager (PAGER, or less)", \.isPaging),
     Setting(
-      name: "readonly", values: ["on", "off"], summary: "refuse every command that may write",
+      name: "readonly", values: ["on", "off"], summary: "reject every command that can modify the cluster",
       read: { $0.isReadOnly ? "on" : "off" },
       write: {
         $0.isReadOnly = $1 == "on"
         $0.staysReadOnly = $1 == "on"
       }),
     onOff("keep-going", "continue scripts after an error", \.keepsGoing),
-    onOff("strict", "refuse what scripts are warned of, and replace variables everywhere, like --strict", \.isStrict),
+    onOff(
+      "strict", "treat most script warnings as errors and expand variables in JSON and here-documents, like --strict",
+      \.isStrict),
     onOff("frames", "in scripts, print a line of JSON with the status after each command", \.showsFrames),
   ]
 

@@ -51,13 +51,14 @@ package struct Variables: Sendable {
 
   func advice(forUnknown name: String) -> String {
     NearMiss.best(for: name, among: values.keys.sorted()).map { "did you mean $\($0)?" }
-      ?? (getenv(name) == nil ? "`let` lists the variables." : "etch -v \(name) takes it from the environment.")
+      ?? (getenv(name) == nil
+        ? "use `let` to list the variables." : "start etch with `-v \(name)` to import the environment variable.")
   }
 
   private func unknown(_ name: String, in word: Word) -> ShellError {
     let known = advice(forUnknown: name)
-    let keep = word.origin == .hereDocument ? "\\$, or <<'EOF'" : Quoting.quoted(word.bytes)
-    return .badArguments("there is no variable \(name)", remedy: "\(known) To keep the $: \(keep)", at: word)
+    let keep = word.origin == .hereDocument ? "\\$ or use <<'EOF'" : "`\(Quoting.quoted(word.bytes))`"
+    return .badArguments("there is no variable \(name)", remedy: "\(known) For a literal $, write \(keep)", at: word)
   }
 
   /// The variables for the programs that a line of the system shell starts. One that a program can't be given is left
@@ -71,9 +72,11 @@ package struct Variables: Sendable {
       } else if Self.isNamed(name, in: line) {
         throw ShellError(
           "a program can't be given the variable \(name)",
+          plainly: "cannot pass the variable \(name) to an external program",
           cause: value.count < Self.programLimit
-            ? "it isn't text" : "it has \(value.count) bytes, and \(Self.programLimit) are too many",
-          remedy: "write the value into a pipe or a file, as in: get KEY | PROGRAM")
+            ? "the value contains a NUL byte or is not valid UTF-8"
+            : "the value is \(value.count) bytes long, and must be shorter than \(Self.programLimit) bytes",
+          remedy: "pass the value through a pipe or a file instead, as in `get KEY | PROGRAM`")
       }
     }
     return given

@@ -1,9 +1,13 @@
+import EtcdAPI
 import ShellLanguage
 
 /// The reason why a command may not change the cluster.
 package enum WriteBan: Sendable {
   case readOnly
+  /// `at` has moved the session to a past revision.
   case past(revision: Int64)
+  /// The command itself has `--rev`.
+  case revisionFlag(revision: Int64)
   case imposed(ShellError)
 
   /// The refusal for all writes in this task, however deep they lie in wrappers, aliases and files.
@@ -22,22 +26,41 @@ package enum WriteBan: Sendable {
     }
   }
 
+  /// For a command that learns only while it runs whether it will write.
+  package init?(for invocation: Invocation) {
+    self.init(invocation.session.settings, invocation.viewpoint)
+    if case .past(let revision) = self, invocation.isGiven(Revision.read) { self = .revisionFlag(revision: revision) }
+  }
+
   package static func imposing(_ refusal: ShellError, during body: () async throws -> Void) async rethrows {
     try await $current.withValue(refusal, operation: body)
   }
 
   package func refusal(of command: Command, _ mode: Session.Mode) -> ShellError {
+    let name = command.name
+    var error: ShellError
     switch self {
-    case .imposed(let refusal): refusal
+    case .imposed(let refusal): return refusal
     case .readOnly:
-      ShellError(
-        "\(command.name) may write, and this session is read-only",
-        remedy: mode == .oneShot ? "etch … -c ':set readonly off' -c '\(command.name) …'" : ":set readonly off",
-        status: ExitStatus.badFeature)
-    case .past(let revision):
-      ShellError(
-        "\(command.name) may write, and this session reads revision \(revision)", remedy: "at now",
-        status: ExitStatus.badFeature)
+      error = ShellError("\(name) may write, and this session is read-only")
+      if mode == .oneShot {
+        error.remedy = "to allow writes, use `etch … -c ':set readonly off' -c '\(name) …'`"
+      } else {
+        error.remedy = "to allow writes, turn off read-only mode"
+        error.commands = [":set readonly off"]
+      }
+    case .past(let revision), .revisionFlag(let revision):
+      error = ShellError("\(name) may write, and this session reads revision \(revision)")
+      if case .past = self {
+        error.plainMessage = "\(name) cannot write while the session is viewing past revision \(revision)"
+        error.remedy = "return to the current revision"
+        error.commands = ["at now"]
+      } else {
+        error.plainMessage = "\(name) cannot write while reading past revision \(revision)"
+        error.remedy = "remove --rev, which applies only to reads"
+      }
     }
+    error.status = ExitStatus.badFeature
+    return error
   }
 }

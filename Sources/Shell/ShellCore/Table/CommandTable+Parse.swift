@@ -42,7 +42,8 @@ extension CommandTable {
   }
 
   /// Parses a line into a command, its flags and its positional words, as pflag does: flags may stand anywhere, also
-  /// before the command's name, `--` ends them, shorthands may be combined, and a value follows `=` or is the next word.
+  /// before the command's name, `--` ends them, shorthands may be combined, and a value follows `=` or is the next
+  /// word.
   ///
   /// - Parameter globals: flags that every command accepts here; nil for ``commonFlags``.
   package func parse(_ words: [Word], globals: [Flag]? = nil) throws(ShellError) -> Parsed {
@@ -177,8 +178,8 @@ extension CommandTable {
   ///
   /// - Parameters:
   ///   - known: the flags to read into `flags`.
-  ///   - others: receives a command's own flag, with its value. Only the command's name, which follows, decides whether the
-  ///     command has it.
+  ///   - others: receives a command's own flag, with its value. Only the command's name, which follows, decides whether
+  ///     the command has it.
   package func readEarlyFlag(
     _ words: ArraySlice<Word>, _ position: inout Int, _ known: [Flag], into flags: inout FlagValues,
     others: inout [Word]
@@ -240,14 +241,9 @@ extension CommandTable.Parsed {
       let missing = command.parameters.filter { !$0.isOptional }.dropFirst(words.count).map(\.usage)
       let plainMessage = "\(command.name) needs \(missing.joined(separator: " "))"
       throw .badArguments(
-        command.wordsMessage ?? plainMessage, plainly: plainMessage, remedy: "usage: \(command.usage)", at: first)
+        command.wordsMessage ?? plainMessage, plainly: plainMessage, usage: command.usage, at: first)
     }
-    if words.count > command.maximumWords {
-      let extra = words[command.maximumWords]
-      let plainMessage = "\(command.name) does not take \"\(extra.shown)\""
-      throw .badArguments(
-        command.wordsMessage ?? plainMessage, plainly: plainMessage, remedy: remedyForExtra(), at: extra)
-    }
+    if words.count > command.maximumWords { throw tooManyArguments() }
     var index = 0
     for word in command.takesAnyWords ? [] : words {
       index = command.parameterIndex(of: word, from: index)
@@ -256,12 +252,18 @@ extension CommandTable.Parsed {
     }
   }
 
-  private func remedyForExtra() -> String {
-    let operators = [";", "&&", "||", "&"]
-    if let found = words.first(where: { $0.origin == .bare && operators.contains($0.text) || $0.endsInSemicolon }) {
-      return "there are no lists of commands here; quote \(found.text) if it is meant literally"
+  private func tooManyArguments() -> ShellError {
+    let extra = words[command.maximumWords]
+    let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
+    var error = ShellError.badArguments(command.wordsMessage ?? plainMessage, plainly: plainMessage, at: extra)
+    let separators = [";", "&&", "||", "&"]
+    if let found = words.first(where: { separators.contains(where: $0.isKeyword) || $0.endsInSemicolon }) {
+      error.remedy = "write each command on its own line; if `\(found.text)` is meant as text, quote it"
+    } else {
+      error.usage = command.usage
+      if !command.parameters.isEmpty { error.remedy = "quote any argument that contains spaces" }
     }
-    return "usage: \(command.usage)" + (command.parameters.isEmpty ? "" : "; a value with blanks needs quotes")
+    return error
   }
 }
 
@@ -277,5 +279,5 @@ extension Command {
 }
 
 extension ShellError {
-  static let noCommand = badArguments("no command given", remedy: "`help` lists them")
+  static let noCommand = badArguments("no command given", remedy: "use `help` to list the commands")
 }

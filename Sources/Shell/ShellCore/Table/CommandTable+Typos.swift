@@ -4,7 +4,8 @@ extension CommandTable {
   /// Refuses words that a word processor or a web page has changed, and those that would lose quotes or backslashes.
   ///
   /// The shell's own lines have quotes to keep such a word. Arguments of the program have lost theirs, so only a word
-  /// that is one of the flags but for its dash is refused. Under etcdctl's name, a transaction's lines count as arguments.
+  /// that is one of the flags but for its dash is refused. Under etcdctl's name, a transaction's lines count as
+  /// arguments.
   func checkTyping(of words: ArraySlice<Word>, flags: @autoclosure () -> [Flag]) throws(ShellError) {
     var areFlagsOver = false
     for word in words {
@@ -20,7 +21,8 @@ extension CommandTable {
   static func typographicDash(_ word: Word, _ meant: String) -> ShellError {
     ShellError(
       "\(word.shown) is not a flag: its dash is not a plain one",
-      remedy: "did you mean \(meant)? To keep the word as it is, put -- before it", at: word)
+      plainly: "\(word.shown) begins with a typographic dash instead of a hyphen (-)",
+      remedy: "did you mean \(meant)? To keep the argument as typed, put -- before it", at: word)
   }
 
   private static func isFlag(_ text: String, among flags: [Flag]) -> Bool {

@@ -4,7 +4,7 @@ package enum Consistency: String, FlagChoice {
 
   package static let flag = Flag.choice(
     "consistency", default: Self.linearizable,
-    "l confirms each read with the leader; s takes the member's own data, which may be old"
+    "l for linearizable reads, confirmed with the leader; s for serializable reads, which may be stale"
   ) {
     "unknown consistency flag \"\($0)\""
   }

@@ -58,7 +58,7 @@ package struct FlagReader {
         throw ShellError(
           "unknown shorthand flag: '\(Quoting.shown([byte]))' in \(word.shown)",
           remedy: isNumber || commandName != nil
-            ? "for a key or value that begins with a dash, put -- before it" : nil, at: word)
+            ? "if a key or value begins with a dash, put -- before it" : nil, at: word)
       }
       if rest.first == UInt8(ascii: "=") { return try visit(flag, rest.dropFirst()) }
       if flag.kind != .bool, !rest.isEmpty { return try visit(flag, rest) }
@@ -69,7 +69,9 @@ package struct FlagReader {
   private func missingValue(of flag: Flag, in word: Word) -> ShellError {
     var shown = "--\(flag.name)"
     if !isLongFlag(word), let letter = flag.shorthand { shown = "'\(letter)' in \(word.shown)" }
-    return ShellError("flag needs an argument: \(shown)", remedy: "--\(flag.name) \(flag.kind.placeholder)", at: word)
+    return ShellError(
+      "flag needs an argument: \(shown)", remedy: "specify a value: `--\(flag.name) \(flag.kind.placeholder)`", at: word
+    )
   }
 
   private func unknown(_ word: Word, _ name: String) -> ShellError {
@@ -77,13 +79,15 @@ package struct FlagReader {
     if let flag = GlobalFlags.connection.first(where: { $0.name == name }) {
       let otherWay =
         switch name {
-        case GlobalFlags.endpoints.flag.name: ", or connect to other nodes with: connect ENDPOINTS"
-        case GlobalFlags.context.flag.name: ", or switch with: use CONTEXT"
-        case _ where GlobalFlags.identity.contains { $0.name == name }: ", or give it to: connect ENDPOINTS"
-        default: ", or in a context: see `help contexts`"
+        case GlobalFlags.endpoints.flag.name: ", or switch to other endpoints with `connect ENDPOINTS`"
+        case GlobalFlags.context.flag.name: ", or switch contexts with `use CONTEXT`"
+        case _ where GlobalFlags.identity.contains { $0.name == name }: ", or pass it to `connect ENDPOINTS`"
+        default: ", or set it in a context (see `help contexts`)"
         }
       return ShellError(
-        "--\(flag.name) cannot be set for a single command here", remedy: "set it when starting etch" + otherWay,
+        "--\(flag.name) cannot be set for a single command here",
+        plainly: "--\(flag.name) applies to the whole session and cannot be set for one command",
+        remedy: "pass the flag when you start etch" + otherWay,
         at: word)
     }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name
@@ -91,7 +95,7 @@ package struct FlagReader {
       "unknown flag: \(shown)",
       remedy: near.map { "did you mean --\($0)?" }
         ?? commandName.map {
-          "`help \($0)` lists its flags; for a key or value that begins with a dash, put -- before it"
+          "see `help \($0)` for the valid flags; if a key or value begins with a dash, put -- before it"
         },
       at: word)
   }

@@ -94,7 +94,7 @@ package struct FlagValues: Sendable {
       let short = flag.shorthand.map { "-\($0), " } ?? ""
       return ShellError(
         "invalid argument \"\(shown)\" for \"\(short)--\(flag.name)\" flag: \(reason)",
-        plainly: "--\(flag.name) cannot be \"\(shown)\"", remedy: remedy, at: word)
+        plainly: "invalid value \"\(shown)\" for --\(flag.name)", remedy: remedy, at: word)
     }
     let text = String(decoding: bytes, as: UTF8.self)
     switch flag.kind {
@@ -113,7 +113,10 @@ package struct FlagValues: Sendable {
     case .integer:
       if flag.role == .revision, Int64(text) == nil, let typed = TypedRevision(bytes, withTimes: true) {
         let reason = "strconv.ParseInt: parsing \"\(shown)\": invalid syntax"
-        return .revision(typed, refusal: refuse(reason, remedy: "expected a number; only a prompt knows times"))
+        return .revision(
+          typed,
+          refusal: refuse(
+            reason, remedy: "specify a revision number; times such as 5m work only at the interactive prompt"))
       }
       return .integer(
         try Numbers.integer(text) { problem in
@@ -137,7 +140,8 @@ package struct FlagValues: Sendable {
       guard let match = words.first(where: { $0.lowercased() == folded }) else {
         if let message = flag.refusal?(shown) {
           throw ShellError(
-            message, remedy: "one of \(words.joined(separator: ", "))", status: ExitStatus.badFeature, at: word)
+            message, remedy: "expected one of \(words.joined(separator: ", "))", status: ExitStatus.badFeature, at: word
+          )
         }
         throw refuse("no such choice", remedy: "expected one of \(words.joined(separator: ", "))")
       }

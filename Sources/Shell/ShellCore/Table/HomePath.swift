@@ -1,8 +1,8 @@
 import Platform
 import ShellLanguage
 
-/// Replaces `~` at the start of a path by the home directory, as a shell does. Leaves the program's arguments unchanged,
-/// because the calling shell has already expanded them.
+/// Replaces `~` at the start of a path by the home directory, as a shell does. Leaves the program's arguments
+/// unchanged, because the calling shell has already expanded them.
 package enum HomePath {
   package static func expanded(_ path: [UInt8], in word: Word) -> [UInt8] { word.isArgument ? path : expanded(path) }
 

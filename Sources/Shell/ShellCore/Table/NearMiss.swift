@@ -1,3 +1,4 @@
+import EtcdAPI
 import ShellLanguage
 
 /// Finds the name that was probably meant by a mistyped one.
@@ -48,12 +49,11 @@ extension CommandTable {
     if let equals = word.bytes.firstIndex(of: UInt8(ascii: "=")), Word.isVariableName(word.bytes[..<equals]) {
       let name = String(decoding: word.bytes[..<equals], as: UTF8.self)
       let value = Quoting.quoted(word.bytes[(equals + 1)...])
-      return ShellError(
-        "unknown command \"\(word.shown)\"", remedy: "for a variable: let \(name) = echo \(value)", at: word)
+      return unknownCommand(word, assigning: value, to: name)
     }
     if ProgramName(rawValue: word.text) != nil {
       return ShellError(
-        "unknown command \"\(word.shown)\"", remedy: "leave out the word \(word.text): its commands work here", at: word
+        "unknown command \"\(word.shown)\"", remedy: "type the command without the leading `\(word.text)`", at: word
       )
     }
     // People know many names from other programs: keys, cat, ping.
@@ -62,17 +62,35 @@ extension CommandTable {
     let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
     return ShellError(
       "unknown command \"\(word.shown)\"",
-      remedy: names.isEmpty ? "`help` lists the commands" : "did you mean \(list)?", at: word)
+      remedy: names.isEmpty ? "use `help` to list the commands" : "did you mean \(list)?", at: word)
+  }
+
+  /// The error for an assignment in the style of other shells: `port=8080`, `let port = 8080`.
+  ///
+  /// - Parameter value: already quoted.
+  func unknownCommand(_ word: Word, assigning value: String, to name: String) -> ShellError {
+    var error = ShellError("unknown command \"\(word.shown)\"", at: word)
+    // A single command cannot run `let`, and a password must not be repeated.
+    if word.isArgument || SecretDetector.isSecretName(name) {
+      error.remedy = "to set a variable at the prompt or in a script, use `let \(name) = echo VALUE`"
+    } else {
+      error.remedy = "to set a variable to a literal value, use `let` with `echo`"
+      error.commands = ["let \(name) = echo \(syntax: value)"]
+    }
+    return error
   }
 
   package static func notInFamily(_ name: String, _ family: [Command], _ second: Word?, _ first: Word) -> ShellError {
     let names = family.map { String($0.name.dropFirst(name.count + 1)) }
     guard let second else {
-      return ShellError("\(name) needs one of: \(names.joined(separator: ", "))", at: first)
+      return ShellError(
+        "\(name) needs one of: \(names.joined(separator: ", "))",
+        plainly: "\(name) needs a subcommand: \(names.joined(separator: ", "))", at: first)
     }
     let near = NearMiss.best(for: second.text, among: names)
     return ShellError(
       "unknown command \"\(name) \(second.shown)\"",
-      remedy: near.map { "did you mean \(name) \($0)?" } ?? "\(name) has: \(names.joined(separator: ", "))", at: second)
+      remedy: near.map { "did you mean \(name) \($0)?" }
+        ?? "the subcommands of \(name) are: \(names.joined(separator: ", "))", at: second)
   }
 }

@@ -98,8 +98,8 @@ extension ShellError {
   package static func noRevision(_ word: Word, withTimes: Bool) -> ShellError {
     ShellError(
       "bad revision \"\(word.shown)\"",
-      remedy: "use a number from 1 on, -N for N revisions back, "
-        + (withTimes ? "now, or a time: 5m, 10:00" : "or now"),
+      remedy: "specify a revision number (1 or higher), -N to go back N revisions, "
+        + (withTimes ? "`now`, or a time such as 5m or 10:00" : "or `now`"),
       at: word)
   }
 
@@ -107,7 +107,7 @@ extension ShellError {
   static func badLease(_ what: String, _ word: Word, _ shown: String) -> ShellError {
     .badArguments(
       "\(what) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(shown) is not a lease's ID; `lease list` shows them", at: word)
+      plainly: "\(shown) is not a valid lease ID; use `lease list` to see the IDs", at: word)
   }
 }
 
@@ -128,7 +128,7 @@ extension Parameter {
     case .duration:
       guard Numbers.duration(word.text) != nil else { throw refuse("expected a duration such as 5s, 1m30s or 500ms") }
     case .file where word.bytes.isEmpty && !word.isArgument:
-      throw .badArguments("the name of the file is empty", at: word)
+      throw .badArguments("the file name is empty", at: word)
     case .revision where isStart:
       guard TypedRevision(word.bytes, withTimes: true) != nil else { throw .noRevision(word, withTimes: false) }
     // A single choice is a part of the command's grammar, which the command explains itself.

@@ -5,20 +5,20 @@ package enum V2GlobalFlags {
   private enum Format: String, FlagChoice { case simple }
 
   private static let all: [(flag: any CommandFlag, now: (any CommandFlag)?)] = [
-    (Flag.text("endpoints", "addresses of the nodes, separated by commas"), GlobalFlags.endpoints),
-    (Flag.text("endpoint", "the same"), GlobalFlags.endpoints),
-    (Flag.text("peers", short: "C", "the same"), GlobalFlags.endpoints),
-    (Flag.file("cert-file", "the certificate to show to the servers (PEM)"), GlobalFlags.certificateFile),
-    (Flag.file("key-file", "the key of that certificate (PEM)"), GlobalFlags.keyFile),
-    (Flag.file("ca-file", "the authorities that sign the servers' certificates (PEM)"), GlobalFlags.caFile),
+    (Flag.text("endpoints", "comma-separated list of endpoints"), GlobalFlags.endpoints),
+    (Flag.text("endpoint", "same as --endpoints"), GlobalFlags.endpoints),
+    (Flag.text("peers", short: "C", "same as --endpoints"), GlobalFlags.endpoints),
+    (Flag.file("cert-file", "client certificate file (PEM)"), GlobalFlags.certificateFile),
+    (Flag.file("key-file", "private key file for the client certificate (PEM)"), GlobalFlags.keyFile),
+    (Flag.file("ca-file", "CA bundle for verifying server certificates (PEM)"), GlobalFlags.caFile),
     (Flag.secret(.account, "username", short: "u", "username[:password]"), GlobalFlags.user),
     (Flag.duration("timeout", "timeout for connecting to a node"), GlobalFlags.dialTimeout),
     (Flag.duration("total-timeout", "timeout for a command"), GlobalFlags.commandTimeout),
     (Flag.choice("output", short: "o", default: Format.simple, "the output format"), nil),
-    (Flag.bool("no-sync", "use the endpoints as given (they always are)"), nil),
-    (Flag.bool("debug", "log every call to a remote node on standard error"), GlobalFlags.debug),
+    (Flag.bool("no-sync", "accepted for compatibility; has no effect"), nil),
+    (Flag.bool("debug", "log every request to standard error"), GlobalFlags.debug),
     (
-      Flag.text("discovery-srv", short: "D", "find the nodes by the SRV records of this domain"),
+      Flag.text("discovery-srv", short: "D", "discover the endpoints from the DNS SRV records of this domain"),
       GlobalFlags.discoveryDomain
     ),
     (Flag.bool("insecure-discovery", "accept SRV records of endpoints without TLS"), GlobalFlags.insecureDiscovery),

@@ -57,7 +57,7 @@ struct CompletionScriptWriter {
 
   static let serve = "serve"
 
-  /// The first words that are no commands of the shell.
+  /// The first words that are not commands of the shell.
   var programWords: [(word: String, summary: String)] {
     if table.program != .etch { return [] }
     return [(Self.serve, "Runs a node as its own process, with etcd's flags"), ("manual", "Prints the manual page")]
