@@ -16,21 +16,24 @@ struct BadInputTests {
   static let binaries: [(name: String, bytes: [UInt8], status: Int32, errors: String)] = [
     (
       "a NUL byte", Array("put a b\u{0}c".utf8), 128,
-      "line:1:8: a NUL byte in the line\n  remedy: write it as $'\\x00'; is this a text file in UTF-8?\n"
+      "line:1:8: the line contains a NUL byte\n  remedy: "
+        + "check that the input is UTF-8 text; to use a NUL byte in a key or value, write $'\\x00'\n"
     ),
     (
       "UTF-16 without a byte order mark", [0x67, 0, 0x65, 0], 128,
-      "line:1:2: a NUL byte in the line\n  remedy: write it as $'\\x00'; is this a text file in UTF-8?\n"
+      "line:1:2: the line contains a NUL byte\n  remedy: "
+        + "check that the input is UTF-8 text; to use a NUL byte in a key or value, write $'\\x00'\n"
     ),
     (
       "bytes that are no text", [0xC3, 0x28, 0x1B, 0x5B], 1,
-      "line:1:1: unknown command \"\\xc3(\\x1b[\"\n  remedy: `help` lists the commands\n"
+      "line:1:1: unknown command \"\\xc3(\\x1b[\"\n  remedy: use `help` to list the commands\n"
     ),
     (
       "an escape sequence", Array("get a \u{1b}[31m x".utf8), 128,
       """
       line:1:13: get command needs one argument as key and an optional argument as range_end
-        remedy: usage: get [flags] <key> [range_end]; a value with blanks needs quotes
+        usage: get [flags] <key> [range_end]
+        remedy: quote any argument that contains spaces
 
       """
     ),
@@ -46,7 +49,7 @@ struct BadInputTests {
     (
       "a command of 10 MiB", [UInt8](repeating: 0x78, count: 10 << 20), 1,
       "line:1:1: unknown command \"\(String(repeating: "x", count: 64))… (10485760 bytes)\"\n"
-        + "  remedy: `help` lists the commands\n"
+        + "  remedy: use `help` to list the commands\n"
     ),
     (
       "a quote of 10 MiB that is never closed", Array("put a '".utf8) + [UInt8](repeating: 0x0A, count: 10 << 20), 128,

@@ -64,7 +64,7 @@ struct BrowseTerminalTests {
     #expect(terminal.isCooked && terminal.output.contains("\u{1b}[?1049l"))
   }
 
-  @Test("Without a terminal that can move its cursor, browse names ls and tree")
+  @Test("Without a terminal that supports full-screen output, browse names ls and tree")
   func refused() async throws {
     let piped = try await Program.run(Program.etch, ["-c", "browse"])
     #expect(piped.status == 4 && piped.errorText.contains("remedy: use `ls` or `tree` to list the keys"))
@@ -72,7 +72,7 @@ struct BrowseTerminalTests {
     let dumb = try PromptTests.start(home: home, environment: ["TERM": "dumb"])
     try dumb.wait(for: "etch:memory> ")
     dumb.type("browse\n")
-    try dumb.wait(for: "browse needs a terminal that can move its cursor")
+    try dumb.wait(for: "browse needs a terminal that supports full-screen output")
   }
 
   @Test("NO_COLOR leaves out every colour")

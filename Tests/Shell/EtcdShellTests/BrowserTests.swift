@@ -262,7 +262,7 @@ struct BrowserTests {
     let past = try await BrowsedScreen("/app", of: session)
     #expect(past.lines[0].hasSuffix("1 entry  @3"))
     await past.type("d")
-    #expect(past.text.contains("del may write, and this session reads revision 3"))
+    #expect(past.text.contains("del cannot write while viewing past revision 3"))
     session.viewpoint.revision = 0
     session.change { $0.isReadOnly = true }
     let screen = try await BrowsedScreen("/app", of: session)

@@ -33,7 +33,9 @@ import Testing
     for command in CommandTable.standard.commands where command.place == .lab {
       let before = captured.sink.output
       for example in command.examples {
-        for statement in try Tokenizer.statements(in: example) { try await captured.session.run(statement) }
+        for statement in try Tokenizer.statements(in: example, rule: captured.session.systemLineRule) {
+          try await captured.session.run(statement)
+        }
       }
       captured.session.console.flush()
       #expect(captured.sink.output != before, "\(command.name)")

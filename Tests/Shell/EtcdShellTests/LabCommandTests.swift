@@ -61,13 +61,16 @@ import Testing
       ("lab stop x", "10: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
       ("lab stop node-1 x", "17: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
       ("lab partition node-1,node-1", "15: node-1 is named twice"),
-      ("lab partition node-1|", "15: a group without a node\n  remedy: list at least one node in each group, as in `lab partition a,b|c,d,e`"),
+      (
+        "lab partition node-1|",
+        "15: a group without a node\n  remedy: list at least one node in each group, as in `lab partition a,b|c,d,e`"
+      ),
       ("lab delay node-1 node-1 5ms", "18: node-1 sends no messages to itself\n  remedy: specify two different nodes"),
       ("lab delay node-1 node-2 long", "25: bad time \"long\": expected a duration such as 5s, 1m30s or 500ms"),
       ("lab drop node-1 node-2 101%", "24: bad percent \"101%\": expected a share such as 30%"),
       (
         "lab drop node-1 node-2 -5",
-        "24: unknown shorthand flag: '5' in -5\n  remedy: for a key or value that begins with a dash, put -- before it"
+        "24: unknown shorthand flag: '5' in -5\n  remedy: if a key or value begins with a dash, put -- before it"
       ),
     ])
   func refusals(line: String, expected: String) async throws {
@@ -121,7 +124,7 @@ import Testing
       try await single.session.run(Tokenizer.statements(in: "lab status")[0])
     }
     #expect(error?.message == "lab status needs an embedded cluster; this is a single node")
-    #expect(error?.remedy == "start one with: etch --nodes 5")
+    #expect(error?.remedy == "start an embedded cluster" && error?.commands == [.system("etch --nodes 5")])
   }
 
   @Test("Tab completes node names, also within groups")

@@ -60,10 +60,10 @@ struct LetTests {
     #expect(output == "OK\n$X${Y}$Z\nOK\n")
     #expect(
       errors == """
-        warning: script:1:8: $X stays as it is, because the script has no variables
-          remedy: start etch with -v X=VALUE; single quotes keep it as typed
+        warning: script:1:8: $X is not expanded because the script has not set any variables
+          remedy: start etch with `-v X=VALUE`; to keep the text as typed, use single quotes
         script:5:8: there is no variable ids
-          remedy: did you mean $id? To keep the $: '$ids'
+          remedy: did you mean $id? For a literal $, write `'$ids'`
 
         """)
   }
@@ -71,8 +71,9 @@ struct LetTests {
   @Test(
     "A line for the system's shell is refused if it needs a variable that a program can't be given",
     arguments: [
-      (String(repeating: "x", count: 150_000), "it has 150000 bytes, and 100000 are too many"),
-      (#"$'\xff'"#, "it isn't text"), (#"$'a\x00b'"#, "it isn't text"),
+      (String(repeating: "x", count: 150_000), "the value is 150000 bytes long, and must be shorter than 100000 bytes"),
+      (#"$'\xff'"#, "the value contains a NUL byte or is not valid UTF-8"),
+      (#"$'a\x00b'"#, "the value contains a NUL byte or is not valid UTF-8"),
     ])
   func refused(value: String, cause: String) async throws {
     for line in ["!test \"$big\"", "get /big | grep ${big}", "!test ${#big} = 3"] {
@@ -88,6 +89,6 @@ struct LetTests {
     arguments: ["let x=1", "let x lease grant 5", "let x =", "let 1 = get a"])
   func malformed(line: String) async throws {
     let (status, _, errors) = try await ScriptTests.run(line)
-    #expect(status == 128 && errors.contains("let needs a name, a = with blanks around it, and a command"), "\(errors)")
+    #expect(status == 128 && errors.contains("expected `let NAME = COMMAND`, with spaces around the ="), "\(errors)")
   }
 }

@@ -20,12 +20,13 @@ struct PlainWordsTests {
   @Test(
     "A mistake is explained without the words of Go",
     arguments: [
-      ("put a", "put needs a key and a value"), ("put", "put needs <key>"), ("get a b c", "get does not take \"c\""),
+      ("put a", "put needs a key and a value"), ("put", "put needs <key>"),
+      ("get a b c", "get does not take the extra argument \"c\""),
       ("lease grant abc", "abc is not a valid TTL; use seconds (60) or a duration (1m30s)"),
-      ("lease revoke xyz", "xyz is not a lease's ID; `lease list` shows them"),
-      ("put a 1 --lease xyz", "xyz is not a lease's ID; `lease list` shows them"),
+      ("lease revoke xyz", "xyz is not a valid lease ID; use `lease list` to see the IDs"),
+      ("put a 1 --lease xyz", "xyz is not a valid lease ID; use `lease list` to see the IDs"),
       ("elect seat", "elect needs a proposal to campaign with, or -l to observe the election"),
-      ("get a --limit x", "--limit cannot be \"x\""), ("member remove xyz", "xyz is not a valid member ID"),
+      ("get a --limit x", "invalid value \"x\" for --limit"), ("member remove xyz", "xyz is not a valid member ID"),
       ("put zz 1 --if-absent", "zz already exists"), ("update other 1", "key other not found"),
       ("set zz 2 --swap-with-value 3", "expected 3, but found 1"), ("watch", "watch needs a key"),
     ])

@@ -24,7 +24,7 @@ struct ProductionPromptTests {
     for (line, answer) in [
       ("put /x 1", refused), (":set readonly off\rput /y 1", "OK"), ("use prod\rput /x 1", refused),
       ("use dev", "no longer read-only"), ("put /x 1", "OK"),
-      ("use again", "read-only, because this looks like the cluster of the context prod"), ("put /x 1", refused),
+      ("use again", "read-only because this cluster appears to match context prod"), ("put /x 1", refused),
       ("use dev\rconnect \(other)\rput /x 1", refused), ("txn get /y", "SUCCESS"),
       ("use dev\rmake-mirror \(other) -y", "read-only"), ("set readonly on", "remedy: :set readonly on"),
       (":set readonly on\ruse prod\ruse dev\rput /x 2", refused),
@@ -64,10 +64,10 @@ struct ProductionPromptTests {
       auth enable
       """)
     let terminal = try prompt(["--endpoints", etcd.clientURL, "--user", "joe:secret"], home: home)
-    try terminal.wait(for: "joe may read only /app/")
+    try terminal.wait(for: "user joe can read only /app/")
     for (line, answer) in [
       ("ls", "\n/app/\r\n"), ("tree", "port"), ("find port", "/app/port"), ("du", "/app/"),
-      ("get /other/secret", "cause:  joe may read only /app/"),
+      ("get /other/secret", "cause:  user joe can read only /app/"),
     ] {
       terminal.type(line + "\r")
       try terminal.wait(for: answer)
@@ -82,7 +82,7 @@ struct ProductionPromptTests {
     try await root("put /app/port 2")
     try await eventually {
       terminal.type("get /app/port --rev 1s\r")
-      return (try? terminal.wait(for: "revision 4 was the newest", seconds: 0.5)) != nil
+      return (try? terminal.wait(for: "using revision 4", seconds: 0.5)) != nil
     }
     #expect(!terminal.output.contains("/other/\r"))
   }

@@ -37,7 +37,8 @@ struct PromptMannersTests {
     let terminal = try prompt()
     for (line, answer) in [
       ("put /db/password hunter2", "OK"), ("cd /secrets", "/secrets/> "), ("put db hunter3", "OK"),
-      ("put /port 80", "OK"), ("exit", "its 3 keys. continue? [y/N] "), ("n", "/secrets/> "), ("exit 3", "[y/N] "),
+      ("put /port 80", "OK"), ("exit", "its 3 keys will be lost. Continue? [y/N] "), ("n", "/secrets/> "),
+      ("exit 3", "[y/N] "),
     ] {
       terminal.type(line + "\r")
       try terminal.wait(for: answer)

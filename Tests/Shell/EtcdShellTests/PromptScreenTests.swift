@@ -122,7 +122,7 @@ struct PromptScreenTests {
 
     try display.home.write("context prod --endpoints \(addresses[0]) --readonly\n", to: ".etchrc")
     let variables = Program.environment.merging(["HOME": display.home.path]) { $1 }
-    let warning = "warning: this writes to the cluster of the read-only context prod\n"
+    let warning = "warning: writing to a cluster that is marked read-only in context prod\n"
     for (address, words, errors) in [
       (0, ["put", "a", "1"], warning), (0, ["-c", "put a 1", "-c", "del a"], warning),
       (0, ["--batch", "-c", "put a 1"], warning),

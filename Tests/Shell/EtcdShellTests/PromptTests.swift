@@ -30,7 +30,7 @@ struct PromptTests {
     try terminal.wait(for: "key nothing not found")
     try terminal.wait(for: "etch:memory")
     terminal.type("\u{4}")
-    try terminal.wait(for: "this loses the in-memory node and its 1 key. exit? [y/N] ")
+    try terminal.wait(for: "The in-memory node and its 1 key will be lost. Exit? [y/N] ")
     terminal.type("\u{4}")
     #expect(try terminal.waitForExit() == 0)
     #expect(terminal.isCooked)

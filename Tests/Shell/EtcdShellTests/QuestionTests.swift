@@ -55,7 +55,7 @@ struct QuestionTests {
       ),
       ("auth disable", true, "Any client will be able to read and write every key. Disable authentication? [y/N] "),
       ("user delete joe", true, "Clients that log in as joe will be locked out. Permanently delete the user? [y/N] "),
-      ("connect 127.0.0.1:1", false, "this loses the in-memory node and its 2 keys. continue? [y/N] "),
+      ("connect 127.0.0.1:1", false, "The in-memory node and its 2 keys will be lost. Continue? [y/N] "),
     ])
   func questions(line: String, isRemote: Bool, question: String) async throws {
     let etcd = try EtcdNode.boot()
@@ -64,7 +64,9 @@ struct QuestionTests {
     let captured = CapturedSession(etcd, mode: .prompt, input: person, isRemote: isRemote)
     await #expect(throws: ExitAfterReport.self) { try await run(line, in: captured.session) }
     #expect(person.questions == [question])
-    #expect(captured.sink.output == "" && ["nothing was written\n", "the node stays\n"].contains(captured.sink.errors))
+    #expect(
+      captured.sink.output == ""
+        && ["nothing was written\n", "still using the in-memory node\n"].contains(captured.sink.errors))
     #expect(try await etcd.currentRevision() == 3)
     #expect(try await etcd.range(.with { ($0.key, $0.revision) = ("/a".data, 2) }).count == 1)
     #expect(try await !etcd.authStatus(AuthStatusRequest()).enabled)

@@ -194,7 +194,8 @@ struct RedirectionTests {
     #expect(try await captured.session.etcd.currentRevision() == 1)
     await captured.session.end()
     let errors = captured.sink.errors.split(separator: "\n").filter { $0.hasPrefix("script:") }.map(String.init)
-    #expect(errors.dropFirst() == (5...8).map { "script:\($0):1: not run, because an earlier line failed" }[...])
+    #expect(
+      errors.dropFirst() == (5...8).map { "script:\($0):1: this line was skipped because an earlier line failed" }[...])
     #expect(try String(contentsOfFile: folder.file("version"), encoding: .utf8).contains("etch"))
   }
 

@@ -71,8 +71,11 @@ struct ScriptTests {
   func otherEncoding() async throws {
     let output = try await runFile(Array("put b 1\nput a Gr".utf8) + [0xf6] + Array("sse\nput c ".utf8) + [0xff])
     #expect(output.text == "OK\nOK\nOK\n")
-    #expect(output.errorText.wholeMatch(of: /warning: .*script:2: not in UTF-8, and taken as it is; .*\n/) != nil)
-    #expect(try await runFile(Array("put c ".utf8) + [0xff]).errorText.contains("script:1: not in UTF-8"))
+    #expect(
+      output.errorText.wholeMatch(
+        of: /warning: .*script:2: the line is not valid UTF-8, and its bytes are used unchanged; .*\n/) != nil)
+    #expect(
+      try await runFile(Array("put c ".utf8) + [0xff]).errorText.contains("script:1: the line is not valid UTF-8"))
     #expect(try await runFile(Array("put a $'\\xff'\n".utf8)).errorText == "")
   }
 
@@ -174,9 +177,9 @@ struct ScriptTests {
     #expect(output == "OK\nOK\n[\nOK\n{\n  \"port\": 8080\n}\n")
     #expect(errors.hasPrefix("script:9:"))
     let invalid = try await Self.run("put a {\n  \"port\": eighty\n}\n")
-    #expect(invalid.errors.hasPrefix("script:1:7: this is not valid JSON\n") && invalid.output == "")
+    #expect(invalid.errors.hasPrefix("script:1:7: the multi-line value is not valid JSON\n") && invalid.output == "")
     let open = try await Self.run("put a {\n  \"port\": 8080,\nget a\n")
-    #expect(open.errors.hasPrefix("script:1:7: the bracket is never closed\n") && open.output == "")
+    #expect(open.errors.hasPrefix("script:1:7: the opening bracket is never closed\n") && open.output == "")
   }
 
   @Test("A semicolon at the end of a value is stored, with a warning on standard error")
@@ -185,7 +188,9 @@ struct ScriptTests {
     #expect(status == 128)
     #expect(output == "OK\nOK\n")
     #expect(
-      errors.hasPrefix("warning: script:1:7: 1; includes its semicolon; a command needs none at its end\nscript:3:"))
+      errors.hasPrefix(
+        "warning: script:1:7: the semicolon in 1; is treated as part of the argument; "
+          + "commands do not need a trailing semicolon\nscript:3:"))
   }
 
   @Test("Settings last, flags apply to one command")
@@ -208,7 +213,9 @@ struct ScriptTests {
   func readOnly() async throws {
     let (status, _, errors) = try await Self.run(":set readonly on\nget --prefix b\nput a 1")
     #expect(status == 4)
-    #expect(errors == "script:3:1: put may write, and this session is read-only\n  remedy: :set readonly off\n")
+    #expect(
+      errors == "script:3:1: put may write, and this session is read-only\n  "
+        + "remedy: to allow writes, turn off read-only mode\n  run: :set readonly off\n")
     // It writes to another cluster, but is refused as well.
     let mirror = try await Self.run(":set readonly on\nmake-mirror 127.0.0.1:1")
     #expect(mirror.errors.hasPrefix("script:2:1: make-mirror may write, and this session is read-only\n"))

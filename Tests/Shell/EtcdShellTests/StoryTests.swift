@@ -48,7 +48,9 @@ import Testing
     try await story.tell { line in
       let (output, errors) = (captured.sink.output, captured.sink.errors)
       do {
-        for statement in try Tokenizer.statements(in: line) { try await captured.session.run(statement) }
+        for statement in try Tokenizer.statements(in: line, rule: captured.session.systemLineRule) {
+          try await captured.session.run(statement)
+        }
       } catch {
         let error = ShellError(any: error)
         captured.session.console.writeErrorLine("[\(error.status)] Error: \(error.text(forPerson: false))")

@@ -158,7 +158,7 @@ struct TimeTravelTests {
     if model.compacted > 2 {
       let error = await #expect(throws: (any Error).self) { try await shell.run("at \(model.compacted - 1)") }
       let shown = ShellError(any: try #require(error))
-      #expect(shown.remedy == "use a revision from \(model.compacted) on")
+      #expect(shown.remedy == "use revision \(model.compacted) or later")
     }
     await shell.captured.session.end()
   }
@@ -191,7 +191,8 @@ struct TimeTravelTests {
     _ = try await shell.run("lease revoke \(lease)")
     #expect(try await shell.contents() == ["a": "1"])
     #expect(try await shell.run("revert --prefix '' --rev 4") == "1 key reverted to revision 4\n")
-    #expect(shell.captured.sink.errors == "these keys have no lease now, because their original lease no longer exists: b\n")
+    #expect(
+      shell.captured.sink.errors == "these keys have no lease now, because their original lease no longer exists: b\n")
     #expect(try await shell.contents() == ["a": "1", "b": "1"])
     #expect(try await shell.run("revert --prefix '' --rev 4") == "nothing is different from revision 4\n")
     await shell.captured.session.end()

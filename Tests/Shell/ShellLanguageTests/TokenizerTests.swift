@@ -196,7 +196,7 @@ struct TokenizerTests {
     var position = 0
     Array("put a \(text)".utf8).withUnsafeBufferPointer { buffer in
       let error = #expect(throws: ShellError.self) { try tokenizer.next(buffer, &position) }
-      #expect(error?.message.hasPrefix("the bracket is never closed") == true)
+      #expect(error?.message.hasPrefix("the opening bracket is never closed") == true)
     }
   }
 
@@ -226,7 +226,7 @@ struct TokenizerTests {
   }
 
   @Test(
-    "JSON with a slip that leaves its end clear stays as it was typed",
+    "JSON with a typo that leaves its end clear stays as it was typed",
     arguments: [#"{"a": 10.0.0.1}"#, #"{"a": "\d+"}"#, #"{"a": 1,}"#, #"["a", ]"#, "{\"a\": \"x\ty\"}"])
   func slips(_ text: String) throws {
     #expect(try Self.words("put k " + text) == [["put", "k", text]])

@@ -12,7 +12,7 @@ extension Command {
 
   package static let bigKeys = Command(
     "bigkeys", group: .maintenance, summary: "Lists the keys with the largest values",
-    parameters: [Parameter("prefix", .key, optional: true)], flags: [listedKeys],
+    parameters: [.prefix(optional: true)], flags: [listedKeys],
     details: """
       Scans the keys with the specified prefix, or the keys in the current directory. etcd does not report value
       sizes, so this command has to read every value.

@@ -47,7 +47,7 @@ private func downgrade(_ action: DowngradeRequest.DowngradeAction, _ invocation:
   let version = invocation.words.first?.text ?? ""
   if action != .cancel, version.isEmpty {
     throw ShellError.badArguments(
-      "target version not provided", remedy: "usage: \(invocation.command.usage)", at: invocation.words.first)
+      "target version not provided", usage: invocation.command.usage, at: invocation.words.first)
   }
   if action != .cancel { try await checkMembers(forDowngradeTo: version, invocation) }
   let response = try await invocation.etcd.downgrade(

@@ -15,7 +15,7 @@ extension Command {
 
   package static let hotKeys = Command(
     "hotkeys", group: .maintenance, summary: "Lists the keys that are written most often",
-    parameters: [Parameter("prefix", .key, optional: true)],
+    parameters: [.prefix(optional: true)],
     flags: [listedKeys, revisionCount, levels, order],
     details: """
       Scans the most recent revisions and counts how often each key changed. Only keys with the specified prefix, or

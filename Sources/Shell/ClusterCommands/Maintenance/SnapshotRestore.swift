@@ -115,6 +115,6 @@ extension Invocation {
   /// Throws if a flag is missing that etcdutl requires.
   func require(_ flag: any CommandFlag) throws(ShellError) {
     if isGiven(flag) { return }
-    throw ShellError("required flag(s) \"\(flag.flag.name)\" not set", remedy: "usage: \(command.usage)")
+    throw ShellError("required flag(s) \"\(flag.flag.name)\" not set", usage: command.usage)
   }
 }

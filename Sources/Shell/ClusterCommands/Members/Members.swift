@@ -230,7 +230,7 @@ extension Invocation {
         "too many arguments: the peer URL was specified both as an argument and with --peer-urls", at: words[1])
     }
     if given.isEmpty {
-      throw .badArguments("member peer urls not provided", remedy: "usage: \(command.usage)", at: words[0])
+      throw .badArguments("member peer urls not provided", usage: command.usage, at: words[0])
     }
     return try peerURLs(given, from: word(of: Command.peerURLs) ?? words[1])
   }

@@ -48,7 +48,7 @@ struct Hinter: Sendable {
     var given = line
     given.words.append(Word(line.typed))
     given.typed = []
-    if case .flagValue(let flag, _) = table.expectation(at: given, settings) { return " " + flag.kind.placeholder }
+    if case .flagValue(let flag, _) = table.expectation(at: given, settings) { return " " + flag.placeholder }
     return nil
   }
 }

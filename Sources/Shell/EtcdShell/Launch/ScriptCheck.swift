@@ -43,6 +43,7 @@ struct ScriptCheck {
 
   private func run(_ reader: ScriptReader) async -> Int32 {
     var status = ExitStatus.success
+    reader.use(session.systemLineRule)
     session.push(CheckInput(script: session.input(of: reader)))
     defer { session.pop() }
     while true {

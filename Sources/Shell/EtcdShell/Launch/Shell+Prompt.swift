@@ -30,7 +30,8 @@ extension Shell {
     configuration.isSuggested = { line in
       suggestions.allows(line, completing.withLock { $0 }?.settings ?? Settings())
     }
-    configuration.isIncomplete = Tokenizer.isIncomplete
+    let rule = SystemLineRule { words in completing.withLock { $0 }?.session.systemLineRule.meaning(words) ?? .text }
+    configuration.isIncomplete = { Tokenizer.isIncomplete($0, rule: rule) }
     configuration.hinter = { line in
       hinter.hint(line, completing.withLock { $0 }?.settings ?? Settings())
     }
@@ -41,7 +42,7 @@ extension Shell {
       guard plain.isColored, settings.isColored else { return [] }
       return highlighter.highlights(line, settings, completer?.variables ?? Variables())
     }
-    configuration.lastWord = Tokenizer.lastWord(of:)
+    configuration.lastWord = { Tokenizer.lastWord(of: $0, rule: rule) }
     configuration.usesColor = plain.isColored
     configuration.completer = { line, cursor in
       guard let completer = completing.withLock({ $0 }) else {

@@ -20,7 +20,7 @@ struct StartupFile: Sendable {
     var file = TextFileReader(isFile: true)
     let bytes = file.read(try self.bytes())
     var position = 0
-    var tokenizer = Tokenizer()
+    var tokenizer = Tokenizer(rule: table.systemLineRule())
     while true {
       var name: String?
       var line = 1

@@ -35,7 +35,7 @@ struct PromptLoop {
   /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
   private func isLeavingConfirmed() async -> Bool {
     guard let loss = await session.lossOnLeaving() else { return true }
-    return switch await input.read(Prompt(question: "\(loss). exit? [y/N] ")) {
+    return switch await input.read(Prompt(question: "\(loss). Exit? [y/N] ")) {
     case .endOfFile: true
     case .line(let text): Answer(text)?.isYes == true
     case .editor, .interrupted: false
@@ -59,6 +59,7 @@ struct PromptLoop {
   /// left are counted.
   private func run(_ text: String) async throws(ExitRequest) {
     let reader = ScriptReader(name: "prompt", text: Array(text.utf8), isTyped: true)
+    reader.use(session.systemLineRule)
     session.push(EntryInput(entry: reader, typed: input))
     defer { session.pop() }
     while true {

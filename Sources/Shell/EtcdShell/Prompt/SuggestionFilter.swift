@@ -18,7 +18,9 @@ final class SuggestionFilter: Sendable {
   func allows(_ line: String, _ settings: Settings) -> Bool {
     if failed.withLock({ $0.contains(line) }) { return false }
     // Further lines may belong to the first command.
-    guard let statement = try? Tokenizer.firstStatement(in: line) else { return false }
+    guard let statement = try? Tokenizer.firstStatement(in: line, rule: table.systemLineRule(settings)) else {
+      return false
+    }
     if case .success = Line(statement, table, settings).command { return true }
     // With the value of its variable, the line may be valid.
     return statement.words.contains { !$0.variableParts.isEmpty }

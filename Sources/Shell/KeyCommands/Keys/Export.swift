@@ -20,7 +20,7 @@ extension Command {
 
   package static let export = Command(
     "export", group: .keys, summary: "Exports all keys with a prefix to a file",
-    parameters: [Parameter("prefix", .key), Parameter("file", .file, optional: true)],
+    parameters: [.prefix(), Parameter("file", .file, optional: true)],
     flags: Flag.list(
       format, KeyFileFlags.strip, nests,
       Flag.integer("depth", "nest key names at most this many levels deep, and expand JSON values at the last level"),

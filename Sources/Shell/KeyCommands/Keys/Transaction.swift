@@ -93,7 +93,7 @@ extension Invocation {
   fileprivate func send(_ request: TxnRequest, fails: Bool) async throws {
     let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
     let plan = Plan(invocation: self, isWide: deletesRange)
-    if request.mayWrite, !plan.isDryRun, let ban = WriteBan(session.settings, viewpoint) {
+    if request.mayWrite, !plan.isDryRun, let ban = WriteBan(for: self) {
       throw ban.refusal(of: command, session.mode)
     }
     let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil

@@ -108,9 +108,7 @@ extension ShellError {
   static func noSpace(_ error: any Error, restoring revision: Int64, in session: Session) -> ShellError {
     var failure = ShellError(any: error)
     failure.remedy = "`fix nospace` frees space but discards the history, so save the old values first"
-    // The empty prefix covers all keys only at the top level.
-    failure.commands = session.viewpoint.directory.isEmpty ? [] : ["cd"]
-    failure.commands.append("export '' --rev \(revision) > before.ndjson")
+    failure.commands = session.rescueCommands(for: revision)
     return failure
   }
 

@@ -52,7 +52,7 @@ package enum WriteBan: Sendable {
     case .past(let revision), .revisionFlag(let revision):
       error = ShellError("\(name) may write, and this session reads revision \(revision)")
       if case .past = self {
-        error.plainMessage = "\(name) cannot write while the session is viewing past revision \(revision)"
+        error.plainMessage = "\(name) cannot write while viewing past revision \(revision)"
         error.remedy = "return to the current revision"
         error.commands = ["at now"]
       } else {

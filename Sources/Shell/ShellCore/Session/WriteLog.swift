@@ -1,3 +1,4 @@
+import EtcdAPI
 import Keyspace
 
 /// The session's writes for `undo`, by cluster and by typed line.
@@ -42,9 +43,16 @@ extension RecordedWrite {
 }
 
 extension Session {
-  /// The lines to type that save all keys as they were at a revision.
+  /// The commands that save all keys as they were at a revision.
+  package func rescueCommands(for revision: Int64) -> [SuggestedCommand] {
+    let export: SuggestedCommand = "export '' --rev \(revision) > before.ndjson"
+    // The empty prefix covers all keys only at the top level.
+    return viewpoint.directory.isEmpty ? [export] : ["cd", export]
+  }
+
+  /// The same commands as part of a sentence, for a question.
   package func rescueLines(for revision: Int64) -> String {
-    (viewpoint.directory.isEmpty ? "" : "`cd` and ") + "`export '' --rev \(revision) > before.ndjson`"
+    rescueCommands(for: revision).map { "`\($0.text)`" }.joined(separator: " and ")
   }
 
   /// Remembers the writes of a command, as a part of the line that was typed.

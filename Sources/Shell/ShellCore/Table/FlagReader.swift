@@ -70,7 +70,7 @@ package struct FlagReader {
     var shown = "--\(flag.name)"
     if !isLongFlag(word), let letter = flag.shorthand { shown = "'\(letter)' in \(word.shown)" }
     return ShellError(
-      "flag needs an argument: \(shown)", remedy: "specify a value: `--\(flag.name) \(flag.kind.placeholder)`", at: word
+      "flag needs an argument: \(shown)", remedy: "specify a value: `--\(flag.name) \(flag.placeholder)`", at: word
     )
   }
 

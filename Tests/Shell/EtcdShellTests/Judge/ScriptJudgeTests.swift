@@ -181,7 +181,8 @@ struct ScriptJudgeTests {
       if !commits.isEmpty, etcd.events.faults.isEmpty, states[commits[0]].keys == states[commits[0] - 1].keys {
         let dry = await trial.run(on: try await trial.node()) { $0.writes = .dryRun(isAtomic: true) }
         #expect(
-          !dry.errors.contains("change no key") || dry.errors.contains("rewritten unchanged"), trial.report(atomic, dry)
+          !dry.errors.contains("not change any keys") || dry.errors.contains("rewritten unchanged"),
+          trial.report(atomic, dry)
         )
       }
       // The twin gets what others wrote before the commit.

@@ -33,7 +33,8 @@ struct OverlayTests {
       """)
     #expect(
       output.text
-        == "dry run: this would change no key; 2 keys would be rewritten unchanged\n2 keys written at revision 4\n")
+        == "dry run: this would not change any keys; 2 keys would be rewritten unchanged\n2 keys written at revision 4\n"
+    )
   }
 
   @Test("After a compaction, the remedy is to run the script again")
