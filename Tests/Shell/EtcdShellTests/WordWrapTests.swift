@@ -14,6 +14,9 @@ struct WordWrapTests {
     ("averyverylongwordindeed stays", "averyverylongwordindeed\nstays"),
     ("one two three four five\nsix\n\nseven", "one two three four\nfive six\n\nseven"),
     ("first\n\nthe second line is too long", "first\n\nthe second line is\ntoo long"),
+    ("  run: get --prefix /config/prod/", "  run: get --prefix /config/prod/"),
+    ("look at `member list -w json` now", "look at\n`member list -w json`\nnow"),
+    ("a lone ` is only a character", "a lone ` is only a\ncharacter"),
   ])
   func wrapping(_ text: String, _ expected: String) { #expect(text.wrapped(to: 20) == expected) }
 }

@@ -74,9 +74,11 @@ private struct SpaceFix {
     let session = invocation.session
     let lastWrite = session.withWriteLog { $0.journal.last(wholeLine: true) }
     guard let revision = lastWrite?.revisionBefore else { return nil }
+    let commands = session.rescueCommands(for: revision).map { "  " + session.formatted($0) }
     return """
       After compaction, this session's writes can no longer be undone. To save the keys as they were before your last \
-      write, answer no and run \(session.rescueLines(for: revision))
+      write, answer no and export them first.
+      \(commands.joined(separator: "\n"))
       """
   }
 

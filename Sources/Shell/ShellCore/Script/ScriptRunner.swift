@@ -152,6 +152,12 @@ package struct ScriptRunner {
   private func explained(_ error: any Error) -> any Error {
     guard var reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
     let own = ShellError(any: error)
+    // Keep the progress of a rolling operation, and the command that resumes it.
+    reason.footnote = own.footnote
+    if !own.commands.isEmpty {
+      reason.remedy = own.remedy
+      reason.commands = own.commands
+    }
     if own.message == FencedEtcd.refusal.message {
       return reason.adding(cause: own.cause ?? "the write on this line was rejected")
     }

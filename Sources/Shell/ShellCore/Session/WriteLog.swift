@@ -50,11 +50,6 @@ extension Session {
     return viewpoint.directory.isEmpty ? [export] : ["cd", export]
   }
 
-  /// The same commands as part of a sentence, for a question.
-  package func rescueLines(for revision: Int64) -> String {
-    rescueCommands(for: revision).map { "`\($0.text)`" }.joined(separator: " and ")
-  }
-
   /// Remembers the writes of a command, as a part of the line that was typed.
   func record(_ write: RecordedWrite) {
     var write = write

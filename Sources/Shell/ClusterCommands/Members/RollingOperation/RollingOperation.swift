@@ -18,7 +18,7 @@ final class RollingOperation: Sendable {
   struct Plan {
     var steps: [PlanStep] = []
     var warnings: [String] = []
-    /// An irreversible consequence, which the confirmation question mentions.
+    /// An irreversible consequence, printed above the confirmation question.
     var loss: String?
     /// Fields that a dry run reports in addition to the steps.
     var fields: Record = [:]
@@ -126,9 +126,9 @@ final class RollingOperation: Sendable {
     if invocation.flags[dryRun] {
       return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
     }
-    var question = "Run these steps?"
-    if let loss = plan.loss { question = "\(loss). \(question)" }
-    try await invocation.confirm(Question(question), otherwise: "nothing was changed")
+    var question = Question("Run these steps?")
+    if let loss = plan.loss { question.facts = [invocation.console.fitted(loss.escapingControls)] }
+    try await invocation.confirm(question, otherwise: "nothing was changed")
     invocation.console.flush()
     try await invocation.accountingForSignals {
       let operation = RollingOperation(invocation, try await ClusterClient(for: invocation, after: cluster), cluster)
