@@ -2,7 +2,7 @@ import EtcdAPI
 
 extension Diagnosis {
   /// Says how many more failures the cluster can tolerate; nil if it is unhealthy, or if a voter's state is unknown.
-  package var spareText: String? {
+  package var faultToleranceText: String? {
     guard verdict != .unhealthy, let bestCase = observation.faultTolerance(assumingUncheckedLinksWork: true) else {
       return nil
     }
@@ -12,7 +12,7 @@ extension Diagnosis {
       case 1: "the cluster can tolerate 1 more failure"
       default: "the cluster can tolerate \(bestCase) more failures"
       }
-    if spareMembers != nil { return tolerance }
+    if faultTolerance != nil { return tolerance }
     let names = Set(observation.uncheckedLinks.joined()).map(observation.name(of:)).sorted()
     return "\(tolerance) only if \(proseList(names)) can reach each other, which cannot be checked from this machine"
   }

@@ -99,7 +99,7 @@ package struct Diagnosis: Sendable {
   }
 
   /// How many more voters the cluster can lose and still accept writes; nil if it is unhealthy, or if that is unknown.
-  package var spareMembers: Int? {
+  package var faultTolerance: Int? {
     let worstCase = observation.faultTolerance(assumingUncheckedLinksWork: false)
     let bestCase = observation.faultTolerance(assumingUncheckedLinksWork: true)
     guard verdict != .unhealthy, worstCase == bestCase else { return nil }

@@ -35,7 +35,7 @@ package struct SpaceRepair: Sendable {
         remedy: Self.learnerRemedy(learner, observation))
     }
     if let contents = observation.contents, let quota = observation.fullest?.quota,
-      Double(contents.bytes) >= Double(quota) * Limits.quotaFault
+      Double(contents.bytes) >= Double(quota) * Limits.quotaCritical
     {
       throw Self.refusal(cause: "compacting the history would not free enough space", remedy: Self.keysRemedy(contents))
     }
@@ -45,7 +45,7 @@ package struct SpaceRepair: Sendable {
     self.revision = revision
     defragmentation = DefragmentationPlan(observation)
     var warnings = defragmentation.warnings
-    if defragmentation.leftOut.contains(where: { !$0.isLearner }) {
+    if defragmentation.skippedMembers.contains(where: { !$0.isLearner }) {
       warnings.append(
         "a skipped member may raise the NOSPACE alarm when it rejoins; if it does, run `fix nospace` again")
     }
@@ -92,11 +92,11 @@ package struct SpaceRepair: Sendable {
 
   /// Includes the learners whose size or quota is unknown.
   static func fullLearners(_ observation: Observation) -> [Member] {
-    observation.reached.filter { $0.isLearner && $0.fullness ?? 1 >= Limits.quotaFault }.compactMap(\.member)
+    observation.reached.filter { $0.isLearner && $0.quotaUsage ?? 1 >= Limits.quotaCritical }.compactMap(\.member)
   }
 
   static func learnerRemedy(_ learner: Member, _ observation: Observation) -> String {
-    let argument = observation.word(for: learner)
+    let argument = observation.commandArgument(for: learner)
     return """
       etcd cannot defragment a learner, so \(learner.title) would raise the NOSPACE alarm again. Before freeing space, \
       either promote it with `member promote \(argument)`, or remove it with `member remove \(argument)` and add it \

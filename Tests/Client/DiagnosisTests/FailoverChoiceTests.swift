@@ -18,7 +18,7 @@ struct FailoverChoiceTests {
   }
 
   private func best(_ scene: Scene) -> [String] {
-    scene.observation.bestEndpoints(without: scene.observation.strangers(to: cluster))
+    scene.observation.bestEndpoints(without: scene.observation.endpointsOutside(of: cluster))
   }
 
   @Test("It uses the others only while they do better")

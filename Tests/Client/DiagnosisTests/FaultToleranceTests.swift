@@ -21,14 +21,14 @@ struct FaultToleranceTests {
     let scene = scene(of: 3, cut: [["b", "c"]])
     #expect(
       scene.findings == ["link-down b"]
-        && scene.diagnosis.spareText == "the cluster cannot tolerate another member failure")
+        && scene.diagnosis.faultToleranceText == "the cluster cannot tolerate another member failure")
     #expect(scene.members.map { scene.observation.objection(toStopping: $0) != nil } == [true, false, false])
   }
 
   @Test("Of five, the number holds whichever members fail")
   func five() {
     let cuts: [[Set<String>]] = [[], [["b", "c"]], [["b", "c"], ["b", "d"]], [["b", "c"], ["d", "e"]]]
-    #expect(cuts.map { scene(of: 5, cut: $0).diagnosis.spareMembers } == [2, 1, 1, 0])
+    #expect(cuts.map { scene(of: 5, cut: $0).diagnosis.faultTolerance } == [2, 1, 1, 0])
   }
 
   @Test(
@@ -45,18 +45,19 @@ struct FaultToleranceTests {
         }
       }
     }
-    #expect(scene(heard: 6).findings == ["link-down"] && scene(heard: 6).diagnosis.spareMembers == 0)
-    #expect(scene(heard: 10).findings == [] && scene(heard: 10).diagnosis.spareMembers == 1)
+    #expect(scene(heard: 6).findings == ["link-down"] && scene(heard: 6).diagnosis.faultTolerance == 0)
+    #expect(scene(heard: 10).findings == [] && scene(heard: 10).diagnosis.faultTolerance == 1)
   }
 
   @Test("Fault tolerance is conditional on links that could not be checked")
   func unseen() {
     var scene = scene(of: 3)
     for name in ["b", "c"] { scene.stop(name, isGiven: false) }
-    #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.spareMembers == nil)
+    #expect(scene.diagnosis.verdict == .healthy && scene.diagnosis.faultTolerance == nil)
     #expect(
-      scene.diagnosis.spareText
-        == "the cluster can tolerate 1 more failure only if b and c can reach each other, which cannot be checked from this machine"
+      scene.diagnosis.faultToleranceText
+        == "the cluster can tolerate 1 more failure only if b and c can reach each other, "
+        + "which cannot be checked from this machine"
     )
   }
 
@@ -70,7 +71,7 @@ struct FaultToleranceTests {
         Certificate(use: .peer, member: $0, subject: $0, notAfter: .distantFuture)
       }
     }
-    #expect(healthy.diagnosis.spareText == "the cluster can tolerate 1 more failure")
+    #expect(healthy.diagnosis.faultToleranceText == "the cluster can tolerate 1 more failure")
     let faults: [(code: String, inject: (inout Scene) -> Void)] = [
       ("certificate-expired", { $0.certificates[2].notAfter = .now - 60 }),
       ("certificate-unfit", { $0.certificates[2].notBefore = .now + 3600 }),
@@ -82,7 +83,7 @@ struct FaultToleranceTests {
     for (code, inject) in faults {
       let scene = healthy.with(inject)
       #expect(
-        scene.findings == ["\(code) c"] && scene.diagnosis.spareMembers == 0
+        scene.findings == ["\(code) c"] && scene.diagnosis.faultTolerance == 0
           && scene.diagnosis.restartWarnings.count == 1)
       #expect(scene.members.map { scene.observation.objection(toStopping: $0) != nil } == [true, true, false])
     }
@@ -96,7 +97,7 @@ struct FaultToleranceTests {
   func restart() {
     var scene = scene(of: 3).with { $0.grow("a", Scene.connections(to: ["b", "c"])) }
     scene.window?.initiallyDown = [0xc]
-    #expect(scene.findings == ["member-restarted c"] && scene.diagnosis.spareMembers == 0)
+    #expect(scene.findings == ["member-restarted c"] && scene.diagnosis.faultTolerance == 0)
   }
 
   @Test("A finding that cluster-health can fail with keeps the message that scripts match")

@@ -25,7 +25,7 @@ struct MemberRuleTests {
             remedy: the member appears to be stopped; start it with its existing data directory. \
         Use `member replace c` only if that directory is lost
         """)
-    #expect(scene.diagnosis.spareMembers == 0)
+    #expect(scene.diagnosis.faultTolerance == 0)
     scene.stop("a")
     scene.cutOff("b")
     #expect(scene.findings == ["no-quorum", "member-down a", "member-down c"])
@@ -55,7 +55,7 @@ struct MemberRuleTests {
     scene["a"].metrics = nil
     #expect(scene.diagnosis.verdict == .degraded)
     scene["a"].endpoint = "localhost:9"
-    #expect(scene.diagnosis.verdict == .unknown && scene.diagnosis.spareMembers == nil)
+    #expect(scene.diagnosis.verdict == .unknown && scene.diagnosis.faultTolerance == nil)
   }
 
   @Test("Behind a forwarded port, a member without a leader doesn't prove that the others are down")
@@ -110,14 +110,14 @@ struct MemberRuleTests {
     #expect(cutOff.findings == ["member-cut-off c"] && stalled.findings == ["member-stalled c"])
     for scene in [cutOff, stalled] {
       #expect(
-        scene.observation.loss(ofMember: 0xb)
+        scene.observation.removalImpact(ofMember: 0xb)
           == "b is up and healthy; after the removal, quorum will require 2 of 2 members, but only 1 would be available"
       )
     }
     #expect(
-      cutOff.observation.loss(ofMember: 0xc)
+      cutOff.observation.removalImpact(ofMember: 0xc)
         == "c is up, but knows no leader; after the removal, quorum will require 2 of 2 members")
-    #expect(cutOff.observation.loss(ofMember: 1) == nil)
+    #expect(cutOff.observation.removalImpact(ofMember: 1) == nil)
   }
 
   @Test("The cluster is the one that most endpoints belong to, also if the first is another")

@@ -29,12 +29,13 @@ struct RollingPlanTests {
 
   @Test("A member that is down comes first and costs nothing, and the leader comes last")
   func turns() {
-    #expect(Scene().observation.inTurn([a, b, c]) == [b, c, a])
+    #expect(Scene().observation.inRollingOrder([a, b, c]) == [b, c, a])
     let observation = Scene().with { $0.stop("c") }.observation
-    #expect(observation.inTurn([a, b, c]) == [c, b, a] && observation.heir(of: a, preferring: [c.id]) == b)
     #expect(
-      observation.obstacle(toTurnOf: c, acceptsPause: false) == nil
-        && observation.obstacle(toTurnOf: b, acceptsPause: false) != nil)
+      observation.inRollingOrder([a, b, c]) == [c, b, a] && observation.nextLeader(after: a, preferring: [c.id]) == b)
+    #expect(
+      observation.obstacle(toTakingDown: c, acceptsPause: false) == nil
+        && observation.obstacle(toTakingDown: b, acceptsPause: false) != nil)
   }
 
   @Test("A stalled member is kept if the quorum needs its vote, and so is the survivor of a lost quorum")
@@ -43,13 +44,14 @@ struct RollingPlanTests {
       scene.stop("c")
       scene["b"].read = .failure(.timeout)
     }
-    #expect(stalled.observation.obstacle(toTurnOf: b, acceptsPause: false) != nil)
+    #expect(stalled.observation.obstacle(toTakingDown: b, acceptsPause: false) != nil)
     let lost = Scene().with { scene in
       for name in ["b", "c"] { scene.stop(name) }
       scene.cutOff("a")
     }.observation
     #expect(
-      lost.obstacle(toTurnOf: a, acceptsPause: true) != nil && lost.obstacle(toTurnOf: b, acceptsPause: false) == nil)
+      lost.obstacle(toTakingDown: a, acceptsPause: true) != nil
+        && lost.obstacle(toTakingDown: b, acceptsPause: false) == nil)
   }
 
   @Test("A restart shows in the start time, but a clock adjustment doesn't count")
@@ -106,7 +108,7 @@ struct RollingPlanTests {
     scene["c"].status?.dbSize = 7_000_000
     scene["c"].status?.version = "3.5.22"
     let plan = DefragmentationPlan(scene.observation)
-    #expect(plan.members == [c, a] && plan.seemDone == [b])
+    #expect(plan.members == [c, a] && plan.probablyDefragmented == [b])
     #expect(plan.warnings.count == 1 && plan.warnings[0].hasPrefix("etcd 3.5.22 (c) can corrupt"))
     #expect(
       ["3.4.23", "3.5.16", "3.5.17", "3.6.0"].map(DefragmentationPlan.panicsAfterFailure) == [true, true, false, false])

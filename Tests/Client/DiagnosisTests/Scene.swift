@@ -94,7 +94,7 @@ struct Scene {
       (0..<20).map { .milliseconds(range.lowerBound + (range.count - 1) * $0 / 20) }
     }
     if window == nil { window = SamplingWindow(seconds: 5, initialProbes: probes) }
-    var latencies = Waits()
+    var latencies = RequestLatencies()
     latencies.network.add(times(network))
     latencies.read.add(times(read))
     latencies.write.add(times(write))

@@ -45,7 +45,8 @@ struct ChainExpiryTests {
 
     try write(chain(intermediateExpiringIn: -60).signed().shown, to: "peer.pem")
     let status = try await cluster.etch(client + ["status"], until: "expired on")
-    #expect(status.status == 5 && status.text.contains("no more members may fail"), "\(status)")
+    #expect(
+      status.status == 5 && status.text.contains("the cluster cannot tolerate another member failure"), "\(status)")
     let restart = try await cluster.etch(client + ["member", "restart", "--dry-run"])
     #expect(restart.status == 1 && restart.errorText.contains(/'intermediate 1' .* expired on/), "\(restart)")
   }
@@ -61,7 +62,7 @@ struct ChainExpiryTests {
       }
     }
     let root = try write(signed.trusted, to: "root.pem")
-    try await cluster.etch(["--cacert", root, "status"], until: "of node-b comes without its intermediate CA")
+    try await cluster.etch(["--cacert", root, "status"], until: "of node-b is served without its intermediate CA")
   }
 
   @Test("An expired copy of a renewed CA doesn't count")

@@ -158,7 +158,7 @@ def nospace_of_live_keys():
     start(size=1, flags=QUOTA)
     fill(lambda number: f"/events/{number}")
     lower_quota()
-    expect("health 0.1s", "nospace-alarm", text="the keys themselves take the space (/events/")
+    expect("health 0.1s", "nospace-alarm", text="space is used by current keys (/events/")
     refused = cluster.etch("fix", "nospace")
     assert refused.returncode == 1 and "/events/" in refused.stderr, refused
     cluster.run("del", "--prefix", "/events/")
@@ -173,7 +173,7 @@ def nospace_through_a_forwarded_port():
     fill()
     expect("status", "nospace-alarm")
     refused = cluster.etch("fix", "nospace")
-    assert refused.returncode == 1 and "can't be reached from here" in refused.stderr, refused
+    assert refused.returncode == 1 and "cannot be reached from this machine" in refused.stderr, refused
     cluster.run("get", "/history", "--rev", 3)
     cluster.endpoints = [f"127.0.0.1:{Relay(free_port(), [member.port]).port}" for member in cluster.members]
     cluster.run("fix", "nospace")
@@ -257,10 +257,10 @@ def watcher_leak():
 def one_endpoint_given():
     dead = chance.choice(start().members)
     cluster.endpoints = [chance.choice(others(dead)).url]
-    until(lambda: prints("1 more member may fail"))
+    until(lambda: prints("can tolerate 1 more failure"))
     dead.kill()
     expect("status", "member-down", dead, "degraded")
-    until(lambda: prints("no more members may fail"))
+    until(lambda: prints("the cluster cannot tolerate another member failure"))
     assert any("leader" not in row and row["name"] == dead.name for row in cluster.report("status")["members"])
     assert dead.url in cluster.run("top", "0.1", "--count", 1)
     dead.start()
@@ -272,7 +272,7 @@ def member_down_behind_a_forwarded_port():
     dead = chance.choice(start().members)
     cluster.forward(chance.choice(others(dead)))
     is_mended("member-down")
-    until(lambda: prints("1 more member may fail only if"))
+    until(lambda: prints("can tolerate 1 more failure only if"))
     dead.kill()
     expect("status", "member-down", dead, "degraded")
 
@@ -340,7 +340,7 @@ def quorum_lost_for_good():
     survivor.await_service()
     for member in others(survivor):
         member.discard()
-    finding = expect("status", "no-quorum", verdict="unhealthy", text="1 of 3 members answers")
+    finding = expect("status", "no-quorum", verdict="unhealthy", text="1 of 3 members is up")
     follow(finding)
     assert "value" in cluster.etch("--endpoints", survivor.url, "get", "kept", "--consistency", "s").stdout
     cluster.run("snapshot", "status", "survivor.db")
@@ -484,7 +484,7 @@ def flapping_leader():
     expect("health 20s", "elections", member, after=["member-down", "member-stalled", "member-cut-off"])
     flapping.clear()
     flapper.join()
-    assert expect("health 1s", "elections", text="since its start")["severity"] == "warning"
+    assert expect("health 1s", "elections", text="since it started")["severity"] == "warning"
 
 
 # MARK: Certificates, users and metrics
@@ -520,7 +520,7 @@ def certificates_end_soon():
         cluster.certify(name, 5)
     cluster.openssl("req -x509 -key ca.key -subj /CN=ca -days 5 -out ending.crt")
     cluster.options = ["--cacert", "ending.crt", "--cert", "client.crt", "--key", "client.key"]
-    expect("health 0.1s", "certificate-ending", member, text="ends in 5 days")
+    expect("health 0.1s", "certificate-ending", member, text="expires in 5 days")
     report = cluster.report("health 0.1s")
     texts = [finding["text"] for finding in report["findings"] if finding["code"] == "certificate-ending"]
     assert [re.search(" '(.*?)' ", text)[1] for text in texts] == [*names, "ca"] and report["status"] == 1, report

@@ -5,7 +5,7 @@
 - "Healthy" means that clients are served at the usual speed, and "nothing can be written" that writes fail.
 - A named cause and its member are among those staged.
 - The lines after `run:` leave the cluster no worse.
-- After as many members are stopped as "may fail", writes go on.
+- After as many members are stopped as the cluster "can tolerate", writes continue.
 
     judge.py --etch PATH --etcd PATH… [--jobs N] FIRST [COUNT]
 

@@ -362,12 +362,12 @@ def replace_interrupted() -> None:
     leader = start().leader()
     line = ["member", "replace", leader.name]
     Run(*line).until("transferred leadership").interrupt()
-    Run(*line).until("removed|is taken for").interrupt()
+    Run(*line).until("removed|is assumed to be").interrupt()
     run = Run(*line, joining=leader).until("CLUSTER_STATE").interrupt()
     run.settings["--initial-cluster-state"] = "existing"
     run.start_joining()
     until(lambda: expect(leader.name in [row["name"] for row in listed()], "not started"))
-    Run(*line).ends(0, "only promoted")
+    Run(*line).ends(0, "promoted instead of replaced")
     expect_voters()
     # As after a kill between the removal and the addition.
     until(lambda: cluster.run("member", "remove", leader.name))
@@ -415,7 +415,7 @@ def replace_elsewhere_after_the_promotion() -> None:
 @walk
 def replace_the_only_member() -> None:
     start(size=1)
-    Run("member", "replace", "m1").ends(1, "give a new URL")
+    Run("member", "replace", "m1").ends(1, "specify a new peer URL")
     move(cluster.members[0])
 
 
@@ -476,7 +476,7 @@ def with_a_learner() -> None:
     learner = Member(start(), "m4")
     Run("member", "add", "m4", learner.peer_url, "--wait", "--learner", joining=learner).ends(0, "is a learner")
     Run("member", "replace", "m1").ends(1, "member promote m4")
-    Run("defrag", "--rolling").ends(0, "m4 is left out")
+    Run("defrag", "--rolling").ends(0, "m4 will be skipped")
     cluster.members.append(learner)
     expect(len(Run("member", "restart", *PROGRAM).ends().restarted) == 4, "the learner was left out")
     Run("member", "add", "m4", learner.peer_url, "--wait").ends()
@@ -587,7 +587,7 @@ def fix_nospace_with_a_member_cut_off() -> None:
     cluster.break_links(lambda *ends: REFUSED if lone.id in ends else 0)
     cluster.endpoints = [lone.url] + [member.url for member in cluster.members if member is not lone]
     until(lambda: expect(not lone.status().get("leader"), "it has a leader"))
-    Run("fix", "nospace").ends(0, f"{lone.name} is left out")
+    Run("fix", "nospace").ends(0, f"{lone.name} will be skipped")
     cluster.members.remove(lone)
     lone.kill()
     start_writer()

@@ -67,19 +67,19 @@ struct ClusterMonitorTests {
     let others = members.filter { $0.name != name }
 
     first.kill()
-    try await watched.isTold("* \(first.clientURL) does not answer: connection refused")
+    try await watched.isTold("* \(first.clientURL) is not responding: connection refused")
     // With or without a phase without a leader, depending on when the monitor polls.
     try await watched.isTold("(term ")
     others[0].kill()
-    try await watched.isTold("* there is no leader: writes wait", after: "(term ")
+    try await watched.isTold("* there is no leader: writes are blocked", after: "(term ")
     try await watched.isShown("no quorum 1/3")
     others[1].kill()
     try await watched.isShown("no answer")
     try others[1].spawn()
     try first.spawn()
     try others[0].spawn()
-    try await watched.isTold("is the leader: writes continue (term ", after: "no leader")
-    try await watched.isTold("* \(first.clientURL) answers again after ")
+    try await watched.isTold("is the leader: writes are accepted again (term ", after: "no leader")
+    try await watched.isTold("* \(first.clientURL) is responding again after ")
     try await watched.isShown(nil)
     try await watched.run("put a 2")
     await watched.session.end()
@@ -90,7 +90,7 @@ struct ClusterMonitorTests {
     let members = try await RealEtcd.startCluster(of: 3)
     let watched = try Watched([members[0].clientURL])
     members[2].kill()
-    try await watched.isTold("* \(members[2].clientURL) does not answer: connection refused")
+    try await watched.isTold("* \(members[2].clientURL) is not responding: connection refused")
     await watched.session.end()
   }
 
@@ -102,7 +102,7 @@ struct ClusterMonitorTests {
     await #expect(throws: EtcdError.self) { for _ in 0..<500 { try await watched.run("put fill \(value)") } }
     try await watched.isTold("* a database is full (alarm NOSPACE)")
     try await watched.run("fix nospace")
-    try await watched.isTold("* the alarm NOSPACE is cleared")
+    try await watched.isTold("* the NOSPACE alarm was cleared")
     try await watched.run("put a 1")
     await watched.session.end()
   }

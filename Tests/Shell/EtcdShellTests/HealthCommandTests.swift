@@ -39,7 +39,7 @@ struct HealthCommandTests {
     let cluster = try await EmbeddedCluster.boot(.init(nodeCount: 3))
     _ = try await cluster.put(PutRequest("/a", "1"))
     for name in ["node-1", "node-2"] { try await cluster.perform(.kill(name)) }
-    var seen = await Examiner(cluster, lab: cluster).look(.load)
+    var seen = await Examiner(cluster, lab: cluster).observe(.statusOnly)
     await cluster.close()
     seen.probes[2].member?.name = "ip-10-0-143-201.eu-central-1.compute.internal"
     var view = LoadView(place: "lab", interval: "2s", seen)

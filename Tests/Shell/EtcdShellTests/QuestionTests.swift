@@ -116,7 +116,7 @@ struct QuestionTests {
     await #expect(throws: ExitAfterReport.self) { try await run("member remove \(follower)", in: captured.session) }
     #expect(
       person.questions == [
-        "\(follower) is up and healthy; 2 of 2 members must then be up for writes. Remove the member? [y/N] "
+        "\(follower) is up and healthy; after the removal, quorum will require 2 of 2 members. Remove the member? [y/N] "
       ])
     #expect(try await cluster.memberList(MemberListRequest()).members.count == 3)
     await cluster.close()
@@ -132,7 +132,7 @@ struct QuestionTests {
     try await cluster.perform(.kill(follower))
     let seen = await Examiner(cluster, lab: cluster).examine()
     #expect(seen.probes.map(\.name).sorted() == ["node-1", "node-2", "node-3"])
-    #expect(Diagnosis(seen).findings.map(\.text) == ["\(follower) does not answer: \(follower) is stopped"])
+    #expect(Diagnosis(seen).findings.map(\.text) == ["\(follower) is not responding: \(follower) is stopped"])
     #expect(Diagnosis(seen).findings.first?.commands == ["lab start \(follower)"])
     await cluster.close()
   }

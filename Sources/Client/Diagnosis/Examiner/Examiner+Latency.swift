@@ -65,9 +65,9 @@ extension Examiner {
         window.slowestResponse = max(window.slowestResponse, latency)
       }
       switch worker.kind {
-      case .network: window.latencies[worker.endpoint, default: Waits()].network.add(worker.latencies)
-      case .read: window.latencies[worker.endpoint, default: Waits()].read.add(worker.latencies)
-      case .write: window.latencies[worker.endpoint, default: Waits()].write.add(worker.latencies)
+      case .network: window.latencies[worker.endpoint, default: RequestLatencies()].network.add(worker.latencies)
+      case .read: window.latencies[worker.endpoint, default: RequestLatencies()].read.add(worker.latencies)
+      case .write: window.latencies[worker.endpoint, default: RequestLatencies()].write.add(worker.latencies)
       case .status: break
       }
     }

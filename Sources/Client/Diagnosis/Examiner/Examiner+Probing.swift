@@ -37,10 +37,10 @@ extension Examiner {
     probe.time = .now
     // A learner rejects the remaining requests.
     if probe.isLearner { return probe }
-    let shouldRead = depth != .load && !probe.lacksLeader
+    let shouldRead = depth != .statusOnly && !probe.lacksLeader
     // Embedded nodes have no disk that could hang, so their Raft index is left unchanged except during sampling.
     let isSampling = timeLimit != nil
-    let shouldWrite = shouldRead && depth != .routine && (remote != nil || isSampling)
+    let shouldWrite = shouldRead && depth != .readOnly && (remote != nil || isSampling)
     let needsHeader = probe.header == nil && !probe.isGiven
     async let list = needsHeader ? memberList(at: endpoint) : nil
     async let writeResult = shouldWrite ? write(at: endpoint) : nil

@@ -33,13 +33,13 @@ extension Examiner {
   /// later. Timeouts above the defaults add to that.
   ///
   /// - Parameter report: called with each intermediate observation.
-  package func study(
+  package func sample(
     for duration: Duration, report: (Observation) -> Void = { _ in }
   ) async throws(CancellationError) -> Observation {
     let start = ContinuousClock.now
     let timeout = requestTimeout(for: duration)
     let deadline = start + duration + overtime(after: duration) - Self.reserve
-    let first = await limited(to: timeout, until: deadline).look(.preliminary)
+    let first = await limited(to: timeout, until: deadline).observe(.preliminary)
     var observation = first
     if first.reached.isEmpty, first.probesWithMetrics.isEmpty, !first.probes.contains(where: \.mayRespondLater) {
       add(await checkPorts(of: first, within: timeout), to: &observation)

@@ -14,9 +14,9 @@ package struct Examiner: Sendable {
   /// Which requests an observation sends.
   package enum Depth: Sendable {
     /// No reads or writes, which would show up in the members' own load metrics.
-    case load
+    case statusOnly
     /// Nothing that goes through the Raft log. Suitable for continuous polling.
-    case routine
+    case readOnly
     case full
     /// Like `full`, but leaves the follow-up requests that confirm a problem to a later observation.
     case preliminary
@@ -62,12 +62,12 @@ package struct Examiner: Sendable {
   /// Observes the cluster, waits briefly for any election to finish, confirms slow responses, and checks the ports.
   package func examine() async -> Observation {
     let deadline = ContinuousClock.now + Self.settlingTime
-    var observation = await look()
+    var observation = await observe()
     // A leadership transfer between two responses looks like two leaders.
-    if observation.servingLeaders.count > 1 { observation = await look() }
+    if observation.servingLeaders.count > 1 { observation = await observe() }
     while observation.mayBeSettling, .now < deadline {
       guard (try? await Task.sleep(for: Self.settlingPollInterval)) != nil else { break }
-      observation = await look()
+      observation = await observe()
     }
     let settled = observation
     async let ports = checkPorts(of: settled, within: Self.portTimeout(for: settled))
@@ -88,12 +88,12 @@ package struct Examiner: Sendable {
   ///
   /// - Parameter earlier: a recent observation. Its unreachable members aren't tried again. Unless the caller is
   ///   measuring load, its metrics are reused as long as nothing else has changed.
-  package func look(_ depth: Depth = .full, after earlier: Observation? = nil) async -> Observation {
+  package func observe(_ depth: Depth = .full, after earlier: Observation? = nil) async -> Observation {
     // All endpoints share one auth token. This request finds a member that can issue it.
     if logsIn, earlier == nil, givenEndpoints.count > 1 {
       _ = await withTimeLimit { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()) }
     }
-    let readsMetrics = earlier == nil || depth == .load
+    let readsMetrics = earlier == nil || depth == .statusOnly
     let given = await askAll(givenEndpoints) { await probe($0, as: nil, depth, readsMetrics: readsMetrics) }
     let unreachable = earlier?.probes(.unreachable, .unknown) ?? []
     var observation = await discoverCluster(from: given, depth, reusing: unreachable, readsMetrics: readsMetrics)
@@ -193,7 +193,7 @@ package struct Examiner: Sendable {
   /// other members doesn't show that they are down.
   private func tryAdvertisedURLs(in observation: inout Observation) async {
     guard !observation.probes(.unknown).isEmpty, let member = observation.reached.first?.member else { return }
-    let probes = await askAll(member.clientUrls) { await probe($0, as: member, .load) }
+    let probes = await askAll(member.clientUrls) { await probe($0, as: member, .statusOnly) }
     observation.hasReachedAdvertisedURL = probes.contains(where: observation.isFromExpectedMember)
   }
 

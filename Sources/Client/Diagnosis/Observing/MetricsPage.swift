@@ -112,7 +112,7 @@ package struct MetricsPage: Sendable {
   }
 
   /// Nil if the histogram has no samples.
-  package func times(_ metric: Metric, where isCounted: (Labels) -> Bool = { _ in true }) -> Histogram? {
+  package func histogram(_ metric: Metric, where isCounted: (Labels) -> Bool = { _ in true }) -> Histogram? {
     let count = sum(metric.rawValue + "_count", isCounted)
     guard count > 0 else { return nil }
     var histogram = Histogram(count: count, sum: sum(metric.rawValue + "_sum", isCounted), buckets: [])

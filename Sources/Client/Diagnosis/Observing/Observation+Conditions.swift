@@ -22,8 +22,8 @@ extension Observation {
     /// A member of a different cluster responded.
     case foreign
 
-    package var isAnswering: Bool { [.serving, .leaderless, .stalled, .refusing].contains(self) }
-    var isRunning: Bool { isAnswering || self == .unreachable }
+    package var isResponding: Bool { [.serving, .leaderless, .stalled, .refusing].contains(self) }
+    var isRunning: Bool { isResponding || self == .unreachable }
   }
 
   package func condition(of probe: Probe) -> Condition {
@@ -68,16 +68,16 @@ extension Observation {
   package func condition(of member: Member) -> Condition {
     let conditions = probes.filter { $0.member?.id == member.id }.map(condition(of:))
     if conditions.contains(.serving) { return .serving }
-    return conditions.preferring(\.isAnswering).first ?? .unknown
+    return conditions.preferring(\.isResponding).first ?? .unknown
   }
 
   func probes(_ conditions: Condition...) -> [Probe] { probes.filter { conditions.contains(condition(of: $0)) } }
 
-  var isAnyMemberResponding: Bool { probes.contains { condition(of: $0).isAnswering } }
+  var isAnyMemberResponding: Bool { probes.contains { condition(of: $0).isResponding } }
 
   /// The member's best probe; nil if it didn't respond.
   package func probe(of member: Member) -> Probe? {
-    let responding = probes.filter { $0.member?.id == member.id && condition(of: $0).isAnswering }
+    let responding = probes.filter { $0.member?.id == member.id && condition(of: $0).isResponding }
     return responding.preferring { condition(of: $0) == .serving }.first
   }
 

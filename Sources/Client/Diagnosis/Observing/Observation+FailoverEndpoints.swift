@@ -9,7 +9,7 @@ extension KnownCluster {
 
 extension Observation {
   /// The given endpoints that now lead to a different cluster. Empty unless the known cluster responds elsewhere.
-  package func strangers(to cluster: KnownCluster) -> Set<String> {
+  package func endpointsOutside(of cluster: KnownCluster) -> Set<String> {
     let foreignProbes = probes.filter { $0.isGiven && !$0.members.isEmpty && !cluster.isListed(by: $0) }
     let endpoints = Set(foreignProbes.map(\.endpoint))
     guard clusterID == cluster.id, reached.contains(where: { !endpoints.contains($0.endpoint) }) else { return [] }

@@ -3,12 +3,12 @@ import Essentials
 extension Observation {
   /// The member that uses the largest fraction of its quota.
   package var fullest: Probe? {
-    guard let highest = reached.compactMap(\.fullness).max() else { return nil }
-    return reached.first { $0.fullness == highest }
+    guard let highest = reached.compactMap(\.quotaUsage).max() else { return nil }
+    return reached.first { $0.quotaUsage == highest }
   }
 
   package var isShortOfSpace: Bool {
-    isRaised(.nospace) || reached.compactMap(\.fullness).contains { $0 >= Limits.quotaWarning }
+    isRaised(.nospace) || reached.compactMap(\.quotaUsage).contains { $0 >= Limits.quotaWarning }
   }
 
   /// The fraction of the quota that current keys and values use; 0 if they weren't measured.

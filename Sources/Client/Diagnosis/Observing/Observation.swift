@@ -79,7 +79,7 @@ package struct Observation: Sendable {
   }
 
   /// The members that the CORRUPT alarm names. Some releases raise the alarm without naming a member.
-  package var suspects: [Member] {
+  package var corruptMembers: [Member] {
     guard let alarms else { return [] }
     return members.filter { member in alarms.contains { $0.alarm == .corrupt && $0.memberID == member.id } }
   }

@@ -69,7 +69,7 @@ package struct Probe: Sendable {
   /// Before etcd 3.6, only the metrics have it.
   package var quota: Int64? { [status?.dbSizeQuota, number(.quota)].compactMap(\.self).first { $0 > 0 } }
   /// The fraction of the quota that the database uses.
-  package var fullness: Double? {
+  package var quotaUsage: Double? {
     guard let size, let quota else { return nil }
     return Double(size) / Double(quota)
   }

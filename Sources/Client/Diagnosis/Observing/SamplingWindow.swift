@@ -34,9 +34,9 @@ struct SamplingWindow: Sendable {
   /// The members that were down when the window began.
   var initiallyDown: Set<UInt64> = []
   /// By endpoint.
-  var latencies: [String: Waits] = [:]
+  var latencies: [String: RequestLatencies] = [:]
   /// How late the requests were sent. This machine is assumed to be equally late in handling the responses.
-  var schedulingDelay = Waits.Times()
+  var schedulingDelay = RequestLatencies.Samples()
   /// The endpoints that have responded since the last observation.
   var responsiveEndpoints: Set<String> = []
   var slowestResponse = Duration.zero
@@ -70,8 +70,8 @@ struct SamplingWindow: Sendable {
   mutating func recordLatencies(of probes: [Probe]) {
     for probe in probes {
       guard let read = probe.successfulRead?.latency, let write = probe.write?.value else { continue }
-      latencies[probe.endpoint, default: Waits()].read.add([read])
-      latencies[probe.endpoint, default: Waits()].write.add([write])
+      latencies[probe.endpoint, default: RequestLatencies()].read.add([read])
+      latencies[probe.endpoint, default: RequestLatencies()].write.add([write])
     }
   }
 

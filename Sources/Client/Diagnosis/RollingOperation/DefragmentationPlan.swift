@@ -13,9 +13,9 @@ package struct DefragmentationPlan: Sendable {
   package let members: [Member]
   /// Members with a small file and no free pages, as after an interrupted run. etcd's count of free pages can be out of
   /// date, so they are skipped only if they turn out to be as small as a freshly defragmented member.
-  package let seemDone: [Member]
+  package let probablyDefragmented: [Member]
   /// Members that can't be defragmented.
-  package let leftOut: [Member]
+  package let skippedMembers: [Member]
   package let warnings: [String]
 
   package init(_ observation: Observation) {
@@ -25,10 +25,10 @@ package struct DefragmentationPlan: Sendable {
       return Self.isAsSmall(size, as: used) && !Self.isAsSmall(largest, as: size)
     }.compactMap(\.member)
     let serving = observation.serving.compactMap(\.member)
-    members = observation.inTurn(serving.filter { !compact.contains($0) })
-    seemDone = compact
-    leftOut = observation.members.filter { !$0.name.isEmpty && !serving.contains($0) }
-    let skipWarnings = leftOut.map { "\($0.title) will be skipped: \(Self.reasonForSkipping($0, observation))" }
+    members = observation.inRollingOrder(serving.filter { !compact.contains($0) })
+    probablyDefragmented = compact
+    skippedMembers = observation.members.filter { !$0.name.isEmpty && !serving.contains($0) }
+    let skipWarnings = skippedMembers.map { "\($0.title) will be skipped: \(Self.reasonForSkipping($0, observation))" }
     warnings = skipWarnings + Self.snapshotBugWarnings(observation.serving)
   }
 

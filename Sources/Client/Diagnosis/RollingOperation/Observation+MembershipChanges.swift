@@ -17,7 +17,7 @@ extension Observation {
   func keepsQuorum(afterRemoving member: Member) -> Bool { voters(without: member.id)?.haveWorkingQuorum == true }
 
   /// Describes a member's state, and the quorum after its removal; nil if the cluster has no such member.
-  package func loss(ofMember id: UInt64) -> String? {
+  package func removalImpact(ofMember id: UInt64) -> String? {
     guard let member = members.first(where: { $0.id == id }) else { return nil }
     let state = "\(member.title) \(state(of: member))"
     if member.isLearner { return "\(state); it is a learner" }
@@ -31,7 +31,7 @@ extension Observation {
   /// Why removing this member would certainly lose quorum; nil if it wouldn't, or if that is unknown.
   package func lossOfQuorum(byRemoving id: UInt64) -> String? {
     guard !serving.isEmpty, members.contains(where: { $0.id == id && !$0.isLearner }), let others = voters(without: id),
-      others.working + others.unknown < others.quorum, let unavailable = absences(except: id)
+      others.working + others.unknown < others.quorum, let unavailable = unavailableVotersText(except: id)
     else { return nil }
     return "\(unavailable); \(others.quorumAfterRemovalText)"
   }
@@ -39,9 +39,9 @@ extension Observation {
   /// Why writes might fail after this member's removal; nil if they are known to continue.
   package func obstacle(toRemoving member: Member) -> String? {
     if member.isLearner { return nil }
-    guard keepsQuorum(afterRemoving: member) else { return loss(ofMember: member.id) }
+    guard keepsQuorum(afterRemoving: member) else { return removalImpact(ofMember: member.id) }
     // Removing one of two voters is safe, because it lowers the quorum to one.
-    return obstacle(toTurnOf: member, acceptsPause: hasNoSpare)
+    return obstacle(toTakingDown: member, acceptsPause: needsEveryVoter)
   }
 
   /// Why a learner is not ready for promotion; nil if promotion may be requested. etcd then makes its own check.

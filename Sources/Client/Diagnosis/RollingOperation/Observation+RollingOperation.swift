@@ -15,11 +15,11 @@ extension Observation {
   package func leads(_ member: Member) -> Bool { leader?.member?.id == member.id }
 
   /// True if the cluster is so small that it loses quorum whenever a voter is down.
-  package var hasNoSpare: Bool { voterCount <= 2 }
+  package var needsEveryVoter: Bool { voterCount <= 2 }
 
   /// Members that are already unavailable come first, because taking them down does no harm. The leader comes last, so
   /// that leadership is transferred only once.
-  package func inTurn(_ members: [Member]) -> [Member] {
+  package func inRollingOrder(_ members: [Member]) -> [Member] {
     let unavailable = members.filter { !works($0) }
     let followers = members.filter { works($0) && !leads($0) }
     let leaders = members.filter { works($0) && leads($0) }
@@ -29,7 +29,7 @@ extension Observation {
   /// Why a member must not be restarted or defragmented now; nil if that is safe.
   ///
   /// - Parameter acceptsPause: true if the user was warned that the cluster will be unavailable in the meantime.
-  package func obstacle(toTurnOf member: Member, acceptsPause: Bool) -> String? {
+  package func obstacle(toTakingDown member: Member, acceptsPause: Bool) -> String? {
     guard let voters, !serving.isEmpty else {
       if condition(of: member) == .down { return nil }
       // A surviving member can still provide a snapshot, but responds to nothing if it is restarted without quorum.
@@ -44,12 +44,12 @@ extension Observation {
   /// The best voter to take over leadership from this one; nil if there is none.
   ///
   /// - Parameter preferred: the members that the operation has already processed.
-  package func heir(of member: Member, preferring preferred: Set<UInt64>) -> Member? {
+  package func nextLeader(after member: Member, preferring preferred: Set<UInt64>) -> Member? {
     func brokenLinkCount(_ candidate: Member) -> Int {
       brokenLinks.count { $0.contains(candidate.id) && !$0.contains(member.id) }
     }
     let voters = members.filter { $0.id != member.id && !$0.isLearner && works($0) }
-    let intact = voters.preferring { !suspects.contains($0) }
+    let intact = voters.preferring { !corruptMembers.contains($0) }
     let fewestBrokenLinks = intact.map(brokenLinkCount).min()
     let bestConnected = intact.filter { brokenLinkCount($0) == fewestBrokenLinks }
     let candidates = bestConnected.preferring { preferred.contains($0.id) }
@@ -57,7 +57,7 @@ extension Observation {
   }
 
   /// Describes each unavailable voter by its name and state; nil if there is none.
-  package func absences(except member: UInt64? = nil) -> String? {
+  package func unavailableVotersText(except member: UInt64? = nil) -> String? {
     let unavailable = members.filter { !$0.isLearner && $0.id != member && !works($0) }
     if unavailable.isEmpty { return nil }
     return list(unavailable.map { "\($0.title) \(state(of: $0))" })

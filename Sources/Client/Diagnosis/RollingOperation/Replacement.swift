@@ -33,10 +33,10 @@ package struct Replacement: Sendable {
       throw Self.refusal(
         "there is a member \(name) already", plainly: "a member named \(name) already exists",
         remedy: "choose another name, or move the existing member to the new URL with the following command",
-        run: ["member replace \(observation.word(for: existing)) \(Self.text(urls))"])
+        run: ["member replace \(observation.commandArgument(for: existing)) \(Self.text(urls))"])
     }
     try Self.checkQuorum(observation)
-    if new == nil, let unavailable = observation.absences() {
+    if new == nil, let unavailable = observation.unavailableVotersText() {
       warnings = ["\(unavailable), so etcd may refuse to add a member"]
     }
   }
@@ -111,9 +111,9 @@ package struct Replacement: Sendable {
 
   private mutating func planInPlace(of member: Member, isURLGiven: Bool, _ observation: Observation) throws(EtcdError) {
     let condition = observation.condition(of: member)
-    let isIntact = !observation.suspects.contains(member) && condition != .foreign
+    let isIntact = !observation.corruptMembers.contains(member) && condition != .foreign
     // While a learner receives its snapshot, it responds only to its peers.
-    let isRunning = condition.isAnswering || observation.isConnected(member) == true
+    let isRunning = condition.isResponding || observation.isConnected(member) == true
     if member.isLearner, promotes, isIntact, isRunning || member.name.isEmpty {
       new = member
       warnings = [
@@ -130,7 +130,7 @@ package struct Replacement: Sendable {
         "\(member.title) is at \(Self.text(urls)) already, and works",
         plainly: "\(member.title) is already at \(Self.text(urls)) and is healthy",
         remedy: "to discard the member's data and replace it anyway, omit the URL",
-        run: ["member replace \(observation.word(for: member))"])
+        run: ["member replace \(observation.commandArgument(for: member))"])
     }
     old = member
     removesFirst = true
@@ -146,7 +146,7 @@ package struct Replacement: Sendable {
         "\(old.title) is the only voting member, so its data would be lost",
         remedy: "specify a new peer URL, so that the new member can join before the old member is removed")
     }
-    if let unavailable = observation.absences(except: old.id), !otherVoters.allSatisfy(observation.works) {
+    if let unavailable = observation.unavailableVotersText(except: old.id), !otherVoters.allSatisfy(observation.works) {
       throw Self.refusal(
         message, cause: "\(unavailable), and etcd refuses to add a member while another member is unavailable",
         remedy: """
@@ -155,7 +155,7 @@ package struct Replacement: Sendable {
           """)
     }
     if new == nil, let learner = others.first(where: \.isLearner) {
-      let argument = observation.word(for: learner)
+      let argument = observation.commandArgument(for: learner)
       let promotion =
         observation.works(learner)
         ? "promote the learner with `member promote \(argument)`" : "start and promote the learner"
@@ -166,7 +166,7 @@ package struct Replacement: Sendable {
     if removesFirst, let obstacle = observation.obstacle(toRemoving: old) {
       throw Self.refusal(message, cause: obstacle)
     }
-    let corrupt = observation.suspects
+    let corrupt = observation.corruptMembers
     if !corrupt.isEmpty, !corrupt.contains(old) {
       let names = proseList(corrupt.map(\.title))
       warnings.append(
@@ -223,7 +223,7 @@ package struct Replacement: Sendable {
 
   private static func checkQuorum(_ observation: Observation) throws(EtcdError) {
     guard observation.serving.isEmpty else { return }
-    throw refusal("the members can't be changed without a quorum", cause: observation.absences())
+    throw refusal("the members can't be changed without a quorum", cause: observation.unavailableVotersText())
   }
 
   private static func urlInUse(by member: Member) -> EtcdError {

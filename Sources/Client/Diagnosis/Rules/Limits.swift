@@ -5,7 +5,7 @@ package enum Limits {
   /// The fraction of the quota at which a database gets a warning.
   package static let quotaWarning = 0.8
   /// The fraction of the quota at which the cluster is degraded, as in etcd's own alert.
-  package static let quotaFault = 0.95
+  package static let quotaCritical = 0.95
   /// Growth is ignored below this fraction of the quota, because a new database grows fast until its first compaction.
   static let quotaForecast = 0.5
   /// Seconds until the quota is reached, as in etcd's alert.

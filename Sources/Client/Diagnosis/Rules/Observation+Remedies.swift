@@ -3,7 +3,7 @@ import EtcdAPI
 // The commands that findings suggest. People will run them in production, so each is offered only when it is safe.
 extension Observation {
   /// The argument that identifies a member: its name if that is unique and needs no quoting, and otherwise its ID.
-  package func word(for member: Member) -> String {
+  package func commandArgument(for member: Member) -> String {
     let isUnique = members.count { $0.name == member.name } == 1
     if isUnique, member.name.needsNoQuoting { return member.name }
     return memberText(member.id)
@@ -18,7 +18,7 @@ extension Observation {
   /// Empty unless every member can be reached, and can safely be taken down.
   var defragmentationCommands: [SuggestedCommand] {
     guard members.allSatisfy({ condition(of: $0) == .serving }) else { return [] }
-    guard hasNoSpare || members.allSatisfy({ objection(toStopping: $0) == nil }) else { return [] }
+    guard needsEveryVoter || members.allSatisfy({ objection(toStopping: $0) == nil }) else { return [] }
     return ["defrag --rolling"]
   }
 
@@ -28,7 +28,7 @@ extension Observation {
     guard keepsQuorum(afterRemoving: member), others.allSatisfy(works),
       brokenLinks.allSatisfy({ $0.contains(member.id) })
     else { return [] }
-    return ["member replace \(word(for: member))"]
+    return ["member replace \(commandArgument(for: member))"]
   }
 
   /// Transfers leadership to the candidate with the lowest latency; empty if no candidate can reach all other voters.
@@ -37,7 +37,7 @@ extension Observation {
     let withBrokenLinks = Set<UInt64?>(brokenLinks.joined().map(Optional.some))
     let connected = candidates.filter { !withBrokenLinks.contains($0.id) }
     guard let member = connected.min(by: { latency($0) < latency($1) })?.member else { return [] }
-    return ["move-leader \(word(for: member))"]
+    return ["move-leader \(commandArgument(for: member))"]
   }
 
   /// Directs a finding's commands to healthy endpoints, if those differ from the given ones.

@@ -49,7 +49,7 @@ extension Rules {
           run: ["alarm disarm"])
       ]
     }
-    let names = observation.suspects.map(\.title)
+    let names = observation.corruptMembers.map(\.title)
     var alarm = "alarm CORRUPT"
     if !names.isEmpty { alarm += " for \(proseList(names))" }
     var finding = Finding(

@@ -68,7 +68,7 @@ extension Rules {
       let isSendingSnapshot = growth.sum(.messagesSent) { $0["grpc_method"] == "Snapshot" } != 0
       if isSendingSnapshot { return nil }
       var responses = growth.sum(.messagesSent) { readMethods.contains($0["grpc_method"]) }
-      if let ownReads = observation.waits(at: probe)?.read.count { responses -= Double(ownReads) }
+      if let ownReads = observation.latencies(at: probe)?.read.count { responses -= Double(ownReads) }
       let rate = bytes / growth.seconds
       let averageSize = bytes / responses
       guard rate > Limits.readRate, responses >= Limits.largeReadsMin, averageSize > Limits.readSize else { return nil }

@@ -23,7 +23,7 @@ extension Rules {
     guard observation.condition(of: probe) == .stalled, let growth = window.growth(of: probe),
       growth.seconds > Limits.trafficSecondsMin
     else { return false }
-    let hasStoppedSyncing = probe.metrics?.times(.fsync) != nil && growth.times(.fsync) == nil
+    let hasStoppedSyncing = probe.metrics?.histogram(.fsync) != nil && growth.histogram(.fsync) == nil
     guard hasStoppedSyncing else { return false }
     // A leader syncs a write to its own WAL without waiting for any other member.
     let wasLeaderThroughout = probe.isLeader == true && window.initialProbe(for: probe)?.isLeader == true
@@ -78,11 +78,11 @@ private struct DiskSlowness {
   var severity: Finding.Severity
 
   static func worst(in growth: MetricsPage) -> Self? {
-    let fsyncs = growth.times(.fsync)
+    let fsyncs = growth.histogram(.fsync)
     if let fsyncs, fsyncs.isMostly(above: Limits.fsync) {
       return Self(phrase: "a WAL fsync takes", seconds: fsyncs.mean, limit: Limits.fsync, severity: .degraded)
     }
-    if let commits = growth.times(.commit), commits.isMostly(above: Limits.commit) {
+    if let commits = growth.histogram(.commit), commits.isMostly(above: Limits.commit) {
       return Self(phrase: "a backend commit takes", seconds: commits.mean, limit: Limits.commit, severity: .degraded)
     }
     guard let fsyncs else { return nil }

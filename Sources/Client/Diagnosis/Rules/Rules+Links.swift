@@ -88,7 +88,7 @@ extension Rules {
       let sent = growth.sum(.bytesToPeers, of: leaderID)
       let received = growth.sum(.bytesFromPeers, of: leaderID)
       let isSending = sent > max(Limits.activeLinkBytes, received / Limits.respondingPeerRatio)
-      let isSyncing = growth.times(.fsync) != nil
+      let isSyncing = growth.histogram(.fsync) != nil
       guard isSending || isSyncing else { return nil }
       return Finding(
         .oneWayLink, .degraded, of: probe.name,
@@ -149,7 +149,7 @@ extension Rules {
   /// etcd measures its links only twice a minute, so this uses all measurements since the reporting member started.
   private static func slowLink(ofUnreachable probe: Probe, _ observation: Observation) -> Finding? {
     guard let member = probe.member, let reporter = observation.leader ?? observation.serving.first,
-      let roundTrips = reporter.metrics?.times(.roundTrip, where: { $0["To"] == memberText(member.id) }),
+      let roundTrips = reporter.metrics?.histogram(.roundTrip, where: { $0["To"] == memberText(member.id) }),
       roundTrips.count >= roundTripSamplesMin, roundTrips.isMostly(above: Limits.roundTrip)
     else { return nil }
     return slowLink(between: probe.name, and: reporter.name, seconds: roundTrips.mean, observation)
@@ -176,5 +176,5 @@ extension Observation {
     return serving.compactMap(peerLatency(at:)).min() ?? 0
   }
 
-  fileprivate func hasSteadyLatency(_ probe: Probe) -> Bool { waits(at: probe)?.write.areSteady == true }
+  fileprivate func hasSteadyLatency(_ probe: Probe) -> Bool { latencies(at: probe)?.write.areSteady == true }
 }

@@ -24,7 +24,7 @@ extension Rules {
       if isEven, index == 0 {
         return Finding(
           .idleLearner, .warning, of: learner.title, text, remedy: "promote the learner to a voting member",
-          run: ["member promote \(observation.word(for: learner))"])
+          run: ["member promote \(observation.commandArgument(for: learner))"])
       }
       return Finding(
         .idleLearner, .note, of: learner.title, text,

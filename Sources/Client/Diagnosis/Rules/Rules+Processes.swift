@@ -53,7 +53,7 @@ extension Rules {
   /// client's own network would delay those of all members.
   static func pauses(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let steady = observation.serving.filter { probe in
-      guard let samples = observation.waits(at: probe)?.network, samples.count > 0 else { return false }
+      guard let samples = observation.latencies(at: probe)?.network, samples.count > 0 else { return false }
       return samples.jitter < Limits.negligibleDelay
     }
     let pausing = observation.reached.filter { observation.networkJitter(at: $0) > Limits.excessLatency }

@@ -12,7 +12,7 @@ extension Rules {
   static func fullDatabase(_ observation: Observation) -> [Finding] {
     guard observation.isRaised(.nospace) else { return [] }
     let fullest = observation.fullest
-    if SpaceRepair.needsOnlyDisarming(observation), let usage = fullest?.fullness {
+    if SpaceRepair.needsOnlyDisarming(observation), let usage = fullest?.quotaUsage {
       let percent = whole((usage * 100).rounded(.up))
       return [
         Finding(
@@ -49,19 +49,19 @@ extension Rules {
   }
 
   static func quotaUsage(_ observation: Observation) -> [Finding] {
-    guard !observation.isRaised(.nospace), let probe = observation.fullest, let usage = probe.fullness else {
+    guard !observation.isRaised(.nospace), let probe = observation.fullest, let usage = probe.quotaUsage else {
       return []
     }
     var text = "the database of \(probe.name) has reached \(whole(usage * 100))% of its quota"
     let others = observation.reached.compactMap { other -> String? in
-      guard other.id != probe.id, let usage = other.fullness, usage >= Limits.quotaWarning else { return nil }
+      guard other.id != probe.id, let usage = other.quotaUsage, usage >= Limits.quotaWarning else { return nil }
       return "\(other.name) \(whole(usage * 100))%"
     }
     if !others.isEmpty { text += " (\(list(others)))" }
     let secondsLeft = observation.secondsToQuota(of: probe)
     if let secondsLeft { text += ", and at its current growth rate will be full in \(durationText(secondsLeft))" }
     if usage >= Limits.quotaWarning {
-      let severity: Finding.Severity = usage >= Limits.quotaFault ? .degraded : .warning
+      let severity: Finding.Severity = usage >= Limits.quotaCritical ? .degraded : .warning
       return [addingSpaceRemedy(to: Finding(.quota, severity, of: probe.name, text, probe.quotaMeasure), observation)]
     }
     guard usage >= Limits.quotaForecast, let secondsLeft, secondsLeft < Limits.timeToQuota else { return [] }
@@ -82,7 +82,7 @@ extension Rules {
       finding.commands = ["du"]
     } else if let learner = SpaceRepair.fullLearners(observation).first {
       remedy = SpaceRepair.learnerRemedy(learner, observation)
-      finding.commands = ["member remove \(observation.word(for: learner))", SpaceRepair.command]
+      finding.commands = ["member remove \(observation.commandArgument(for: learner))", SpaceRepair.command]
     } else if !unreachable.isEmpty {
       remedy = """
         use `fix nospace` to free space. It also needs to reach \(proseList(unreachable)), so pass an address for each \
@@ -158,8 +158,8 @@ extension Rules {
 
 extension Probe {
   fileprivate var quotaMeasure: Finding.Measure? {
-    guard let fullness else { return nil }
-    let limit = fullness >= Limits.quotaFault ? Limits.quotaFault : Limits.quotaWarning
-    return .percent(fromFraction: fullness, limit: limit)
+    guard let quotaUsage else { return nil }
+    let limit = quotaUsage >= Limits.quotaCritical ? Limits.quotaCritical : Limits.quotaWarning
+    return .percent(fromFraction: quotaUsage, limit: limit)
   }
 }

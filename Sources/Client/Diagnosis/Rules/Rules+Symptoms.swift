@@ -85,7 +85,8 @@ extension Rules {
     if isLeaderSlow, observation.reached.contains(where: causes.explainDelays) { return [] }
 
     let unexplained = slow.filter { !causes.explainDelays(at: $0) }
-    guard let worst = unexplained.max(of: observation.excessLatency(at:)), let latencies = observation.waits(at: worst)
+    guard let worst = unexplained.max(of: observation.excessLatency(at:)),
+      let latencies = observation.latencies(at: worst)
     else { return [] }
     var measurements: [String] = []
     if let write = latencies.write.typical { measurements.append("a write takes \(millisecondsText(write))") }
@@ -122,7 +123,7 @@ extension Rules {
     guard let window = observation.window else { return "use `health` to look for the cause" }
     // A cause is ruled out only if its measurement is below half of the limit.
     let fastDisks = observation.probesWithMetrics.filter { probe in
-      guard let fsyncs = window.growth(of: probe)?.times(.fsync) else { return false }
+      guard let fsyncs = window.growth(of: probe)?.histogram(.fsync) else { return false }
       return fsyncs.mean < Limits.fsync / 2
     }.map(\.name)
     let fastLinks = probes.filter { probe in
@@ -178,7 +179,7 @@ extension Observation {
 
   /// How many seconds longer the typical request takes than the network and this client's own delays explain.
   fileprivate func excessLatency(at probe: Probe) -> Double {
-    guard let latencies = waits(at: probe),
+    guard let latencies = latencies(at: probe),
       let typical = [latencies.read.typical, latencies.write.typical].compactMap(\.self).max()
     else { return 0 }
     var excess = typical - (latencies.clientRoundTrip + sharedJitter)
@@ -191,7 +192,7 @@ extension Observation {
 
   /// The jitter that all members show, which must therefore come from this client's network.
   private var sharedJitter: Double {
-    let jitters = serving.compactMap { waits(at: $0)?.network.jitter }
+    let jitters = serving.compactMap { latencies(at: $0)?.network.jitter }
     guard jitters.count > 1, let smallest = jitters.min() else { return 0 }
     return smallest
   }

@@ -60,7 +60,8 @@ extension Diagnosis {
     if count == 0 {
       // The members' lines don't explain the verdict.
       return ShellError(
-        findings.first?.text ?? verdict.sentence, remedy: "use `status` to see the details",
+        findings.first?.message ?? verdict.sentence, plainly: findings.first?.text,
+        remedy: "use `status` to see the details",
         status: ExitStatus.interrupted)
     }
     let verb = count == 1 ? "is" : "are"

@@ -33,15 +33,15 @@ extension Diagnosis {
     try invocation.show(invocation.audience == .person ? members.forPerson : members.forPipe)
     console.writeLine("")
     if invocation.audience == .person, let waits = latencyText { console.writeLine(waits) }
-    if let spare = spareText, observation.members.count > 1 { console.writeLine(console.fitted(spare)) }
+    if let spare = faultToleranceText, observation.members.count > 1 { console.writeLine(console.fitted(spare)) }
     let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.formattedInReport)
     console.writeLine(console.fitted(report))
   }
 
   /// `reads take 1 to 2 ms and writes take 4 ms`; nil if they weren't timed.
   private var latencyText: String? {
-    func text(_ times: KeyPath<Waits, Waits.Times>) -> String? {
-      let all = observation.serving.compactMap { observation.waits(at: $0)?[keyPath: times].typical }
+    func text(_ times: KeyPath<RequestLatencies, RequestLatencies.Samples>) -> String? {
+      let all = observation.serving.compactMap { observation.latencies(at: $0)?[keyPath: times].typical }
       guard let least = all.min(), let most = all.max() else { return nil }
       let from = Int((least * 1000).rounded(.up))
       let to = Int((most * 1000).rounded(.up))
@@ -70,7 +70,7 @@ extension Diagnosis {
   /// The values that are known for a member, by column name.
   private func fields(of probe: Probe, isForProgram: Bool) -> [String: Records.Field] {
     let condition = observation.condition(of: probe)
-    let latencies = observation.waits(at: probe)
+    let latencies = observation.latencies(at: probe)
     var fields: [String: Records.Field] = [:]
     fields["endpoint"] = .text(probe.endpoint)
     fields["leader"] = leaderField(of: probe, isForProgram: isForProgram)
@@ -107,7 +107,7 @@ extension Diagnosis {
 
   private func alarmsField(of probe: Probe) -> Records.Field {
     // If it is unknown which member is corrupt, every row shows the alarm.
-    let mayBeCorrupt = observation.suspects.isEmpty || observation.suspects.contains { $0 == probe.member }
+    let mayBeCorrupt = observation.corruptMembers.isEmpty || observation.corruptMembers.contains { $0 == probe.member }
     var alarms: [String] = []
     if observation.isRaised(.nospace) { alarms.append("NOSPACE") }
     if observation.isRaised(.corrupt), mayBeCorrupt { alarms.append("CORRUPT") }

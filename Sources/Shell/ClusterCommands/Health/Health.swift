@@ -28,7 +28,7 @@ extension Command {
     let showsProgress = invocation.audience == .person && duration > .seconds(1)
     if showsProgress { console.writeErrorLine("monitoring the cluster for \(GoValue.text(duration))") }
     var shown: [Finding] = []
-    let cluster = try await invocation.examiner.study(for: duration) { cluster in
+    let cluster = try await invocation.examiner.sample(for: duration) { cluster in
       guard showsProgress else { return }
       for finding in Diagnosis(cluster).findings where finding.severity > .warning {
         if shown.contains(where: { $0.code == finding.code && $0.member == finding.member }) { continue }
@@ -56,7 +56,7 @@ extension Diagnosis {
   fileprivate var record: Records {
     Records(
       single: [
-        "verdict": .text(verdict.rawValue), "spare members": spareMembers.map { .count($0) } ?? .nothing,
+        "verdict": .text(verdict.rawValue), "spare members": faultTolerance.map { .count($0) } ?? .nothing,
         "findings": .records(Records(findings)), "not checked": .records(Records(omissions)),
         "members": .records(members(isForProgram: true)),
       ])

@@ -38,7 +38,7 @@ struct MemberActivity: Sendable {
   /// Bytes per second.
   var sent: Double? { growth?[.bytesToClients].map { $0 / seconds } }
   /// The average time of an fsync in milliseconds; nil if there was none.
-  var syncTime: Double? { growth?.times(.fsync).map { $0.mean * 1000 } }
+  var syncTime: Double? { growth?.histogram(.fsync).map { $0.mean * 1000 } }
 
   /// Requests per second by method, with the most frequent first.
   var requests: [(method: String, rate: Double)] {

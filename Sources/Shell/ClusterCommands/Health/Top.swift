@@ -81,7 +81,7 @@ private func showLoad(every interval: Duration, _ invocation: Invocation) async 
 extension Examiner {
   /// - Throws: the reason if no member answers.
   fileprivate func load(after earlier: Observation?) async throws(EtcdError) -> Observation {
-    let cluster = await look(.load, after: earlier)
+    let cluster = await observe(.statusOnly, after: earlier)
     if Task.isCancelled { throw .cancelled }
     if cluster.reached.isEmpty, let failure = cluster.probes.first?.failure { throw failure }
     return cluster

@@ -50,7 +50,7 @@ private struct SpaceFix {
     let repair = try SpaceRepair(Diagnosis(cluster))
     let objection = repair.defragmentation.members.compactMap(cluster.objection(toStopping:)).first
     // During the alarm, writes fail already, so a pause is the lesser harm.
-    if let objection, !cluster.isRaised(.nospace), !cluster.hasNoSpare {
+    if let objection, !cluster.isRaised(.nospace), !cluster.needsEveryVoter {
       var refusal = RollingOperation.refusal(to: "make room", because: objection, cluster)
       refusal.plainMessage = "cannot safely free database space now"
       throw refusal
@@ -89,13 +89,13 @@ private struct SpaceFix {
   }
 
   private func finish(after before: Observation, on operation: RollingOperation) async throws {
-    var after = await examiner.look()
+    var after = await examiner.observe()
     after.contents = before.contents
     let oldSize = sizeText(before.largestDatabase)
     let newSize = sizeText(after.largestDatabase)
     let sizeChange = "the database size was \(oldSize) and is now \(newSize)"
-    if let fullest = after.fullest, let fullness = fullest.fullness, fullness >= Limits.quotaFault {
-      let percent = Int64(figure: fullness * 100)
+    if let fullest = after.fullest, let quotaUsage = fullest.quotaUsage, quotaUsage >= Limits.quotaCritical {
+      let percent = Int64(figure: quotaUsage * 100)
       var cause = sizeChange
       if after.isRaised(.nospace) { cause += "; the alarm was not disarmed, because etcd would raise it again" }
       throw ShellError(
@@ -137,7 +137,7 @@ private struct SpaceFix {
     async throws
   {
     // The cluster may have changed while the user was being asked for confirmation.
-    let cluster = await operation.look()
+    let cluster = await operation.observe()
     try SpaceRepair.checkSafety(Diagnosis(cluster))
     try await compact(to: repair.revision, at: cluster.serving.first?.endpoint, on: operation)
     invocation.reportRow("compacted revision \(repair.revision)", ["compacted": .count(repair.revision)])
@@ -205,7 +205,7 @@ private struct SpaceFix {
   private func lookOnceDisarmed() async throws -> Observation {
     let maxAttempts = 20
     for _ in 0..<maxAttempts {
-      let cluster = await examiner.look()
+      let cluster = await examiner.observe()
       if !cluster.isRaised(.nospace) { return cluster }
       try await Task.sleep(for: .milliseconds(50))
     }
@@ -218,6 +218,6 @@ private struct SpaceFix {
 extension Observation {
   /// Excludes partitioned and stalled members, which were not defragmented.
   fileprivate var working: [Probe] { reached.filter { condition(of: $0) == .serving } }
-  fileprivate var fullest: Probe? { working.max { ($0.fullness ?? 0) < ($1.fullness ?? 0) } }
+  fileprivate var fullest: Probe? { working.max { ($0.quotaUsage ?? 0) < ($1.quotaUsage ?? 0) } }
   fileprivate var largestDatabase: Int64 { working.compactMap(\.size).max() ?? 0 }
 }

@@ -65,7 +65,8 @@ struct MemberAddition {
   }
 
   private func withCause(_ error: EtcdError) async -> EtcdError {
-    guard error.is(.unhealthy), let absences = await session.examiner(through: invocation.etcd).look().absences()
+    guard error.is(.unhealthy),
+      let absences = await session.examiner(through: invocation.etcd).observe().unavailableVotersText()
     else { return error }
     return error.explained(
       cause: "\(absences); etcd rejects new members until the cluster is healthy",

@@ -70,8 +70,8 @@ extension Command {
     wordsMessage: "member ID is not provided",
     asking: { invocation in
       let id = try await invocation.member(at: 0)
-      let cluster = await invocation.session.examiner(through: invocation.etcd).look()
-      return cluster.loss(ofMember: id).map { "\($0). Remove the member?" }
+      let cluster = await invocation.session.examiner(through: invocation.etcd).observe()
+      return cluster.removalImpact(ofMember: id).map { "\($0). Remove the member?" }
     }
   ) { invocation in
     let id = try await invocation.member(at: 0)

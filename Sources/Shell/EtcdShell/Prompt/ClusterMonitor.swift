@@ -55,7 +55,7 @@ struct ClusterMonitor: Sendable {
     let learning = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
-      let observation = await examiner.look(.routine, after: pollCount % Self.pollsPerMetrics == 0 ? nil : last)
+      let observation = await examiner.observe(.readOnly, after: pollCount % Self.pollsPerMetrics == 0 ? nil : last)
       if session.connection != connection { break }
       report(notices.sentences(after: Diagnosis(observation)))
       noteNewest(of: observation.reached.map(\.revision))

@@ -23,7 +23,7 @@ extension Invocation {
     }
     guard error.isSilence, !session.node.isEmbedded else { return error }
     let examiner = session.examiner(through: etcd)
-    let seen = await CommandTimeout.$current.withValue(.seconds(1)) { await examiner.look(.load) }
+    let seen = await CommandTimeout.$current.withValue(.seconds(1)) { await examiner.observe(.statusOnly) }
     guard let voters = seen.voters, voters.areTooFew else { return error }
     return error.explained(
       cause: "no quorum: \(voters.shortage)",

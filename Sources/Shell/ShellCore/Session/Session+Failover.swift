@@ -18,7 +18,7 @@ extension Session {
     guard let remote, let roster = connection.roster, remote.roster == roster, let cluster = roster.cluster else {
       return
     }
-    roster.strangers = seen.strangers(to: cluster)
+    roster.strangers = seen.endpointsOutside(of: cluster)
     // The given endpoints may belong to several clusters.
     guard seen.clusterID == cluster.id else { return }
     await remote.use(oneOf: seen.bestEndpoints(without: roster.strangers))

@@ -57,7 +57,7 @@ struct MemberReplacement {
         remedy: "embedded nodes are named after their host, so use a peer URL with a different host name", at: words[1])
     }
     // Resume by name if possible, because the replacement gets a new ID.
-    let word = replacement.old.map(cluster.word(for:)) ?? words[0].text
+    let word = replacement.old.map(cluster.commandArgument(for:)) ?? words[0].text
     let original = ResumeCommand(command: .memberReplace, arguments: [word] + words.dropFirst().map(\.text))
     try await MemberReplacement(invocation: invocation, replacement: replacement, original: original).run(
       after: cluster)
@@ -230,7 +230,7 @@ struct MemberReplacement {
     var isAccepted = false
     return try await operation.wait(atMost: Self.membershipChangeTimeout) { cluster in
       guard let endpoint = cluster.endpointForChange(avoiding: member) else {
-        return cluster.absences() ?? "no member is responding"
+        return cluster.unavailableVotersText() ?? "no member is responding"
       }
       if isApplied(cluster) { return nil }
       if !isAccepted, interruption?.isSet == true { throw CancellationError() }
@@ -239,7 +239,7 @@ struct MemberReplacement {
         isAccepted = true
       } catch let error as EtcdError {
         if error.is(.unhealthy, .memberNotEnoughStarted) {
-          if let absences = cluster.absences(except: member) {
+          if let absences = cluster.unavailableVotersText(except: member) {
             return "\(absences); etcd rejects membership changes until the cluster is healthy"
           }
           return "etcd rejects membership changes until all members have been connected for five seconds"
@@ -273,7 +273,7 @@ struct MemberReplacement {
     func uniqueName(of member: Member) -> String {
       if member.id == new.id { return name }
       if member.name == name { return memberText(member.id) }
-      return cluster.word(for: member)
+      return cluster.commandArgument(for: member)
     }
     let initialCluster = cluster.members.map { (uniqueName(of: $0), $0.peerUrls) }
     let settings = StartSettings(name: name, peerURLs: new.peerUrls, cluster: initialCluster)
@@ -294,7 +294,9 @@ struct MemberReplacement {
     var previousIndex: UInt64?
     var member = new
     let last = try await operation.wait(for: new) { cluster in
-      guard let endpoint = cluster.endpointForChange() else { return cluster.absences() ?? "no member is responding" }
+      guard let endpoint = cluster.endpointForChange() else {
+        return cluster.unavailableVotersText() ?? "no member is responding"
+      }
       guard let listed = cluster.members.first(where: { $0.id == new.id }) else {
         throw ShellError(
           "the new \(name) has been removed meanwhile",

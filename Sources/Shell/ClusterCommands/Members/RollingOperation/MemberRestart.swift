@@ -63,11 +63,11 @@ private struct MemberRestart {
     try check(members, cluster)
     try await RollingOperation.run(plan(for: members, cluster), for: invocation, after: cluster) { operation in
       var done: [Member] = []
-      try await operation.forEachMember(members, acceptsPause: cluster.hasNoSpare) { remaining in
+      try await operation.forEachMember(members, acceptsPause: cluster.needsEveryVoter) { remaining in
         RollingOperation.ResumePoint(
           done: done.isEmpty ? nil : "restarted \(done.titles)",
           command: ResumeCommand(
-            command: .memberRestart, arguments: remaining.map(cluster.word(for:)), program: program))
+            command: .memberRestart, arguments: remaining.map(cluster.commandArgument(for:)), program: program))
       } step: { member, now in
         let isLast = done.count == members.count - 1
         let before = done.isEmpty ? "" : "restarted \(done.titles); "
@@ -98,7 +98,7 @@ private struct MemberRestart {
       }
     }
     plan.warnings += Diagnosis(cluster).restartWarnings
-    if cluster.hasNoSpare, members.contains(where: { !$0.isLearner && cluster.works($0) }) {
+    if cluster.needsEveryVoter, members.contains(where: { !$0.isLearner && cluster.works($0) }) {
       plan.warnings.append("the cluster needs every member for quorum, so it will be unavailable during each restart")
     }
     return plan
@@ -110,14 +110,14 @@ private struct MemberRestart {
       // Longest uptime first, so that repeating an interrupted command begins with the members not yet restarted.
       let startTime = { (member: Member) in cluster.probe(of: member)?.startTime ?? 0 }
       let started = cluster.members.filter { !$0.name.isEmpty }
-      return cluster.inTurn(started.sorted { (startTime($0), $0.name) < (startTime($1), $1.name) })
+      return cluster.inRollingOrder(started.sorted { (startTime($0), $0.name) < (startTime($1), $1.name) })
     }
     var members: [Member] = []
     for word in invocation.words[..<nameCount] {
       var named = cluster.members.filter { $0.id == UInt64(word.text, radix: 16) }
       if named.isEmpty { named = cluster.members.filter { $0.title == word.text } }
       guard named.count == 1 else {
-        let choices = cluster.members.map(cluster.word(for:)).joined(separator: ", ")
+        let choices = cluster.members.map(cluster.commandArgument(for:)).joined(separator: ", ")
         var remedy = "specify one of these members: \(choices)"
         if program.isEmpty { remedy += "; to run a program, put it after --" }
         throw ShellError.badArguments(
@@ -126,7 +126,7 @@ private struct MemberRestart {
       }
       if !members.contains(named[0]) { members.append(named[0]) }
     }
-    return cluster.inTurn(members)
+    return cluster.inRollingOrder(members)
   }
 
   private func check(_ members: [Member], _ cluster: Observation) throws {
@@ -146,13 +146,15 @@ private struct MemberRestart {
       try RollingOperation.checkNoAdditionIsPending(to: "restart members", cluster)
     }
     // A cluster of two would never regain quorum if its members could not reconnect.
-    if cluster.hasNoSpare, cluster.members.count > 1, let obstacle = cluster.objectionToBreakingLinks {
+    if cluster.needsEveryVoter, cluster.members.count > 1, let obstacle = cluster.objectionToBreakingLinks {
       throw RollingOperation.refusal(to: "restart members", because: obstacle, cluster)
     }
     // Members that are down are restarted first. That may make the later restarts safe, so those can't be judged yet.
     let checkable = members.allSatisfy(cluster.works) ? members[...] : members.prefix(1)
     for member in checkable {
-      guard let obstacle = cluster.obstacle(toTurnOf: member, acceptsPause: cluster.hasNoSpare) else { continue }
+      guard let obstacle = cluster.obstacle(toTakingDown: member, acceptsPause: cluster.needsEveryVoter) else {
+        continue
+      }
       throw RollingOperation.refusal(to: "restart \(member.title)", because: obstacle, cluster)
     }
   }

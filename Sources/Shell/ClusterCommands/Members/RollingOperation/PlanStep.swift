@@ -15,7 +15,9 @@ struct PlanStep {
 
   /// Mentions the leadership transfer that precedes this step if the member is the leader.
   func afterLeadershipTransfer(from member: Member?, in cluster: Observation) -> PlanStep {
-    guard let member, cluster.leads(member), cluster.heir(of: member, preferring: []) != nil else { return self }
+    guard let member, cluster.leads(member), cluster.nextLeader(after: member, preferring: []) != nil else {
+      return self
+    }
     return PlanStep("hand over the lead, and \(field)", plainly: "transfer leadership, then \(text)")
   }
 }

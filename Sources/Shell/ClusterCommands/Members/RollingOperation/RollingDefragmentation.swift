@@ -26,22 +26,24 @@ struct RollingDefragmentation {
       throw RollingOperation.refusal(to: "defragment", because: "no member is serving reads", cluster)
     }
     for member in plan.members {
-      guard let obstacle = cluster.obstacle(toTurnOf: member, acceptsPause: cluster.hasNoSpare) else { continue }
+      guard let obstacle = cluster.obstacle(toTakingDown: member, acceptsPause: cluster.needsEveryVoter) else {
+        continue
+      }
       throw RollingOperation.refusal(to: "defragment", because: obstacle, cluster)
     }
-    let defragmentation = RollingDefragmentation(plan, acceptsPause: cluster.hasNoSpare)
+    let defragmentation = RollingDefragmentation(plan, acceptsPause: cluster.needsEveryVoter)
     var operationPlan = RollingOperation.Plan(steps: defragmentation.steps(cluster), warnings: plan.warnings)
-    if cluster.hasNoSpare, !invocation.session.node.isEmbedded { operationPlan.warnings.append(pauseWarning) }
+    if cluster.needsEveryVoter, !invocation.session.node.isEmbedded { operationPlan.warnings.append(pauseWarning) }
     try await RollingOperation.run(operationPlan, for: invocation, after: cluster) { operation in
       try await defragmentation.run(on: operation, resumedBy: ResumeCommand(command: .defrag, flags: ["--rolling"]))
-      if !plan.leftOut.isEmpty { invocation.announce("not defragmented: \(plan.leftOut.titles)") }
+      if !plan.skippedMembers.isEmpty { invocation.announce("not defragmented: \(plan.skippedMembers.titles)") }
     }
     try checkIsComplete(plan, cluster)
   }
 
   /// Exit status 0 means that every member was defragmented, except for learners, which etcd can't defragment.
   private static func checkIsComplete(_ plan: DefragmentationPlan, _ cluster: Observation) throws(ShellError) {
-    let missed = plan.leftOut.filter { !$0.isLearner }
+    let missed = plan.skippedMembers.filter { !$0.isLearner }
     if missed.isEmpty { return }
     let isAnyUnreachable = missed.contains { [.unreachable, .unknown].contains(cluster.condition(of: $0)) }
     throw ShellError(
@@ -58,7 +60,7 @@ struct RollingDefragmentation {
       if let size = cluster.probe(of: member)?.size { text += " (\(sizeText(size)))" }
       steps.append(PlanStep(text).afterLeadershipTransfer(from: member, in: cluster))
     }
-    for member in plan.seemDone {
+    for member in plan.probablyDefragmented {
       steps.append(
         PlanStep(
           "leave \(member.title) as it is, if it is then as small as the others",
@@ -99,7 +101,7 @@ struct RollingDefragmentation {
           operation.resumePoint = resumePoint(
             "began defragmenting \(member.title), which will respond again when it finishes")
         }
-        throw Self.failure(error, of: before, word: cluster.word(for: member))
+        throw Self.failure(error, of: before, word: cluster.commandArgument(for: member))
       }
       done.append(member)
       operation.resumePoint = resumePoint()
@@ -114,11 +116,11 @@ struct RollingDefragmentation {
       plan.members, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() }, step: step)
 
     // Members that seemed to need no defragmentation can now be compared with one that has just had it.
-    let cluster = await operation.look()
-    let larger = plan.seemDone.filter {
+    let cluster = await operation.observe()
+    let larger = plan.probablyDefragmented.filter {
       !DefragmentationPlan.isAsSmall(cluster.probe(of: $0)?.size ?? .max, as: defragmentedSize)
     }
-    for member in plan.seemDone where !larger.contains(member) {
+    for member in plan.probablyDefragmented where !larger.contains(member) {
       let note = operation.invocation.sentence(
         "\(member.title) is as small already", plainly: "skipped \(member.title), which does not need defragmentation")
       operation.invocation.announce(note)

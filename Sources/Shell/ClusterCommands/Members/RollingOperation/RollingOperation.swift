@@ -186,8 +186,8 @@ final class RollingOperation: Sendable {
     while !remaining.isEmpty {
       self.resumePoint = resumePoint(remaining)
       // The order is decided anew each time, because the leader may have changed.
-      let member = await look().inTurn(remaining)[0]
-      let cluster = try await prepareToStop(member) { $0.obstacle(toTurnOf: member, acceptsPause: acceptsPause) }
+      let member = await observe().inRollingOrder(remaining)[0]
+      let cluster = try await prepareToStop(member) { $0.obstacle(toTakingDown: member, acceptsPause: acceptsPause) }
       try await step(member, cluster)
       remaining.removeAll { $0.id == member.id }
     }
@@ -212,7 +212,7 @@ final class RollingOperation: Sendable {
       } else {
         let processedIDs = state.withLock { $0.processedIDs }
         guard cluster.leads(member), let leader = cluster.leader,
-          let successor = cluster.heir(of: member, preferring: processedIDs)
+          let successor = cluster.nextLeader(after: member, preferring: processedIDs)
         else { return cluster }
         do throws(EtcdError) {
           _ = try await etcd.call(RPCs.moveLeader, .with { $0.targetID = successor.id }, at: leader.endpoint)
@@ -260,7 +260,7 @@ final class RollingOperation: Sendable {
 
   // MARK: Waiting
 
-  func look() async -> Observation { remember(await client.examiner.look(.routine)) }
+  func observe() async -> Observation { remember(await client.examiner.observe(.readOnly)) }
 
   private func remember(_ cluster: Observation) -> Observation {
     // After Ctrl-C, every request fails, which says nothing about the members.
@@ -284,7 +284,7 @@ final class RollingOperation: Sendable {
     var othersLastUp = start
     var progress = WaitProgress(on: invocation.console)
     while true {
-      let cluster = await look()
+      let cluster = await observe()
       try Task.checkCancellation()
       guard let reason = try await reasonToWait(cluster) else { return cluster }
       var note = reason
@@ -358,7 +358,7 @@ extension RollingOperation {
 
   static func refusal(to action: String, because obstacle: String, _ cluster: Observation) -> ShellError {
     var cause = obstacle
-    if let absences = cluster.absences() { cause += ": \(absences)" }
+    if let absences = cluster.unavailableVotersText() { cause += ": \(absences)" }
     return ShellError(
       "cannot \(action) now", cause: cause,
       remedy: remedyForUnhealthyCluster)

@@ -1,7 +1,7 @@
 /// The latencies of the requests to one member during a sampling window.
-package struct Waits: Sendable {
+package struct RequestLatencies: Sendable {
   /// The latencies of one kind of request, in seconds.
-  package struct Times: Sendable {
+  package struct Samples: Sendable {
     /// With fewer samples, a single stall of the machine could determine the median.
     private static let countForMedian = 8
     private static let countForSteadiness = 3
@@ -37,11 +37,11 @@ package struct Waits: Sendable {
   }
 
   /// Requests that the member serves from memory, which measure the round trip from this client.
-  var network = Times()
+  var network = Samples()
   /// Linearizable reads.
-  package var read = Times()
+  package var read = Samples()
   /// Requests that go through the Raft log.
-  package var write = Times()
+  package var write = Samples()
 
   /// The round trip between this client and the member; 0 if it wasn't measured.
   var clientRoundTrip: Double { network.minimum ?? 0 }
@@ -52,10 +52,10 @@ package struct Waits: Sendable {
 
 extension Observation {
   /// Nil if the member's latencies weren't sampled.
-  package func waits(at probe: Probe) -> Waits? { window?.latencies[probe.endpoint] }
+  package func latencies(at probe: Probe) -> RequestLatencies? { window?.latencies[probe.endpoint] }
 
-  func peerLatency(at probe: Probe) -> Double? { waits(at: probe)?.peerLatency }
+  func peerLatency(at probe: Probe) -> Double? { latencies(at: probe)?.peerLatency }
 
   /// The jitter of the requests that the member serves from memory; 0 if they weren't sampled.
-  func networkJitter(at probe: Probe) -> Double { waits(at: probe)?.network.jitter ?? 0 }
+  func networkJitter(at probe: Probe) -> Double { latencies(at: probe)?.network.jitter ?? 0 }
 }
