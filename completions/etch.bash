@@ -89,9 +89,9 @@ _etch() {
     log,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --limit --full --recursive --rev $everywhere"; fi ;;
     diff,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive $everywhere"; fi ;;
     revert,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --rev --recursive $everywhere"; fi ;;
     watch,*)
       if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive $everywhere"; fi ;;
     await,*)
@@ -243,7 +243,7 @@ _etch() {
     version,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     help,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended results recipes contexts time-travel files kubernetes fault-lab serving clusters incidents recovery etcd-tools metrics promises changes benchmarks'; fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks'; fi ;;
     set,*)
       if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index --dry-run --yes $everywhere"; fi ;;
     mk,*)

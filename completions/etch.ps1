@@ -50,8 +50,8 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'grep' { '--ignore-case --keys-only --prefix --recursive --rev' }
       'du' { '--count-only --sort --prefix --recursive --rev' }
       'log' { '--prefix --limit --full --recursive --rev' }
-      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --recursive --rev' }
-      'revert' { '--prefix --dry-run --yes --recursive --rev' }
+      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive' }
+      'revert' { '--prefix --dry-run --yes --rev --recursive' }
       'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive' }
       'await' { '--prefix --count --timeout --full --recursive --rev' }
       'lease revoke' { '--dry-run --yes' }
@@ -126,7 +126,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'check' { 'perf datascale v2store' }
       'bench' { 'put get watch txn' }
       'completion' { 'bash zsh fish powershell' }
-      'help' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 shell scripts unattended results recipes contexts time-travel files kubernetes fault-lab serving clusters incidents recovery etcd-tools metrics promises changes benchmarks' }
+      'help' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks' }
     }
   }
   "$found".Split(' ') | Where-Object { $_ -and $_.StartsWith($current) } | Select-Object -Unique
