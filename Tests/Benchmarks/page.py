@@ -25,7 +25,7 @@ Tests/Benchmarks/figures.py --etch .build/packages/bin/etch --etcd "$(.ci/newest
 ```"""
 
 METHOD = """\
-Each figure is the median of {rounds} rounds. The programs take turns, and each round verifies that the work was done. Values are
+Each figure is the median of {rounds} rounds. The programs alternate, and each round verifies that the work was done. Values are
 100 bytes long unless the row says otherwise. Both servers sync every write to disk before they acknowledge it."""
 
 NOTATION = """\
@@ -45,7 +45,7 @@ TABLES = {
     SHELL: "",
     MANY_KEYS: "These tests run against an etcd server. A separate script, `Tests/Benchmarks/scaling.py`, checks that each bulk "
                "command uses at most twelve times as much CPU for ten times as many keys. Some commands miss this target. "
-               "etcd's own CPU time often grows slightly faster than that, even with etcdctl, and it grows much faster when "
+               "etcd's own CPU time often grows slightly more than twelvefold, even with etcdctl, and far more when "
                "[reading history](time-travel.md#limits).",
     FAR: "These tests reach an etcd server through a relay that adds 50 ms to each round trip, without limiting bandwidth. Each "
          "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` commands.",

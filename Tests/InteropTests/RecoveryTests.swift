@@ -127,7 +127,7 @@ import Testing
   @Test("A name that selects nothing is an error, and not a restore")
   func nothingSelected() async throws {
     for (line, reason) in [
-      ("import b.db /app", "has no key at or below /app"), ("import b.db ''", "a key name to import is empty"),
+      ("import b.db /app", "has no key at or below /app"), ("import b.db ''", "one of the key arguments is empty"),
       ("diff /app --with b.db", "neither side has a key"), ("import context:none", "no context none"),
       ("import .", "is not the data folder of a member"),
     ] {

@@ -162,7 +162,7 @@ extension ConnectionFailure {
   private init(refusedWith tls: TLSSetup) {
     guard let own = tls.ownCertificate else {
       self.init(
-        cause: "the server requires a client certificate, but none was given",
+        cause: "the server requires a client certificate, but none was specified",
         remedy: "use --cert and --key to specify a client certificate signed by a CA that the server trusts")
       return
     }

@@ -51,13 +51,15 @@ extension EtcdError {
     let proxy = "the proxy at \(facts.endpoint)"
     func unanswered(_ cause: String, _ remedy: String) -> EtcdError {
       EtcdError(
-        code, "\(proxy) got no answer from etcd", cause: "\(cause) (HTTP status \(status))",
+        code, "\(proxy) got no answer from etcd", plainly: "\(proxy) received no response from etcd",
+        cause: "\(cause) (HTTP status \(status))",
         remedy: (facts.isWrite ? "check whether the write was applied before retrying; " : "") + remedy)
     }
     return switch status {
     case 502:
       unanswered(
-        "the proxy's connection to the member failed or broke", "check the proxy's log and the members behind the proxy"
+        "the proxy could not connect to the member, or lost its connection",
+        "check the proxy's log and the members behind the proxy"
       )
     case 503:
       unanswered("none of the members behind the proxy is up", "check the proxy's log and the members behind the proxy")
@@ -69,15 +71,17 @@ extension EtcdError {
       // The code and the last words are those of etcd's own refusal, by which callers know to send less.
       EtcdError(
         .invalidArgument, "\(proxy) refused the call: request is too large",
+        plainly: "\(proxy) rejected the request because it is too large",
         cause: "the request exceeds the proxy's size limit (HTTP status 413); nothing was applied",
         remedy: "use smaller values or transactions, or raise the proxy's limit (client_max_body_size in nginx)")
     case 429:
       EtcdError(
-        code, "\(proxy) refused the call", cause: "the proxy's rate limit was exceeded (HTTP status 429)",
+        code, "\(proxy) refused the call", plainly: "\(proxy) rejected the request",
+        cause: "the proxy's rate limit was exceeded (HTTP status 429)",
         remedy: "try again later")
     case 401, 403:
       EtcdError(
-        code, "\(facts.endpoint) refused the call",
+        code, "\(facts.endpoint) refused the call", plainly: "\(facts.endpoint) rejected the request",
         cause: "the request was rejected by a server other than etcd (HTTP status \(status))",
         remedy: "if the endpoint is a proxy, check its access rules; otherwise use the client URL of an etcd server")
     default: nil
@@ -88,6 +92,7 @@ extension EtcdError {
   static func unanswered(_ facts: CallFacts) -> EtcdError {
     EtcdError(
       .deadlineExceeded, "no answer from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
+      plainly: "no response from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
       remedy: (facts.isWrite ? "check whether the write was applied before retrying; " : "")
         + "allow more time with --command-timeout")
   }
@@ -109,7 +114,7 @@ extension EtcdError {
     switch facts.user {
     case _ where self.is(.userEmpty):
       return explained(
-        cause: "authentication is enabled at \(facts.endpoint), but no user was given",
+        cause: "authentication is enabled at \(facts.endpoint), but no user was specified",
         remedy: "log in with --user NAME[:PASSWORD]")
     case let user? where self.is(.authFailed):
       return explained(
@@ -189,13 +194,14 @@ extension EtcdError {
       "the authentication token is no longer valid: it expired, or the server was restarted", "try again"
     ),
     memberNotEnoughStarted.message: (
-      "after this change, too few members would be running to form a quorum", "start the members that are down first"
+      "after this change, too few members would be running to form a quorum",
+      "start the stopped members, then try again"
     ),
     notSupportedForLearner.message: (
       "the member is a learner, which only supports serializable reads",
       "use a voting member's endpoint, or promote the learner with `member promote`"
     ),
-    tooManyRequests.message: ("the server has too many unapplied requests", "try again later"),
+    tooManyRequests.message: ("too many committed requests are waiting to be applied on the server", "try again later"),
     stopped.message: (
       "the member is shutting down", "try again, or list more members in --endpoints so that etch can fail over"
     ),

@@ -34,7 +34,9 @@ public final class RemoteEtcd: Etcd {
   /// - Parameter shared: another client's dialer, which knows the endpoints that the user has given.
   init(_ configuration: Configuration, sharing shared: MemberDialer?) throws(EtcdError) {
     guard !configuration.endpoints.isEmpty else {
-      throw EtcdError(.invalidArgument, "no endpoint is given", remedy: "specify an endpoint with --endpoints")
+      throw EtcdError(
+        .invalidArgument, "no endpoint is given", plainly: "no endpoint was specified",
+        remedy: "specify an endpoint with --endpoints")
     }
     var parsed: [Endpoint] = []
     for text in configuration.endpoints {

@@ -89,7 +89,7 @@ final class TLSSetup: Sendable {
     if options?.skipsVerification != true, let trusted = contents.authorities {
       verifier = CertificateVerifier(of: "the server", for: .serverAuth, trusting: trusted)
       verifier?.host = expectedName(of: endpoint)
-      verifier?.remedyForHost = "use one of the certificate's names in the endpoint or with --server-name"
+      verifier?.remedyForHost = "use a host name that the certificate lists, in the endpoint or with --server-name"
     }
     target.tls = TLSSide(http == .two ? contents.context : TLSSetup.made(configuration), verifier: verifier)
     target.serverHostname = nameToSend(to: endpoint)
@@ -191,8 +191,12 @@ final class TLSSetup: Sendable {
       configuration.certificateChain = ownChain.map { .certificate($0) }
       configuration.privateKey = .privateKey(key)
     case (nil, nil): break
-    case (_?, nil): throw incomplete("a certificate was given without its key", "specify the private key with --key")
-    case (nil, _?): throw incomplete("a key was given without its certificate", "specify the certificate with --cert")
+    case (_?, nil):
+      throw incomplete(
+        "a client certificate was specified without its private key", "specify the private key with --key")
+    case (nil, _?):
+      throw incomplete(
+        "a private key was specified without its client certificate", "specify the certificate with --cert")
     }
     do {
       let context = try NIOSSLContext(configuration: configuration)

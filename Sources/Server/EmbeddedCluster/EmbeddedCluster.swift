@@ -22,7 +22,9 @@ public final class EmbeddedCluster: Sendable {
     /// Opens these ports. Required if there are any URLs.
     public var openPorts: @Sendable (EtcdNode, [String]) async throws(EtcdError) -> ClusterPorts = {
       _, urls throws(EtcdError) in
-      throw EtcdError(.unimplemented, "nothing can listen on \(urls.joined(separator: ", "))")
+      throw EtcdError(
+        .unimplemented, "nothing can listen on \(urls.joined(separator: ", "))",
+        plainly: "cannot listen on \(urls.joined(separator: ", "))")
     }
 
     public init(nodeCount: Int, folder: String? = nil) {
@@ -66,6 +68,7 @@ public final class EmbeddedCluster: Sendable {
     if found == nil, try folder.holdsSingleNode() {
       throw EtcdError(
         .failedPrecondition, "\(folder.path) holds the data of a single node",
+        plainly: "\(folder.path) is the data directory of a single node, not of a cluster",
         remedy: "omit --nodes, or use a different data directory")
     }
     let names = found ?? (1...configuration.nodeCount).map { "node-\($0)" }

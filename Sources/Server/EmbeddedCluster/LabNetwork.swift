@@ -185,7 +185,11 @@ public final class LabNetwork: Sendable {
       }
     }
     runtime.after(timeout) {
-      answer.give(.failure(EtcdError(.deadlineExceeded, "\(name) does not answer within \(timeout)")))
+      answer.give(
+        .failure(
+          EtcdError(
+            .deadlineExceeded, "\(name) does not answer within \(timeout)",
+            plainly: "\(name) did not respond within \(timeout)")))
     }
     send(
       Parcel { [self] node in

@@ -23,7 +23,7 @@ public final class MetricsRouter: CallRouter {
     self.calls = calls
     self.measuresTime = measuresTime
     let requests = metrics.counters(
-      "etcd_server_client_requests_total", "Calls, by the API version that the client names.",
+      "etcd_server_client_requests_total", "The number of client requests, by client API version.",
       labels: ["client_api_version", "type"])
     self.requests = requests
     unknownUnary = requests["unknown", "unary"]
@@ -70,7 +70,7 @@ private struct CallMetrics {
       "grpc_server_started_total", "Calls that have begun.", labels: Self.labels)
     handled = metrics.counters(
       "grpc_server_handled_total",
-      "Calls that have ended, by status.",
+      "The number of completed gRPC calls, by status code.",
       labels: ["grpc_code"] + Self.labels)
     received = metrics.counters(
       "grpc_server_msg_received_total", "Messages from clients.",
@@ -81,7 +81,7 @@ private struct CallMetrics {
       measuresTime
       ? metrics.histograms(
         "grpc_server_handling_seconds",
-        "The time from the start of a call to its end. Only with --metrics extensive.",
+        "The duration of gRPC calls. Requires --metrics extensive.",
         labels: Self.labels, bounds: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10])
       : nil
     receivedBytes = metrics.counter(

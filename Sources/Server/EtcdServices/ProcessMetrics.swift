@@ -37,7 +37,7 @@ public enum ProcessMetrics {
   #if os(Linux)
     private static func registerFromProc(in metrics: MetricRegistry) {
       for (name, help) in [
-        ("process_open_fds", "Files and sockets that are open."),
+        ("process_open_fds", "The number of open file descriptors."),
         ("os_fd_used", "The same as process_open_fds."),
       ] {
         metrics.computed(.gauge, name, help) { Double(openDescriptors().count) }

@@ -125,7 +125,7 @@ final class HTTPConnection: ChannelInboundHandler {
     self.context = context
     guard case .idle = state else {
       timer = context.eventLoop.assumeIsolated().scheduleTask(in: timeout) { [weak self] in
-        self?.fail(PeerFailure("it accepted the connection, but did not complete the TLS handshake"))
+        self?.fail(PeerFailure("the peer accepted the connection, but did not complete the TLS handshake"))
       }
       return
     }

@@ -19,7 +19,7 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
   }
 
   static let closed = PeerFailure("the connection was closed")
-  static let silent = PeerFailure("no answer in time")
+  static let silent = PeerFailure("timed out waiting for a response")
 
   init(_ error: any Error) {
     switch error {
@@ -33,7 +33,7 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
     case let error as IOError:
       let text = String(cString: strerror(error.errnoCode)).lowercased()
       self.init(text, isRefusal: error.errnoCode == ECONNREFUSED)
-    case ChannelError.connectTimeout: self.init("no answer to the connection in time")
+    case ChannelError.connectTimeout: self.init("the connection attempt timed out")
     case let refusal as CertificateRefusal:
       self.init("\(refusal.cause); \(refusal.remedy)")
       isAboutCertificate = true

@@ -30,27 +30,27 @@ struct PeerMetrics: Sendable {
     }
     activePeers = gauges("active_peers", "1 for each peer that is connected.", "Local", "Remote")
     disconnectedPeers = counters(
-      "disconnected_peers_total", "Times that the connection to a peer was lost.", "Local", "Remote")
-    sentBytes = counters("peer_sent_bytes_total", "Bytes of messages to each peer.", "To")
-    receivedBytes = counters("peer_received_bytes_total", "Bytes of messages from each peer.", "From")
+      "disconnected_peers_total", "The number of times that the connection to a peer was lost.", "Local", "Remote")
+    sentBytes = counters("peer_sent_bytes_total", "The number of bytes sent to each peer.", "To")
+    receivedBytes = counters("peer_received_bytes_total", "The number of bytes received from each peer.", "From")
     sentFailures = counters("peer_sent_failures_total", "Failures to send to a peer.", "To")
     receivedFailures = counters(
       "peer_received_failures_total", "Failures to read from a peer.", "From")
     roundTripTimes = times(
-      "peer_round_trip_time_seconds", "The time until a peer answers a probe.", "To",
+      "peer_round_trip_time_seconds", "The round-trip time to each peer.", "To",
       .doubling(from: 0.0001, count: 16))
 
     let long = [Double].doubling(from: 0.1, count: 10)
     snapshotsSent = counters("snapshot_send_success", "Snapshots sent successfully to a peer.", "To")
     snapshotsBeingSent = gauges("snapshot_send_inflights_total", "Snapshots being sent to a peer.", "To")
-    snapshotSendFailures = counters("snapshot_send_failures", "Snapshots that could not be sent.", "To")
+    snapshotSendFailures = counters("snapshot_send_failures", "The number of snapshots that could not be sent.", "To")
     snapshotSendTimes = times(
       "snapshot_send_total_duration_seconds", "The time to send a snapshot to a peer.", "To", long)
     snapshotsReceived = counters("snapshot_receive_success", "Snapshots received successfully.", "From")
     snapshotsBeingReceived = gauges(
       "snapshot_receive_inflights_total", "Snapshots being received.", "From")
     snapshotReceiveFailures = counters(
-      "snapshot_receive_failures", "Snapshots that could not be received.", "From")
+      "snapshot_receive_failures", "The number of snapshots that could not be received.", "From")
     snapshotReceiveTimes = times(
       "snapshot_receive_total_duration_seconds", "The time to receive a snapshot.", "From", long)
   }

@@ -51,8 +51,8 @@ extension PeerQuestion {
       }
     } catch {}
     throw EtcdError(
-      .internal, "the member's answer cannot be read",
-      cause: "it answered \(request.path) with: \(response.text.prefix(200))",
+      .internal, "the member's answer cannot be read", plainly: "the member sent an invalid response",
+      cause: "the response to \(request.path) was: \(response.text.prefix(200))",
       remedy: "check that this is the peer URL of an etcd member")
   }
 
@@ -78,7 +78,9 @@ extension PeerQuestion {
     if text == "not a primary lessor" { return .notLeader }
     if text == EtcdError.memberStarting.message { return .memberStarting }
     if text.hasPrefix("etcdserver: ") { return EtcdError(.failedPrecondition, text) }
-    return EtcdError(.unavailable, "the member refuses to answer", cause: "it answered \(request.path) with: \(text)")
+    return EtcdError(
+      .unavailable, "the member refuses to answer", plainly: "the member rejected the request",
+      cause: "the response to \(request.path) was: \(text)")
   }
 }
 

@@ -126,6 +126,7 @@ public struct ClientPorts: Sendable {
     guard let url = try? EtcdURL(first), let next = url.atPort(after: number) else {
       throw EtcdError(
         .invalidArgument, "there is no port for node \(number + 1) after \(first)",
+        plainly: "cannot derive a port for node \(number + 1) from the address \(first)",
         remedy: "specify an address for each node, separated by commas")
     }
     return [next]

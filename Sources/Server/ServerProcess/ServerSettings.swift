@@ -150,7 +150,7 @@ struct ServerSettings: Sendable {
     if let number = Int64(retention), number >= 0 {
       // A time beyond 10,000 years overflows.
       if mode != "revision", number > 87_660_000 {
-        throw .refusal("error parsing CompactionRetention: the time is too long")
+        throw .refusal("error parsing CompactionRetention: the retention period exceeds 10,000 years")
       }
       return number == 0 ? .off : mode == "revision" ? .revision(number) : .periodic(.seconds(number * 3600))
     }
@@ -167,7 +167,8 @@ struct ServerSettings: Sendable {
     }
     if duration < .zero {
       throw .refusal(
-        "error parsing CompactionRetention: the time is negative", remedy: "use a positive duration such as 1h")
+        "error parsing CompactionRetention: the retention period must not be negative",
+        remedy: "use a positive duration such as 1h")
     }
     return duration == .zero ? .off : .periodic(duration)
   }

@@ -11,7 +11,7 @@ extension Command {
     details: """
       Lists directories with their key counts and sizes, and shows the selected value beside the list. You can filter,
       sort, edit, delete, copy and restore keys, and view their history and leases. Press ? for the keyboard shortcuts
-      and q to quit. The prompt then suggests a command for the selected key; press the Right arrow to accept it.
+      and q to quit. After you quit, etch suggests a command for the selected key; press the Right arrow to accept it.
 
       Only the entries on the screen are read, so browsing stays fast with millions of keys. The size of a large
       directory is estimated from its first keys. Sorting (press s) reads every value in the directory and shows exact

@@ -187,7 +187,7 @@ struct Plan: Sendable {
 
   private func showRemarks(of summary: ChangeSet.Summary) {
     for (keys, remark) in [
-      (summary.withoutLease, "these keys have no lease now, because their original lease no longer exists"),
+      (summary.withoutLease, "these keys were written without a lease, because their lease expired or was revoked"),
       (summary.leftOut, "skipped"),
     ]
     where keys.count > 0 {

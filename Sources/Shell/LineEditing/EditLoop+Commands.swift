@@ -8,29 +8,29 @@ private let unchanged = UInt8(CC_NORM)
 
 extension EditLoop {
   func addFunctions() {
-    add("etch-return", "Enter the line, or start a new one when it is not complete") { line, _ in
+    add("etch-return", "Run the command, or insert a newline if it is incomplete") { line, _ in
       EditLoop.of(line!).enter()
     }
     add("etch-complete", "Complete the word before the cursor") { line, _ in EditLoop.of(line!).complete() }
     add("etch-clear-screen", "Clear the screen") { line, _ in EditLoop.of(line!).clearScreen() }
-    add("etch-accept-suggestion", "Take the suggested rest of the line") { line, _ in
+    add("etch-accept-suggestion", "Accept the suggestion") { line, _ in
       EditLoop.of(line!).acceptSuggestion()
     }
     add("etch-next-char", "Move right one character") { line, _ in EditLoop.of(line!).move { _, _ in 1 } }
-    add("etch-line-start", "Move to the start of this line of the entry") { line, _ in
+    add("etch-line-start", "Move to the start of the current line") { line, _ in
       EditLoop.of(line!).move { text, cursor in (text[..<cursor].lastIndex(of: "\n") ?? -1) + 1 - cursor }
     }
-    add("etch-line-end", "Move to the end of this line of the entry") { line, _ in
+    add("etch-line-end", "Move to the end of the current line") { line, _ in
       EditLoop.of(line!).move { text, cursor in (text[cursor...].firstIndex(of: "\n") ?? text.count) - cursor }
     }
-    add("etch-next-word", "Move right one word, or take one of the suggested rest") { line, _ in
+    add("etch-next-word", "Move right one word, or accept one word of the suggestion") { line, _ in
       EditLoop.of(line!).nextWord()
     }
-    add("etch-insert-paste", "Insert what was pasted") { line, _ in EditLoop.of(line!).insertPaste() }
-    add("etch-prev-history", "Show the previous entry that begins with what is before the cursor") { line, _ in
+    add("etch-insert-paste", "Insert the pasted text") { line, _ in EditLoop.of(line!).insertPaste() }
+    add("etch-prev-history", "Show the previous command that starts with the typed text") { line, _ in
       EditLoop.of(line!).showHistory(by: -1)
     }
-    add("etch-next-history", "Show the next entry that begins with what was before the cursor") { line, _ in
+    add("etch-next-history", "Show the next command that starts with the typed text") { line, _ in
       EditLoop.of(line!).showHistory(by: 1)
     }
     add("etch-search-prev", "Search the history backward") { line, _ in EditLoop.of(line!).searchHistory(backward: true)
@@ -50,12 +50,12 @@ extension EditLoop {
       EditLoop.of(line!).repeatViSearch(reversed: true)
     }
     add("etch-vi-redo", "Repeat the last change") { line, _ in EditLoop.of(line!).repeatChange() }
-    add("etch-last-word", "Insert the last word of the previous entry") { line, _ in
+    add("etch-last-word", "Insert the last argument of the previous command") { line, _ in
       EditLoop.of(line!).insertLastWord()
     }
     add("etch-last-character", "Move to the last character") { line, _ in EditLoop.of(line!).moveToLastCharacter() }
     add("etch-undo", "Undo the last change") { line, _ in EditLoop.of(line!).undo() }
-    add("etch-edit-line", "Edit the line in another program") { line, _ in EditLoop.of(line!).editElsewhere() }
+    add("etch-edit-line", "Edit the line in an external editor") { line, _ in EditLoop.of(line!).editElsewhere() }
     add("etch-suspend", "Suspend the program") { line, _ in EditLoop.of(line!).suspend() }
   }
 

@@ -313,7 +313,7 @@ final class EditLoop {
     while let key = decoder.next() { keys.append(key) }
     if keys.contains(.scalar("\u{3}")) { return false }
     if keys.contains(where: { $0 != .scalar("\n") && $0 != .scalar("\r") }) {
-      SystemCalls.write("what was typed before this question is ignored\r\n", to: output)
+      SystemCalls.write("ignoring input that was typed before this question appeared\r\n", to: output)
     }
     return true
   }

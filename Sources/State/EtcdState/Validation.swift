@@ -39,7 +39,7 @@ extension TxnRequest {
     let count = max(compare.count, success.count, failure.count)
     if count > limit {
       throw .tooManyOps.explained(
-        cause: "the transaction has \(count) compares or operations, but at most \(limit) are allowed",
+        cause: "the transaction has \(count) comparisons or operations, but at most \(limit) are allowed",
         remedy: "split the transaction")
     }
     for compare in compare where compare.key.isEmpty { throw .emptyKey }

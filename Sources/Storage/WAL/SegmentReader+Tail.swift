@@ -29,12 +29,12 @@ extension SegmentReader {
   /// - Parameter step: the result of ``next()`` at the current offset: `.end` or `.damage`.
   mutating func tail(after step: Step) throws(DiskError) -> Tail {
     let remains = try remains()
-    if remains == .laterBatch { return .damage("a later batch follows, so this record was complete once") }
+    if remains == .laterBatch { return .damage("the record is unreadable, and later writes follow it") }
     let sectorEnd = min(size, (offset / Self.sectorSize + 1) * Self.sectorSize)
     let sector = try bytes(offset..<sectorEnd)
     guard case .damage(let what) = step else {
       guard sector.allSatisfy({ $0 == 0 }) else {
-        return .damage("a record's length is missing in the middle of a sector")
+        return .damage("the record's length field is zero, but more data follows")
       }
       return remains == .bytes ? .torn : .nothing
     }
@@ -44,7 +44,7 @@ extension SegmentReader {
       let header = sector.dropFirst(Frame.lengthSize).prefix(length)
       let stored = header.withUnsafeBytes { StoredRecord($0, isPrefix: true) }
       guard let stored, stored.payload.isEmpty || stored.payload.upperBound == length else {
-        return .damage("the record's length contradicts its content")
+        return .damage("the record's length field does not match its content")
       }
     }
     let end = offset + Frame.lengthSize + length + padding

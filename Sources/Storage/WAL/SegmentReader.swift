@@ -48,7 +48,7 @@ struct SegmentReader {
       if field == 0 { return .end }
       guard let (length, padding) = Frame.decodeLength(field) else { return .damage("the record's length is invalid") }
       guard length <= size - offset - Frame.lengthSize - padding else {
-        return .damage("the record ends beyond the file")
+        return .damage("the record extends past the end of the file")
       }
       let start = try load(offset + Frame.lengthSize, length)
       let stored = window.withUnsafeBytes { StoredRecord(UnsafeRawBufferPointer(rebasing: $0[start..<start + length])) }
@@ -56,7 +56,7 @@ struct SegmentReader {
       let payload = window[start + stored.payload.lowerBound..<start + stored.payload.upperBound]
       if kind == .checksum {
         guard !isChained || chain.value == stored.checksum else {
-          return .damage("its checksum doesn't continue the previous one")
+          return .damage("the stored checksum does not match the preceding records")
         }
         chain = CRC32C(continuing: stored.checksum)
         isChained = true
@@ -64,7 +64,7 @@ struct SegmentReader {
       } else {
         var continued = chain
         continued.update(payload)
-        guard continued.value == stored.checksum else { return .damage("its checksum is wrong") }
+        guard continued.value == stored.checksum else { return .damage("the record's checksum is wrong") }
         chain = continued
         isChained = true
       }

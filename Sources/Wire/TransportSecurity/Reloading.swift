@@ -28,7 +28,7 @@ final class Reloading<Value: Sendable>: Sendable {
   /// - Throws: an error that names the file that can't be used.
   init(
     _ kind: String, _ files: [String?], _ logger: Logger,
-    onFailure consequence: String = "still using the previous ones",
+    onFailure consequence: String = "still using the previously loaded files",
     read: @escaping @Sendable () throws(EtcdError) -> Value
   ) throws(EtcdError) {
     self.files = files.compactMap { $0 }

@@ -61,7 +61,7 @@ struct TLSMaterial: Sendable {
       return (configuration, try NIOSSLContext(configuration: configuration))
     } catch {
       throw unfit(
-        "\(keyFile) is not the key of the certificate in \(certificateFile)",
+        "\(keyFile) does not match the certificate in \(certificateFile)",
         "specify a matching certificate and private key")
     }
   }

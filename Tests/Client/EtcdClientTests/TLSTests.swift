@@ -41,7 +41,7 @@ struct TLSTests {
     #expect(await put(known) == nil)
 
     let none = await put(try client(server.clientURL))
-    #expect(none?.cause == "the server requires a client certificate, but none was given")
+    #expect(none?.cause == "the server requires a client certificate, but none was specified")
     #expect(
       none?.remedy == "use --cert and --key to specify a client certificate signed by a CA that the server trusts")
     #expect(none?.connectionProblem == .certificate)

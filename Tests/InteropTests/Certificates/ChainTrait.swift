@@ -76,7 +76,8 @@ struct ChainTrait: Sendable {
         chain.path[0].isTrusted = true
         chain.lateChanges.append((0, { ($0.issuer, $0.signer) = ($0.subject, $0.key) }))
       }),
-    Self("forged") { $0.isForged = true }.refused(at: .shown, "the CA of that name on this side has a different key"),
+    Self("forged") { $0.isForged = true }.refused(
+      at: .shown, "local CA certificate with that name has a different key"),
     Self("revoked") { $0.isRevoked = true }.refused(at: .shown, "is revoked (serial 01"),
     Self("revoked and shown", at: .root) { ($0.isRevoked, $0.isShown) = (true, true) }.refused("'root' is revoked"),
     Self("an expired twin", at: .authorities, chain: { $0.twins.append(($1, { $0.notAfter = Date() - 3600 })) }),

@@ -195,10 +195,10 @@ import Testing
     arguments: [
       ("nonsense", "the token type is unknown"), ("", "the token type is unknown"),
       ("jwt", "sign-method is missing"), ("jwt,sign-method=none", "unknown sign-method none"),
-      ("jwt,sign-method=RS256", "neither priv-key nor pub-key is given"),
+      ("jwt,sign-method=RS256", "neither priv-key nor pub-key is specified"),
       ("jwt,sign-method=HS256", "priv-key is missing or empty"),
       ("jwt,sign-method=HS256,ttl=soon", "ttl=soon is not a valid duration"),
-      ("jwt,sign-method=HS256,sign-method=HS256", "sign-method is given twice"),
+      ("jwt,sign-method=HS256,sign-method=HS256", "sign-method is specified twice"),
       ("jwt,HS256", "\"HS256\" is not of the form name=value"),
     ])
   func badOptions(option: String, cause: String) throws {

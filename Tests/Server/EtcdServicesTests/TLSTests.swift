@@ -204,7 +204,7 @@ struct TLSTests {
         }
       }
       try await refused(
-        allowed(), tls(), error: "the server requires a client certificate, but none was given",
+        allowed(), tls(), error: "the server requires a client certificate, but none was specified",
         logged: "the client sent no certificate")
       try await refused(
         allowed(), tls(certificates.expiredClient),
@@ -290,7 +290,7 @@ struct TLSTests {
     try folder.write("half a certif", to: "cert.pem")
     #expect(try await put(secured.url, tls(certificates.client)) == nil)
     try await secured.log.wait(
-      for: "warning failed to reload TLS files; still using the previous ones error=cannot use "
+      for: "warning failed to reload TLS files; still using the previously loaded files error=cannot use "
         + "'\(folder.file("cert.pem"))': the file contains no certificate in PEM format")
     // A revocation doesn't wait for the renewal.
     #expect(try await put(secured.url, tls(certificates.revokedClient)) == nil)
@@ -351,7 +351,7 @@ struct TLSTests {
         == "cannot use '\(server.certificate)': the file contains a certificate, but no private key")
     #expect(
       problem(settings(.init(certificate: server.certificate, key: certificates.client.key)))
-        == "the TLS options are invalid: \(certificates.client.key) is not the key of the certificate in "
+        == "the TLS options are invalid: \(certificates.client.key) does not match the certificate in "
         + server.certificate)
     #expect(
       problem(mutual { $0.revocationFile = server.certificate })

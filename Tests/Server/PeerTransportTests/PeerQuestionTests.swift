@@ -91,7 +91,8 @@ struct PeerQuestionTests {
       guard case .failure(let error) = try await ask(one, member, .versions, timeout: timeout) else { return nil }
       return error.cause
     }
-    #expect(try await cause(2, .milliseconds(100)) == "http://127.0.0.1:\(silent.port): no answer in time")
+    #expect(
+      try await cause(2, .milliseconds(100)) == "http://127.0.0.1:\(silent.port): timed out waiting for a response")
     #expect(try await cause(3, .seconds(9)) == "http://127.0.0.1:\(dead): connection refused")
     #expect(try await cause(4, .seconds(9)) == "its peer URLs are not known")
   }

@@ -225,14 +225,14 @@ struct ConfigFileTests {
       ("# a\nETCD_NAME=a\nETCD_DATA_DIR=b", "etcd.yml:2:1: the file has environment variables instead of YAML"),
       ("name: a\u{1}", "etcd.yml:1:8: control characters (1) aren't allowed"),
       ("name: 'a' b", "etcd.yml:1:11: expected a key: check the indentation, and that nothing follows a closing quote"),
-      ("just words", "etcd.yml:1:1: expected keys and values"),
-      ("- a", "etcd.yml:1:1: expected keys and values"),
-      ("name a", "etcd.yml:1:1: expected keys and values"),
+      ("just words", "etcd.yml:1:1: expected a YAML mapping of settings"),
+      ("- a", "etcd.yml:1:1: expected a YAML mapping of settings"),
+      ("name a", "etcd.yml:1:1: expected a YAML mapping of settings"),
       ("name: a\nwords", "etcd.yml:2:1: expected a colon and a space after the key words"),
       ("name: a\n---\nname: b", "etcd.yml:3:1: only one document is supported"),
       (
         "client-transport-security: a",
-        "etcd.yml:1:28: expected the keys of client-transport-security, indented below it"
+        "etcd.yml:1:28: client-transport-security must be a mapping; indent its settings on the following lines"
       ),
       ("name:\n  first: a", "etcd.yml:2:3: name takes one value, not a mapping"),
     ])
@@ -292,7 +292,8 @@ struct ConfigFileTests {
   func repeated() throws {
     let (values, warnings) = try read("name: a\nname: !!str 007")
     #expect(values["name"] == "007")
-    #expect(warnings == ["ignored key in the configuration file, because it is given again below name etcd.yml:1:1"])
+    #expect(
+      warnings == ["ignored key in the configuration file, because it is repeated later in the file name etcd.yml:1:1"])
   }
 
   @Test(

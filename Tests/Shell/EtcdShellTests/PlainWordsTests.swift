@@ -25,7 +25,7 @@ struct PlainWordsTests {
       ("lease grant abc", "abc is not a valid TTL; use seconds (60) or a duration (1m30s)"),
       ("lease revoke xyz", "xyz is not a valid lease ID; use `lease list` to see the IDs"),
       ("put a 1 --lease xyz", "xyz is not a valid lease ID; use `lease list` to see the IDs"),
-      ("elect seat", "elect needs a proposal to campaign with, or -l to observe the election"),
+      ("elect seat", "elect needs a proposal argument, or -l to observe the election"),
       ("get a --limit x", "invalid value \"x\" for --limit"), ("member remove xyz", "xyz is not a valid member ID"),
       ("put zz 1 --if-absent", "zz already exists"), ("update other 1", "key other not found"),
       ("set zz 2 --swap-with-value 3", "expected 3, but found 1"), ("watch", "watch needs a key"),

@@ -192,7 +192,8 @@ struct TimeTravelTests {
     #expect(try await shell.contents() == ["a": "1"])
     #expect(try await shell.run("revert --prefix '' --rev 4") == "1 key reverted to revision 4\n")
     #expect(
-      shell.captured.sink.errors == "these keys have no lease now, because their original lease no longer exists: b\n")
+      shell.captured.sink.errors
+        == "these keys were written without a lease, because their lease expired or was revoked: b\n")
     #expect(try await shell.contents() == ["a": "1", "b": "1"])
     #expect(try await shell.run("revert --prefix '' --rev 4") == "nothing is different from revision 4\n")
     await shell.captured.session.end()

@@ -145,7 +145,7 @@ import Testing
     log.close()
     try zeros.withUnsafeBytes { try disk.open(disk.paths[0], .update).write($0, at: start) }
     let error = #expect(throws: LogError.self) { try payloads(disk) }
-    #expect("\(String(describing: error))".contains("a later batch follows"))
+    #expect("\(String(describing: error))".contains("later writes follow it"))
   }
 
   @Test("A bit flipped in the last batch is reported, unless the batch has a missing sector")

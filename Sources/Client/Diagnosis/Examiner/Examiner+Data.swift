@@ -54,7 +54,8 @@ extension Examiner {
     if hasSpaceProblem { observation.contents = await attempt(.contents) { try await Contents(of: etcd) } }
     if observation.contents?.isComplete == false {
       let limit = sizeText(Contents.bytesMax)
-      window.omissions.append(Omission(.contents, "this check reads at most \(limit); use `du` to measure all keys"))
+      window.omissions.append(
+        Omission(.contents, "this check reads at most \(limit) of data; use `du` to measure all keys"))
     }
     if hasSpaceProblem || Self.isBusy(source, during: window) {
       window.churn = await attempt(.churn) { try await churn(at: source) }

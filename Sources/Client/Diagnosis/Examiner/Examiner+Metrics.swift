@@ -26,7 +26,7 @@ extension Examiner {
       if probe.metrics == nil {
         let failure = (fromMetricsURLs + attempts).compactMap(\.error).first
         probe.metricsFailure =
-          failure ?? EtcdError(.notFound, "the metrics that were returned belong to a different server")
+          failure ?? EtcdError(.notFound, "the metrics URL returned the metrics of a different server")
       }
       observation.probes[index] = probe
     }

@@ -269,7 +269,7 @@ extension Probe {
   fileprivate init(skipping member: Member) {
     let reason =
       member.clientUrls.isEmpty
-      ? "the member has no client URL" : "the address was not tried because it may belong to another cluster"
+      ? "the member has no client URL" : "etch did not connect to this address because it may belong to another cluster"
     self.init(
       endpoint: (member.clientUrls + member.peerUrls).first ?? "", isGiven: false, member: member,
       failure: EtcdError(.unavailable, reason), wasContacted: false)

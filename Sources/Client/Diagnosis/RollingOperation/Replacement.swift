@@ -223,7 +223,10 @@ package struct Replacement: Sendable {
 
   private static func checkQuorum(_ observation: Observation) throws(EtcdError) {
     guard observation.serving.isEmpty else { return }
-    throw refusal("the members can't be changed without a quorum", cause: observation.unavailableVotersText())
+    throw refusal(
+      "the members can't be changed without a quorum",
+      plainly: "cannot change the membership, because the cluster has no quorum",
+      cause: observation.unavailableVotersText())
   }
 
   private static func urlInUse(by member: Member) -> EtcdError {

@@ -33,7 +33,7 @@ enum Rights: Sendable {
   func check(conditions: [Compare] = [], operations: [RequestOp]) throws(EtcdError) {
     guard case .ranges(let user, let readable, let writable) = self else { return }
     guard conditions.allSatisfy({ readable.cover($0.range) }) else {
-      throw Self.refusal(of: user, "reading a key that the writes depend on")
+      throw Self.refusal(of: user, "reading a key that the transaction must check before it writes")
     }
     guard operations.compactMap(\.writtenRange).allSatisfy({ $0.key.isEmpty || writable.cover($0) }) else {
       throw Self.refusal(of: user, "this write")

@@ -24,7 +24,8 @@ package struct Fence: Sendable {
 /// Writes keys only while locks are held. A client learns too late that its lease has expired if it was suspended or
 /// cut off, so the server checks it, in one transaction with the write. Other changes are made right after a check.
 package struct FencedEtcd: EtcdWrapper {
-  package static let refusal = EtcdError(.failedPrecondition, "a lock has been lost")
+  package static let refusal = EtcdError(
+    .failedPrecondition, "a lock has been lost", plainly: "this session lost a lock that it was holding")
 
   package let base: any Etcd
   private let fences: [Fence]

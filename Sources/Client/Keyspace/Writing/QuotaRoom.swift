@@ -22,7 +22,7 @@ struct QuotaRoom: Sendable {
     let cause =
       "etcd estimates that these writes need \(sizeText(cost)), but only \(sizeText(left)) of its quota is left"
     if left == 0 { throw .quotaExceeded(cause: cause) }
-    throw .noSpace.explained(cause: cause, remedy: "write fewer keys at once, or raise --quota-backend-bytes")
+    throw .noSpace.explained(cause: cause, remedy: "write fewer keys at a time, or raise --quota-backend-bytes")
   }
 
   /// The number of operations to send together; at least one.

@@ -44,6 +44,6 @@ extension WatchCreateRequest {
 
 extension EtcdError {
   static let emptyWatchRange = EtcdError(
-    .invalidArgument, "mvcc: watcher range is empty", cause: "the end of the range doesn't sort after its start key",
-    remedy: "specify a range end that sorts after the start key")
+    .invalidArgument, "mvcc: watcher range is empty", cause: "the range end is not greater than the start key",
+    remedy: "specify a range end that is greater than the start key")
 }

@@ -59,7 +59,7 @@ struct MembershipChangeCheck {
   private var notEnoughStarted: EtcdError {
     let waiting = members.filter(\.name.isEmpty).flatMap(\.peerUrls).joined(separator: ", ")
     return .memberNotEnoughStarted.explained(
-      cause: waiting.isEmpty ? nil : "the members that were added at \(waiting) have never started",
+      cause: waiting.isEmpty ? nil : "the members with the peer URLs \(waiting) have never started",
       remedy: "first start or remove the members that have not started")
   }
 

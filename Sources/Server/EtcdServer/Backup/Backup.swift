@@ -27,7 +27,8 @@ public struct Backup: Sendable {
       notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
     }
     if !notes.isEmpty, !state.alarms.alarms.isEmpty {
-      notes.append("this copy has an active alarm, which any snapshot of it will also contain; see `alarm list`")
+      notes.append(
+        "the loaded data has an active alarm, which will be included in any snapshot that you save; see `alarm list`")
     }
   }
 

@@ -8,7 +8,7 @@ extension EtcdNode {
     standingInCluster()
     of(
       .gauge, "etcd_server_quota_backend_bytes",
-      "The size of the database at which writes are refused; -1 for no limit."
+      "The database size quota in bytes, or -1 if there is no quota."
     ) { node in
       Double(node.stateMachine.quota.limit ?? -1)
     }
@@ -53,16 +53,16 @@ extension EtcdNode {
       ),
       (
         "etcd_server_slow_read_indexes_total",
-        "Always 0: etch doesn't count reads that the leader confirmed late."
+        "Always 0: etch doesn't count slow read index requests."
       ),
       (
-        "etcd_server_read_indexes_failed_total", "Always 0: etch doesn't count reads that the leader failed to confirm."
+        "etcd_server_read_indexes_failed_total", "Always 0: etch doesn't count failed read index requests."
       ),
     ] {
       _ = metrics.registry.counter(name, help)
     }
     labelled(
-      "etcd_server_version", "The etcd release that etch is compatible with, as a label.",
+      "etcd_server_version", "The label shows the etcd version that etch is compatible with.",
       "server_version"
     ) { _ in EtcdRelease.version }
     labelled(
@@ -86,16 +86,16 @@ extension EtcdNode {
     of(.gauge, "etcd_debugging_mvcc_current_revision", "The newest revision.") { node in
       Double(node.stateMachine.revision)
     }
-    of(.gauge, "etcd_debugging_mvcc_compact_revision", "The revision up to which the history is compacted.") { node in
+    of(.gauge, "etcd_debugging_mvcc_compact_revision", "The revision of the last compaction.") { node in
       Double(node.stateMachine.revisions.compacted)
     }
     of(
       .gauge, "etcd_mvcc_db_total_size_in_bytes",
-      "The size of the database, with its unused space."
+      "The size of the database, including unused space."
     ) { node in Double(node.databaseSize) }
     of(
       .gauge, "etcd_mvcc_db_total_size_in_use_in_bytes",
-      "The size of the database, without its unused space."
+      "The size of the database, excluding unused space."
     ) { node in Double(node.stateMachine.databaseSize) }
   }
 
@@ -103,10 +103,12 @@ extension EtcdNode {
     of(.gauge, "etcd_debugging_mvcc_watcher_total", "Open watches.") { node in
       Double(node.stateMachine.watchCount)
     }
-    of(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "Watches that are behind the newest revision.") { node in
+    of(.gauge, "etcd_debugging_mvcc_slow_watcher_total", "The number of watchers that are behind the latest revision.")
+    { node in
       Double(node.stateMachine.unsyncedWatchCount)
     }
-    of(.gauge, "etcd_debugging_mvcc_pending_events_total", "Events waiting to be sent to watchers.") { node in
+    of(.gauge, "etcd_debugging_mvcc_pending_events_total", "The number of events waiting to be sent to watchers.") {
+      node in
       Double(node.stateMachine.queuedEventCount)
     }
   }
@@ -116,7 +118,7 @@ extension EtcdNode {
     of(.counter, "etch_checkpoints_total", "Checkpoints written since the start.") { node in
       Double(node.replicator?.lastCheckpoint.successCount ?? 0)
     }
-    of(.counter, "etch_checkpoint_failures_total", "Checkpoints that could not be written.") { node in
+    of(.counter, "etch_checkpoint_failures_total", "The number of checkpoints that could not be written.") { node in
       Double(node.replicator?.lastCheckpoint.failureCount ?? 0)
     }
     of(

@@ -64,15 +64,17 @@ public final class NodeMetrics: Sendable {
   private static let long = [Double].doubling(from: 0.01, count: 15)
 
   public init() {
-    puts = registry.counter("etcd_mvcc_put_total", "Puts that this member has applied.")
-    deletes = registry.counter("etcd_mvcc_delete_total", "Deletes that this member has applied.")
-    ranges = registry.counter("etcd_mvcc_range_total", "Reads of a key or a range at this member.")
+    puts = registry.counter("etcd_mvcc_put_total", "The number of put requests applied by this member.")
+    deletes = registry.counter("etcd_mvcc_delete_total", "The number of delete requests applied by this member.")
+    ranges = registry.counter("etcd_mvcc_range_total", "The number of range requests served by this member.")
     rangesBefore35 = registry.counter(
-      "etcd_debugging_mvcc_range_total", "The same as etcd_mvcc_range_total, by its name in etcd 3.4.")
-    transactions = registry.counter("etcd_mvcc_txn_total", "Transactions that ran more than one operation.")
+      "etcd_debugging_mvcc_range_total", "The etcd 3.4 name for etcd_mvcc_range_total.")
+    transactions = registry.counter(
+      "etcd_mvcc_txn_total", "The number of transactions that ran more than one operation.")
     eventsSent = registry.counter("etcd_debugging_mvcc_events_total", "Events sent to watches.")
     putBytes = registry.gauge(
-      "etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of keys and values in all puts.")
+      "etcd_debugging_mvcc_total_put_size_in_bytes",
+      "The total size in bytes of the keys and values in all put requests.")
     watchStreams = registry.gauge("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.")
     watchResponseTime = registry.histogram(
       "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
@@ -90,7 +92,7 @@ public final class NodeMetrics: Sendable {
 
     leasesGranted = registry.counter("etcd_debugging_lease_granted_total", "Leases created.")
     leasesRevoked = registry.counter(
-      "etcd_debugging_lease_revoked_total", "Leases that were revoked or expired.")
+      "etcd_debugging_lease_revoked_total", "The number of leases that were revoked or expired.")
     leasesRenewed = registry.counter(
       "etcd_debugging_lease_renewed_total", "Lease renewals handled by this member as leader.")
     leasesExpired = registry.counter(
@@ -104,7 +106,7 @@ public final class NodeMetrics: Sendable {
     logSync = registry.histogram(
       "etcd_disk_wal_fsync_duration_seconds", "The time to sync the write-ahead log.", bounds: Self.sync)
     logWrite = registry.histogram(
-      "etcd_disk_wal_write_duration_seconds", "The time to write a batch to the log, without syncing it.",
+      "etcd_disk_wal_write_duration_seconds", "The latency of WAL writes, excluding fsync.",
       bounds: Self.sync)
     let rangeTimes = registry.histograms(
       "etcd_server_range_duration_seconds",
@@ -113,14 +115,14 @@ public final class NodeMetrics: Sendable {
     (rangeTime, failedRangeTime) = (rangeTimes["true"], rangeTimes["false"])
     logBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes appended to the write-ahead log.")
     failedProposals = registry.counter(
-      "etcd_server_proposals_failed_total", "Proposals that were rejected or abandoned.")
+      "etcd_server_proposals_failed_total", "The number of proposals that were rejected or abandoned.")
     pendingProposals = registry.gauge(
       "etcd_server_proposals_pending", "Proposals waiting to be accepted by Raft.")
     slowApplies = registry.counter(
       "etcd_server_slow_apply_total",
       "Requests that took longer than --warning-apply-duration.")
     applyTimes = registry.histograms(
-      "etcd_server_apply_duration_seconds", "The time to apply a request, by its kind.",
+      "etcd_server_apply_duration_seconds", "The time to apply a request, by request type.",
       labels: ["op", "success", "version"], bounds: .doubling(from: 0.0001, count: 20))
 
     hashTime = registry.histogram(
@@ -130,12 +132,12 @@ public final class NodeMetrics: Sendable {
       "etcd_mvcc_hash_duration_seconds", "The time to hash the whole database.", bounds: Self.long)
     openReads = registry.gauge(
       "etcd_mvcc_db_open_read_transactions",
-      "Reads in progress that hold their own snapshot of the store.")
+      "The number of open read transactions.")
     // Alerts use this for the time that the backend blocks writes. Here, only applying commands does, not writing the
     // file.
     commitTime = registry.histogram(
       "etcd_disk_backend_commit_duration_seconds",
-      "The time to apply a batch of committed entries to the state, which is in memory.",
+      "The time to apply a batch of committed entries to the in-memory store.",
       bounds: Self.sync)
     defragmentations = registry.gauge(
       "etcd_disk_defrag_inflight",
@@ -146,15 +148,15 @@ public final class NodeMetrics: Sendable {
       bounds: .doubling(from: 0.1, count: 13))
     markerSync = registry.histogram(
       "etcd_snap_fsync_duration_seconds",
-      "The time to sync the small .snap file that goes with a new backend file.",
+      "The latency of fsync calls on .snap files.",
       bounds: Self.sync)
     receivedSnapshotSync = registry.histogram(
       "etcd_snap_db_fsync_duration_seconds",
-      "The time to write and sync the backend file of a snapshot that the leader sent.",
+      "The time to write and sync a database snapshot received from the leader.",
       bounds: Self.sync)
     receivedSnapshotTime = registry.histogram(
       "etcd_snap_db_save_total_duration_seconds",
-      "The whole time to save a snapshot that the leader sent.",
+      "The total time to save a snapshot received from the leader.",
       bounds: .doubling(from: 0.1, count: 10))
     snapshotsBeingApplied = registry.gauge(
       "etcd_server_snapshot_apply_in_progress_total",
@@ -164,25 +166,25 @@ public final class NodeMetrics: Sendable {
       "Learners promoted by this member.")
     failedPromotions = registry.counters(
       "etcd_server_learner_promote_failures",
-      "Promotions that this member has refused, by reason.",
+      "The number of learner promotions rejected by this member, by reason.",
       labels: ["Reason"])
     snapshotTime = registry.histogram(
       "etcd_disk_backend_snapshot_duration_seconds", "The time to send a snapshot to a client.",
       bounds: .doubling(from: 0.01, count: 17))
     compactionTime = registry.histogram(
       "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
-      "The time to remove the revisions of a compaction.", bounds: .doubling(from: 100, count: 14))
+      "The total duration of each compaction.", bounds: .doubling(from: 100, count: 14))
     compactionPause = registry.histogram(
       "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
-      "The time for which one step of a compaction holds up writes.", bounds: .doubling(from: 1, count: 13))
+      "How long each compaction batch blocks writes.", bounds: .doubling(from: 1, count: 13))
     compactedRecords = registry.counter(
-      "etcd_debugging_mvcc_db_compaction_keys_total", "Old revisions of keys that compactions have removed.")
+      "etcd_debugging_mvcc_db_compaction_keys_total", "The number of key revisions removed by compaction.")
     lastCompaction = registry.gauge(
       "etcd_debugging_mvcc_db_compaction_last",
-      "When the last compaction ended, in seconds since 1970; 0 if none has since the start.")
+      "The Unix time when the last compaction finished, or 0 if there was no compaction since startup.")
     requestTimes = registry.histograms(
       "etcd_server_request_duration_seconds",
-      "The time to answer a write, a range or a read-only transaction, by its kind and whether it succeeded.",
+      "The latency of writes, range requests and read-only transactions, by request type and outcome.",
       labels: ["type", "success"], bounds: Self.sync)
 
     let writes = ["Put", "DeleteRange", "Txn", "Compaction", "LeaseGrant", "LeaseRevoke"]

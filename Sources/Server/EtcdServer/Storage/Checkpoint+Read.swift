@@ -43,7 +43,7 @@ extension Checkpoint {
 
     init(_ bucket: Bucket, _ key: some Sequence<UInt8>) {
       let hexadecimal = key.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
-      what = "in bucket \(bucket.rawValue) the pair with key \(hexadecimal) (hexadecimal) is not one of etcd's"
+      what = "bucket \(bucket.rawValue) contains an invalid record with the hexadecimal key \(hexadecimal)"
     }
   }
 

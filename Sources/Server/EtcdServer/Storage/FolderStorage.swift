@@ -152,7 +152,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       let begun = runtime.now
       try writer.append(records, nextIndex: nextIndex) { metrics.logWrite.observe(runtime.now - begun) }
     } catch {
-      throw EtcdError("the node cannot write to its log and takes no more writes", error)
+      throw EtcdError(
+        "the node cannot write to its log and takes no more writes",
+        plainly: "the node cannot write to its WAL, so it no longer accepts writes", error)
     }
   }
 

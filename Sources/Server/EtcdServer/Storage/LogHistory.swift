@@ -38,7 +38,7 @@ struct LogHistory {
     switch record.kind {
     case .metadata:
       guard let metadata = try? LogMetadata(serializedBytes: Array(record.payload)), metadata.unknownFields.data.isEmpty
-      else { throw InvalidRecord("not the name of a member") }
+      else { throw InvalidRecord("the member's metadata is invalid") }
       identity = metadata
     case .entry:
       guard let entry = try? RaftEntry(serializedBytes: Array(record.payload)), entry.unknownFields.data.isEmpty,
@@ -124,12 +124,14 @@ struct LogHistory {
     // The index can be any number in a damaged log.
     let distance = entry.index - position.index - 1
     guard distance <= UInt64(entries.count) else {
-      throw InvalidRecord("entry \(entry.index) is there, but none after the checkpoint's entry \(position.index)")
+      throw InvalidRecord(
+        "entries are missing between the checkpoint (entry \(position.index)) and entry \(entry.index)")
     }
     let offset = Int(distance)
     if offset < entries.count { entries.removeSubrange(offset...) }
     if let last = entries.last, entry.term < last.term {
-      throw InvalidRecord("entry \(entry.index) is of term \(entry.term), the one before of term \(last.term)")
+      throw InvalidRecord(
+        "entry \(entry.index) has term \(entry.term), but the previous entry has the later term \(last.term)")
     }
     entries.append(entry)
     byteCount += size
@@ -155,7 +157,8 @@ struct LogHistory {
     else { throw InvalidRecord("not a hard state") }
     guard state.term >= hardState.term, state.commit >= hardState.commit else {
       throw InvalidRecord(
-        "term \(state.term) and commit \(state.commit) follow term \(hardState.term) and commit \(hardState.commit)")
+        "the Raft state went backward, from term \(hardState.term) and commit index \(hardState.commit) "
+          + "to term \(state.term) and commit index \(state.commit)")
     }
     hardState = state
   }

@@ -124,7 +124,9 @@ extension SnapshotRestore {
     let (main, isTooHigh) = latest.addingReportingOverflow(revisionBump)
     // Later writes need revisions, too.
     if isTooHigh || main > .max - 1 << 48 {
-      throw EtcdError(.invalidArgument, "revision \(latest) cannot be raised by \(revisionBump)")
+      throw EtcdError(
+        .invalidArgument, "revision \(latest) cannot be raised by \(revisionBump)",
+        plainly: "revision \(latest) cannot be increased by \(revisionBump)")
     }
     let bumped = Revision(main: main, sub: 0)
     var key: [UInt8] = []

@@ -55,7 +55,8 @@ struct Credentials: Sendable {
         throw .invalidAuthOptions(option, cause: "\"\(field)\" is not of the form name=value", remedy: nil)
       }
       if settings.updateValue(pair[1], forKey: pair[0]) != nil {
-        throw .invalidAuthOptions(option, cause: "\(pair[0]) is given twice", remedy: "specify each option only once")
+        throw .invalidAuthOptions(
+          option, cause: "\(pair[0]) is specified twice", remedy: "specify each option only once")
       }
     }
     return settings

@@ -55,7 +55,7 @@ struct WebTokenSignature: Sendable {
         guard let ownKey else {
           guard let given else {
             throw refuse(
-              "neither priv-key nor pub-key is given",
+              "neither priv-key nor pub-key is specified",
               "specify priv-key=FILE, or pub-key=FILE if this member only verifies tokens")
           }
           return (nil, given)

@@ -37,9 +37,10 @@ struct HealthChecks: Sendable {
     successes = metrics.counter("etcd_server_health_success", "Requests to /health that found the member healthy.")
     failures = metrics.counter("etcd_server_health_failures", "Requests to /health that found the member unhealthy.")
     results = metrics.gauges(
-      "etcd_server_healthcheck", "1 if a check of /livez or /readyz passed the last time.", labels: ["type", "name"])
+      "etcd_server_healthcheck", "The latest result of each /livez and /readyz check; 1 means success.",
+      labels: ["type", "name"])
     counts = metrics.counters(
-      "etcd_server_healthchecks_total", "Checks of /livez and /readyz, by result.",
+      "etcd_server_healthchecks_total", "The number of /livez and /readyz checks, by result.",
       labels: ["type", "name", "status"])
   }
 

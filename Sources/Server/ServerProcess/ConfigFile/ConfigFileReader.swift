@@ -25,7 +25,7 @@ enum ConfigFileReader {
     if node.bytes != nil, node.meaning != .null, let problem = variables(in: text, refusal) { throw problem }
     func repeated(_ member: Document.Member) {
       log(
-        .warning, "ignored key in the configuration file, because it is given again below",
+        .warning, "ignored key in the configuration file, because it is repeated later in the file",
         ["key": "\(member.name)", "place": "\(position(member.place))"])
     }
     var values = FlagValues()
@@ -95,7 +95,7 @@ enum ConfigFileReader {
     guard let members = node.members else {
       let slip = node.string?.split(whereSeparator: \.isWhitespace).first { $0.contains(":") }
       throw refusal(
-        node.place, slip.map { "a space is missing after the colon in \($0)" } ?? "expected keys and values")
+        node.place, slip.map { "a space is missing after the colon in \($0)" } ?? "expected a YAML mapping of settings")
     }
     var all: [(String, Document.Member)] = []
     for member in distinct(members) {
@@ -104,7 +104,8 @@ enum ConfigFileReader {
       } else if let inner = member.value.members {
         all += distinct(inner).map { ("\(member.name).\($0.name)", $0) }
       } else if member.value.meaning != .null {
-        throw refusal(member.value.place, "expected the keys of \(member.name), indented below it")
+        throw refusal(
+          member.value.place, "\(member.name) must be a mapping; indent its settings on the following lines")
       }
     }
     return all

@@ -31,7 +31,7 @@ enum FeatureGates {
   /// Reports the features that are in effect, which need not be those that were asked for.
   static func register(_ values: FlagValues, in registry: MetricRegistry) {
     let gauges = registry.gauges(
-      "etcd_server_feature_enabled", "1 for each feature of --feature-gates that is in effect.",
+      "etcd_server_feature_enabled", "Whether each feature gate is enabled (1) or disabled (0).",
       labels: ["name", "stage"])
     for (name, feature) in features {
       var isEnabled = builtIn.contains(name)

@@ -71,7 +71,7 @@ enum FlagTable {
       "heartbeat-interval", \.node.heartbeatInterval, .milliseconds, "milliseconds between a leader's heartbeats"),
     ServerFlag(
       "election-timeout", \.node.electionTimeout, .milliseconds,
-      "milliseconds without a heartbeat after which an election begins"),
+      "how long to wait for a heartbeat before starting an election, in milliseconds"),
     ServerFlag("initial-election-tick-advance", .bool, "true", "start the first election earlier", fixed),
     ServerFlag("listen-peer-urls", \.listenPeerURLs, .urls, "comma-separated URLs to listen on for peer traffic"),
     listenClientURLs,
@@ -124,7 +124,7 @@ enum FlagTable {
       "the initial members, as NAME=PEER-URL,NAME=PEER-URL; use the same list on every member"),
     ServerFlag(
       "initial-cluster-state", \.initialClusterState, .text(.oneOf(["new", "existing"])),
-      "use new to start a new cluster, or existing to join a running cluster"),
+      "'new' to start a new cluster, or 'existing' to join a running cluster"),
     ServerFlag(
       "initial-cluster-token", \.node.clusterToken, .text(),
       "a token that distinguishes this cluster from others with the same peer URLs"),
@@ -270,7 +270,7 @@ enum FlagTable {
     ServerFlag("bcrypt-cost", \.node.bcryptCost, .unsigned(), "the bcrypt cost for hashing passwords, from 4 to 31"),
     ServerFlag(
       "auth-token-ttl", \.node.authTokenTimeToLive, .seconds.positive,
-      "seconds after which an unused simple token expires"),
+      "how long an unused simple token stays valid, in seconds"),
   ]
 
   private static let monitoring = [
@@ -286,7 +286,7 @@ enum FlagTable {
     ServerFlag("logger", \.log.logger, .text(), "the logger to use; only zap is supported"),
     ServerFlag(
       "log-outputs", \.log.outputs, .list(),
-      "where to write logs: stderr, stdout or file paths, separated by commas; default means stderr"),
+      "where to write logs: stderr, stdout or file paths, separated by commas; 'default' means stderr"),
     ServerFlag("log-level", \.log.level, .text(), "the log level: debug, info, warn, error, panic or fatal"),
     ServerFlag(
       "log-format", \.log.format, .text(.oneOf(["json", "console"])),
@@ -310,7 +310,7 @@ enum FlagTable {
       "the instance ID in the traces", noTracing),
     ServerFlag(
       "experimental-distributed-tracing-sampling-rate", since36: "distributed-tracing-sampling-rate", .integer, "0",
-      "the number of requests to trace per million", noTracing),
+      "how many out of every million requests to trace", noTracing),
   ]
 
   private static let experimental = [
@@ -348,7 +348,7 @@ enum FlagTable {
     ServerFlag(
       "experimental-watch-progress-notify-interval", since36: "watch-progress-notify-interval",
       \.node.progressNotifyInterval, .duration.positive,
-      "the time between progress notifications on a watch without events"),
+      "the time between progress notifications on an idle watch"),
     ServerFlag(
       "experimental-downgrade-check-time", since36: "downgrade-check-time", .duration, "5s",
       "the time between checks for a downgrade", noDowngrade),

@@ -19,7 +19,8 @@ extension Command {
     let word = invocation.words[0]
     if session.node.isEmbedded {
       throw ShellError(
-        "the embedded node needs no login", remedy: "to log in to a remote cluster, run `connect ENDPOINTS` first",
+        "the embedded node needs no login", plainly: "`login` is not needed on an embedded node",
+        remedy: "to log in to a remote cluster, run `connect ENDPOINTS` first",
         status: ExitStatus.badFeature)
     }
     var connection = session.connection

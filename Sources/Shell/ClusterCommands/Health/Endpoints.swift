@@ -34,9 +34,11 @@ extension Command {
       Prints one line per endpoint with its address, member ID, version, database size, whether it is the leader,
       whether it is a learner, Raft term, Raft index, applied index and errors.
 
-      An embedded node saves its database in a checkpoint file. The reported database size is the size of that file or
-      the total size of the keys and values, whichever is larger. A failed checkpoint is listed as an error. It loses
-      no data, because the WAL keeps all writes until the next checkpoint succeeds.
+      An embedded node keeps its data in memory, and periodically saves it to a database file (a checkpoint). The node
+      reports either the file's size or the total size of its keys and values, whichever is larger.
+
+      If a node fails to save its database file, the failure is listed under errors. No data is lost, because the WAL
+      keeps all writes until the file is saved successfully.
       """,
     examples: ["endpoint status"], output: .endpoints
   ) { invocation in

@@ -15,10 +15,10 @@ extension Command {
     parameters: [Parameter("interval", .duration, optional: true)],
     flags: [tableCount, MetricsURLs.flag],
     details: """
-      For each member, shows writes, reads and bytes sent to clients per second, the number of open watches, the
-      average fsync time, the database size, and request rates by type. Writes are counted in revisions. The values
-      are updated every two seconds, or at the interval that you specify. If the cluster has problems, the most severe
-      one is shown below the table.
+      Shows each member's writes (new revisions), reads and bytes sent to clients, all per second. Also shows the
+      number of open watches, the average fsync time, the database size, and request rates by type. The values are
+      updated every two seconds, or at the interval that you specify. If the cluster has problems, the most severe one
+      is shown below the table.
 
       On a terminal, top uses the full screen and also graphs recent values. Press q to quit. With --count, or when
       the output is piped, top prints a new table for each update. To include the request rates in piped output, use

@@ -189,7 +189,11 @@ private struct LabControl {
 
   var lab: any Lab {
     get throws(ShellError) {
-      guard let lab = invocation.session.node.lab else { throw ShellError("there is no embedded cluster any more") }
+      guard let lab = invocation.session.node.lab else {
+        throw ShellError(
+          "there is no embedded cluster any more", plainly: "this session is no longer connected to an embedded cluster"
+        )
+      }
       return lab
     }
   }
@@ -204,7 +208,8 @@ private struct LabControl {
         error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
         at: word)
     }
-    invocation.report(invocation.audience == .person && !invocation.printsFields ? action.plainText : action.text, fields)
+    invocation.report(
+      invocation.audience == .person && !invocation.printsFields ? action.plainText : action.text, fields)
   }
 
   /// Checks that a word names a node, and returns the name. `leader` stands for the node that leads.

@@ -126,7 +126,7 @@ private enum BenchFlags {
   static let clients = Flag.integer("clients", default: 10, "number of concurrent clients")
   static let valueSize = Flag.integer("val-size", default: 100, "size of each value in bytes")
   static let prefix = Flag.key(
-    "prefix", default: "/etch-bench/", "prefix for the test keys; it must not be in use")
+    "prefix", default: "/etch-bench/", "prefix for the test keys; no existing key may have this prefix")
 
   static let all = Flag.list(total, clients, valueSize, prefix, Confirmation.yes)
 }

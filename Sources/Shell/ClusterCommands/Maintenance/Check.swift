@@ -52,7 +52,7 @@ extension Command {
 
   package static let checkDatascale = Command(
     "check datascale", group: .maintenance,
-    summary: "Measures the memory that a server needs for many keys",
+    summary: "Measures server memory usage while writing many keys",
     flags: CheckFlags.all(CheckFlags.datascalePrefix),
     details: """
       Writes key-value pairs of 1 KiB each, and reports how much the memory usage of the server at the first endpoint
@@ -94,9 +94,9 @@ private enum CheckFlags {
     "unknown load option \($0)"
   }
   static let performancePrefix = Flag.key(
-    "prefix", default: "/etcdctl-check-perf/", "prefix for the test keys; it must not be in use")
+    "prefix", default: "/etcdctl-check-perf/", "prefix for the test keys; no existing key may have this prefix")
   static let datascalePrefix = Flag.key(
-    "prefix", default: "/etcdctl-check-datascale/", "prefix for the test keys; it must not be in use")
+    "prefix", default: "/etcdctl-check-datascale/", "prefix for the test keys; no existing key may have this prefix")
   static let compacts = Flag.bool("auto-compact", "compact after the test, which discards the history of all keys")
   static let defragments = Flag.bool("auto-defrag", "defragment each endpoint after the test")
 

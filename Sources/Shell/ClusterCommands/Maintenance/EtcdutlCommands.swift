@@ -25,7 +25,7 @@ extension Command {
   }
 
   package static let snapshotSaveElsewhere = Command(
-    "snapshot save", group: .maintenance, summary: "Tells you to use etcdctl to save a snapshot",
+    "snapshot save", group: .maintenance, summary: "Saves a snapshot (not supported; use etcdctl)",
     parameters: [Parameter("file", .file, optional: true)], examples: ["snapshot save backup.db"],
     place: .offline
   ) { _ in

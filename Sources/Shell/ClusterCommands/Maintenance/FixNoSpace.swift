@@ -100,6 +100,7 @@ private struct SpaceFix {
       if after.isRaised(.nospace) { cause += "; the alarm was not disarmed, because etcd would raise it again" }
       throw ShellError(
         "the database of \(fullest.name) still takes \(percent)% of its quota",
+        plainly: "the database of \(fullest.name) still uses \(percent)% of its quota",
         cause: cause, remedy: SpaceRepair.remedyAfterwards(after))
     }
     try await disarm(through: operation.etcd)

@@ -77,7 +77,9 @@ struct SnapshotFile {
     }
     guard tail.elementsEqual(digest.finalize()) else {
       throw ShellError(
-        "the snapshot does not match its SHA-256", remedy: "try again, or take the snapshot from another member")
+        "the snapshot does not match its SHA-256",
+        plainly: "the downloaded snapshot failed its SHA-256 checksum verification",
+        remedy: "try again, or take the snapshot from another member")
     }
     return version
   }
@@ -129,7 +131,8 @@ extension SnapshotFile {
     let size = try file.size()
     guard ForeignFile.isDatabase(head: try file.read(ForeignFile.headSize, at: 0)) else {
       throw ShellError(
-        "\(path) is not a snapshot of etcd", remedy: "specify a file that was created by `snapshot save`")
+        "\(path) is not a snapshot of etcd", plainly: "\(path) is not an etcd snapshot",
+        remedy: "specify a file that was created by `snapshot save`")
     }
     // The file in a data directory consists of whole pages.
     let message = "snapshot missing hash but --skip-hash-check=false"
@@ -165,6 +168,7 @@ extension SnapshotFile {
     guard digest != .wrong else {
       throw ShellError(
         "\(path) does not match its SHA-256: it is damaged or was cut short",
+        plainly: "\(path) is damaged or truncated: its SHA-256 checksum does not match",
         remedy: "save a new snapshot under another name, or see `help recovery` to salvage keys from this file")
     }
     return digest == .right

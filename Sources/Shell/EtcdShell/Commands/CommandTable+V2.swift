@@ -81,7 +81,7 @@ extension Command {
 
   fileprivate static let unsupported: [Command] = [
     ("backup", "then use `etcdctl snapshot save`"), ("setdir", "in v3 you do not need to create directories"),
-    ("updatedir", "in v3 only keys can expire, with `etcdctl put KEY VALUE --lease LEASE`"),
+    ("updatedir", "in v3 directories cannot expire; to make a key expire, use `etcdctl put KEY VALUE --lease LEASE`"),
     ("watch", "then use `etcdctl watch`"), ("exec-watch", "then use `etcdctl watch KEY -- COMMAND`"), ("import", nil),
     ("user", "then use `etcdctl user`"), ("role", "then use `etcdctl role`"), ("auth", "then use `etcdctl auth`"),
   ].map { (name: String, advice: String?) in

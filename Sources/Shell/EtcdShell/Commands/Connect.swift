@@ -13,7 +13,7 @@ extension Command {
       override them with flags.
 
       Connecting stops background watches. If the session is using an in-memory node, the node and its keys are
-      discarded; the prompt asks for confirmation before any keys are lost.
+      discarded. In an interactive session, etch asks for confirmation before any keys are lost.
 
       If you switch from TLS to an unencrypted endpoint at the prompt, your credentials are not sent unless you pass
       --user. In a script, they are sent and a warning is printed.

@@ -31,7 +31,7 @@ extension Command {
       password, etch reads the password from ETCDCTL_PASSWORD or prompts for it.
 
       Switching stops background watches. If the session is using an in-memory node, the node and its keys are
-      discarded; the prompt asks for confirmation before any keys are lost.
+      discarded. In an interactive session, etch asks for confirmation before any keys are lost.
       """,
     examples: ["context local --endpoints 127.0.0.1:2379", "use"], place: .session,
     checkForm: { if $0.words.isEmpty { try $0.show(Records([])) } }

@@ -6,8 +6,8 @@ extension Command {
     "exit", aliases: ["quit"], group: .session, summary: "Ends the session",
     parameters: [Parameter("status", .integer, optional: true)], flags: [Confirmation.yes],
     details: """
-      If the session uses an in-memory node that contains keys, the prompt asks for confirmation first, because the keys
-      will be lost.
+      The keys of an in-memory node are lost when you exit. In an interactive session, etch asks for confirmation if
+      the node contains any keys.
       """, examples: ["exit", "exit 3"],
     place: .session
   ) { invocation in

@@ -30,7 +30,7 @@ extension Command {
     let rehearsal = Session(
       node: node, console: Console(sink: NoSink()), input: session.input, mode: .script, table: session.table,
       program: session.program
-    ) { _ in throw ShellError("explain opens no connections") }
+    ) { _ in throw ShellError("explain opens no connections", plainly: "`explain` cannot open new connections") }
     rehearsal.viewpoint = invocation.viewpoint
     rehearsal.change { $0.aliases = session.settings.aliases }
     rehearsal.changeVariables { $0 = session.variables }

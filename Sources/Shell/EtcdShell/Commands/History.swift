@@ -20,7 +20,7 @@ extension Command {
     guard let file = invocation.session.historyFile else {
       throw ShellError(
         invocation.session.mode == .prompt
-          ? "no history is saved: ETCH_HISTORY is empty, HOME is not set, or this terminal cannot edit lines"
+          ? "command history is disabled: ETCH_HISTORY is empty, HOME is not set, or line editing is unavailable"
           : "there is no history: lines are kept only when they are typed at the prompt")
     }
     let count = invocation.words.isEmpty ? Int.max : max(0, Int(invocation.integer(at: 0)))

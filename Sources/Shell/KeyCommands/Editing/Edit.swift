@@ -14,14 +14,15 @@ extension Command {
       Opens the value in $VISUAL, $EDITOR or vi. When you save and quit, etch writes the new value and shows the
       changes. A missing key is created, and an existing key keeps its lease.
 
-      At a terminal, single-line JSON is indented for editing and stored in its original compact form. An edit that
-      makes a JSON, YAML or protobuf value invalid is not written; the prompt shows the error and lets you edit again.
-      If another client changes the key while you are editing, nothing is overwritten, and the prompt offers to merge
-      both changes.
+      At a terminal, single-line JSON is indented for editing and stored in its original compact form. If your edit
+      makes a JSON, YAML or protobuf value invalid, nothing is written. In an interactive session, etch shows the
+      error and lets you edit again.
+
+      If another client changes the key while you are editing, nothing is overwritten. In an interactive session, etch
+      offers to merge both changes.
 
       A Kubernetes object is edited as YAML, in the form that kubectl prints. You can add and remove fields, but etch
-      checks only their types, so prefer kubectl whenever the API server accepts the change. Encrypted values cannot
-      be edited.
+      checks only their types, so use kubectl instead whenever you can. Encrypted values cannot be edited.
       """,
     examples: ["put /app/port 8080", "edit /app/port"], effects: [.writesKeys, .runsPrograms]
   ) { invocation in
@@ -151,7 +152,7 @@ private struct Editing {
     }
     guard let current else { return try await askAgain(Question("edit again and recreate the key?", facts: [message])) }
     let facts = invocation.lines(of: KeyChange(key: key, old: old, new: current), after: message + ":")
-    try await askAgain(Question("edit again, with both changes merged?", facts: facts))
+    try await askAgain(Question("merge your changes with the new value and edit again?", facts: facts))
     do {
       let theirs = try invocation.edited(current)
       let merged = try EditedFile(

@@ -50,6 +50,7 @@ struct CSVFile {
     guard let start = lines.firstIndex(where: { Header($0) != nil }), let header = Header(lines[start]) else {
       throw text.error(
         "\(text.name) has no header with the columns key and value",
+        plainly: "\(text.name) has no header row that names the columns `key` and `value`",
         cause: "a header row is required to identify the columns",
         remedy: "add the line `key,value` at the top, using the same delimiter as the other lines")
     }

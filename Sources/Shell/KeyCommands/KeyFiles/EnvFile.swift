@@ -58,13 +58,13 @@ struct EnvFile {
       skip(typed.trimmed.startIndex - rest.startIndex + 1)
       value = try quoted(by: quote, &text)
       if quote == UInt8(ascii: "`") {
-        text.warn("has a value in backticks, which are treated as quotes; no command is run", kind: "`", line: start)
+        text.warn("has a value in backticks; it is stored as text, not run as a command", kind: "`", line: start)
       }
     } else {
       let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
       if comment != nil {
         text.warn(
-          "has a # after a value, which starts a comment; quote the value if the # is part of it", kind: "#", line: line
+          "has a # that starts a comment; to include the # in the value, quote the value", kind: "#", line: line
         )
       }
       value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
@@ -87,9 +87,10 @@ struct EnvFile {
     if typed.contains(/\s[A-Za-z_]\w*=/) {
       if isExported {
         throw text.flaw(
-          "sets a second variable", remedy: "put each variable on its own line, or quote the value", line: line)
+          "sets a second variable", plainly: "sets more than one variable",
+          remedy: "put each variable on its own line, or quote the value", line: line)
       }
-      text.warn("has a second NAME=, which is treated as part of the first value", kind: "=", line: line)
+      text.warn("has two assignments; the second is stored as part of the first value", kind: "=", line: line)
     }
     if typed.contains(/\\([:=]|u[0-9a-fA-F]{4}|$)/) {
       text.warn(

@@ -34,7 +34,7 @@ struct ExportForm {
           plainly: """
             the key \(Quoting.shown(Array(kv.key))) is outside the --strip directory \(Quoting.quoted(renaming.strip))
             """,
-          remedy: "end the prefix with a slash, or pass --strip a directory that contains all exported keys")
+          remedy: "end the prefix with a slash, or set --strip to a directory that contains all exported keys")
       }
       var kv = kv
       kv.key = name

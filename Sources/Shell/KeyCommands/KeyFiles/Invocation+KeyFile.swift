@@ -16,12 +16,12 @@ enum KeyFileFlags {
   static let strip = Flag.key("strip", "remove this directory from the start of each key name")
   static let into = Flag.key("into", "import the keys under this directory")
   static let prunes = Flag.bool(
-    "prune", "also delete keys that are missing from the source (only under --into or the specified names)")
+    "prune", "delete keys that are not in the source; limited to the --into directory or the keys that you name")
   static let allowsEmpty = Flag.bool(
     "allow-empty", "allow --prune even if the source is empty or has no key in common with the target")
   static let allowsIncomplete = Flag.bool(
     "allow-incomplete",
-    "accept a file that contains no keys; in strict mode, also accept partial dumps and names that match no key")
+    "do not fail if the file has no keys or, in strict mode, if it is incomplete or lacks a requested key")
   static let remedyForGap = "add --allow-incomplete to use the file anyway"
 
   static let ofMaps = Flag.list(depth, spreadsLists)
@@ -39,7 +39,7 @@ enum KeyFileFlags {
       allowsEmpty,
       Flag.bool(
         "allow-incomplete",
-        "accept a file that contains no keys; with --exit-code, also accept partial dumps and names that match no key"),
+        "do not fail if the file has no keys or, with --exit-code, if it is incomplete or lacks a requested key"),
       GlobalFlags.salvage)
 }
 

@@ -160,7 +160,7 @@ struct KeyFile: KeyPages {
       guard first.members != nil, requested != nil || !KeyRecords.isRecord(first) else {
         if first.members?.map(\.name) == ["key", "value"], KeyFileFormat.ending(of: text.name) == "json" {
           text.warn(
-            "is read as a record that describes one key; use --format json to read it as a map of two keys",
+            "is read as one key-value pair; to read two keys named 'key' and 'value', pass --format json",
             kind: "record")
         }
         return try records.keys(in: first, &text)

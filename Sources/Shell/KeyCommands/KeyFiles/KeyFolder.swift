@@ -107,7 +107,7 @@ struct KeyFolder {
       let listing = try listing(followsLinks: true)
       if let mark = listing.hidden.first(where: { $0.hasSuffix(Self.unfinishedMark) }) {
         throw refusal(
-          mark, "shows that an export has not finished",
+          mark, "shows that an export has not finished", plainly: "was left behind by an unfinished export",
           remedy: "run the export again, because files may be missing or out of date")
       }
       if let name = listing.files.first(where: { $0.contains(/(~|\.orig|\.bak|Thumbs\.db|desktop\.ini)$/) }) {
@@ -279,7 +279,9 @@ struct KeyFolder {
   private static func invalidFileName(
     _ name: [UInt8], cause: String, remedy: String = "export with --format yaml, which supports any key name"
   ) -> ShellError {
-    ShellError("\(Quoting.shown(name)) cannot be the name of a file", cause: cause, remedy: remedy)
+    ShellError(
+      "\(Quoting.shown(name)) cannot be the name of a file",
+      plainly: "the key \(Quoting.shown(name)) cannot be used as a file name", cause: cause, remedy: remedy)
   }
 }
 

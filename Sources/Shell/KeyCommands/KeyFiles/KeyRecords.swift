@@ -74,7 +74,7 @@ struct KeyRecords {
     let couldBeBase64 = records.allSatisfy { $0["key"]?.base64 != nil && ($0["value"] ?? .text([])).base64 != nil }
     if couldBeBase64, revision != nil {
       throw text.flaw(
-        "could be text or Base64",
+        "could be text or Base64", plainly: "is ambiguous: the data could be plain text or Base64",
         cause:
           "the fields were reordered, so etch cannot tell whether etcdctl (Base64) or `export` (text) wrote the file")
     }

@@ -40,7 +40,8 @@ struct MapLayout: Equatable {
     for document in documents {
       let line = document.place?.line
       guard let members = document.members else {
-        throw text.flaw("is not a map of keys", cause: "a key needs a colon and a space before its value", line: line)
+        throw text.flaw(
+          "is not a map of keys", cause: "each key must be followed by a colon, a space and the value", line: line)
       }
       if document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?.members != nil {
         throw text.flaw(
@@ -71,7 +72,7 @@ struct MapLayout: Equatable {
         continue
       }
       if member.value.meaning == .null, let word = member.value.string, !word.isEmpty {
-        text.warn("has no value for \(name), which is stored as the text \(word)", kind: "null", line: line)
+        text.warn("has a null value for \(name); the value is stored as the text \(word)", kind: "null", line: line)
       }
       if depth == nil, member.value.items != nil {
         text.warn(

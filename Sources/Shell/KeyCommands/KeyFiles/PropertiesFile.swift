@@ -39,11 +39,11 @@ enum PropertiesFile {
       if value.first.map(isSeparator) == true {
         value = value.dropFirst().drop(while: isBlank)
       } else {
-        text.warn("has no = or : after its first word, so that word is used as the key", kind: "=", line: number)
+        text.warn("has no = or : after the key, so the key ends at the first space", kind: "=", line: number)
       }
       if value.count > 1, value.first == value.last, "\"'".utf8.contains(value.first!) {
         text.warn(
-          "has quotes around a value, which are stored as part of it; use --format env to remove them", kind: "quotes",
+          "has a quoted value; the quotes will be stored too, unless you pass --format env", kind: "quotes",
           line: number)
       }
       let key = try unescaped(line[..<end], line: number, &text)
@@ -78,7 +78,7 @@ enum PropertiesFile {
       let escaped = UInt8(exactly: next).flatMap { escapes[$0] }
       if escaped == nil, Unicode.Scalar(next)?.properties.isAlphabetic == true {
         text.warn(
-          "has a backslash that the properties format drops; double the backslash to keep it", kind: "\\", line: line)
+          "has a backslash that will be dropped; write two backslashes to keep it", kind: "\\", line: line)
       }
       units.append(escaped ?? next)
     }

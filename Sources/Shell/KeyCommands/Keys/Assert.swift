@@ -40,7 +40,7 @@ extension Command {
     }
     if invocation.isGiven(fails) || invocation.isGiven(failsWith) {
       throw ShellError.badArguments(
-        "assert takes either comparisons or a command", remedy: "put --fails directly before the command",
+        "assert takes either comparisons or a command, but not both", remedy: "put --fails directly before the command",
         at: invocation.words[0])
     }
     let parts = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0])

@@ -201,7 +201,8 @@ package struct Comparison {
     func number() throws(ShellError) -> Int64 {
       let text = String(decoding: value, as: UTF8.self)
       guard let number = Int64(text) else {
-        throw ShellError("invalid txn compare request: \(line)", remedy: "compare \(target) with a number")
+        throw ShellError(
+          "invalid txn compare request: \(line)", remedy: "the value in a `\(target)` comparison must be a number")
       }
       return number
     }
@@ -220,14 +221,15 @@ package struct Comparison {
       compare.value = Data(value)
     case "lease":
       guard let id = Numbers.lease(String(decoding: value, as: UTF8.self)) else {
-        throw ShellError("invalid txn compare request: \(line)", remedy: "compare lease with a lease ID")
+        throw ShellError(
+          "invalid txn compare request: \(line)", remedy: "the value in a `lease` comparison must be a lease ID")
       }
       compare.target = .lease
       compare.lease = id
     default:
       throw ShellError(
         "malformed comparison: \(line) (unknown target \(target))",
-        remedy: "compare version, create, mod, value or lease")
+        remedy: "the comparison target must be `version`, `create`, `mod`, `value` or `lease`")
     }
     return compare
   }

@@ -143,7 +143,7 @@ private struct Transfer {
     throw .badArguments(
       "the source and destination prefixes overlap",
       remedy: isNested
-        ? "use a temporary prefix outside both as an intermediate step"
+        ? "do this in two steps, through a temporary prefix that does not overlap either prefix"
         : "end both prefixes with a slash, as in /app/ /app2/",
       at: invocation.words[1])
   }

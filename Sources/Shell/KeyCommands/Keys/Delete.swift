@@ -14,11 +14,11 @@ extension Command {
       Deletes one key, or with --prefix all keys that begin with a prefix. At a terminal, del says what was deleted;
       otherwise it prints only the number of deleted keys.
 
-      Before deleting a range, the prompt shows the affected keys and asks for confirmation. Scripts are never asked.
-      Use `undo` to restore keys that you deleted in this session.
+      In an interactive session, etch shows the affected keys and asks for confirmation before it deletes a range. In
+      a script, etch does not ask. Use `undo` to restore keys that you deleted in this session.
 
-      Two keys are accepted only with --range, because `del a b` looks as if it deletes two keys, while etcd deletes
-      every key from a up to, but not including, b.
+      To delete every key from a up to, but not including, b, use `del --range a b`. Without --range, etch rejects the
+      command, because `del a b` looks as if it deletes just two keys.
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
     output: .plain, wordsMessage: "del command needs one argument as key and an optional argument as range_end",

@@ -36,13 +36,13 @@ extension Command {
 
         export /app/ config --format folder --strip /app --prune
 
-      To restore the keys, import them with the same --depth and --spread-lists flags, and with --into in place of
-      --strip. Only the spacing and escapes inside JSON values may change; the export fails if the format cannot
-      represent a key.
+      To restore exported keys, run `import` with the same --depth and --spread-lists flags. If you exported with
+      `--strip /app`, import with `--into /app`. The values are restored exactly, apart from spacing and escapes
+      inside JSON. If the format cannot represent a key, the export fails.
 
       A file is replaced only when the export is complete, and keeps its owner and permissions. A new file is readable
-      only by its owner. Pipes and devices receive the lines as they are read. An export that finds no keys does not
-      overwrite a file that has content. See `help files`.
+      only by its owner. If the destination is a pipe or a device, etch writes each key as soon as it is read. An
+      export that finds no keys does not overwrite a file that has content. See `help files`.
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
     effects: [.readsKeys, .backsUp, .writesFiles],

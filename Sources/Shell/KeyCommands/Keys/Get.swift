@@ -26,8 +26,8 @@ extension Command {
       When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
       the value is written, with no newline added. With -w yaml, a Kubernetes object is printed as kubectl prints it.
 
-      If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
-      range, or in a machine-readable format (-w fields, json, protobuf or ndjson).
+      If the key does not exist, get fails with error 100 and exit status 4. A missing key is not an error if you pass
+      --missing-ok, read a range, or use a machine-readable format (-w fields, json, protobuf or ndjson).
       """,
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,

@@ -54,7 +54,7 @@ extension Command {
     defer { if document != nil { invocation.session.pop() } }
     if let empty = names.first(where: \.bytes.isEmpty) {
       throw ShellError.badArguments(
-        "a key name to import is empty", remedy: "to import every key, specify only the source", at: empty)
+        "one of the key arguments is empty", remedy: "to import every key, specify only the source", at: empty)
     }
     let importer = try Importer(invocation, from: file, names: names)
     let plan = Plan(invocation: invocation)

@@ -122,7 +122,8 @@ struct Importer {
         }
         try checkComplete(keys)
         if puts.released.count > 0 {
-          invocation.warn("these keys lose their leases and will no longer expire: \(puts.released.listed)")
+          invocation.warn(
+            "these keys are detached from their leases and will no longer expire: \(puts.released.listed)")
         }
       }
     }
@@ -168,7 +169,7 @@ struct Importer {
           \(Quoting.quoted(deletions[0].key))
           """
         },
-        remedy: "check the source and the flags, or add --allow-empty this once to replace all the keys",
+        remedy: "check the source and the flags, or add --allow-empty to replace all the keys",
         status: ExitStatus.invalidInput)
     } else if contested.count > 0 {
       refusal = ShellError(
@@ -242,7 +243,7 @@ struct Importer {
     }
     if !renaming.strip.isEmpty, keys.leased.count > 0 {
       invocation.warn(
-        "these keys share the leases of their originals and will expire at the same time: \(keys.leased.listed)")
+        "these keys will expire with the original keys, because they use the same leases: \(keys.leased.listed)")
     }
     if let key = keys.doubled, let name = renaming.newName(of: key) {
       invocation.warn(

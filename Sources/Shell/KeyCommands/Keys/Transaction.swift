@@ -33,7 +33,8 @@ extension Command {
 
         get /app/port
 
-      If a line is invalid, the prompt asks you to type it again; a script fails with exit status 3.
+      If you type an invalid line in a transaction, etch asks you to type it again. In a script, an invalid line makes
+      txn fail with exit status 3.
       """,
     examples: [
       "txn if version(/app/port) = 0 then put /app/port 8080 else get /app/port",

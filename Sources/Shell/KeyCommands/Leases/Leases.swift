@@ -51,7 +51,7 @@ extension Command {
   private static let withKeys = Flag.bool("keys", "also list the keys that are attached to the lease")
 
   package static let leaseTimeToLive = Command(
-    "lease timetolive", group: .leases, summary: "Shows how long a lease has left",
+    "lease timetolive", group: .leases, summary: "Shows the remaining TTL of a lease",
     parameters: [Parameter("lease_id", .lease)],
     flags: [withKeys],
     examples: ["lease timetolive 37e5a20db1ebf907 --keys"],

@@ -7,9 +7,9 @@ import ShellTerminal
 
 extension Command {
   private static let timeToLive = Flag.seconds(
-    "ttl", default: 10, "release the lock after this time if the client stops responding")
+    "ttl", default: 10, "release the lock if the client stops responding for this long")
   private static let leaderTimeToLive = Flag.seconds(
-    "ttl", default: 60, "give up leadership after this time if the client stops responding")
+    "ttl", default: 60, "resign leadership if the client stops responding for this long")
 
   package static let lock = Command(
     "lock", group: .locks, summary: "Acquires a lock and holds it",
@@ -21,8 +21,8 @@ extension Command {
       Without a program, etch prints the lock's key and holds the lock until you press Ctrl-C.
 
       End the command with & to hold the lock in the background; the next command runs as soon as the lock is
-      acquired. The lock is released by `unwatch` or when the session ends. A script stops if it loses the lock, and
-      does not exit until the background program has finished.
+      acquired. The lock is released by `unwatch` or when the session ends. A script stops if it loses the lock. If a
+      program is still running under the lock when the script ends, etch waits for it to finish.
       """,
     examples: ["lock /locks/backup echo nobody else does this now"],
     effects: [.administers, .runsPrograms, .keepsRunning],
@@ -68,7 +68,7 @@ extension Command {
       guard invocation[listens] else {
         throw ShellError.badArguments(
           "no proposal argument but -l not set",
-          plainly: "elect needs a proposal to campaign with, or -l to observe the election")
+          plainly: "elect needs a proposal argument, or -l to observe the election")
       }
       if invocation.isBackground {
         return invocation.session.jobs.start("watching the election \(name)") { _ in

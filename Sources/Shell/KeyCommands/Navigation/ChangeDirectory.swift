@@ -6,7 +6,7 @@ import ShellOutput
 
 extension Command {
   package static let changeDirectory = Command(
-    "cd", group: .navigation, summary: "Changes the directory that keys are relative to",
+    "cd", group: .navigation, summary: "Changes the current key directory",
     parameters: [Parameter("directory", .directory, optional: true)],
     details: """
       After `cd /app`, the key `port` means /app/port. A key that begins with a slash is always absolute. Use `cd ..`

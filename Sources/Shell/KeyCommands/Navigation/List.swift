@@ -10,16 +10,16 @@ extension Command {
   private static let isLong = Flag.bool("long", short: "l", "also show each key's value size, revision and lease")
 
   package static let ls = Command(
-    "ls", group: .navigation, summary: "Lists the keys and directories in a directory",
+    "ls", group: .navigation, summary: "Lists the keys and subdirectories in a directory",
     parameters: [Parameter("directory", .directory, optional: true)],
     flags: [isRecursive, isLong],
     details: """
-      A directory is a key prefix that ends with a slash, and is listed with that slash. Listing takes time in
-      proportion to the number of entries, however many keys the subdirectories contain. With -l, the values are read
+      A directory is a key prefix that ends with a slash, and is listed with that slash. Large subdirectories do not
+      slow ls down: its running time depends only on the number of entries that it lists. With -l, the values are read
       too, because etcd does not report sizes.
 
-      If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
-      a script, that key is reported on standard error instead.
+      A key can itself end with a slash. If a key named /app/ exists, `ls /app` lists it as /app/. In a script, that
+      key is reported on standard error instead.
       """,
     examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
   ) { invocation in

@@ -6,7 +6,7 @@ import ShellOutput
 
 extension Command {
   package static let at = Command(
-    "at", group: .revisions, summary: "Reads the store as it was at a revision",
+    "at", group: .revisions, summary: "Views the keys as they were at an earlier revision",
     parameters: [Parameter("revision", .revision, optional: true)],
     details: """
       Makes the following commands read keys as they were at the specified revision. Writes are refused until you
@@ -14,8 +14,8 @@ extension Command {
       an argument, prints the revision in use.
 
       At the prompt you can also specify a time: 5m means five minutes ago, and 10:00 or 10:00:30 is a time of day
-      within the last 24 hours. Because etcd does not store timestamps, the prompt records the current revision about
-      once a second while it is open.
+      within the last 24 hours. Because etcd does not store timestamps, etch records the cluster's revision about once
+      a second during an interactive session, and uses these records to convert times to revisions.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "at -1", "get /app/port", "at now"], place: .session,
     checkForm: { invocation in

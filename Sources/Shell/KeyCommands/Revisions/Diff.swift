@@ -14,7 +14,7 @@ extension Command {
   static let setsStatus = Flag.bool("exit-code", "exit with status 4 if there are differences")
 
   package static let diff = Command(
-    "diff", group: .revisions, summary: "Compares two revisions or keys, or keys and a backup",
+    "diff", group: .revisions, summary: "Compares keys across revisions or against a backup",
     parameters: [
       Parameter("key", .pastKey, optional: true), Parameter("from", .revision, optional: true),
       Parameter("to", .revision, optional: true),
@@ -40,8 +40,8 @@ extension Command {
         diff /app/ --with backup.db
         diff '/registry/*/shop/' --with context:prod --keys-only
 
-      Without a key, or with --prune, diff instead previews what `import` would change with the same flags, so the
-      cluster is shown as the old version:
+      If you use --with without a key, or add --prune, diff previews what `import` would change with the same flags.
+      The cluster is then shown as the old version, and the source as the new version:
 
         diff --with config --into /app --prune --exit-code
 
@@ -151,7 +151,7 @@ struct Comparer {
     guard let first = sides.first, sides.count <= 2 else {
       throw ShellError.badArguments(
         sides.isEmpty ? "diff needs a revision" : "diff compares two revisions, but three were specified",
-        remedy: "for example, compare with the previous revision",
+        remedy: "specify a revision with --rev; the following command compares with the previous revision",
         run: [invocation.suggestion(isPrefix ? "diff --prefix --rev -1" : "diff --rev -1", keys: [key])],
         at: invocation.words.last)
     }

@@ -4,7 +4,8 @@ import ShellCore
 import ShellOutput
 
 enum WholeValues {
-  static let flag = Flag.bool("full", "at a terminal, print whole values instead of what has changed")
+  static let flag = Flag.bool(
+    "full", "print complete values instead of only the differences (affects terminal output only)")
 }
 
 extension Invocation {

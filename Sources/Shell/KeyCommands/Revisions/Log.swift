@@ -6,7 +6,7 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let limit = Flag.integer("limit", "show only this many of the newest changes")
+  private static let limit = Flag.integer("limit", "maximum number of recent changes to show")
 
   package static let log = Command(
     "log", group: .revisions, summary: "Shows the change history of a key",
@@ -14,8 +14,8 @@ extension Command {
     flags: [Scope.prefix, limit, WholeValues.flag],
     details: """
       Lists the changes since the last compaction, oldest first. Each change has a label, such as /app/port@3, that
-      you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown, and the
-      prompt adds the time of the change if it is known.
+      you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown. In an
+      interactive session, etch also shows the time of each change, if known.
 
       The server scans its whole history for this command, which can be slow if the history is never compacted.
       """,

@@ -13,7 +13,9 @@ extension Invocation {
   func revisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
     let last = try await lastRevisionOfPreviousValue(of: key, at: now)
     guard let previous = try await etcd.readablePair(key, at: last) else {
-      throw ShellError("the previous value of \(Quoting.quoted(key)) has been compacted away", at: words.first)
+      throw ShellError(
+        "the previous value of \(Quoting.quoted(key)) has been compacted away",
+        plainly: "the previous value of \(Quoting.quoted(key)) was removed by compaction", at: words.first)
     }
     return try await etcd.readablePair(key, at: previous.modRevision)?.modRevision ?? last
   }
@@ -56,5 +58,6 @@ extension Etcd {
 }
 
 extension KeyHistory {
-  static let uncertaintyReason = "etcd before 3.5.13 and its gRPC proxy cannot confirm that a history is complete"
+  static let uncertaintyReason =
+    "etch cannot verify that the history is complete on etcd older than 3.5.13 or through a gRPC proxy"
 }

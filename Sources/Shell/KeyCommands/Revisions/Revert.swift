@@ -10,7 +10,7 @@ extension Command {
     "prefix", "revert all keys with this prefix, deleting keys that did not exist at the revision")
 
   package static let revert = Command(
-    "revert", group: .revisions, summary: "Restores the values that keys had at a revision",
+    "revert", group: .revisions, summary: "Restores keys to their values at an earlier revision",
     parameters: [Parameter("key", .pastKey), .start],
     flags: [
       prefix, DryRun.described("show the changes without writing them"), Confirmation.yes,
@@ -18,8 +18,8 @@ extension Command {
     ],
     details: """
       With only a key, restores the key's previous value, even if the key was deleted. Specify a revision to restore
-      an older value. The prompt shows the change, and asks for confirmation before it replaces a value that another
-      client wrote.
+      an older value. In an interactive session, etch shows the change, and asks for confirmation before it replaces a
+      value that another client wrote.
 
       The old values are written as a new revision, so the history is preserved. Each transaction contains up to 128
       changes, and concurrent changes by other clients are never overwritten. A key is reattached to its old lease if
@@ -35,7 +35,7 @@ extension Command {
     if typed == 0 || typed == nil && isPrefix {
       throw ShellError.badArguments(
         "revert needs a revision",
-        remedy: "for example, preview a revert to the previous revision",
+        remedy: "specify a revision with --rev; the following command shows what going back one revision would change",
         run: [
           invocation.suggestion(
             isPrefix ? "revert --dry-run --prefix --rev -1" : "revert --dry-run --rev -1", keys: [key])

@@ -16,9 +16,9 @@ extension Command {
       to go further back. At the prompt, undo reverses one whole input line, even if that line ran several commands.
       It asks for confirmation, except when you undo a single-key write from the previous line.
 
-      Nothing is changed if another client has since written one of the keys, or if a key's lease has expired. A
-      command cannot be undone if etcd did not confirm it, or if it changed leases, locks, users, members or the
-      history. Use --partial to skip whatever cannot be undone.
+      Nothing is changed if another client has since written one of the keys, or if a key's lease has expired. You
+      also cannot undo a compaction, a write that got no response from etcd, or a change to leases, locks, users or
+      members. Use --partial to skip whatever cannot be undone.
       """,
     examples: ["put /app/port 8080", "del /app/port", "undo"], effects: .undoes, place: .session
   ) { invocation in
@@ -34,7 +34,7 @@ extension Command {
     if let obstacle = write.obstacle, !invocation[isPartial] {
       let remedy =
         write.commits.isEmpty
-        ? "skip this command, so that the next `undo` applies to the command before it"
+        ? "skip this command, so that the next `undo` applies to the previous command"
         : "undo only the key changes that etcd confirmed"
       let partial: SuggestedCommand = invocation[DryRun.flag] ? "undo --partial --dry-run" : "undo --partial"
       if obstacle == .irreversible {
@@ -88,7 +88,8 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   invocation.session.withWriteLog { $0.noteUndone(write) }
   if !isAsked { (invocation.session.isAttended ? survey.lines : planned.firstKeys).forEach(invocation.announce) }
   if write.obstacle == .unknownOutcome, !write.commits.isEmpty {
-    invocation.console.writeErrorLine("warning: any writes that etcd applied but did not confirm were not undone")
+    invocation.console.writeErrorLine(
+      "warning: only confirmed writes were undone; the command may have written other keys")
   }
   let count = outcome.summary.stepCount
   let sentence =

@@ -15,7 +15,7 @@ extension Command {
     "swap-with-index", "write only if the key was last modified at this revision")
 
   package static let set = Command(
-    "set", group: .v2, summary: "Writes a value to a key, and prints it", parameters: keyAndValue,
+    "set", group: .v2, summary: "Sets a key and prints the new value", parameters: keyAndValue,
     flags: [PutFlags.timeToLive, swapWithValue, swapWithIndex],
     details: "Fails with exit status 4 if a condition is not met (error 101) or the key is missing (error 100).",
     examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys, output: .plain
@@ -35,7 +35,7 @@ extension Command {
   }
 
   package static let update = Command(
-    "update", group: .v2, summary: "Changes the value of an existing key, and prints it", parameters: keyAndValue,
+    "update", group: .v2, summary: "Updates an existing key and prints the new value", parameters: keyAndValue,
     flags: [PutFlags.timeToLive], details: "Fails with error 100 and exit status 4 if the key is missing.",
     examples: ["set /app/port 8080", "update /app/port 8081"], effects: .writesKeys, output: .plain
   ) { invocation in

@@ -6,7 +6,7 @@ import ShellLanguage
 
 extension Command {
   private static let changeCount = Flag.integer("count", default: 1, "how many changes to wait for")
-  private static let timeLimit = Flag.duration("timeout", "give up after this time")
+  private static let timeLimit = Flag.duration("timeout", "maximum time to wait")
 
   package static let awaitChanges = Command(
     "await", group: .watches, summary: "Waits for a key to change and shows the changes",

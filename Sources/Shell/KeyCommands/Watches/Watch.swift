@@ -10,13 +10,13 @@ import Synchronization
 
 extension Command {
   private static let watchesInteractively = Flag.bool(
-    "interactive", short: "i", "read the watches to create from standard input")
-  fileprivate static let previous = Flag.bool("prev-kv", "also print the value that each change replaced")
+    "interactive", short: "i", "read watch requests from standard input")
+  fileprivate static let previous = Flag.bool("prev-kv", "also print the previous value of each changed key")
   fileprivate static let progress = Flag.bool(
     "progress-notify", "ask the server to report its current revision periodically while no keys change")
   fileprivate static let settle = Flag.duration(
     "settle",
-    "run the program once at startup, then after each burst of changes, once the keys have been quiet for this long")
+    "run the program at startup and after changes, but first wait until no key has changed for this long")
 
   package static let watch = Command(
     "watch", group: .watches, summary: "Shows changes to keys as they happen",
@@ -35,10 +35,12 @@ extension Command {
       To run a program for each event, put it after --. The program receives the environment variables ETCD_WATCH_KEY,
       ETCD_WATCH_VALUE, ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION.
 
-      With --settle, the program instead runs once at startup, once after each burst of changes, and after an outage
-      or a restore. Runs never overlap. Events are neither printed nor passed to the program, which can read the keys
-      from the cluster in ETCH_ENDPOINTS. If the keys never stop changing, the program runs after \(Bursts.lengthMax)
-      times the --settle duration. The watch stops if the program fails.
+      Use --settle to run the program once after each burst of changes, instead of once per event. The program also
+      runs when the watch starts, and after a cluster outage or restore. Only one instance runs at a time.
+
+      With --settle, events are neither printed nor passed to the program. To read the keys, the program can connect
+      to the endpoints in the environment variable ETCH_ENDPOINTS. If the keys never stop changing, the program runs
+      after \(Bursts.lengthMax) times the --settle duration. The watch stops if the program fails.
 
       With -i, commands are read from standard input: a line such as `watch --prefix /app/` starts a watch, and
       `progress` asks every watch to report its current revision.
@@ -167,7 +169,8 @@ struct Watch {
     }
     guard (1...2).contains(keys) else {
       throw ShellError.badArguments(
-        "bad number of arguments", plainly: keys == 0 ? "watch needs a key" : "watch takes a key, or two for a range",
+        "bad number of arguments",
+        plainly: keys == 0 ? "watch needs a key" : "watch takes at most two arguments: a key and a range end",
         remedy: "use the form `watch KEY [RANGE_END]`; to run a program for each event, put -- before its name",
         at: invocation.words.last)
     }

@@ -140,7 +140,7 @@ extension LintWarning {
       \(isSecret() ? "this argument" : word.shown) is treated as text, not as a \
       \(sign == "|" ? "pipe" : "redirection")
       """,
-      remedy: (isKnown ? "add a space after the \(sign)" : "apply the redirection to etch itself when you start it")
+      remedy: (isKnown ? "add a space after the \(sign)" : "put the redirection on the command line that starts etch")
         + ", or quote the argument to keep it as typed", at: word)
   }
 

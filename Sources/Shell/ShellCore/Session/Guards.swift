@@ -176,7 +176,7 @@ package struct Guards {
     // `get --prefix / > FILE` is a backup too.
     guard effects.contains(.backsUp) || !replaced.isEmpty else { return }
     throw ShellError.badArguments(
-      "\(parsed.command.name) would save nothing", cause: fact,
+      "\(parsed.command.name) would save nothing", plainly: "\(parsed.command.name) has no keys to save", cause: fact,
       remedy: "pass --endpoints or --context to select a cluster, or `--nodes 1` to save the empty node anyway")
   }
 }

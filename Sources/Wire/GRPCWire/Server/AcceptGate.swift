@@ -78,7 +78,7 @@ final class AcceptGate: ChannelInboundHandler {
     let hasRoom = budget.hasRoom(for: kind, waiter: ObjectIdentifier(self)) {
       channel.eventLoop.execute { gate.value.update(channel) }
     }
-    if !hasRoom { report("no more connections fit within the limit of \(budget.limit) open files") }
+    if !hasRoom { report("another connection would exceed the limit of \(budget.limit) open files") }
     return hasRoom
   }
 

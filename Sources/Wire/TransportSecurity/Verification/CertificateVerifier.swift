@@ -14,7 +14,7 @@ public struct CertificateVerifier: Sendable {
   /// The host that was dialled, as the user gave it; never the address that it resolved to.
   public var host: String?
   /// What else to do about a certificate for another host, besides replacing it.
-  public var remedyForHost = "use one of the certificate's names in the URL"
+  public var remedyForHost = "change the URL to use a host name that the certificate lists"
   /// The certificate must contain one of the host names, and have one of the common names. Empty lists allow all.
   var allowedHostnames = AllowList()
   var allowedCommonNames = AllowList()

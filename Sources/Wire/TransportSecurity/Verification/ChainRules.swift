@@ -49,7 +49,7 @@ struct ChainRules {
       if certificate.signature.isValid(for: certificate.signedBytes, by: issuer.key) { continue }
       var problem = ChainProblem(
         certificate,
-        "is signed by a CA named '\(issuer.subject)', but the CA of that name on this side has a different key",
+        "is signed by a CA named '\(issuer.subject)', but the local CA certificate with that name has a different key",
         remedy: "use the same CA certificate '\(issuer.subject)' on both sides, or "
           + replace(certificate, "from the trusted CA")
       )

@@ -54,7 +54,8 @@ struct PruneTests {
     #expect(
       review.output.hasSuffix("~ /app/y\n- /app/b\n") && review.errors.contains("Error: the import would be refused"))
     #expect(
-      try await after(puts + "import %f.yaml --into /app").errors == "warning: these keys lose their leases and will no longer expire: /app/y\n")
+      try await after(puts + "import %f.yaml --into /app").errors
+        == "warning: these keys are detached from their leases and will no longer expire: /app/y\n")
   }
 
   @Test("A value that the server refuses fails the import before anything is written")
@@ -107,7 +108,8 @@ struct PruneTests {
       ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
       ("a: 9", "--into /app/", "must not end in a slash"), ("a: 9", "/app --salvage", "cannot be combined"),
       ("/app/a: 9", "/app/", "write '/app/*'"), ("a: 9", "a --into /app", "such as /app/a"),
-      ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"), ("a: 9", "--into /", "keys in every directory"),
+      ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"),
+      ("a: 9", "--into /", "keys in every directory"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
       ("a: 9", "--into /app --allow-incomplete", "cannot be combined"),
     ])

@@ -8,7 +8,8 @@ import ShellTerminal
 
 /// Defragments the members on a ``RollingOperation``, for `defrag --rolling` and `fix nospace`.
 struct RollingDefragmentation {
-  static let pauseWarning = "the cluster has no redundant member, so it will be unavailable during each defragmentation"
+  static let pauseWarning =
+    "the cluster needs every member for quorum, so it will be unavailable during each defragmentation"
 
   private let plan: DefragmentationPlan
   private let acceptsPause: Bool
