@@ -11,7 +11,7 @@ import Testing
     arguments: [
       ("txn del --prefix /app/ --dry-run", "cannot be part of a transaction"),
       ("txn <<EOF\n\ndel /app/a --dry-run\n\nEOF", "cannot be part of a transaction"),
-      ("every 1 time del /app/a", "only read"),
+      ("every 1 time del /app/a", "only run read-only commands"),
     ]
       + [
         "del --prefix $p", "del --from-key \"$p\"", "time del --prefix ${p}", "txn del --prefix $p",

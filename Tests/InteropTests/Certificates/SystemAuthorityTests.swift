@@ -58,7 +58,7 @@ struct SystemAuthorityTests {
     let get = try await etchWithoutAuthorities("--endpoints", server.clientURL, "get", "a")
     #expect(get.status != 0)
     #expect(get.errorText.contains("no CA certificates are installed on this machine"), "\(get)")
-    #expect(get.errorText.contains("or give --cacert"), "\(get)")
+    #expect(get.errorText.contains("SSL_CERT_FILE or --cacert"), "\(get)")
     let careless = try await etchWithoutAuthorities(
       "--endpoints", server.clientURL, "--insecure-skip-tls-verify", "put", "a", "1")
     #expect(careless.text == "OK\n", "\(careless)")
