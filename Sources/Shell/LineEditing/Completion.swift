@@ -1,45 +1,64 @@
 /// The result of a completion: candidates for a part of the line.
-public struct Completion: Sendable, Equatable {
+///
+/// Tab inserts an only candidate. Otherwise it opens a menu with the candidates in their order, and inserts their common
+/// prefix if that contains all the typed characters in order, in any case. While the menu is open, the editor asks for a
+/// new completion in the background whenever the word changes.
+public struct Completion: Sendable {
   /// The part of the line to replace, as UTF-8 offsets. Usually the word before the cursor.
   public var replacing: Range<Int>
   public var candidates: [Candidate]
   /// True if the search is still running. The editor keeps asking until it has ended.
   public var isPartial: Bool
-  /// Why the search ended before it had found all candidates.
+  /// The error that ended the search. It is treated like ``note``, and shown instead of it.
   public var failure: String?
+  /// A footer that says why candidates may be missing, such as "search stopped after 5000 keys". Tab then inserts
+  /// nothing until the user selects a candidate, because the missing ones might begin differently.
+  public var note: String?
   /// The text to insert when there are several candidates. Nil for the common start of their insertions.
   public var shared: String?
 
-  public init(replacing: Range<Int>, candidates: [Candidate], isPartial: Bool = false, failure: String? = nil) {
+  public init(
+    replacing: Range<Int>, candidates: [Candidate], isPartial: Bool = false, failure: String? = nil, note: String? = nil
+  ) {
     self.replacing = replacing
     self.candidates = candidates
     self.isPartial = isPartial
     self.failure = failure
+    self.note = note
   }
 
-  public struct Candidate: Sendable, Equatable {
-    /// The display of a last candidate that stands for all those not listed.
-    public static let ellipsis = "…"
+  public struct Candidate: Sendable {
+    public typealias Preview = @Sendable () async -> String?
 
-    /// The text to insert, quoted if necessary.
+    /// The text that replaces the typed word, quoted if necessary. It need not begin with that word.
     public var insertion: String
-    /// The text in the list of candidates; by default the insertion.
+    /// The label in the menu, such as the last segment of a path; by default the insertion.
     public var display: String
-    /// A short description for the list.
+    /// A short description, shown next to the label.
     public var description: String?
-    /// Whether to add a space if it is the only candidate. A directory has none, because its path usually continues.
+    /// Whether to add a space when it is accepted. A directory has none, because its path usually continues.
     public var isWhole: Bool
+    /// Fetches one line to show below the menu, such as the start of a value. It runs in the background while this
+    /// candidate is selected, and is cancelled when the selection moves. The editor escapes control characters.
+    public var preview: Preview?
 
-    public init(insertion: String, display: String? = nil, description: String? = nil, isWhole: Bool = true) {
+    public init(
+      insertion: String, display: String? = nil, description: String? = nil, isWhole: Bool = true,
+      preview: Preview? = nil
+    ) {
       self.insertion = insertion
       self.display = display ?? insertion
       self.description = description
       self.isWhole = isWhole
+      self.preview = preview
     }
   }
 }
 
 extension Completion {
+  /// Why candidates may be missing; nil if the list is complete.
+  var footer: String? { isPartial ? "searching…" : failure ?? note }
+
   /// The common prefix of all insertions, by whole characters.
   var commonPrefix: String {
     if let shared { return shared }

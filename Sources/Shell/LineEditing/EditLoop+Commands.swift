@@ -26,11 +26,11 @@ extension EditLoop {
     add("etch-next-word", "Move right one word, or accept one word of the suggestion") { line, _ in
       EditLoop.of(line!).nextWord()
     }
-    add("etch-insert-paste", "Insert the pasted text") { line, _ in EditLoop.of(line!).insertPaste() }
-    add("etch-prev-history", "Show the previous command that starts with the typed text") { line, _ in
+    add("etch-insert-paste", "Insert what was pasted") { line, _ in EditLoop.of(line!).insertPaste() }
+    add("etch-prev-history", "Show the previous entry that contains what is before the cursor") { line, _ in
       EditLoop.of(line!).showHistory(by: -1)
     }
-    add("etch-next-history", "Show the next command that starts with the typed text") { line, _ in
+    add("etch-next-history", "Show the next entry that contains what was before the cursor") { line, _ in
       EditLoop.of(line!).showHistory(by: 1)
     }
     add("etch-search-prev", "Search the history backward") { line, _ in EditLoop.of(line!).searchHistory(backward: true)
@@ -91,6 +91,7 @@ extension EditLoop {
     case .down:
       let (line, cursor) = lineAndCursor()
       binding = line[cursor...].contains("\n") ? .nextLine : .nextHistory
+    case .backTab: return nil
     default: binding = KeyBinding(key)!
     }
     return wchar_t(binding.rawValue)

@@ -1,100 +1,98 @@
 import CEditline
 import Platform
 
-/// The search that Tab has started. It goes on until its result is whole or another key is pressed.
+/// A search for the menu's candidates. It runs until its result is complete, the word changes or the menu closes.
 struct CompletionSearch {
+  let id: Int
   let task: Task<Void, Never>
+  /// The line that the completer was given.
+  let line: UndoStack.State
+  /// True if Tab has started the search. Otherwise its result must not change the line.
+  let mayInsert: Bool
   /// The newest result, until it is shown.
   var arrived: Completion?
 }
 
 extension EditLoop {
-  /// Waits for the completer's first result. Keys typed meanwhile are kept, and Ctrl-C cancels the search.
+  /// Tab: inserts as much as is certain, and opens the menu. If that changes nothing, selects the next candidate.
   func complete() -> UInt8 {
-    let (text, cursor) = lineAndCursor()
-    if listing?.line == text, listing?.cursor == cursor, listing?.note == nil {
-      listing?.turnPage()
-      return UInt8(CC_NORM)
+    // vi's `.` replays keys without reading them.
+    narrowMenu()
+    let wasOpen = menu?.candidates.isEmpty == false
+    if !wasOpen || isNarrowing && menu?.selection == nil {
+      awaitCandidates()
+      if menu?.completion.isPartial == true { return UInt8(CC_REFRESH) }
     }
-    search(String(String.UnicodeScalarView(text)), String(String.UnicodeScalarView(text[..<cursor])).utf8.count)
-    while completionSearch?.arrived == nil && !isCancelled && !decoder.holdsInterrupt {
-      guard waitForInput() else { break }
-    }
-    if let found = completionSearch?.arrived.take() { apply(found) }
+    if !insertCertainText(), wasOpen { moveSelection(.next) }
     return UInt8(CC_REFRESH)
   }
 
-  /// Uses a result that has arrived since the last key, which was Tab.
+  /// Whether the menu is waiting for candidates because the user has typed since the last Tab.
+  private var isNarrowing: Bool {
+    guard let menu else { return false }
+    return menu.isStale || menu.completion.isPartial && completionSearch?.mayInsert == false
+  }
+
+  /// Uses a result that has arrived in the background.
   func takeLateCompletion() {
-    guard let found = completionSearch?.arrived.take() else { return }
-    apply(found)
-    prepareForKey()
+    guard takeCandidates(), completionSearch?.mayInsert == true else { return }
+    if insertCertainText() { prepareForKey() }
   }
 
-  func endCompletionSearch() {
-    guard let search = completionSearch.take() else { return }
-    search.task.cancel()
-    if listing?.note == Self.searching { listing = nil }
-  }
-
-  private static let searching = "searching…"
-
-  private func search(_ text: String, _ cursor: Int) {
-    endCompletionSearch()
-    lastSearchID += 1
-    let task = Task.detached { [id = lastSearchID, completer = configuration.completer, mailbox] in
+  func startCompletionSearch(in line: UndoStack.State, mayInsert: Bool) {
+    let text = String(String.UnicodeScalarView(line.text))
+    let cursor = String(String.UnicodeScalarView(line.text[..<line.cursor])).utf8.count
+    lastTaskID += 1
+    let task = Task.detached { [id = lastTaskID, completer = configuration.completer, mailbox] in
       while !Task.isCancelled {
         let found = await completer(text, cursor)
         mailbox.post(.completed(id, found))
         guard found.isPartial else { return }
       }
     }
-    completionSearch = CompletionSearch(task: task)
+    completionSearch = CompletionSearch(id: lastTaskID, task: task, line: line, mayInsert: mayInsert)
   }
 
-  /// Inserts what all candidates have in common, or else lists them.
-  private func apply(_ found: Completion) {
-    let (text, cursor) = lineAndCursor()
-    let note = found.isPartial ? Self.searching : found.failure
-    let list = CandidateListing(candidates: found.candidates, line: text, cursor: cursor, note: note)
+  /// Waits for the completer's first result. Keys typed meanwhile are kept, and Ctrl-C cancels the search.
+  private func awaitCandidates() {
+    closeMenu()
+    startCompletionSearch(in: lineState, mayInsert: true)
+    while completionSearch?.arrived == nil && !isCancelled && !decoder.holdsInterrupt {
+      guard waitForInput() else { break }
+    }
+    if !takeCandidates() { closeMenu() }
+  }
+
+  /// Puts the search's newest result in the menu. Returns false if there is nothing new to show.
+  private func takeCandidates() -> Bool {
+    guard let search = completionSearch, let found = completionSearch?.arrived.take() else { return false }
+    let word = CompletedWord(line: search.line, offsets: found.replacing)
+    let new = menu?.updated(with: found) ?? CompletionMenu(found, word: word)
+    // A character such as a semicolon begins another word, which the user has not asked to complete.
+    if new.word.range != word.range || new.candidates.isEmpty && found.footer == nil {
+      if search.mayInsert { SystemCalls.write("\u{7}", to: output) }
+      // The user may be about to accept the selection, and Enter would then run the line instead.
+      if new.selection == nil { closeMenu() }
+      return false
+    }
+    menu = new
+    return true
+  }
+
+  /// Inserts the only candidate, or the common prefix of several. Returns false if there is nothing to insert.
+  private func insertCertainText() -> Bool {
     // Candidates that are missing might begin differently.
-    guard note == nil else { return listing = list }
-    listing = nil
-    guard !found.candidates.isEmpty else {
-      SystemCalls.write("\u{7}", to: output)
-      return
+    guard let menu, menu.selection == nil, menu.completion.footer == nil else { return false }
+    if menu.candidates.count == 1 {
+      accept(menu.candidates[0], for: menu.word)
+      return true
     }
-    let isOnly = found.candidates.count == 1
-    let current = part(of: text, found.replacing)
-    var insertion = found.commonPrefix
-    if isOnly && found.candidates[0].isWhole { insertion += " " }
-    let grows = isOnly || insertion.unicodeScalars.count > current.count
-    if grows && !insertion.unicodeScalars.elementsEqual(current) {
-      replace(found.replacing, in: text, cursor: cursor, with: insertion)
-    } else if !isOnly {
-      listing = list
-    }
-  }
-
-  private func part(of text: [Unicode.Scalar], _ range: Range<Int>) -> ArraySlice<Unicode.Scalar> {
-    text[index(text, atOffset: range.lowerBound)..<index(text, atOffset: range.upperBound)]
-  }
-
-  private func replace(_ range: Range<Int>, in text: [Unicode.Scalar], cursor: Int, with insertion: String) {
-    let start = index(text, atOffset: range.lowerBound)
-    let end = index(text, atOffset: range.upperBound)
-    el_cursor(line, Int32(end - cursor))
-    el_deletestr(line, Int32(end - start))
-    el_winsertstr(line, wide(insertion))
-  }
-
-  /// The index of the character at a UTF-8 offset, or the end.
-  private func index(_ text: [Unicode.Scalar], atOffset offset: Int) -> Int {
-    var seen = 0
-    for (index, scalar) in text.enumerated() {
-      if seen >= offset { return index }
-      seen += UTF8.width(scalar)
-    }
-    return text.count
+    let prefix = menu.completion.commonPrefix
+    // The common prefix of inexact matches may lack the part that the user is looking for.
+    guard prefix.unicodeScalars.count > menu.word.range.count, menu.word.abbreviates(prefix) else { return false }
+    let word = menu.word.replaced(with: prefix)
+    self.menu?.word = word
+    lineState = word.line
+    return true
   }
 }

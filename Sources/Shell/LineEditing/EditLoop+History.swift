@@ -1,12 +1,12 @@
 import Platform
 import CEditline
 
-/// A walk through the history with Up and Down, among the entries that begin like the line did.
+/// A walk through the history with Up and Down, among the entries that contain the typed text.
 struct HistoryWalk {
   /// The line before the walk. It comes after the newest entry.
   let typed: UndoStack.State
-  /// The start of the entries to show.
-  let prefix: String
+  /// The text that an entry must contain.
+  let substring: String
   /// The position of the shown entry in the history.
   var position: Int
   var shown: [Unicode.Scalar]
@@ -22,14 +22,15 @@ struct InsertedWord {
 }
 
 extension EditLoop {
-  /// Shows the next entry in a direction that begins with the text before the cursor. With a step of 1, the typed line
+  /// Shows the next entry in a direction that contains the text before the cursor. With a step of 1, the typed line
   /// follows the newest entry.
   func showHistory(by step: Int) -> UInt8 {
     let (text, cursor) = lineAndCursor()
     let entries = history.entries
-    func newWalk(from position: Int, prefix: ArraySlice<Unicode.Scalar> = []) -> HistoryWalk {
+    func newWalk(from position: Int, substring: ArraySlice<Unicode.Scalar> = []) -> HistoryWalk {
       HistoryWalk(
-        typed: .init(text: text, cursor: cursor), prefix: String(String.UnicodeScalarView(prefix)), position: position,
+        typed: .init(text: text, cursor: cursor), substring: String(String.UnicodeScalarView(substring)),
+        position: position,
         shown: text)
     }
     let current = historyWalk.flatMap { $0.position < entries.count ? $0 : nil }
@@ -40,9 +41,9 @@ extension EditLoop {
     } else if let current, current.shown == text {
       next = neighbour(of: current, by: step)
     } else {
-      // If nothing begins like an entry that was edited, its neighbours follow.
+      // If no other entry contains one that was edited, its neighbours follow.
       next =
-        neighbour(of: newWalk(from: entries.count, prefix: text[..<cursor]), by: step)
+        neighbour(of: newWalk(from: entries.count, substring: text[..<cursor]), by: step)
         ?? current.flatMap { neighbour(of: newWalk(from: $0.position), by: step) }
     }
     guard var walk = next else { return UInt8(CC_NORM) }
@@ -64,7 +65,7 @@ extension EditLoop {
     walk.position += step
     while entries.indices.contains(walk.position) {
       let entry = entries[walk.position]
-      if entry.utf8.starts(with: walk.prefix.utf8), !entry.utf8.elementsEqual(shown.utf8) { break }
+      if strstr(entry, walk.substring) != nil, !entry.utf8.elementsEqual(shown.utf8) { break }
       walk.position += step
     }
     return (0...entries.count).contains(walk.position) ? walk : nil

@@ -17,12 +17,11 @@ extension EditLoop {
   private func layout() -> Layout {
     var content = content()
     let isAtEnd = content.cursor == content.line.count
-    if let listing, listing.line != content.line || listing.cursor != content.cursor { self.listing = nil }
     suggestion = nil
     if content.line.isEmpty, let nextSuggestion {
       suggestion = ([], nextSuggestion)
       content.hint = Cell.cells(plain: nextSuggestion.unicodeScalars, style: configuration.dim)
-    } else if isAtEnd && content.status == nil && !content.line.isEmpty {
+    } else if isAtEnd && content.status == nil && !content.line.isEmpty && menu?.selection == nil {
       let text = String(String.UnicodeScalarView(content.line))
       if let entry = history.entry(beginningWith: text, where: configuration.isSuggested) {
         let rest = String(decoding: entry.utf8.dropFirst(text.utf8.count), as: UTF8.self)
@@ -35,10 +34,10 @@ extension EditLoop {
         content.hint = Cell.cells(plain: hint.unicodeScalars, style: configuration.dim)
       }
     }
-    guard let listing else { return Layout(content, columns: screen.columns) }
-    let rowsOfLine = Layout(content, columns: screen.columns).rows.count
-    content.below = listing.rows(
-      columns: screen.columns, height: max(screen.rows - rowsOfLine, 2), dim: configuration.dim)
+    if var menu {
+      content.below = menu.rows(in: menuSize(below: content), dim: configuration.dim)
+      self.menu = menu
+    }
     return Layout(content, columns: screen.columns)
   }
 

@@ -4,10 +4,7 @@ import CEditline
 extension EditLoop {
   func keepForUndo(before character: wchar_t) {
     guard let key = Unicode.Scalar(UInt32(bitPattern: character)) else { return }
-    undoStack.keep(before: key, isInSequence: decoder.isInSequence) {
-      let (text, cursor) = lineAndCursor()
-      return .init(text: text, cursor: cursor)
-    }
+    undoStack.keep(before: key, isInSequence: decoder.isInSequence) { lineState }
   }
 
   func undo() -> UInt8 {
@@ -15,6 +12,14 @@ extension EditLoop {
       replaceLine(with: earlier.text, cursor: earlier.cursor)
     }
     return UInt8(CC_REFRESH)
+  }
+
+  var lineState: UndoStack.State {
+    get {
+      let (text, cursor) = lineAndCursor()
+      return .init(text: text, cursor: cursor)
+    }
+    set { replaceLine(with: newValue.text, cursor: newValue.cursor) }
   }
 
   /// - Parameter cursor: the end if nil.

@@ -62,7 +62,7 @@ extension EditLoop {
     var typed = UndoStack.State(text: text, cursor: cursor)
     if let historyWalk, start < entries.count { typed = historyWalk.typed }
     replaceLine(with: Array(entries[found].unicodeScalars), cursor: 0)
-    historyWalk = HistoryWalk(typed: typed, prefix: "", position: found, shown: lineAndCursor().line)
+    historyWalk = HistoryWalk(typed: typed, substring: "", position: found, shown: lineAndCursor().line)
     return UInt8(CC_REFRESH)
   }
 }

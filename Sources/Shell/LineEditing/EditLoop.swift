@@ -38,7 +38,7 @@ final class EditLoop {
   var suggestion: (line: [Unicode.Scalar], rest: String)?
   /// Suggested while the next line is empty.
   var nextSuggestion: String?
-  var listing: CandidateListing?
+  var menu: CompletionMenu?
   var pasted = ""
   /// The text that the current line begins with, until it is inserted.
   private var start: LineStart?
@@ -56,7 +56,9 @@ final class EditLoop {
   var reservedCapacity = 0
   var insertedWord: InsertedWord?
   var completionSearch: CompletionSearch?
-  var lastSearchID = 0
+  var previewRequest: PreviewRequest?
+  /// Identifies searches and previews, so that the results of cancelled ones are ignored.
+  var lastTaskID = 0
 
   /// The names and descriptions of commands, to which libedit keeps pointers.
   var commandTexts: [UnsafeMutableBufferPointer<wchar_t>] = []
@@ -154,7 +156,7 @@ final class EditLoop {
     case .cancel(let id): cancelledRequests.insert(id)
     case .continued: TerminalGuard.stopFlowControl(input)
     case .suggest(let line): nextSuggestion = line
-    case .completed, .resized, .redraw: break
+    case .completed, .previewed, .resized, .redraw: break
     }
   }
 
@@ -190,8 +192,9 @@ final class EditLoop {
       case .flush(let done): flushed.append(done)
       case .cancel(let id): cancelledRequests.insert(id)
       case .suggest(let line): nextSuggestion = line
-      case .completed(let id, let completion) where id == lastSearchID: completionSearch?.arrived = completion
-      case .completed, .redraw: break
+      case .completed(let id, let completion) where id == completionSearch?.id: completionSearch?.arrived = completion
+      case .previewed(let id, let text) where id == previewRequest?.id: menu?.preview = text
+      case .completed, .previewed, .redraw: break
       case .resized: resize()
       case .continued:
         // The terminal's modes may have changed while the process was stopped, unknown to libedit.
@@ -220,9 +223,8 @@ final class EditLoop {
     insertedWord = nil
     var length: Int32 = 0
     let text = el_wgets(line, &length)
-    endCompletionSearch()
+    closeMenu()
     historySearch = nil
-    listing = nil
     nextSuggestion = nil
     switch ending {
     case .interrupted?:
@@ -263,19 +265,22 @@ final class EditLoop {
   private func nextCharacter() -> wchar_t? {
     isRepeatingChange = false
     restoreLongLine()
+    let needsReview = start?.isEntered == false
     let isEntered = insertStart()
     prepareForKey()
+    narrowMenu()
     if isBeginningLine {
       isBeginningLine = false
       // Text typed before the line was read has been echoed where the prompt belongs. It will appear again after the
       // prompt.
       if poll(forInput: true, milliseconds: 0).input { SystemCalls.write("\r\u{1b}[K", to: output) }
-      if prompt().isQuestion, !dropTypedAhead() {
+      if prompt().isQuestion || needsReview, !dropTypedAhead() {
         ending = .interrupted
         return nil
       }
     }
     if !arrivedWithRequest.isEmpty { handleWhileReading() }
+    if needsReview { show() }
     if isEntered { return wchar_t(UInt8(ascii: "\r")) }
     while true {
       if isCancelled {
@@ -283,19 +288,21 @@ final class EditLoop {
         return nil
       }
       while let key = decoder.next() {
-        endCompletionSearch()
         if key == .scalar("\u{3}") {
           ending = .interrupted
           return nil
         }
-        if !passToSearch(key), let character = character(for: key) {
+        if !passToSearch(key), !passToMenu(key), let character = character(for: key) {
           keepForUndo(before: character)
           return character
         }
       }
       takeLateCompletion()
-      // Don't draw if more keys are waiting.
-      if !poll(forInput: true, milliseconds: 0).input { show() }
+      // Don't draw or send requests if more keys are waiting.
+      if !poll(forInput: true, milliseconds: 0).input {
+        fetchForMenu()
+        show()
+      }
       guard waitForInput() else {
         ending = .endOfFile
         return nil
@@ -313,7 +320,8 @@ final class EditLoop {
     while let key = decoder.next() { keys.append(key) }
     if keys.contains(.scalar("\u{3}")) { return false }
     if keys.contains(where: { $0 != .scalar("\n") && $0 != .scalar("\r") }) {
-      SystemCalls.write("ignoring input that was typed before this question appeared\r\n", to: output)
+      let subject = prompt().isQuestion ? "question" : "line"
+      SystemCalls.write("what was typed before this \(subject) is ignored\r\n", to: output)
     }
     return true
   }

@@ -15,10 +15,10 @@ enum KeyBinding: UInt8, CaseIterable {
   /// Not a key: libedit's command for vi's `.`.
   case repeatChange
 
-  /// The binding of a key that does the same on every line; nil for characters and pasted text.
+  /// The binding of a key that does the same on every line; nil for characters, pasted text and Shift-Tab.
   init?(_ key: Key) {
     switch key {
-    case .scalar, .paste: return nil
+    case .scalar, .paste, .backTab: return nil
     case .up: self = .previousHistory
     case .down: self = .nextHistory
     case .left: self = .left

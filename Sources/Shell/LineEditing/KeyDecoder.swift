@@ -3,6 +3,8 @@ public enum Key: Sendable, Equatable {
   case scalar(Unicode.Scalar)
   case up, down, left, right, home, end, delete, pageUp, pageDown
   case wordLeft, wordRight, deleteWord
+  /// Shift-Tab.
+  case backTab
   /// The text between the terminal's paste markers, unchanged.
   case paste(String)
 }
@@ -40,8 +42,13 @@ struct KeyDecoder {
   /// missing, because Ctrl-C during a program makes the terminal discard pending input.
   var timeout: Int32? {
     if pasted != nil { return 1000 }
-    return head < bytes.count ? 25 : nil
+    return hasPendingInput ? 25 : nil
   }
+
+  var hasPendingInput: Bool { head < bytes.count }
+
+  /// Call this if the last key was used on its own, so that it doesn't change the meaning of the next one.
+  mutating func endSequence() { beginsSequence = false }
 
   /// Nothing followed in time, so pending input is decoded as it is.
   mutating func expire() { isExpired = true }
@@ -127,6 +134,7 @@ struct KeyDecoder {
     case UInt8(ascii: "D"): return isModified ? .wordLeft : .left
     case UInt8(ascii: "H"): return .home
     case UInt8(ascii: "F"): return .end
+    case UInt8(ascii: "Z"): return .backTab
     case UInt8(ascii: "M") where controlSequence.count == 1: return .scalar("\n")
     case UInt8(ascii: "~"):
       switch parameters.first {

@@ -14,7 +14,7 @@ extension LineEditor {
     /// Whether an entry needs another line, because of an open quote or a trailing backslash.
     public var isIncomplete: @Sendable (String) -> Bool = { _ in false }
     /// Returns the candidates at a cursor (a UTF-8 offset). Keys typed meanwhile are kept, and Ctrl-C cancels its task.
-    /// A slow search returns a partial result after a short wait, and is called again until a key is pressed.
+    /// A slow search returns a partial result after a short wait, and is called again until the word changes or the menu closes.
     public var completer: @Sendable (_ line: String, _ cursor: Int) async -> Completion = { _, cursor in
       Completion(replacing: cursor..<cursor, candidates: [])
     }

@@ -12,6 +12,7 @@ final class Mailbox: Sendable {
     /// The task that made this request was cancelled.
     case cancel(Int)
     case completed(Int, Completion)
+    case previewed(Int, String?)
     case resized
     case redraw
     case suggest(String)

@@ -23,10 +23,11 @@ public struct Prompt: Sendable, Equatable {
   }
 }
 
-/// A text that a line begins with.
+/// The initial text of a line, for ``LineEditor/readLine(prompt:start:)``.
 public struct LineStart: Sendable, Equatable {
   public var text: String
-  /// True if the line is entered at once, as if the user had pressed Enter.
+  /// True if the line is entered at once, as if the user had pressed Enter. Otherwise the user can edit it, and keys
+  /// that were typed before it appeared can't enter it.
   public var isEntered: Bool
 
   public init(_ text: String, isEntered: Bool) {

@@ -14,6 +14,7 @@ import Synchronization
 //   wait          runs until Ctrl-C
 //   turn          changes the prompt while the next line is edited
 //   secret        reads a word without echo
+//   offer         begins the next line with a text
 //   exit          calls exit() while the next line is edited
 //   quit          ends
 //
@@ -23,6 +24,16 @@ let commands = [
   ("get", "read keys"), ("grep", "search values"), ("put", "write a key"), ("quit", "leave"),
 ]
 let names = ["größe", "grünkohl", "日本", "日本語"]
+
+let pods = ["pod/api-web", "pod/db", "pod/hung", "pod/Web-1"].map { name in
+  Completion.Candidate(insertion: name, display: String(name.dropFirst(4))) {
+    if name == "pod/hung" {
+      try? await Task.sleep(for: .seconds(3600))
+      editor.print("preview cancelled")
+    }
+    return "value of \(name)"
+  }
+}
 
 func complete(_ line: String, _ cursor: Int) async -> Completion {
   let before = String(decoding: line.utf8.prefix(cursor), as: UTF8.self)
@@ -43,7 +54,17 @@ func complete(_ line: String, _ cursor: Int) async -> Completion {
     return Completion(replacing: offset..<cursor, candidates: late, isPartial: !isWhole)
   } else if word.hasPrefix("refused") {
     return Completion(replacing: offset..<cursor, candidates: [], failure: "permission denied")
+  } else if word.hasPrefix("some") {
+    return Completion(replacing: offset..<cursor, candidates: [.init(insertion: "something")], note: "search stopped")
+  } else if word == "web" {
+    return Completion(replacing: offset..<cursor, candidates: [pods[0], pods[3]])
+  } else if word.hasPrefix("pod/") {
+    let part = word.dropFirst(4)
+    let matching = pods.filter { part.isEmpty || $0.display.lowercased().contains(part) }
+    return Completion(replacing: offset..<cursor, candidates: matching)
   } else if word.hasPrefix("item") {
+    // Stands for a server that has stopped responding.
+    if word == value("DEMO_HANG") { try? await Task.sleep(for: .seconds(3600)) }
     candidates = (0..<500).map { Completion.Candidate(insertion: "item-\($0)") }
   } else if word.hasPrefix("/") {
     candidates = ["/app/", "/boot/"].map { Completion.Candidate(insertion: $0, isWhole: false) }
@@ -95,6 +116,7 @@ reading: while true {
     let words = line.split(separator: " ")
     switch words.first {
     case "quit": break reading
+    case "offer": start = LineStart("put offered", isEntered: false)
     case "exit":
       Task.detached {
         try? await Task.sleep(for: .milliseconds(100))

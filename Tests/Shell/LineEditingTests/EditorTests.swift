@@ -202,23 +202,23 @@ struct EditorTests {
     #expect(terminal.screen.cursorRow == 0)
     #expect(terminal.screen.cursorColumn == 7)
     terminal.type("e")
-    try terminal.waitForScreen { $0.text == "demo> ge" }
-    terminal.type("\tgr\t\t")
+    try terminal.waitForScreen { $0.text == "demo> ge\nget  read keys" }
+    terminal.type("\tgr\t")
     try terminal.waitForScreen { $0.lines[0...1] == ["demo> get gr", "größe     grünkohl"] }
     try enter(terminal, "ü\t", reads: "get grünkohl ")
   }
 
-  @Test("Candidates that don't fit are shown in pages")
-  func paging() throws {
+  @Test("Candidates that don't fit can be scrolled to")
+  func scrolling() throws {
     let terminal = try demo(columns: 40, rows: 6)
-    terminal.type("get item\t\t")
-    try terminal.waitForScreen { $0.lines[5] == "484 more: Tab" && $0.lines[1].hasPrefix("item-0  ") }
-    terminal.type("\t")
-    try terminal.waitForScreen { $0.lines[5] == "468 more: Tab" && $0.lines[1].hasPrefix("item-16") }
+    terminal.type("get item\t")
+    try terminal.waitForScreen { $0.lines[5] == "rows 1-4 of 125" && $0.lines[1].hasPrefix("item-0  ") }
+    terminal.type("\t\u{1b}[6~")
+    try terminal.waitForScreen { $0.lines[5] == "rows 2-5 of 125" && $0.lines[1].hasPrefix("item-1  ") }
     terminal.type("\u{3}")
     try terminal.wait(for: "interrupted")
     try terminal.wait(for: "demo> ")
-    #expect(terminal.screen.text == "demo> get item-^C\ninterrupted\ndemo>")
+    #expect(terminal.screen.text == "demo> get item-4^C\ninterrupted\ndemo>")
   }
 
   @Test("A long search says so, and its result is used without another key", arguments: ["late", "late-on"])
@@ -228,20 +228,20 @@ struct EditorTests {
     terminal.type("get \(typed)\t")
     try terminal.waitForScreen { $0.text == "demo> get \(typed)\nlate-one\nsearching…" }
     try folder.write("", to: "end")
-    try terminal.waitForScreen { $0.text == "demo> get late-on" + (typed == "late" ? "" : "\nlate-one   late-only") }
+    try terminal.waitForScreen { $0.text == "demo> get late-on\nlate-one   late-only" }
     try enter(terminal, "e", reads: "get late-one")
   }
 
-  @Test("A key ends a long search, whose result then leaves the line alone")
+  @Test("The end of the word ends a long search, whose result then leaves the line alone")
   func abandonedCompletion() throws {
     let folder = TemporaryFolder()
     let terminal = try demo(environment: ["DEMO_LATE": folder.file("end")])
     terminal.type("get late\t")
     try terminal.waitForScreen { $0.text.hasSuffix("searching…") }
-    terminal.type("r")
+    terminal.type("r ")
     try terminal.waitForScreen { $0.text == "demo> get later" }
     try folder.write("", to: "end")
-    try enter(terminal, " slow\t", reads: "get later slowly ")
+    try enter(terminal, "slow\t", reads: "get later slowly ")
   }
 
   @Test("A search that has failed says why, until the line changes")
@@ -323,15 +323,17 @@ struct EditorTests {
     try enter(terminal, "\u{12}put\u{12}", reads: "put-short")
   }
 
-  @Test("Up and Down find the entries that begin with what is before the cursor")
-  func historyByPrefix() throws {
+  @Test("Up and Down find the entries that contain what is before the cursor")
+  func historyBySubstring() throws {
     let terminal = try demo()
     for line in ["put a 1", "get a", "put b 2", "put a 1", "help put"] { try enter(terminal, line, reads: line) }
     let (up, down) = ("\u{1b}[A", "\u{1b}[B")
     for (typed, shown) in [
-      ("put" + up, "put a 1"), (up, "put b 2"), (up, "put a 1"), (up, "put a 1"), (down + down, "put a 1"),
-      (down, "put"), ("\u{15}" + up, "help put"), (up, "put a 1"), ("\u{1}" + up, "put b 2"), (down + down + down, ""),
-      ("none" + up, "none"), ("\u{15}put b\u{1b}[D\u{1b}[D" + up, "put a 1"), (down, "put b"),
+      ("put" + up, "help put"), (up, "put a 1"), (up, "put b 2"), (up, "put a 1"), (up, "put a 1"),
+      (down + down, "put a 1"),
+      (down + down, "put"), ("\u{15}" + up, "help put"), (up, "put a 1"), ("\u{1}" + up, "put b 2"),
+      (down + down + down, ""),
+      ("none" + up, "none"), ("\u{15}put b\u{1b}[D\u{1b}[D" + up, "help put"), (down, "put b"),
     ] {
       terminal.type(typed)
       try terminal.waitForScreen { screen in
@@ -346,7 +348,7 @@ struct EditorTests {
     try enter(terminal, "\u{12}get\u{1b}[B", reads: "put b 2")
   }
 
-  @Test("Up and Down go on from an entry that was edited, if no other begins like it")
+  @Test("Up and Down go on from an entry that was edited, if no other contains it")
   func historyAfterEdit() throws {
     let terminal = try demo()
     for line in ["get 1", "get 2", "get 3"] { try enter(terminal, line, reads: line) }

@@ -28,6 +28,12 @@ struct SoakTests {
     "$%+,-.0;?ABCDEFGIJKNPRSTUWXY^_cdefhijklnprstuwxy|~()\0".map(String.init)
     + ["\u{18}\u{18}", "\u{1b}\u{1f}", "/\r"] + Array(repeating: "\u{1b}", count: 12)
 
+  /// Opens the completion menu often enough that most other keys reach it.
+  private static let menuKeys: [String] =
+    [" pod/\t", " pod/w\t", " 日\t", " /\t", " some\t", "\u{15}g\t", " pod/\t\t\r"]
+    + ["\t", "\t", "\t", "\u{1b}", "\u{7}", "\u{7f}", "\u{1f}", "\u{12}", "\u{16}", "b", "e", "語", ".", "u", "A"]
+    + ["A", "B", "B", "C", "D", "Z", "5~", "6~"].map { "\u{1b}[" + $0 }
+
   private static let keyCount = TestTier.count(everyday: 3000, merge: 30_000, variable: "ETCH_TEST_SOAK_KEYS")
   private static let seeds: [UInt64] = {
     let first = TestSeed.make("SoakTests")
@@ -44,7 +50,14 @@ struct SoakTests {
     try soak(with: Self.keys + Self.commandKeys, mode: mode, seed: seed)
   }
 
-  private func soak(with keys: [String], mode: String, seed: UInt64) throws {
+  @Test("Random keys never break the completion menu", arguments: ["emacs", "vi"], seeds)
+  func randomMenuKeys(mode: String, seed: UInt64) throws {
+    try soak(with: Self.menuKeys, mode: mode, seed: seed, drawsMenu: true)
+  }
+
+  /// - Parameter drawsMenu: waits for a menu after some bursts. The editor draws nothing while keys are waiting, so only
+  ///   then do resizes and previews meet a menu on the screen.
+  private func soak(with keys: [String], mode: String, seed: UInt64, drawsMenu: Bool = false) throws {
     var random = SeededGenerator(seed: seed)
     let folder = TemporaryFolder()
     let editrc = try folder.write(mode == "vi" ? "bind -v\n" : "", to: "editrc")
@@ -61,7 +74,9 @@ struct SoakTests {
       }
       terminal.type(burst)
       pressed += burst.unicodeScalars.count
-      if Int.random(in: 0..<10, using: &random) == 0 {
+      let opensMenu = drawsMenu && Int.random(in: 0..<4, using: &random) == 0
+      if opensMenu { try openMenu(terminal, for: ["pod/", "item-1"].randomElement(using: &random)!) }
+      if opensMenu || Int.random(in: 0..<10, using: &random) == 0 {
         columns = Int.random(in: 1...60, using: &random)
         terminal.resize(columns: columns, rows: Int.random(in: 1...12, using: &random))
       }
@@ -69,6 +84,13 @@ struct SoakTests {
     }
     try settle(terminal)
     try quit(terminal)
+  }
+
+  private func openMenu(_ terminal: PseudoTerminal, for word: String) throws {
+    try settle(terminal)
+    try terminal.wait(for: "demo> ")
+    terminal.type("get \(word)\t\t")
+    try terminal.wait(for: "\u{1b}[0;7m")
   }
 
   /// Presses Ctrl-C until the prompt responds. Keys that were typed ahead may take any time, as long as there is output.

@@ -103,6 +103,19 @@ struct TmuxTests {
     try tmux.wait { $0.contains("interrupted") }
   }
 
+  @Test("Resizing rearranges the menu and keeps the selection, even on a screen of one row")
+  func resizedMenu() throws {
+    let tmux = try Tmux(columns: 50, rows: 8)
+    try tmux.type("x \t\t\t\t")
+    let wide = ["demo> x 日本", "größe     grünkohl  日本      日本語"]
+    try tmux.wait { $0.filter { !$0.isEmpty } == wide }
+    try tmux.command("resize-window", "-x", "20", "-y", "8")
+    try tmux.wait { $0.filter { !$0.isEmpty } == ["demo> x 日本", "größe     日本", "grünkohl  日本語"] }
+    try tmux.command("resize-window", "-x", "20", "-y", "1")
+    try tmux.press("Down")
+    try tmux.wait { $0 == ["demo> x 日本語"] }
+  }
+
   @Test("A list of candidates at the bottom of the screen doesn't move the line")
   func listing() throws {
     let tmux = try Tmux(columns: 40, rows: 6)

@@ -1,0 +1,49 @@
+/// The word that a completion replaces, within its line.
+struct CompletedWord {
+  let line: UndoStack.State
+  let range: Range<Int>
+
+  var text: String { String(String.UnicodeScalarView(line.text[range])) }
+
+  /// The word and line after a replacement, with the cursor at the end of the word.
+  func replaced(with insertion: String) -> CompletedWord {
+    var text = line.text
+    text.replaceSubrange(range, with: insertion.unicodeScalars)
+    let end = range.lowerBound + insertion.unicodeScalars.count
+    return CompletedWord(line: .init(text: text, cursor: end), range: range.lowerBound..<end)
+  }
+
+  /// The word after one character was typed or deleted at the cursor. Nil after any other edit, or if the word has ended.
+  func continued(in new: UndoStack.State) -> CompletedWord? {
+    let start = range.lowerBound
+    guard abs(new.cursor - line.cursor) == 1, new.cursor > start, !new.text[new.cursor - 1].properties.isWhitespace,
+      new.text[..<start] == line.text[..<start], new.text[new.cursor...] == line.text[line.cursor...]
+    else { return nil }
+    return CompletedWord(line: new, range: start..<new.cursor)
+  }
+
+  /// Whether a text contains all of the word's characters in order, ignoring case and quoting.
+  func abbreviates(_ other: String) -> Bool {
+    var rest = other.lowercased().unicodeScalars[...]
+    for scalar in text.lowercased().unicodeScalars where !#"'"\"#.unicodeScalars.contains(scalar) {
+      guard let found = rest.firstIndex(of: scalar) else { return false }
+      rest = rest[found...].dropFirst()
+    }
+    return true
+  }
+}
+
+extension CompletedWord {
+  /// - Parameter offsets: the word's position in UTF-8.
+  init(line: UndoStack.State, offsets: Range<Int>) {
+    func index(atOffset offset: Int) -> Int {
+      var seen = 0
+      for (index, scalar) in line.text.enumerated() {
+        if seen >= offset { return index }
+        seen += UTF8.width(scalar)
+      }
+      return line.text.count
+    }
+    self.init(line: line, range: index(atOffset: offsets.lowerBound)..<index(atOffset: offsets.upperBound))
+  }
+}

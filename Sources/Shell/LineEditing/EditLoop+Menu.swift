@@ -1,0 +1,99 @@
+import CEditline
+import Platform
+
+/// The request for the selected candidate's preview.
+struct PreviewRequest {
+  let id: Int
+  let task: Task<Void, Never>
+}
+
+extension EditLoop {
+  /// Returns true if the completion menu has used the key.
+  func passToMenu(_ key: Key) -> Bool {
+    guard let menu else { return false }
+    if decoder.isInSequence {
+      closeMenu()
+      return false
+    }
+    switch key {
+    case .scalar("\u{1b}") where isEscapeForLibedit:
+      closeMenu()
+      return false
+    case .scalar("\u{1b}"), .scalar("\u{7}"):
+      decoder.endSequence()
+      lineState = menu.word.line
+      closeMenu()
+    case .scalar("\r"), .scalar("\n"):
+      guard let selected = menu.selected else { return false }
+      accept(selected, for: menu.word)
+    default:
+      guard !menu.candidates.isEmpty, let movement = movement(for: key) else { return false }
+      if menu.selection == nil { undoStack.keep(before: "\t") { lineState } }
+      moveSelection(movement)
+    }
+    prepareForKey()
+    return true
+  }
+
+  /// In vi, Escape begins command mode unless there is a selection to cancel. In emacs, it may be half of an Alt key.
+  private var isEscapeForLibedit: Bool {
+    editline_uses_vi(line) != 0 ? menu?.selection == nil : decoder.hasPendingInput
+  }
+
+  private func movement(for key: Key) -> CompletionMenu.Movement? {
+    let hasSelection = menu?.selection != nil
+    return switch key {
+    case .down, .scalar("\u{e}"): .next
+    case .up, .scalar("\u{10}"), .backTab: .previous
+    case .pageUp: .pageUp
+    case .pageDown: .pageDown
+    case .scalar("\t") where hasSelection: .next
+    case .left where hasSelection: .left
+    case .right where hasSelection: .right
+    default: nil
+    }
+  }
+
+  func moveSelection(_ movement: CompletionMenu.Movement) {
+    previewRequest.take()?.task.cancel()
+    let size = menuSize(below: content())
+    menu?.move(movement, in: size)
+    if let menu { lineState = menu.shownWord.line }
+  }
+
+  func accept(_ candidate: Completion.Candidate, for word: CompletedWord) {
+    lineState = word.replaced(with: candidate.insertion + (candidate.isWhole ? " " : "")).line
+    closeMenu()
+  }
+
+  /// Narrows or closes the menu if libedit has changed the line.
+  func narrowMenu() {
+    if historySearch != nil || pendingViSearch != nil { closeMenu() }
+    guard let old = menu, old.shownWord.line != lineState else { return }
+    closeMenu()
+    menu = old.narrowed(to: lineState)
+  }
+
+  func closeMenu() {
+    menu = nil
+    completionSearch.take()?.task.cancel()
+    previewRequest.take()?.task.cancel()
+  }
+
+  /// Requests the candidates and the preview that the menu lacks, without waiting for them.
+  func fetchForMenu() {
+    guard let menu else { return }
+    if menu.isStale, completionSearch == nil { startCompletionSearch(in: menu.word.line, mayInsert: false) }
+    guard previewRequest == nil, let preview = menu.selected?.preview else { return }
+    lastTaskID += 1
+    let task = Task.detached { [id = lastTaskID, mailbox] in mailbox.post(.previewed(id, await preview())) }
+    previewRequest = PreviewRequest(id: lastTaskID, task: task)
+  }
+
+  /// The menu leaves half of a normal screen for earlier output and watch events.
+  func menuSize(below content: Layout.Content) -> CompletionMenu.Size {
+    let freeRows = screen.rows - Layout(content, columns: screen.columns).rows.count
+    let limit = max(screen.rows / 2, 6)
+    return CompletionMenu.Size(columns: screen.columns, rows: max(min(freeRows, limit), 1))
+  }
+}

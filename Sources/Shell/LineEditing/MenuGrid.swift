@@ -1,0 +1,65 @@
+/// Arranges the completion menu's candidates in columns, which are filled from top to bottom.
+///
+///     get     read keys              alarm  defrag  lease
+///     grep    search values          auth   del     lock
+struct MenuGrid {
+  /// The widths of the widest label and description. They are measured once, because every watch event redraws the menu.
+  struct Widths {
+    let label: Int
+    let description: Int
+
+    init(of candidates: [Completion.Candidate]) {
+      func widest(_ texts: [String]) -> Int { texts.map { Cell.cells(plain: $0.unicodeScalars).width }.max() ?? 0 }
+      label = widest(candidates.map(\.display))
+      description = widest(candidates.compactMap(\.description))
+    }
+  }
+
+  let rowCount: Int
+  private let candidates: [Completion.Candidate]
+  private let labelWidth: Int
+  private let columnWidth: Int
+
+  private static let gap = 2
+  /// Reverse video, which is also visible without colours.
+  private static let selected: Cell.Style = "7"
+
+  /// - Parameter height: the number of rows that can be shown without scrolling.
+  init(_ candidates: [Completion.Candidate], widths: Widths, columns: Int, height: Int) {
+    self.candidates = candidates
+    let available = max(columns - 1, 1)
+    let descriptionWidth = widths.description > 0 ? Self.gap + widths.description : 0
+    labelWidth = min(widths.label, max(available - descriptionWidth, columns / 2, 8))
+    columnWidth = min(labelWidth + descriptionWidth, available)
+    // Descriptions are easiest to read in a single column.
+    let isList = descriptionWidth > 0 && candidates.count <= height
+    let columnCount = isList ? 1 : (available + Self.gap) / (columnWidth + Self.gap)
+    rowCount = (candidates.count + columnCount - 1) / columnCount
+  }
+
+  func row(_ row: Int, selection: Int?, dim: Cell.Style) -> [Cell] {
+    var cells: [Cell] = []
+    for (column, index) in stride(from: row, to: candidates.count, by: rowCount).enumerated() {
+      var entry = entry(for: candidates[index], dim: dim)
+      if index == selection {
+        entry = entry.padded(to: columnWidth).map { Cell(text: $0.text, width: $0.width, style: Self.selected) }
+      }
+      cells = cells.padded(to: column * (columnWidth + Self.gap)) + entry
+    }
+    return cells
+  }
+
+  private func entry(for candidate: Completion.Candidate, dim: Cell.Style) -> [Cell] {
+    var cells = Cell.cells(plain: candidate.display.unicodeScalars).truncated(to: labelWidth)
+    if let description = candidate.description, !description.isEmpty {
+      cells = cells.padded(to: labelWidth + Self.gap) + Cell.cells(plain: description.unicodeScalars, style: dim)
+    }
+    return cells.truncated(to: columnWidth)
+  }
+}
+
+extension [Cell] {
+  fileprivate func padded(to columns: Int) -> [Cell] {
+    self + Array(repeating: Cell(text: " ", width: 1, style: .plain), count: Swift.max(columns - width, 0))
+  }
+}
