@@ -3,9 +3,9 @@
 
     swift build && Tests/Keyboard/keys.py --seconds 3600
 
-Each round has its own seed and keys, and visits the prompt, a question, `browse`, `top`, the pager or the editor. Ctrl-C and q
-must lead back to the prompt, the terminal must be restored, and the store's history may have no write that a line or a yes
-didn't cover. A seed repeats the keys, but not their timing.
+Each round has its own seed and keys, and visits the prompt, the completion menu, a question, `browse`, `top`, the pager or the
+editor. Ctrl-C and q must lead back to the prompt, the terminal must be restored, and the store's history may have no write that
+a line or a yes didn't cover. A seed repeats the keys, but not their timing.
 """
 
 import argparse
@@ -28,7 +28,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Benchmarks"))
 import editor
 from cluster import Cluster, Member
 from store import Store, Write
-from terminal import BRACKETED_PASTE, LIMIT, USUAL_MODES, Terminal, Violation
+from terminal import BRACKETED_PASTE, COLUMNS, LIMIT, ROWS, USUAL_MODES, Terminal, Violation
 
 ENTER, INTERRUPT, ESCAPE, CLEAR_SCREEN, LINE_START = "\r", "\3", "\x1b", "\f", "\1"
 UP, DOWN, RIGHT, LEFT = (f"\x1b[{letter}" for letter in "ABCD")
@@ -39,12 +39,16 @@ UP, DOWN, RIGHT, LEFT = (f"\x1b[{letter}" for letter in "ABCD")
 LETTERS = "cdeghjklnqrsxG"
 TEXT = [*LETTERS, *"12/?'\"{} \\é語", "]["]
 KEYS = [
-    *TEXT, *"ejjhd", *[ENTER] * 5, UP, DOWN, DOWN, RIGHT, LEFT, ESCAPE, INTERRUPT, "/\t", "\x7f", "\x7f",
+    *TEXT, *"ejjhd", *[ENTER] * 5, UP, DOWN, DOWN, RIGHT, LEFT, ESCAPE, INTERRUPT, "\x7f", "\x7f",
     *(f"\x1b[{rest}" for rest in ["H", "F", "3~", "5~", "6~", "1;5C", "1;5D", "<0;9;9M"]),
     *(chr(ord(letter) - ord("@")) for letter in "ABEFKLNPRSTUVWYZ_"), "\x18\5", "\x1b.", "ee",
+    # Ctrl-F ends a search or a sequence that would swallow the slash. Ctrl-G closes the menu, where arrows could select a file.
+    "\6/\t\7",
     # The y is typed before the question that d asks in `browse` is shown.
     "dy",
 ]
+# Without Enter, because these keys can select any command.
+MENU_KEYS = [*"\t\t\tks1/語\x7f\7", UP, DOWN, DOWN, RIGHT, LEFT, ESCAPE, "\x1b[Z", "\x1b[5~", "\x1b[6~"]
 # The writing commands that these letters can spell, on the screen after Enter.
 SPELLED_WRITE = re.compile(r"> *(del|set) (?!--prefix)")
 
@@ -64,7 +68,9 @@ def numbers(text: str) -> set[str]:
 class User:
     """One session of etch. The methods in ROUNDS begin at the prompt."""
 
-    def __init__(self, etch: str, store: Store, folder: pathlib.Path) -> None:
+    def __init__(self, etch: str, store: Store, folder: pathlib.Path, is_vi: bool) -> None:
+        self.is_vi = is_vi
+        (folder / ".editrc").write_text("bind -v\n" if is_vi else "")
         self.store, self.edits = store, folder / "edits"
         self.edits.write_text("")
         variables = {
@@ -96,7 +102,7 @@ class User:
         clearings = self.screen.clearings
         self.terminal.type(CLEAR_SCREEN)
         self.terminal.await_that(lambda: self.screen.clearings > clearings, "an empty screen")
-        round = self.random.choice(ROUNDS)
+        round = User.menu if self.is_vi else self.random.choice(ROUNDS)
         self.course = [round.__name__]
         round(self)
         self.return_to_prompt()
@@ -231,6 +237,28 @@ class User:
         self.terminal.type(self.random.choice(["", f"get {self.directory}k0{ENTER}", f"tree {self.directory}{ENTER}"]))
         self.type_at_random()
 
+    def menu(self) -> None:
+        self.course.append("vi" if self.is_vi else "emacs")
+        line, begun = f" get {self.directory}", self.screen.lines_begun
+        self.terminal.type(line)
+        for steps in [[("\t", "k0"), (ESCAPE, "")], [(DOWN + DOWN, "k1"), (ENTER, "k1 ")]]:
+            self.terminal.type("\t")
+            self.await_text(r"\bk1\b")
+            for keys, word in steps:
+                self.terminal.type(keys)
+                self.terminal.await_that(functools.partial(self.screen.reads_after, line + word), repr(line + word))
+        if self.screen.lines_begun != begun:
+            raise Violation("accepting a candidate ran the line")
+        for _ in range(self.random.randint(1, 4)):
+            self.answer(INTERRUPT)
+            self.terminal.type(f"{line}\t")
+            for _ in range(self.random.randint(1, 8)):
+                self.terminal.type("".join(self.random.choices(MENU_KEYS, k=self.random.randint(1, 3))))
+                self.terminal.pause(self.random.choice([0, 0.005, 0.05]))
+                if self.random.random() < 0.3:
+                    self.terminal.resize(self.random.randint(1, COLUMNS), self.random.randint(1, ROWS))
+            self.terminal.resize(COLUMNS, ROWS)
+
     def top(self) -> None:
         self.visit("top 0.2", until="writes/s")
 
@@ -336,10 +364,16 @@ class User:
         self.terminal.await_that(lambda: self.store.has_got(writes[0]), f"a write after a yes: {writes[0]}")
 
 
-ROUNDS = [User.prompt, User.top, User.pager, User.browse, User.browse, User.edit, *[User.question] * 4,
+ROUNDS = [User.prompt, User.menu, User.top, User.pager, User.browse, User.browse, User.edit, *[User.question] * 4,
           *[User.question_in_browse] * 2]
 # Random keys fill a session's history, and may change its directory.
 ROUNDS_PER_SESSION = 30
+VI_ROUNDS = 4
+
+
+def uses_vi(seed: int) -> bool:
+    """Short sessions in vi mode, which only visit the menu, alternate with those in emacs mode."""
+    return seed % (VI_ROUNDS + ROUNDS_PER_SESSION) < VI_ROUNDS
 
 
 def install_programs(folder: pathlib.Path) -> None:
@@ -356,9 +390,9 @@ def run(etch: str, first_seed: int, seconds: float, store: Store, folder: pathli
     rounds, violations = collections.Counter[str](), collections.Counter[str]()
     seed, written, end = first_seed, 0, time.monotonic() + seconds
     while time.monotonic() < end:
-        user = User(etch, store, folder)
+        user = User(etch, store, folder, uses_vi(seed))
         try:
-            for _ in range(ROUNDS_PER_SESSION):
+            while uses_vi(seed) == user.is_vi:
                 seed += 1
                 written += user.play(seed - 1)
                 rounds[user.course[0]] += 1

@@ -128,7 +128,7 @@ class Terminal:
         self.screen = Screen()
         self.typed: list[str] = []
         self.outside, self.inside = os.openpty()
-        fcntl.ioctl(self.inside, termios.TIOCSWINSZ, struct.pack("HHHH", ROWS, COLUMNS, 0, 0))
+        self.resize(COLUMNS, ROWS)
         # Ctrl-C would discard output that has not been read yet, and with it the sequences that restore the screen.
         settings = termios.tcgetattr(self.inside)
         settings[3] |= termios.NOFLSH
@@ -141,6 +141,10 @@ class Terminal:
     @property
     def settings(self) -> object:
         return termios.tcgetattr(self.outside)
+
+    def resize(self, columns: int, rows: int) -> None:
+        """Only the program learns of the new size. The screen keeps its own."""
+        fcntl.ioctl(self.inside, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
 
     def type(self, keys: str) -> None:
         """The program gets all keys in one read."""

@@ -15,7 +15,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-COLUMNS, ROWS = 88, 12
+COLUMNS, ROWS = 88, 16
 CELL_WIDTH, CELL_HEIGHT, MARGIN = 9, 19, 14
 BACKGROUND, FOREGROUND, GREY = "#1c2128", "#d5dae0", "#8b949e"
 # By the parameters of SGR.
@@ -64,7 +64,9 @@ def screens(terminal: Terminal) -> list[list[str]]:
     terminal.type("\fwatch /app/ --prefix &\r", until=r"watching.*>$")
     terminal.type("put /app/flags/new-checkout on\r", until=r"PUT.*>$")
     terminal.type("edit /app/web.json\r", until=r"replicas 3 → 5.*replicas 3 → 5.*>$")
-    terminal.type("get /app/\t", until=r"web\.json")
+    terminal.type("get /app/\t", until=r"> get /app/.*leader")
+    # Selects the third candidate, and waits for the preview of its value.
+    terminal.type("\t\t\t", until=r"> get /app/leader.*web-2")
     prompt = terminal.screen()
     terminal.type("\x15browse /app\r", until=r"4 entries.*2 keys")
     terminal.type("jjj", until=r"replicas")
