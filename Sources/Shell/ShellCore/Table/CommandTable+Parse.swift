@@ -226,7 +226,9 @@ extension CommandTable.Parsed {
       }
       let flagPosition = position
       do {
-        try FlagReader(flags: command.flags + globals, commandName: command.name).read(rest, &position, into: &flags)
+        var reader = FlagReader(flags: command.flags + globals, commandName: command.name)
+        reader.takesValue = command.parameters.contains { $0.kind == .value }
+        try reader.read(rest, &position, into: &flags)
       } catch {
         guard let onInvalidFlag else { throw error }
         onInvalidFlag(flagPosition)

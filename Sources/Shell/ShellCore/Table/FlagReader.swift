@@ -4,6 +4,15 @@ import ShellLanguage
 package struct FlagReader {
   package let flags: [Flag]
   let commandName: String?
+  /// Whether the command takes a value, which may well begin with a dash.
+  var takesValue = false
+
+  /// Flag names from other programs, and the flags that do the same here.
+  private static let synonyms = [
+    "o": "write-out", "output": "write-out", "format": "write-out", "json": "write-out", "R": "recursive",
+    "recurse": "recursive", "p": "prefix", "n": "limit", "f": "yes", "force": "yes", "revision": "rev",
+  ]
+  private static let dashAdvice = "if a key or value begins with a dash, put -- before it"
 
   package init(flags: [Flag], commandName: String?) {
     self.flags = flags
@@ -57,8 +66,7 @@ package struct FlagReader {
         let isNumber = (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
         throw ShellError(
           "unknown shorthand flag: '\(Quoting.shown([byte]))' in \(word.shown)",
-          remedy: isNumber || commandName != nil
-            ? "if a key or value begins with a dash, put -- before it" : nil, at: word)
+          remedy: isNumber ? Self.dashAdvice : remedy(forUnknownShorthand: letter, in: word), at: word)
       }
       if rest.first == UInt8(ascii: "=") { return try visit(flag, rest.dropFirst()) }
       if flag.kind != .bool, !rest.isEmpty { return try visit(flag, rest) }
@@ -91,12 +99,24 @@ package struct FlagReader {
         at: word)
     }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name
-    return ShellError(
-      "unknown flag: \(shown)",
-      remedy: near.map { "did you mean --\($0)?" }
-        ?? commandName.map {
-          "see `help \($0)` for the valid flags; if a key or value begins with a dash, put -- before it"
-        },
-      at: word)
+    return ShellError("unknown flag: \(shown)", remedy: remedy(meant: synonym(of: name) ?? near), at: word)
+  }
+
+  private func synonym(of name: String) -> String? { flags.first { $0.name == Self.synonyms[name] }?.name }
+
+  private func remedy(forUnknownShorthand letter: Character, in word: Word) -> String? {
+    let name = String(word.text.dropFirst().prefix { $0 != "=" })
+    if flags.contains(where: { $0.name == name }) { return remedy(meant: name) }
+    // In `put KEY -foo`, the f is not a flag.
+    return remedy(meant: takesValue ? nil : synonym(of: name) ?? synonym(of: String(letter)))
+  }
+
+  private func remedy(meant: String?) -> String? {
+    if let meant { return "did you mean --\(meant)?" }
+    guard let commandName else { return nil }
+    if takesValue { return "see `help \(commandName)` for the valid flags; \(Self.dashAdvice)" }
+    let names = flags.map(\.name).filter { name in !GlobalFlags.all.contains { $0.name == name } }
+    if names.isEmpty { return "\(commandName) has no flags of its own" }
+    return "the flags of \(commandName) are " + names.map { "--\($0)" }.joined(separator: ", ")
   }
 }
