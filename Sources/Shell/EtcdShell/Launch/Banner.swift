@@ -17,7 +17,11 @@ enum Banner {
       switch launch.node {
       case _ where node.lab != nil: place(of: node, launch)
       case .memory:
-        "an in-memory node, whose data is lost at exit\nTo keep your data, start etch with --data-dir DIR."
+        """
+        an in-memory node, whose data is lost at exit
+        To keep your data, start etch with --data-dir DIR.
+        To use a running etcd instead, type connect HOST:2379.
+        """
       case .durable(let folder): "an embedded node; its data is kept in \(folder)"
       case .copy(let snapshot, nil):
         """

@@ -85,6 +85,13 @@ struct Launch: Sendable {
     }
     if !rest.isEmpty, !isVersion2 { try Self.extractConnectionFlags(&rest, self.table, &flags) }
 
+    // `etch HOST:2379` opens a prompt.
+    if program == .etch, isInteractive, rest.count == 1, rest[0].looksLikeEndpoint,
+      ScriptSource.all(in: flags).isEmpty, !flags.isGiven(GlobalFlags.endpoints)
+    {
+      let endpoints = rest.removeFirst()
+      try flags.set(GlobalFlags.endpoints.flag, to: endpoints.bytes, word: endpoints)
+    }
     try Self.addWatchedKey(&rest, environment, self.table)
 
     // Flags take precedence over variables. A context named by a flag replaces them; one named by a variable only fills

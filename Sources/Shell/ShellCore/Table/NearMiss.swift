@@ -56,7 +56,11 @@ extension CommandTable {
         "unknown command \"\(word.shown)\"", remedy: "type the command without the leading `\(word.text)`", at: word
       )
     }
-    // People know many names from other programs: keys, cat, ping.
+    if word.looksLikeEndpoint {
+      let way = word.isArgument ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
+      return ShellError("unknown command \"\(word.shown)\"", remedy: "to connect to a cluster, \(way)", at: word)
+    }
+    // People know many names from other programs: cat, ping.
     var names = HelpTopics.commands(for: word.text)
     if names.isEmpty, let near { names = [near] }
     let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
