@@ -21,7 +21,7 @@ package struct SecretDetector: Sendable {
     self.table = table
     let flags = GlobalFlags.all + V2GlobalFlags.flags + table.commands.flatMap(\.flags)
     passwords = flags.filter { $0.role == .password }.map(\.name)
-    users = flags.filter { $0.role == .account }.map(\.name) + [GlobalFlags.user.flag.variable]
+    users = flags.filter { $0.role == .account }.map(\.name) + [GlobalFlags.user.flag.variable, "ETCDCTL_USERNAME"]
     accountCommands = table.commands.filter(\.takesAccount).map { String($0.name.prefix { $0 != " " }) }
   }
 
@@ -65,6 +65,8 @@ package struct SecretDetector: Sendable {
     zip(words, words.dropFirst() + [""]).contains { word, next in
       // After the last of these, the password is on the next line.
       if word.contains("PASSWORD=") || word == "--interactive=false" { return true }
+      if word.hasPrefix("-u"), Self.isAccount(word) { return true }
+      if word.hasPrefix("ETCDCTL_"), word.contains("="), Self.isSecretName(word) { return true }
       guard word.hasPrefix("-") || word.hasPrefix("ETCDCTL_") else { return false }
       let name = word.drop { $0 == "-" }.prefix { $0 != "=" }
       let value = word.contains("=") ? word : next
@@ -95,18 +97,22 @@ package struct SecretDetector: Sendable {
     case _ where table[first]?.syntax == .assignment:
       let isAssignment = rest.count > 1 || rest.contains { $0.contains("=") }
       return isAssignment && Self.isSecretName(rest.first!) || commandTakesSecret(rest.dropFirst(2), depth: depth + 1)
-    case _ where runsPrograms(first):
-      return rest.indices.contains { index in
-        ["etcdctl", "etch"].contains(where: rest[index].hasSuffix)
-          && commandTakesSecret(rest[(index + 1)...], depth: depth + 1)
-      }
+    case _ where runsPrograms(first): return passesSecretToClient(rest, depth: depth)
     case _ where table[first]?.parameters.contains { $0.kind == .command } == true:
       // `repeat 2 1s login joe:x`
       return commandTakesSecret(rest[(rest.firstIndex(where: isCommand) ?? rest.startIndex)...], depth: depth + 1)
     case _ where isCommand(first): return false
     default:
       return names.contains(where: Self.isAccount) || Self.isNear(first[...], accountCommands) && rest.count > 1
-        || first.contains("=") && Self.isSecretName(first)
+        || first.contains("=") && Self.isSecretName(first) || depth == 0 && passesSecretToClient(names, depth: depth)
+    }
+  }
+
+  /// `sudo etcdctl user add joe x`
+  private func passesSecretToClient(_ names: ArraySlice<String>, depth: Int) -> Bool {
+    names.indices.contains { index in
+      ["etcdctl", "etch"].contains(where: names[index].hasSuffix)
+        && commandTakesSecret(names[(index + 1)...], depth: depth + 1)
     }
   }
 
