@@ -3,7 +3,7 @@ import ShellLanguage
 
 extension Command {
   /// Commands that were added after `alias`. Aliases of these names keep working, and replace them.
-  private static let replaceable = [clear.name, `let`.name]
+  private static let replaceable = [clear.name, `let`.name, "keys", "members"]
 
   static let alias = Command(
     "alias", group: .session, summary: "Defines a short name for a command, or lists the aliases",

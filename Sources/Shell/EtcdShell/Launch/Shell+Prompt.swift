@@ -22,9 +22,13 @@ extension Shell {
     configuration.isSecret = { line in
       let session = completing.withLock { $0 }?.session
       let settings = session?.settings ?? Settings()
-      return secrets.holdsSecret(line, settings: settings)
-        || secrets.holdsSecretValue(line, settings: settings, in: session?.viewpoint.directory ?? [])
-        || Answer(line) != nil
+      let spellings = FamiliarSpellings(table: launch.table, settings: settings)
+      let translations = ((try? Tokenizer.statements(in: line)) ?? []).compactMap(spellings.translation).map(\.text)
+      let holdsSecret = ([line] + translations).contains { text in
+        secrets.holdsSecret(text, settings: settings)
+          || secrets.holdsSecretValue(text, settings: settings, in: session?.viewpoint.directory ?? [])
+      }
+      return holdsSecret || Answer(line) != nil
     }
     let suggestions = SuggestionFilter(table: launch.table)
     configuration.isSuggested = { line in
@@ -75,7 +79,8 @@ extension Shell {
     let monitoring = await start(monitor)
     await runStartupFile(session, interrupts)
     let prompt = PromptLoop(
-      session: session, input: input, interrupts: interrupts, completer: completer, suggestions: suggestions)
+      session: session, input: input, interrupts: interrupts, completer: completer, suggestions: suggestions,
+      interpreter: PromptInterpreter(session: session, environment: environment))
     let status = await prompt.run()
     monitoring.cancel()
     await editor.close()

@@ -11,9 +11,11 @@ struct PromptLoop {
   let interrupts: InterruptSource
   let completer: Completer
   let suggestions: SuggestionFilter
+  let interpreter: PromptInterpreter
 
   func run() async -> Int32 {
     var start: LineStart?
+    var previousEntry = ""
     while true {
       let typed = await input.read(prompt(), start: start)
       start = nil
@@ -21,15 +23,32 @@ struct PromptLoop {
       case .endOfFile: if await isLeavingConfirmed() { return ExitStatus.success }
       case .editor(let text): start = await edit(text)
       case .interrupted: continue
+      case .line(let text) where text.prefixMatch(of: /!!\s*($|\|)/) != nil:
+        start = recall(previousEntry, followedBy: text.dropFirst(2))
       case .line(let text):
+        if !text.allSatisfy(\.isWhitespace) { previousEntry = text }
         do throws(ExitRequest) {
-          try await run(text)
+          start = try await run(text)
         } catch {
           return error.status ?? ExitStatus.success
         }
         completer.forget()
       }
     }
+  }
+
+  /// `!!` repeats the previous entry, but waits for Enter unless the entry is known to be a read.
+  private func recall(_ entry: String, followedBy pipe: Substring) -> LineStart? {
+    if entry.isEmpty {
+      report(ShellError("there is no previous command in this session"))
+      return nil
+    }
+    let text = entry + pipe
+    let spellings = FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
+    guard let statements = try? Tokenizer.statements(in: text, rule: session.systemLineRule), statements.count == 1
+    else { return LineStart(text, isEntered: false) }
+    let statement = spellings.translation(of: statements[0]) ?? statements[0]
+    return LineStart(text, isEntered: !interpreter.needsApproval(statement))
   }
 
   /// Ctrl-D is easily pressed once too often. Pressed again, it means yes.
@@ -57,7 +76,9 @@ struct PromptLoop {
 
   /// Runs all lines of an entry, which may have been pasted together. The first error ends it, and the lines that are
   /// left are counted.
-  private func run(_ text: String) async throws(ExitRequest) {
+  ///
+  /// - Returns: a corrected command for the user to accept.
+  private func run(_ text: String) async throws(ExitRequest) -> LineStart? {
     let reader = ScriptReader(name: "prompt", text: Array(text.utf8), isTyped: true)
     reader.use(session.systemLineRule)
     session.push(EntryInput(entry: reader, typed: input))
@@ -66,7 +87,9 @@ struct PromptLoop {
       let (result, wasInterrupted) = await runNext(reader)
       switch result {
       case .success(true): continue
-      case .success(false): return suggestions.learn(text, hasFailed: false)
+      case .success(false):
+        suggestions.learn(text, hasFailed: false)
+        return nil
       case .failure(let request as ExitRequest): throw request
       case .failure(let error):
         // An interrupted command needs no error message, only a new line after the terminal's ^C.
@@ -74,19 +97,19 @@ struct PromptLoop {
         suggestions.learn(text, hasFailed: !wasInterrupted && !(error is ExitAfterReport))
         let count = reader.unreadLineCount
         if count > 0 { session.console.writeErrorLine("\(count) \(count == 1 ? "line was" : "lines were") not run") }
-        return
+        return (error as? PromptInterpreter.Correction).map { LineStart($0.text, isEntered: false) }
       }
     }
   }
 
   private func runNext(_ reader: ScriptReader) async -> (Result<Bool, any Error>, wasInterrupted: Bool) {
-    let session = session
+    let interpreter = interpreter
     let canceller = TaskCanceller<Bool, any Error>()
     let result = await interrupts.handling(canceller.cancel) {
       await canceller.start {
         Task(executorPreference: session.node.executor) {
           guard let statement = try await reader.nextStatement() else { return false }
-          try await session.run(statement)
+          try await interpreter.run(statement)
           return true
         }
       }.result
@@ -97,6 +120,10 @@ struct PromptLoop {
   private func report(_ failure: any Error) {
     // After Ctrl-C at a question there is nothing to explain.
     if failure is ExitAfterReport || failure is CancellationError { return }
+    if let correction = failure as? PromptInterpreter.Correction {
+      session.console.writeErrorLine(session.console.fitted(correction.reason))
+      return session.console.writeErrorLine("press Enter to run the command below, or Ctrl-C to cancel")
+    }
     let error = ShellError(any: failure)
     let text = session.console.fitted("Error: \(error.text(forPerson: true).escapingControls)")
     let label = TerminalStyle(color: isColored).paint("Error:", "1;31")

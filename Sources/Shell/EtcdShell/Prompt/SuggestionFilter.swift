@@ -22,6 +22,7 @@ final class SuggestionFilter: Sendable {
       return false
     }
     if case .success = Line(statement, table, settings).command { return true }
+    if FamiliarSpellings(table: table, settings: settings).translation(of: statement) != nil { return true }
     // With the value of its variable, the line may be valid.
     return statement.words.contains { !$0.variableParts.isEmpty }
   }

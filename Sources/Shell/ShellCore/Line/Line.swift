@@ -61,6 +61,11 @@ package struct Line: Sendable {
     isVariableMissing = false
   }
 
+  /// True if the line has an error, or a warning that stops it when a person types it.
+  package var isRejectedAtPrompt: Bool {
+    (try? command.get()) == nil || warnings.contains { $0.refusal == .strictOrTyped }
+  }
+
   /// True if the line has this error whatever the values of its variables are.
   package func isCertain(_ error: ShellError) -> Bool {
     isVariableMissing || warnings.contains { $0.error == error }

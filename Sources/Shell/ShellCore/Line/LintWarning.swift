@@ -113,7 +113,7 @@ extension LineReader {
       warnings.append(
         LintWarning(
           "the semicolon in \(word) is treated as part of the argument; commands do not need a trailing semicolon",
-          remedy: nil, at: last, refusal: .strict))
+          remedy: nil, at: last, refusal: parsed.effects.writes ? .strictOrTyped : .strict))
     }
     for (index, word) in parsed.words.enumerated() where word.endsBare && parsed.command.syntax != .literal {
       if let warning = LintWarning(embeddedOperatorIn: parsed, at: index) { warnings.append(warning) }

@@ -1,0 +1,121 @@
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+
+/// The cluster and user that a pasted line names. The line may run only if they are the session's.
+///
+/// The check never contacts the named endpoints. It compares addresses, because separate clusters can have the same ID.
+struct PastedConnection {
+  private let session: Session
+  private var named = Connection()
+  private var context: String?
+  /// The variables may have been exported by an earlier line, so errors name them.
+  private var variableNames: [String] = []
+
+  private static let loopback = "127.0.0.1:"
+
+  /// - Parameter expand: replaces the variables in a value.
+  init(
+    environment: [String: Word], flags: [(flag: Flag, value: Word)], in session: Session,
+    expand: (Word) -> Word?
+  ) throws(ShellError) {
+    self.session = session
+    let fromEnvironment = environment.sorted { $0.key < $1.key }.compactMap { name, value in
+      Self.flag(forVariable: name).map { (flag: $0, value: value) }
+    }
+    variableNames = environment.keys.filter { Self.flag(forVariable: $0) != nil }.sorted()
+    for source in [fromEnvironment, flags] {
+      var values = FlagValues()
+      // The session is already logged in, so the password is not needed.
+      for (flag, value) in source where flag.name != GlobalFlags.password.flag.name {
+        var value = value
+        if flag.role == .account { value = value.part(value.bytes.prefix { $0 != UInt8(ascii: ":") }.indices) }
+        guard let expanded = expand(value) else {
+          throw ShellError(
+            "the command was not run, because --\(flag.name) uses a variable that is not set",
+            remedy: "set the variable with `NAME=VALUE`, or remove the flag to use \(session.node.name)")
+        }
+        try values.set(flag, to: expanded.bytes, word: expanded)
+      }
+      try named.apply(values)
+      context = values.given(GlobalFlags.context) ?? context
+    }
+  }
+
+  private static func flag(forVariable name: String) -> Flag? {
+    GlobalFlags.connection.first { $0.variable == name } ?? V2GlobalFlags.successor(ofVariable: name)
+  }
+
+  /// Throws an error that says how to connect, unless the session has this connection.
+  ///
+  /// - Parameter needsSameEndpoints: true for commands such as `defrag`, for which another member is no substitute.
+  func verify(needsSameEndpoints: Bool) async throws {
+    let current = session.node.isEmbedded ? Connection() : session.connection
+    if let context, context != current.context { throw mismatch("another context", run: ["use \(context)"]) }
+    if !named.discovery.domain.isEmpty {
+      throw mismatch("a cluster by its DNS domain", run: [.system("etch \(arguments: named.arguments())")])
+    }
+    if await !hasSessionEndpoints(exactly: needsSameEndpoints) {
+      throw mismatch("other endpoints", run: connectCommand)
+    }
+    for field in [\Connection.user, \.token, \.certificateFile, \.caFile, \.serverName] {
+      guard let value = named[keyPath: field], value != current[keyPath: field] else { continue }
+      throw mismatch("another user or other certificates", run: connectCommand)
+    }
+  }
+
+  private func hasSessionEndpoints(exactly: Bool) async -> Bool {
+    if named.endpoints.isEmpty { return true }
+    let wanted = Self.addresses(named.endpoints)
+    let current = Self.addresses(session.node.isEmbedded ? session.node.urls : session.etcd.endpoints)
+    if exactly { return wanted == current }
+    if wanted.isSubset(of: current) { return true }
+    guard let list = try? await session.etcd.memberList(MemberListRequest()) else { return false }
+    var advertised = Self.addresses(list.members.flatMap(\.clientUrls))
+    // Behind a proxy or a forwarded port, the members' addresses may lead to another cluster from here.
+    guard !advertised.isDisjoint(with: current) else { return false }
+    if !current.allSatisfy(Self.isLocal) { advertised = advertised.filter { !Self.isLocal($0) } }
+    return wanted.isSubset(of: current.union(advertised))
+  }
+
+  private static func isLocal(_ address: String) -> Bool {
+    ["127.", "0.0.0.0:", "[::", "unix"].contains(where: address.hasPrefix)
+  }
+
+  private static func addresses(_ endpoints: [String]) -> Set<String> {
+    Set(
+      endpoints.map { endpoint in
+        if endpoint.hasPrefix("unix") { return endpoint }
+        var address = String(ClusterIdentity.address(endpoint))
+        if !address.contains(":") { address += ":2379" }
+        return address.replacing(/^localhost:/, with: loopback)
+      })
+  }
+
+  /// Has no password, because `connect` asks for it.
+  private var connectCommand: [SuggestedCommand] {
+    var endpoints = named.endpoints
+    if endpoints.isEmpty {
+      endpoints = session.node.isEmbedded ? Connection.defaultEndpoints : session.connection.endpoints
+    }
+    var identity = Connection()
+    for field in [\Connection.user, \.certificateFile, \.keyFile, \.caFile, \.serverName] {
+      identity[keyPath: field] = named[keyPath: field]
+    }
+    let arguments = [endpoints.joined(separator: ",")] + identity.arguments()
+    return ["connect \(arguments: arguments)"]
+  }
+
+  private func mismatch(_ subject: String, run commands: [SuggestedCommand]) -> any Error {
+    var cause = "this session uses \(session.node.name)"
+    if !variableNames.isEmpty {
+      cause += ", and the command's environment sets \(variableNames.joined(separator: ", "))"
+    }
+    let error = ShellError(
+      "the command was not run, because it names \(subject)", cause: cause,
+      remedy: "connect first, and then repeat the command",
+      run: commands)
+    return PasswordMask((["connect"] + named.endpoints).map { Array($0.utf8) }, table: session.table).applied(to: error)
+  }
+}

@@ -1,0 +1,102 @@
+import EtcdAPI
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+/// Runs a statement that was typed at the prompt, where familiar spellings and pasted etcdctl lines are also accepted.
+struct PromptInterpreter: Sendable {
+  /// Thrown instead of running a translated command that would make changes.
+  struct Correction: Error {
+    let text: String
+    let reason: String
+  }
+
+  private let session: Session
+  private let runbook: PastedCommandRunner
+
+  init(session: Session, environment: [String: String]) {
+    self.session = session
+    runbook = PastedCommandRunner(session: session, environment: environment)
+  }
+
+  func run(_ typed: Statement) async throws {
+    if try await runbook.updateEnvironment(typed) { return }
+    let pasted = PastedCommand(typed, session.table, session.settings)
+    let original = pasted?.statement ?? typed
+    var statement = original
+    let spellings = FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
+    let meaning = spellings.meaning(of: original)
+    if case .command(let translated)? = meaning { statement = translated }
+    if let pasted { try await runbook.verify(pasted, as: statement) }
+
+    switch meaning {
+    case .advice(let advice)?:
+      throw ShellError("etch has no equivalent of this command", remedy: advice)
+    case .identity?:
+      return session.console.writeLine(identity.escapingControls)
+    case .command? where needsApproval(statement):
+      // In the edit buffer, a pasted line's keys would become relative to the current directory.
+      guard pasted == nil || session.viewpoint.directory.isEmpty else { return try await runbook.run(original) }
+      throw correction(of: original, to: statement)
+    case .command?:
+      showTranslation(statement)
+    case nil:
+      break
+    }
+    if pasted == nil { try await session.run(statement) } else { try await runbook.run(statement) }
+  }
+
+  /// For a terminal without a line editor, where the user has to copy a correction.
+  func runWithoutEditor(_ typed: Statement) async throws {
+    do {
+      try await run(typed)
+    } catch let correction as Correction {
+      throw ShellError("the command was not run", cause: correction.reason, run: ["\(syntax: correction.text)"])
+    }
+  }
+
+  /// True if the statement is valid and may change the cluster, a file or the session's connection.
+  func needsApproval(_ statement: Statement) -> Bool {
+    guard let parsed = try? session.line(statement).command.get() else { return false }
+    return parsed.allEffects.contains(.writesFiles) || parsed.layers.contains(where: Self.makesChanges)
+  }
+
+  private static func makesChanges(_ parsed: CommandTable.Parsed) -> Bool {
+    switch parsed.command.name {
+    case "lab status", "lab timeline": return false
+    case "connect", "login", "unwatch": return true
+    case "use": return !parsed.words.isEmpty
+    default:
+      let effects = parsed.effects
+      return parsed.command.place == .lab || effects.writes || !effects.isDisjoint(with: [.runsLines, .runsPrograms])
+    }
+  }
+
+  private func correction(of original: Statement, to statement: Statement) -> Correction {
+    var reason = "etch's form of this command would make changes"
+    if statement == original.withoutTrailingSemicolon {
+      reason = "the trailing semicolon was removed; quote it if it is part of the argument"
+    }
+    return Correction(text: statement.text, reason: reason)
+  }
+
+  /// Some translations are approximate, so the user needs to see which command produced the output.
+  private func showTranslation(_ statement: Statement) {
+    guard (try? session.line(statement).command.get())?.command.needsNode == true else { return }
+    let style = TerminalStyle(color: session.console.isColored && session.settings.isColored)
+    session.console.writeErrorLine(style.paint("running: \(statement.text)".escapingControls, TerminalStyle.dim))
+  }
+
+  private var identity: String {
+    if session.node.isEmbedded { return "no user; the embedded node (\(session.node.name)) needs no login" }
+    let connection = session.connection
+    var user = connection.user ?? "no user"
+    if connection.token != nil {
+      user = "the user of the JWT"
+    } else if connection.user == nil, let file = connection.certificateFile {
+      user = "the user of the certificate \(file)"
+    }
+    let context = connection.context.map { " (context \($0))" } ?? ""
+    return "\(user), connected to \(session.etcd.endpoints.joined(separator: ","))\(context)"
+  }
+}
