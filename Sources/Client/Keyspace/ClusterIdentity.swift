@@ -35,7 +35,12 @@ package struct ClusterIdentity: Sendable {
 
   package func isCertainly(_ other: ClusterIdentity) -> Bool {
     let areNeighbours = !reached.isDisjoint(with: other.advertised) && !advertised.isDisjoint(with: other.reached)
-    return id != nil && id == other.id && (areNeighbours || !reached.isDisjoint(with: other.reached))
+    return id != nil && id == other.id && (areNeighbours || !numericAddresses.isDisjoint(with: other.numericAddresses))
+  }
+
+  /// The addresses at which the cluster was reached, with `localhost` spelled as an IP address.
+  private var numericAddresses: Set<Substring> {
+    Set(reached.map { $0.hasPrefix("localhost:") ? $0.replacing("localhost", with: "127.0.0.1") : $0 })
   }
 
   /// Reduces `http://10.0.0.1:2379/` and `10.0.0.1:2379` to the same text.

@@ -45,11 +45,14 @@ struct Plan: Sendable {
 
   /// - Parameter done: the action in the past tense, such as `moved`.
   /// - Returns: nil after a dry run.
-  func carryOut(_ changes: ChangeSet, as done: String) async throws -> Outcome? {
+  func carryOut(_ changes: ChangeSet, as done: String, afterConfirmation: () async throws -> Void = {}) async throws
+    -> Outcome?
+  {
     if try await showIfDryRun(changes) { return nil }
     guard isPreviewed else { return try await write(changes, as: done) }
     let survey = try await survey(changes)
     try await confirm(survey)
+    try await afterConfirmation()
     return try await write(survey.changes, as: done, total: survey.summary.stepCount)
   }
 
@@ -63,7 +66,7 @@ struct Plan: Sendable {
     do {
       preview = try await TransactionPreview(of: request, on: invocation.etcd)
       if try await showIfDryRun(preview.changes) { return nil }
-      try await confirm(try await survey(preview.changes))
+      try await confirm(try await survey(preview.changes), of: preview)
     } catch let error as EtcdError where error.code == .permissionDenied && !isDryRun {
       try await confirmUnseen()
       return try await send()
@@ -135,10 +138,25 @@ struct Plan: Sendable {
     }
   }
 
-  private func confirm(_ survey: Survey) async throws {
-    if survey.summary.stepCount > 0 {
-      try await invocation.confirm(await survey.question("\(survey.summary.text)?", by: invocation))
+  private func confirm(_ survey: Survey, of transaction: TransactionPreview? = nil) async throws {
+    guard survey.summary.stepCount > 0 else { return }
+    var question = await survey.question("\(survey.summary.text)?", by: invocation)
+    let journal = invocation.session.withWriteLog { $0.journal }
+    let room = journal.valueLimit - survey.undoSize
+    var isTooLarge = room < 0
+    if !isTooLarge, let transaction { isTooLarge = try await transaction.deletedValuesExceed(room) }
+    if isTooLarge { question.facts.append(journal.limitWarning) }
+    try await invocation.confirm(question)
+  }
+
+  /// Throws if another client has added a key to the range since the revision of the preview.
+  func refuseNewKeys(in range: KeyRange, after revision: Int64) async throws {
+    let request = RangeRequest(range) {
+      $0.minCreateRevision = revision + 1
+      $0.limit = 1
+      $0.keysOnly = true
     }
+    if let added = try await invocation.etcd.range(request).kvs.first { throw ShellError.changedMeanwhile(added.key) }
   }
 
   private func confirmUnseen() async throws {

@@ -14,22 +14,27 @@ struct Survey {
   let summary: ChangeSet.Summary
   /// The same steps again.
   let changes: ChangeSet
+  /// The memory that `undo` needs for the previous values, as far as the steps include them.
+  let undoSize: Int
   private let tallies: [KeyChange.Kind: KeyTally]
   /// The first value for the keys of Kubernetes that looks harmful, or else the first of all.
   private let suspect: KeyValue?
 
   init(of changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void) async throws {
     var tallies: [KeyChange.Kind: KeyTally] = [:]
+    var undoSize = 0
     var first, harmful: KeyValue?
     (summary, self.changes) = try await changes.surveyed { step in
       visit(step)
       for change in step.changes {
+        undoSize += PreviousValues.size(of: change)
         tallies[change.kind, default: KeyTally()].add(change.key)
         guard harmful == nil, let kv = change.new, Registry.contains(kv.key) else { continue }
         first = first ?? kv
         if Registry.harm(of: kv.value, at: kv.key) != nil { harmful = kv }
       }
     }
+    self.undoSize = undoSize
     self.tallies = tallies
     suspect = harmful ?? first
   }

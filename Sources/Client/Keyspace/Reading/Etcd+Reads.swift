@@ -55,6 +55,16 @@ extension Etcd {
     return found
   }
 
+  /// Nil if the key is missing or the revision is compacted.
+  package func readablePair(_ key: Data, at revision: Int64) async throws(EtcdError) -> KeyValue? {
+    do throws(EtcdError) {
+      return try await pairs(of: [key], at: revision)[key]
+    } catch {
+      guard error.is(.compacted) else { throw error }
+      return nil
+    }
+  }
+
   /// Ranges that contain these keys, as far as they exist. If the keys ascend, the ranges may also contain other keys,
   /// but no more than were asked for.
   private func runs(

@@ -16,33 +16,89 @@ package final class Journal: Sendable {
     var writes: [RecordedWrite] = []
     /// For each value that `undo` has written, the revision that first wrote it.
     var origins: [Version: Int64] = [:]
+    var lastSerial = 0
+    /// The last write for which an attempt was made to save the previous values.
+    var attemptedSerial = 0
+    /// Oldest first.
+    var saved: [(serials: ClosedRange<Int>, values: PreviousValues)] = []
+    var savedSize = 0
 
-    func lastCount(wholeLine: Bool) -> Int {
-      guard wholeLine, let line = writes.last?.line else { return min(writes.count, 1) }
-      return writes.reversed().prefix { $0.line == line }.count
+    /// The writes that the next `undo` removes. For a whole line, these include later commands that changed no keys.
+    func lastWrites(wholeLine: Bool) -> ArraySlice<RecordedWrite> {
+      guard wholeLine, !writes.isEmpty else { return writes.suffix(1) }
+      var start = writes.lastIndex(where: \.mayHaveChangedKeys) ?? writes.count - 1
+      while start > 0, let line = writes[start].line, writes[start - 1].line == line { start -= 1 }
+      return writes[start...]
+    }
+
+    mutating func releaseUnusedValues() {
+      let remembered = (writes.first?.serial ?? 0)...(writes.last?.serial ?? 0)
+      saved.removeAll { !$0.serials.overlaps(remembered) }
+      savedSize = saved.reduce(0) { $0 + $1.values.size }
     }
   }
 
+  /// The result of ``savePreviousValues(from:)``.
+  package enum Saving: Sendable { case complete, discardedOlderValues, tooLarge }
+
+  /// The memory available for previous values, in bytes.
+  package let valueLimit: Int
   private let state = Mutex(State())
 
-  package init() {}
+  package init(valueLimit: Int = 64_000_000) { self.valueLimit = valueLimit }
 
   /// The writes of the last command.
   ///
-  /// - Parameter wholeLine: joins them with those of the other commands that the same typed line has run.
+  /// - Parameter wholeLine: joins them with those of the other commands that the same typed line has run, and skips
+  ///   commands that changed no keys, unless there are no others.
   package func last(wholeLine: Bool) -> RecordedWrite? {
     state.withLock { state in
-      let writes = state.writes.suffix(state.lastCount(wholeLine: wholeLine))
-      guard var joined = writes.last, writes.count > 1 else { return writes.last }
+      let writes = state.lastWrites(wholeLine: wholeLine).filter(\.mayHaveChangedKeys)
+      guard var joined = writes.last else { return state.writes.last }
       joined.commits = writes.flatMap(\.commits)
-      joined.isJoined = true
+      joined.isJoined = writes.count > 1
       joined.obstacle = writes.compactMap(\.obstacle).first
+      for (serials, values) in state.saved where serials.overlaps(writes[0].serial...joined.serial) {
+        joined.previousValues.merge(values.byRevision) { first, _ in first }
+      }
       return joined
     }
   }
 
+  /// The commands that ``last(wholeLine:)`` skips for a whole line, because they changed no keys.
+  package var skippedCommands: [String] {
+    state.withLock { Set($0.lastWrites(wholeLine: true).filter { !$0.mayHaveChangedKeys }.map(\.title)).sorted() }
+  }
+
   package func removeLast(wholeLine: Bool) {
-    state.withLock { $0.writes.removeLast($0.lastCount(wholeLine: wholeLine)) }
+    state.withLock { state in
+      state.writes.removeLast(state.lastWrites(wholeLine: wholeLine).count)
+      state.releaseUnusedValues()
+    }
+  }
+
+  /// Copies the previous values of the writes that were added since the last call. A failed attempt is not repeated,
+  /// because during an outage that would delay every later command.
+  package func savePreviousValues(from etcd: any Etcd) async throws -> Saving {
+    let writes = state.withLock { state in
+      let attempted = exchange(&state.attemptedSerial, with: state.lastSerial)
+      return Array(state.writes.reversed().prefix { $0.serial > attempted })
+    }
+    let commits = writes.flatMap(\.commits)
+    guard let newest = writes.first, let oldest = writes.last, !commits.isEmpty else { return .complete }
+    let values: PreviousValues
+    do {
+      values = try await PreviousValues(of: commits, on: etcd, limit: valueLimit)
+    } catch is PreviousValues.TooLarge {
+      return .tooLarge
+    }
+    return state.withLock { state in
+      state.saved.append((oldest.serial...newest.serial, values))
+      state.savedSize += values.size
+      if state.savedSize <= valueLimit { return .complete }
+      while state.savedSize > valueLimit { state.savedSize -= state.saved.removeFirst().values.size }
+      return .discardedOlderValues
+    }
   }
 
   package func add(_ write: RecordedWrite) {
@@ -52,8 +108,11 @@ package final class Journal: Sendable {
         let line = state.writes[state.writes.count - Self.depth].line
         let start = line.flatMap { line in state.writes.firstIndex { $0.line == line } }
         state.writes.removeFirst(start ?? state.writes.count - Self.depth)
+        state.releaseUnusedValues()
       }
+      state.lastSerial += 1
       state.writes.append(write)
+      state.writes[state.writes.count - 1].serial = state.lastSerial
     }
   }
 

@@ -25,14 +25,15 @@ package struct Reversal: Sendable {
     var now: KeyValue?
   }
 
-  /// The number of commits that are read at once.
-  private static let commitsMax = 8
+  /// The number of saved keys whose current state is read at once.
+  private static let pageSize = 2000
 
   private let commits: [RecordedWrite.Commit]
   private let revisions: Set<Int64>
   /// For the writes of several commands: the revisions at which they deleted single keys and ranges, the newest first.
   private var deletions: [Data: [Int64]] = [:]
   private var rangeDeletions: [(range: KeyRange, revision: Int64)] = []
+  private let saved: [Int64: [Data: KeyValue]]
   private let journal: Journal
   private let etcd: any Etcd
   private let isPartial: Bool
@@ -41,6 +42,7 @@ package struct Reversal: Sendable {
   package init(of write: RecordedWrite, in journal: Journal, on etcd: any Etcd, isPartial: Bool) {
     commits = write.commits.sorted { $0.revision > $1.revision }
     revisions = Set(commits.map(\.revision))
+    saved = write.previousValues
     self.journal = journal
     self.etcd = etcd
     self.isPartial = isPartial
@@ -63,15 +65,14 @@ package struct Reversal: Sendable {
   /// Visits the newest writes first. Of one revision, deleted keys come first: a partly undone move must not lose a
   /// key.
   private func eachKey(_ visit: (Written) async throws -> Void) async throws {
-    for some in commits.chunks(of: Self.commitsMax) {
+    for some in commits.chunks(of: RecordedWrite.concurrentReads) {
       let named = try await askAll(orFail: some) { commit async throws(EtcdError) -> [Written] in
         let deleted = try await read(commit.deletions.all, at: commit.revision, isPut: false)
         return deleted + (try await read(commit.puts.all, at: commit.revision, isPut: true))
       }
       for (commit, keys) in zip(some, named) {
         for range in commit.deletedRanges {
-          var scan = KeyScan(range, on: etcd, at: commit.revision - 1)
-          while let page = try await scan.next() {
+          try await eachPage(of: range, before: commit.revision) { page in
             let now = try await etcd.pairs(of: page.map(\.key))
             for kv in page {
               try await visit(
@@ -84,9 +85,27 @@ package struct Reversal: Sendable {
     }
   }
 
+  private func eachPage(of range: KeyRange, before revision: Int64, _ visit: ([KeyValue]) async throws -> Void)
+    async throws
+  {
+    if let saved = saved[revision] {
+      let pairs = saved.values.filter { range.contains($0.key) }.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+      for page in pairs.chunks(of: Self.pageSize) { try await visit(Array(page)) }
+    } else {
+      var scan = KeyScan(range, on: etcd, at: revision - 1)
+      while let page = try await scan.next() { try await visit(page) }
+    }
+  }
+
+  /// The state of some keys just before a commit wrote them. The result may include the commit's other keys.
+  private func pairs(of keys: [Data], before revision: Int64) async throws(EtcdError) -> [Data: KeyValue] {
+    if let saved = saved[revision] { return saved }
+    return try await etcd.pairs(of: keys, at: revision - 1)
+  }
+
   private func read(_ keys: [Data], at revision: Int64, isPut: Bool) async throws(EtcdError) -> [Written] {
-    let sides = try await askAll(orFail: [revision - 1, 0]) { revision async throws(EtcdError) in
-      try await etcd.pairs(of: keys, at: revision)
+    let sides = try await askAll(orFail: [true, false]) { isBefore async throws(EtcdError) in
+      try await isBefore ? pairs(of: keys, before: revision) : etcd.pairs(of: keys)
     }
     return keys.map { Written(key: $0, revision: revision, isPut: isPut, before: sides[0][$0], now: sides[1][$0]) }
   }
@@ -102,7 +121,7 @@ package struct Reversal: Sendable {
     var revision = written.revision
     // The key may have been written more than once.
     while let own = before?.modRevision ?? lastDeletion(of: key, before: revision), revisions.contains(own) {
-      before = try await etcd.pairs(of: [key], at: own - 1)[key]
+      before = try await pairs(of: [key], before: own)[key]
       revision = own
     }
     let change = KeyChange(key: key, old: written.now, new: before)
@@ -113,7 +132,8 @@ package struct Reversal: Sendable {
     if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }
     var reason = isUntouched ? Refusal.Reason.leaseEnded : .changed
     if !isUntouched, written.now == nil {
-      let lease = try await etcd.pairs(of: [key], at: written.revision)[key]?.lease ?? 0
+      // After a compaction, an expiry can no longer be distinguished from a deletion.
+      let lease = try await etcd.readablePair(key, at: written.revision)?.lease ?? 0
       reason = try await leases.contains(lease) ? .deleted : .expired
     }
     throw Refusal(key: key, reason: reason)

@@ -58,6 +58,24 @@ package struct TransactionPreview: Sendable {
     }
   }
 
+  /// True if the deleted values, which ``changes`` omits, total more than `limit` bytes.
+  package func deletedValuesExceed(_ limit: Int) async throws(EtcdError) -> Bool {
+    // etcd does not report the size of a range, but no range is larger than the database.
+    let status = await CommandTimeout.$current.withValue(.milliseconds(500)) {
+      try? await etcd.call(RPCs.status, StatusRequest(), at: nil)
+    }
+    if let status, status.dbSize > 0, status.dbSize <= limit { return false }
+    var size = 0
+    for range in deleted {
+      var scan = KeyScan(range, on: etcd, at: revision)
+      while let page = try await scan.next() {
+        size += page.reduce(0) { $0 + $1.value.count }
+        if size > limit { return true }
+      }
+    }
+    return false
+  }
+
   /// A key that keeps ``guarded`` from succeeding; nil if there is none.
   package func changedKey() async throws(EtcdError) -> Data? {
     let now = try await etcd.pairs(of: keys.map(\.key))

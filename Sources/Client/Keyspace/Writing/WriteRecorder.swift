@@ -3,7 +3,7 @@ import EtcdAPI
 import SwiftProtobuf
 import Synchronization
 
-/// The writes of one command. The values from before are in the store's history.
+/// The writes of one command. The previous values are in the store's history, and may have been copied from there.
 package struct RecordedWrite: Sendable {
   /// The writes of one revision.
   package struct Commit: Sendable {
@@ -41,8 +41,13 @@ package struct RecordedWrite: Sendable {
   /// The reason why the commits aren't all that the command has done.
   package enum Obstacle: Sendable { case irreversible, unknownOutcome }
 
+  /// The number of commits whose keys are read at once.
+  static let concurrentReads = 8
+
   /// The command, for a message.
   package var title: String
+  /// The typed line without its secrets; nil in a script.
+  package var text: String?
   /// The number of the typed line that it was a part of; nil in a script.
   package var line: Int?
   /// True if these are the writes of several commands, of which one may put a key that another has deleted.
@@ -51,6 +56,15 @@ package struct RecordedWrite: Sendable {
   package var obstacle: Obstacle?
   /// True if the user has stopped the command while a write was in progress.
   package var isInterrupted = false
+  /// False for a command such as `defrag` or `user add`.
+  package var mayHaveChangedKeys = true
+  /// The position among all writes that were added to the journal.
+  var serial = 0
+  /// The journal's copies of the previous values, by the revision of the commit.
+  var previousValues: [Int64: [Data: KeyValue]] = [:]
+
+  /// True if a compaction would make it impossible to undo this write.
+  package var needsHistory: Bool { commits.contains { previousValues[$0.revision] == nil } }
 }
 
 /// Passes calls on, and remembers what they write, for `undo`.
@@ -63,7 +77,7 @@ package final class WriteRecorder: EtcdWrapper {
   package init(_ base: any Etcd, title: String, isReversible: Bool) {
     self.base = base
     self.isReversible = isReversible
-    record = Mutex(RecordedWrite(title: title))
+    record = Mutex(RecordedWrite(title: title, mayHaveChangedKeys: isReversible))
   }
 
   /// Nil if it is certain that nothing was written.
@@ -73,7 +87,7 @@ package final class WriteRecorder: EtcdWrapper {
 
   package func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
     let response: PutResponse
-    do throws(EtcdError) { response = try await base.put(request) } catch { throw noted(error) }
+    do throws(EtcdError) { response = try await base.put(request) } catch { throw noted(error, for: request) }
     note(at: response.header.revision) { $0.puts.append(request.key) }
     return response
   }
@@ -83,7 +97,9 @@ package final class WriteRecorder: EtcdWrapper {
   ) async throws(EtcdError) -> Response {
     guard rpc.mayWrite(request) else { return try await base.call(rpc, request, at: endpoint) }
     let response: Response
-    do throws(EtcdError) { response = try await base.call(rpc, request, at: endpoint) } catch { throw noted(error) }
+    do throws(EtcdError) { response = try await base.call(rpc, request, at: endpoint) } catch {
+      throw noted(error, for: request)
+    }
     switch (request, response) {
     case (let request as PutRequest, let response as PutResponse):
       note(at: response.header.revision) { $0.puts.append(request.key) }
@@ -91,22 +107,35 @@ package final class WriteRecorder: EtcdWrapper {
       note(at: response.header.revision) { $0.add(request, response) }
     case (let request as TxnRequest, let response as TxnResponse):
       note(at: response.header.revision) { $0.add(request, response) }
+    case (is LeaseRevokeRequest, _) where !isReversible: note(.irreversible, mayHaveChangedKeys: true)
     default: note(at: 0) { _ in }
     }
     return response
   }
 
-  private func noted(_ error: EtcdError) -> EtcdError {
-    if !error.isRefusal { record.withLock { $0.obstacle = .unknownOutcome } }
+  private func noted(_ error: EtcdError, for request: some Message) -> EtcdError {
+    if !error.isRefusal {
+      let changesKeys =
+        request is PutRequest || request is DeleteRangeRequest || request is TxnRequest || request is LeaseRevokeRequest
+      note(.unknownOutcome, mayHaveChangedKeys: changesKeys)
+    }
     if error.code == .cancelled { record.withLock { $0.isInterrupted = true } }
     return error
   }
 
+  private func note(_ obstacle: RecordedWrite.Obstacle, mayHaveChangedKeys: Bool) {
+    record.withLock { write in
+      write.obstacle = obstacle
+      if mayHaveChangedKeys { write.mayHaveChangedKeys = true }
+    }
+  }
+
   private func note(at revision: Int64, _ fill: (inout RecordedWrite.Commit) -> Void) {
-    guard isReversible else { return record.withLock { $0.obstacle = .irreversible } }
     var commit = RecordedWrite.Commit(revision: revision)
     fill(&commit)
-    if commit.puts.count + commit.deletions.count + commit.deletedRanges.count == 0 { return }
+    let hasKeys = commit.puts.count + commit.deletions.count + commit.deletedRanges.count > 0
+    guard isReversible else { return note(.irreversible, mayHaveChangedKeys: hasKeys) }
+    guard hasKeys else { return }
     record.withLock { [commit] in $0.commits.append(commit) }
   }
 }

@@ -1,6 +1,7 @@
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellLanguage
 import ShellOutput
 
 enum WholeValues {
@@ -19,6 +20,19 @@ extension Invocation {
     guard let new = change.new else { return [head + tail] }
     return ValueChange(from: change.old?.value, to: new.value, isNew: new.version == 1, style: terminalStyle)
       .lines(after: head, before: tail)
+  }
+
+  /// A planned change with its values, unless the key or a value suggests a secret.
+  func maskedLines(of change: KeyChange) -> [String] {
+    let head = change.kind.sign + Quoting.quoted(change.key)
+    let isSecret = [change.key, change.old?.value, change.new?.value].compactMap(\.self).contains { bytes in
+      let text = String(decoding: bytes, as: UTF8.self)
+      return text.split(separator: "=").contains { SecretDetector.isSecretName(String($0)) }
+        || PasswordMask([Array(bytes)], table: session.table).applied(to: text) != text
+    }
+    if isSecret { return ["\(head) \(PasswordMask.mask)"] }
+    guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
+    return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
   }
 
   func show(_ change: KeyChange, after head: String, before tail: String) {

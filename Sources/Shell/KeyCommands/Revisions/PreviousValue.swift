@@ -20,6 +20,16 @@ extension Invocation {
     return try await etcd.readablePair(key, at: previous.modRevision)?.modRevision ?? last
   }
 
+  /// The error for a key that appears nowhere in the remaining history.
+  func missingKey(_ key: Data, in history: KeyHistory.Extent) async -> ShellError {
+    var error = await missingKey(key, at: history.last)
+    if history.compacted > 0, audience.hasPerson {
+      error.cause =
+        "if the key was deleted at or before revision \(history.compacted), compaction has removed its history"
+    }
+    return error
+  }
+
   private func lastRevisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
     let name = Quoting.quoted(key)
     let present = try await etcd.pairs(of: [key], at: now)[key]
@@ -36,24 +46,12 @@ extension Invocation {
         run: [suggestion("log", keys: [key])], at: words.first)
     }
     if let deletion { return deletion - 1 }
-    guard let present else { throw await missingKey(key, at: now) }
+    guard let present else { throw await missingKey(key, in: extent) }
     throw ShellError(
       "\(name) has no previous value"
         + (extent.compacted > 0 ? " since the compaction at revision \(extent.compacted)" : ""),
       cause: "the key was created in revision \(present.createRevision)", status: ExitStatus.badFeature, at: words.first
     )
-  }
-}
-
-extension Etcd {
-  /// Nil if the revision is compacted.
-  fileprivate func readablePair(_ key: Data, at revision: Int64) async throws(EtcdError) -> KeyValue? {
-    do throws(EtcdError) {
-      return try await pairs(of: [key], at: revision)[key]
-    } catch {
-      guard error.is(.compacted) else { throw error }
-      return nil
-    }
   }
 }
 

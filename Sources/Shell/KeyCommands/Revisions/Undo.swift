@@ -12,9 +12,12 @@ extension Command {
     "undo", group: .revisions, summary: "Undoes this session's most recent write",
     flags: [isPartial.flag] + Plan.flags,
     details: """
-      Restores the keys to their state before the last command that wrote to them, using etcd's history. Repeat undo
-      to go further back. At the prompt, undo reverses one whole input line, even if that line ran several commands.
-      It asks for confirmation, except when you undo a single-key write from the previous line.
+      Restores the keys to their state before the last command that wrote to them. Repeat undo to go further back. At
+      the prompt, undo reverses one whole input line, even if that line ran several commands, and skips commands that
+      changed no keys. It asks for confirmation, except when you undo a single-key write from the previous line.
+
+      The prompt keeps up to 64 MB of previous values in memory, so undo also works after a compaction. For larger
+      writes, and in scripts, undo works only until the next compaction.
 
       Nothing is changed if another client has since written one of the keys, or if a key's lease has expired. You
       also cannot undo a compaction, a write that got no response from etcd, or a change to leases, locks, users or
@@ -54,7 +57,7 @@ extension Command {
         "\(write.title) can no longer be taken back", plainly: "`\(write.title)` can no longer be undone",
         cause: "a compaction removed the previous values",
         remedy: "restore the values from a backup; see `help recovery`")
-    } catch  where ShellError(any: error).message == EtcdError.noSpace.message {
+    } catch  where ShellError(any: error).message == EtcdError.noSpace.message && write.needsHistory {
       throw write.revisionBefore.map { ShellError.noSpace(error, restoring: $0, in: invocation.session) }
         ?? error
     }
@@ -70,16 +73,25 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     }
   }
   let plan = Plan(invocation: invocation)
+  let skipped = invocation.session.isAttended && write.mayHaveChangedKeys ? journal.skippedCommands : []
+  for command in skipped {
+    invocation.console.writeErrorLine("skipping `\(command)`, which changed no keys and cannot be undone")
+  }
   if try await plan.showIfDryRun(changes) { return }
   // Every key is checked before the first is written.
-  let survey = try await plan.survey(changes)
+  var firstChanges: [KeyChange] = []
+  let survey = try await plan.survey(changes) {
+    if firstChanges.count < ChangeSet.Sample.size { firstChanges += $0.changes }
+  }
   let planned = survey.summary
   let isExpected = write.line == log.expectedLine
   let isAsked = invocation.asks && planned.stepCount > (isExpected ? 1 : 0)
   if isAsked {
-    let command = isExpected ? "`\(write.title)`" : "the earlier `\(write.title)` command"
-    try await invocation.confirm(
-      await survey.question("undo \(command) (this will \(planned.text))?", by: invocation))
+    let line = "`\(write.text ?? write.title)`"
+    let command = isExpected ? line : "the earlier command \(line)"
+    var question = await survey.question("undo \(command) (this will \(planned.text))?", by: invocation)
+    if firstChanges.count == planned.stepCount { question.facts = firstChanges.flatMap(invocation.maskedLines) }
+    try await invocation.confirm(question)
   }
   let outcome = try await plan.write(survey.changes, as: "restored", total: planned.stepCount) {
     journal.noteRestored($0, at: $1)

@@ -6,10 +6,10 @@ package struct WriteLog: Sendable {
   typealias Cluster = (name: String, identity: ClusterIdentity)
 
   /// The writes to the cluster in use.
-  package private(set) var journal = Journal()
+  package internal(set) var journal = Journal()
   private var previousClusters: [(cluster: Cluster, journal: Journal)] = []
   /// The line that runs, or that has started the script that runs; nil if none was typed.
-  var line: (number: Int, command: String)?
+  var line: (number: Int, command: String, text: String)?
   /// The line that an `undo` is expected to revert: the previous line, or the line before the one just undone.
   package private(set) var expectedLine: Int?
   private var undoneLine: Int?
@@ -19,9 +19,9 @@ package struct WriteLog: Sendable {
     previousClusters.filter { $0.journal.last(wholeLine: false) != nil }.map(\.cluster.name)
   }
 
-  mutating func beginLine(_ command: String) {
+  mutating func beginLine(_ command: String, text: String) {
     expectedLine = undoneLine.take().map { $0 - 1 } ?? line?.number
-    line = ((line?.number ?? 0) + 1, command)
+    line = ((line?.number ?? 0) + 1, command, text)
   }
 
   package mutating func noteUndone(_ write: RecordedWrite) { undoneLine = write.line }
@@ -54,7 +54,11 @@ extension Session {
   func record(_ write: RecordedWrite) {
     var write = write
     let journal = withWriteLog { log in
-      if let line = log.line { (write.line, write.title) = line }
+      if let line = log.line {
+        write.line = line.number
+        write.text = line.text
+        if write.mayHaveChangedKeys { write.title = line.command }
+      }
       return log.journal
     }
     journal.add(write)

@@ -1,0 +1,56 @@
+import EtcdAPI
+import GoText
+import Keyspace
+import ShellLanguage
+import ShellOutput
+
+extension Journal {
+  /// The warning for a write whose previous values don't fit in memory.
+  package var limitWarning: String {
+    "`undo` will work only until the next compaction, because the previous values exceed \(sizeText(Int64(valueLimit)))"
+  }
+}
+
+extension Session {
+  /// The width to which `undo` shortens the line in its question.
+  private static let quotedLineWidth = 60
+
+  /// Starts a typed line, whose writes `undo` reverses together.
+  func beginUndoGroup(for line: Line) {
+    let name = (try? line.command.get().command.name) ?? ""
+    var text = String(line.echo(table, settings).trimmingPrefix("+ "))
+    let detector = SecretDetector(table: table)
+    if detector.holdsSecret(text, settings: settings)
+      || detector.holdsSecretValue(text, settings: settings, in: viewpoint.directory)
+    {
+      text = "\(name) \(PasswordMask.mask)"
+    }
+    withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
+  }
+
+  /// Copies the values that the last command replaced into memory.
+  /// The values of an interrupted command are saved after the next command.
+  ///
+  /// - Returns: a warning if `undo` still depends on the history.
+  func savePreviousValues() async -> String? {
+    if Task.isCancelled { return nil }
+    let journal = withWriteLog { $0.journal }
+    do {
+      let saving = try await CommandTimeout.$current.withValue(node.commandTimeout) {
+        try await journal.savePreviousValues(from: etcd)
+      }
+      switch saving {
+      case .complete: return nil
+      case .tooLarge: return journal.limitWarning
+      case .discardedOlderValues:
+        return
+          "the memory for `undo` is full, so this session's oldest writes can be undone only until the next compaction"
+      }
+    } catch let error as EtcdError where error.code == .permissionDenied {
+      // A user who can write these keys but not read them can never undo, and need not be told after every write.
+      return nil
+    } catch {
+      return "the previous values could not be saved, so `undo` will not work after a compaction"
+    }
+  }
+}
