@@ -21,6 +21,7 @@ extension Command {
       status 4 and error 105 (--if-absent) or 101 (--if-rev).
 
       Write an empty value as ''. If a value begins with a dash, type -- before it so that it is not read as a flag.
+      The prompt asks for confirmation before it writes JSON that has a syntax error.
       """,
     examples: [
       "put /app/port 8080", "put /app/lock me --ttl 30s", "put /app/once 1 --if-absent",
@@ -90,14 +91,17 @@ extension Invocation {
   /// The lease from which a put takes its key, for a note at the prompt. Such a key would stay for ever.
   fileprivate func leaseLost(by request: PutRequest) async -> Int64? {
     guard request.lease == 0, !request.ignoreLease else { return nil }
-    // The member's own copy is enough for a note, and is there without a quorum. With `keysOnly`, etcd 3.7 would leave
-    // out the lease.
+    return await localCopy(of: request.key).flatMap { $0.lease == 0 ? nil : $0.lease }
+  }
+
+  /// The member's own copy of a key, which is enough for a warning and is available without a quorum.
+  func localCopy(of key: Data) async -> KeyValue? {
     let read = RangeRequest.with {
-      $0.key = request.key
+      $0.key = key
       $0.serializable = true
     }
     let found = await CommandTimeout.$current.withValue(.milliseconds(500)) { try? await etcd.range(read) }
-    return found?.kvs.first.flatMap { $0.lease == 0 ? nil : $0.lease }
+    return found?.kvs.first
   }
 
   /// The request of a `put`, on its own or in a transaction.

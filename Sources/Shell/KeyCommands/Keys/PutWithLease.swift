@@ -17,7 +17,7 @@ extension Invocation {
       throw ShellError.badArguments("--ttl must be at least a second", at: word(of: PutFlags.timeToLive))
     }
     if self[DryRun.flag] { return try await preview(request, when: condition) }
-    if !request.ignoreValue { try await confirmHarmless(request.value, at: request.key) }
+    if asks { try await confirmValue(of: request) }
     guard let timeToLive else { return try await etcd.put(request, when: condition) }
     var request = request
     request.lease = try await etcd.leaseGrant(.with { $0.ttl = timeToLive.wholeSeconds }).id

@@ -98,10 +98,8 @@ extension Invocation {
       throw ban.refusal(of: command, session.mode)
     }
     let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
-    if !plan.isPreviewed {
-      for put in (request.success + request.failure).map(\.requestPut) where !put.ignoreValue {
-        try await confirmHarmless(put.value, at: put.key)
-      }
+    if asks, !plan.isPreviewed {
+      for put in (request.success + request.failure).map(\.requestPut) { try await confirmValue(of: put) }
     }
     let sent = try await plan.carryOut(request) {
       viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)

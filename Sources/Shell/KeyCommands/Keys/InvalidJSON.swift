@@ -1,0 +1,50 @@
+import Essentials
+import EtcdAPI
+import JSONSyntax
+import ShellCore
+import ShellLanguage
+
+extension Invocation {
+  /// Asks for confirmation before a put of a value that is probably a mistake.
+  func confirmValue(of put: PutRequest) async throws {
+    if put.ignoreValue { return }
+    var problem = Registry.contains(put.key) ? await harm(of: put.value, at: put.key) : nil
+    if problem == nil { problem = await jsonProblem(of: put) }
+    if let problem { try await confirm("\(problem); write it anyway?") }
+  }
+
+  /// Describes the syntax error in a value that is meant as JSON. Brackets alone, as in `[::1]:80` or `{{name}}`, show
+  /// that intent only if the current value is JSON.
+  private func jsonProblem(of put: PutRequest) async -> String? {
+    let value = put.value
+    guard value.hasOuterBracket, let error = value.jsonError, !value.isJSONLines else { return nil }
+    if !value.beginsLikeJSON {
+      guard let old = await localCopy(of: put.key)?.value, old.hasOuterBracket, old.jsonError == nil else { return nil }
+    }
+    return "the new value of \(Quoting.quoted(put.key)) is not valid JSON (\(error.message))"
+  }
+}
+
+extension Data {
+  private var withoutWhitespace: some BidirectionalCollection<UInt8> { lazy.filter { !" \t\r\n".utf8.contains($0) } }
+
+  fileprivate var hasOuterBracket: Bool {
+    guard let first = withoutWhitespace.first, let last = withoutWhitespace.last else { return false }
+    return "{[".utf8.contains(first) || "}]".utf8.contains(last)
+  }
+
+  fileprivate var beginsLikeJSON: Bool {
+    ["{\"", "{'", "{“", "[\"", "[{\""].contains { withoutWhitespace.starts(with: $0.utf8) }
+  }
+
+  fileprivate var isJSONLines: Bool { split(separator: UInt8(ascii: "\n")).allSatisfy { $0.jsonError == nil } }
+
+  fileprivate var jsonError: JSONError? {
+    do {
+      _ = try JSONScanner.only(Array(self)[...])
+      return nil
+    } catch {
+      return error
+    }
+  }
+}
