@@ -45,9 +45,14 @@ private struct Transfer {
   func run(isMove: Bool) async throws {
     let old = invocation.words[0].data
     let isPrefix = invocation[Scope.prefix]
-    let isIntoDirectory = !isPrefix && invocation.words[1].bytes.last == DirectoryPath.separator
+    var destination = invocation.words[1].data
+    let directory = DirectoryPath.prefix(of: destination)
+    if !isPrefix, invocation.session.isAttended, invocation.session.declaredDirectories.contains(directory) {
+      destination = directory
+    }
+    let isIntoDirectory = !isPrefix && destination.last == DirectoryPath.separator
     let name = old.split(separator: DirectoryPath.separator, omittingEmptySubsequences: false).last ?? Data()
-    let new = invocation.words[1].data + (isIntoDirectory ? name : Data())
+    let new = destination + (isIntoDirectory ? name : Data())
     // Keys of the past don't change, so the copy may replace their present values.
     let past = isMove ? 0 : invocation.viewpoint.revision
     if isPrefix, past == 0, old != new { try refuseOverlap(old, new) }
@@ -97,7 +102,10 @@ private struct Transfer {
       if scan.count == 0 { throw await invocation.missingKey(old, at: scan.revision) }
     }
     let done = isMove ? "moved" : "copied"
-    guard let outcome = try await plan.carryOut(changes, as: done) else { return }
+    let outcome = try await plan.carryOut(changes, as: done) {
+      if isMove, isPrefix { try await plan.refuseNewKeys(in: KeyRange(prefix: old), after: revision) }
+    }
+    guard let outcome else { return }
     let moved = outcome.summary.stepCount
     invocation.report("\(keyCount(moved)) \(done)", ["keys": .count(moved)] + outcome.fields)
     if target != nil, !plan.isPreviewed {

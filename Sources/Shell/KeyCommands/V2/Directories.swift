@@ -1,5 +1,7 @@
 import Essentials
+import Keyspace
 import ShellCore
+import ShellLanguage
 
 extension Command {
   package static let mkdir = Command(
@@ -8,6 +10,8 @@ extension Command {
     details: """
       This command exists for scripts written for etcdctl v2. You do not need to create directories: /app/ exists as
       soon as it contains a key. Fails with error 105 and exit status 4 if a directory or key with this name exists.
+
+      The prompt remembers the name until you exit or use `rmdir`, so that `cp` and `mv` treat it as a directory.
       """,
     examples: ["mkdir /new"], effects: .readsKeys
   ) { invocation in
@@ -19,6 +23,11 @@ extension Command {
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: invocation.words[0])
     }
+    guard invocation.session.isAttended else { return }
+    let prefix = DirectoryPath.prefix(of: directory)
+    invocation.session.declaredDirectories.insert(prefix)
+    invocation.console.writeErrorLine(
+      "etcd has no empty directories; \(Quoting.quoted(prefix)) will appear when you put, copy or move a key into it")
   }
 
   package static let rmdir = Command(
@@ -39,5 +48,6 @@ extension Command {
         remedy: "use `rm --recursive` to remove a directory and everything in it")
     }
     if file != nil { throw V2Error.notADirectory(directory).error(at: revision, word: invocation.words[0]) }
+    invocation.session.declaredDirectories.remove(DirectoryPath.prefix(of: directory))
   }
 }

@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import Keyspace
 import ShellLanguage
@@ -63,6 +64,7 @@ package final class Session: Sendable {
     var addedMembers: [UInt64: String] = [:]
     var previousDirectory: [UInt8] = []
     var isDirectoryInDoubt = false
+    var declaredDirectories: Set<Data> = []
     /// The clusters of the read-only contexts that this session has left, by their names.
     var guardedClusters: [String: ClusterIdentity] = [:]
     var variables = Variables()
@@ -171,6 +173,12 @@ package final class Session: Sendable {
 
   var isDirectoryInDoubt: Bool { state.withLock { $0.isDirectoryInDoubt } }
 
+  /// The directories named by `mkdir` at the prompt, with their slashes. etcd can't store an empty directory.
+  package var declaredDirectories: Set<Data> {
+    get { state.withLock { $0.declaredDirectories } }
+    set { state.withLock { $0.declaredDirectories = newValue } }
+  }
+
   package var variables: Variables { state.withLock { $0.variables } }
 
   package func changeVariables(_ body: (inout Variables) -> Void) { state.withLock { body(&$0.variables) } }
@@ -266,7 +274,10 @@ package final class Session: Sendable {
       }
       state.viewpoint.revision = 0
       // Revision numbers of one cluster mean nothing in another.
-      if !isSameCluster { state.revisionTimes = RevisionTimes() }
+      if !isSameCluster {
+        state.revisionTimes = RevisionTimes()
+        state.declaredDirectories = []
+      }
       return state.node
     }
     holdWritesBack()
