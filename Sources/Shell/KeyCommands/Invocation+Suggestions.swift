@@ -2,6 +2,7 @@ import Essentials
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellLanguage
 
 extension Invocation {
   /// A command with these keys as its last arguments, spelled so that they mean the same in the current directory.
@@ -13,6 +14,18 @@ extension Invocation {
   func note(_ text: String, run commands: [SuggestedCommand]) {
     console.writeErrorLine(text)
     for command in commands { console.writeErrorLine("  " + session.formatted(command)) }
+  }
+
+  /// Tells a person what was not found, since an empty result prints nothing.
+  func noteEmpty(_ text: String, under prefix: Data = Data()) {
+    guard audience == .person else { return }
+    console.writeErrorLine(prefix.isEmpty ? text : "\(text) under \(Quoting.quoted(prefix))")
+  }
+
+  /// Tells a person that the trailing `*` of a name was taken literally.
+  func warnOfWildcard(in name: Data) async {
+    guard audience == .person, let hint = await wildcardHint(for: name) else { return }
+    note(hint.text, run: hint.commands)
   }
 
   /// A key without a leading slash would get the current directory prepended a second time.

@@ -14,9 +14,11 @@ package struct KeyPattern: Sendable {
     case set([ClosedRange<UInt8>], isNegated: Bool)
   }
 
-  private let parts: [Part]
+  private var parts: [Part]
   /// The number of segments to compare from the end of the key; nil for the whole key.
   private var segments: Int?
+  /// The byte that no wildcard matches.
+  private var separator: UInt8? = DirectoryPath.separator
 
   /// The common prefix of all keys that can match.
   package var head: Data {
@@ -25,7 +27,9 @@ package struct KeyPattern: Sendable {
     return Data(literal.compactMap { if case .byte(let byte) = $0 { byte } else { nil } })
   }
 
-  var hasWildcards: Bool { parts.contains { if case .byte = $0 { false } else { true } } }
+  package var hasWildcards: Bool { parts.contains { if case .byte = $0 { false } else { true } } }
+
+  package var endsInSlash: Bool { parts.last == .byte(DirectoryPath.separator) }
 
   /// False if no key in a directory can match.
   package func canMatch(below directory: Data) -> Bool {
@@ -51,8 +55,15 @@ package struct KeyPattern: Sendable {
   }
 
   /// A pattern that matches from the first byte, even if that is not a slash.
-  init(wholeKey text: [UInt8]) {
-    self.init(text)
+  ///
+  /// - Parameters:
+  ///   - directory: is matched literally if the text begins with it.
+  ///   - crossesSlashes: lets wildcards match slashes too, as in Redis.
+  package init(wholeKey text: [UInt8], in directory: [UInt8] = [], crossesSlashes: Bool = false) {
+    let literal = text.starts(with: directory) ? directory : []
+    self.init(Array(text.dropFirst(literal.count)))
+    parts.insert(contentsOf: literal.map(Part.byte), at: 0)
+    if crossesSlashes { separator = nil }
     segments = nil
   }
 
@@ -106,7 +117,7 @@ package struct KeyPattern: Sendable {
       } else if part < parts.count, matches(key[position], parts[part]) {
         position += 1
         part += 1
-      } else if let last = retry, key[last.position] != DirectoryPath.separator {
+      } else if let last = retry, key[last.position] != separator {
         retry = (last.part, last.position + 1)
         position = last.position + 1
         part = last.part + 1
@@ -120,10 +131,10 @@ package struct KeyPattern: Sendable {
   private func matches(_ byte: UInt8, _ part: Part) -> Bool {
     switch part {
     case .byte(let expected): byte == expected
-    case .any: byte != DirectoryPath.separator
+    case .any: byte != separator
     case .run: false
     case .set(let ranges, let isNegated):
-      byte != DirectoryPath.separator && ranges.contains { $0.contains(byte) } != isNegated
+      byte != separator && ranges.contains { $0.contains(byte) } != isNegated
     }
   }
 }

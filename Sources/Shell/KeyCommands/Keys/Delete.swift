@@ -118,7 +118,8 @@ extension Invocation {
       throw .badArguments(
         "del takes one key, but got a second argument: \(second)",
         cause: "etcdctl would delete every key from \(first) up to, but not including, \(second)",
-        remedy: "use a separate `del` for each key, or add --range to delete the whole range",
+        remedy: (session.isAttended ? "use `rm` to delete several keys" : "use a separate `del` for each key")
+          + ", or add --range to delete the whole range",
         at: words[1])
     }
     if isRange, words.count < 2 {

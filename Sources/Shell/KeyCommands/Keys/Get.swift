@@ -26,13 +26,19 @@ extension Command {
       When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
       the value is written, with no newline added. With -w yaml, a Kubernetes object is printed as kubectl prints it.
 
-      If the key does not exist, get fails with error 100 and exit status 4. A missing key is not an error if you pass
-      --missing-ok, read a range, or use a machine-readable format (-w fields, json, protobuf or ndjson).
+      At the prompt, `get /app/` and `get /app/*` imply --prefix, and a pattern such as /config/*/port reads the
+      matching keys, unless a key has exactly that name. A Kubernetes object that you pipe to jq is converted to JSON.
+
+      If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
+      range, or in a machine-readable format (-w fields, json, protobuf or ndjson).
       """,
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,
     wordsMessage: "get command needs one argument as key and an optional argument as range_end"
-  ) { invocation in
+  ) { typed in
+    // `let` expects the value of one key.
+    let isLiteral = typed[GetFlags.fromKey] || typed[GetFlags.missingOK] || typed.console.result != nil
+    let invocation = isLiteral ? typed : try await typed.expandingDirectory()
     var request = try invocation.rangeRequest()
     // For a person, the number is the whole answer. etcdctl prints it in this format only.
     let isCounted = invocation.format == .simple && invocation.audience.hasPerson || invocation.printsFields
@@ -50,25 +56,32 @@ extension Command {
     if isTable { request.keysOnly = false }
 
     let reader = RangeReader(invocation: invocation)
-    let (response, part) = try await reader.read(request, isStreamed: invocation[isStreamed])
+    let matching = isLiteral ? nil : try await reader.readMatches(request)
+    let isOneKey = request.rangeEnd.isEmpty && matching == nil
+    let (response, part) =
+      if let matching { (matching, RangePart.whole) } else {
+        try await reader.read(request, isStreamed: invocation[isStreamed])
+      }
     if showsCount {
       return invocation.report(["count": .count(response.count)]) { invocation.console.writeLine("\(response.count)") }
     }
-    let isMissing = request.rangeEnd.isEmpty && response.count == 0
+    let isMissing = isOneKey && response.count == 0
     let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
     if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
     if invocation.audience == .person, response.count == 0, !request.rangeEnd.isEmpty {
       reader.noteEmptyRange()
+      await invocation.warnOfWildcard(in: request.key)
     }
     if isTable {
       return try invocation.show(
         KeyRows(kvs: response.kvs, showsValues: !invocation[GetFlags.keysOnly]).records(for: invocation))
     }
+    if try JSONPipe(invocation, request)?.write(response.kvs) == true { return }
     // A program or a file gets the value alone, so that it can be read as JSON, or put back as it was.
     let isPlain = invocation.format == .simple && !invocation.isHex && !request.keysOnly
-    if invocation.audience.isPipe, isPlain, request.rangeEnd.isEmpty, !invocation[GetFlags.valueOnly] {
+    if invocation.audience.isPipe, isPlain, isOneKey, !invocation[GetFlags.valueOnly] {
       guard let kv = response.kvs.first else { return }
       if invocation.audience.hasPerson, invocation.console.result == nil, KubernetesObject(kv.value)?.isJSON == false {
         invocation.console.writeErrorLine(
@@ -77,7 +90,7 @@ extension Command {
       invocation.console.result?.take(kv)
       return invocation.console.write([UInt8](kv.value))
     }
-    let isValueOnly = invocation[GetFlags.valueOnly] || invocation.format == .yaml && request.rangeEnd.isEmpty
+    let isValueOnly = invocation[GetFlags.valueOnly] || invocation.format == .yaml && isOneKey
     try await invocation.show(.range(response, valueOnly: isValueOnly, keysOnly: request.keysOnly), part: part)
     if invocation.audience.hasPerson, invocation.words.count == 2 { try await reader.warnOfExcludedEnd(request) }
   }
@@ -187,15 +200,35 @@ private struct RangeReader {
       response.header = scan.header ?? ResponseHeader()
       response.kvs += page
       guard printsPages else { continue }
-      try await invocation.show(
-        .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
-        part: RangePart(isFirst: isFirst, isLast: false))
+      if try JSONPipe(invocation, request)?.write(response.kvs) != true {
+        try await invocation.show(
+          .range(response, valueOnly: invocation[GetFlags.valueOnly], keysOnly: request.keysOnly),
+          part: RangePart(isFirst: isFirst, isLast: false))
+      }
       response.kvs = []
       isFirst = false
     }
     response.header = scan.header ?? ResponseHeader()
     response.count = Int64(scan.count)
     return (response, RangePart(isFirst: isFirst, isLast: true))
+  }
+
+  /// Reads the keys that match a pattern such as `/config/*/port`. Nil if the argument is not a pattern, or if the
+  /// request needs the server to sort or limit a range.
+  func readMatches(_ request: RangeRequest) async throws -> RangeResponse? {
+    guard request.rangeEnd.isEmpty, request.limit == 0, request.sortOrder == .none, request.sortTarget == .key,
+      let pattern = try await invocation.pattern(in: invocation.words[0])
+    else { return nil }
+    let requests = try await invocation.matches(of: pattern).keys.map { key in
+      var single = request
+      single.key = key
+      return single
+    }
+    let responses = try await invocation.etcd.ranges(requests)
+    guard var joined = responses.first else { throw ShellError.noMatch(for: invocation.words[0]) }
+    joined.kvs = responses.flatMap(\.kvs)
+    joined.count = responses.reduce(0) { $0 + $1.count }
+    return joined
   }
 
   /// Says what was searched, since an empty result prints nothing.

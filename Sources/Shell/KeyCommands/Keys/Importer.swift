@@ -138,7 +138,7 @@ struct Importer {
     var leased = ChangeSet.Sample()
     var contested = ChangeSet.Sample()
     let skipped = keys.skipped
-    let sameCount = try await keys.compare(with: targets, layout) { change, _ in
+    let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, _ in
       if let stored = change.old, stored.lease != 0 {
         // If the key also has a lease in the source, it belonged to a running program when it was exported.
         guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
@@ -213,7 +213,7 @@ struct Importer {
     var hasKeys = false
     try await withScope(checksFileFirst: false) { scope, keys in
       let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: false)
-      let sameCount = try await keys.compare(with: targets, layout) { change, revision in
+      let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, revision in
         hasKeys = true
         visit(change, revision)
       }

@@ -36,7 +36,7 @@ extension KeyPages {
   ///
   /// - Returns: the number of keys that are the same.
   mutating func compare(
-    with stored: StoredKeys, _ layout: MapLayout, _ visit: (KeyChange, _ revision: Int64) -> Void
+    with stored: StoredKeys, by isSame: (Data, Data) -> Bool, _ visit: (KeyChange, _ revision: Int64) -> Void
   ) async throws -> Int {
     var sorted = isAscending ? nil : try await sorted()
     var stored = stored
@@ -50,7 +50,7 @@ extension KeyPages {
       guard let key = Data.first(of: old?.first?.key, new?.first?.key) else { return sameCount }
       let one = old?.first?.key == key ? old?.removeFirst() : nil
       let other = new?.first?.key == key ? new?.removeFirst() : nil
-      if let one, let other, one.lease == other.lease, layout.isSame(one.value, other.value) {
+      if let one, let other, one.lease == other.lease, isSame(one.value, other.value) {
         sameCount += 1
       } else {
         visit(KeyChange(key: key, old: one, new: other), stored.revision)

@@ -48,6 +48,7 @@ extension Command {
       }
     }
     try invocation.show(records)
+    if records.rows.isEmpty { invocation.noteEmpty("no locks or elections found", under: given) }
   }
 }
 

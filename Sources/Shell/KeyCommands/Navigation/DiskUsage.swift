@@ -21,7 +21,8 @@ extension Command {
       reads every value; use --count-only to avoid this.
       """,
     examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
-  ) { invocation in
+  ) { typed in
+    let invocation = try await typed.expandingStar()
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let isMeasured = !invocation[countOnly]

@@ -8,7 +8,7 @@ extension Command {
   package static let find = Command(
     "find", group: .navigation, summary: "Finds keys by name",
     parameters: [Parameter("pattern", .text), Parameter("directory", .directory, optional: true)],
-    flags: [Scope.prefix],
+    flags: [ignoresCase, Scope.prefix],
     details: """
       Lists the keys whose last path segments match the pattern. For example, `port` finds /app/port and /app/db/port,
       and `db/*` finds the keys in any directory named db. In a pattern, * matches any text within a segment, ?
@@ -17,6 +17,8 @@ extension Command {
       A pattern that begins with a slash must match the whole key. A pattern that ends with a slash finds directories.
       You can also put the directory first, as in `find /app port`. The search reads the name of every key under the
       directory.
+
+      If nothing matches at the prompt, find lists the names that contain the pattern, ignoring case.
       """,
     examples: ["put /app/db/port 5432", "find port", "find 'd*/port' /app"], effects: .readsKeys, output: .records
   ) { invocation in
@@ -32,33 +34,33 @@ extension Command {
       if invocation[Scope.directory] || !invocation[Scope.prefix] { prefix = DirectoryPath.prefix(of: prefix) }
     }
     var listing = Listing(["key"], by: invocation)
-    let findsDirectories = text.last == DirectoryPath.separator
-    let pattern = KeyPattern(text)
-    let directoryPattern = KeyPattern(DirectoryPath.prefix(of: Data(text)).map(\.self))
+    let search = NameSearch(text: text, prefix: prefix, ignoresCase: invocation[ignoresCase])
     var directories = ChangeSet.Sample()
-    var previous = prefix
-    let head = pattern.head
-    // A pattern for whole keys may need only some of the directory's keys.
-    let range = KeyRange(prefix: head.starts(with: prefix) ? head : prefix)
-    var pages = invocation.scan(range, keysOnly: true)
-    while let page = try await pages.next() {
-      for kv in page {
-        for directory in DirectoryPath.directories(of: kv.key, notContaining: previous)
-        where directoryPattern.matches(directory) {
-          if findsDirectories { listing.add(directory) } else { directories.add(directory) }
+    try await search.run(by: invocation) { name, isDirectory in
+      if isDirectory, !search.findsDirectories { directories.add(name) } else { listing.add(name) }
+    }
+    // A program that reads the names might delete the keys, so it gets only exact matches.
+    if listing.isEmpty, directories.count == 0, invocation.session.isAttended, invocation.audience == .person {
+      try await search.partial.run(by: invocation) { name, _ in
+        if listing.isEmpty {
+          invocation.console.writeErrorLine(
+            "no exact match; showing names that contain \(Quoting.shown(text)), ignoring case")
         }
-        if !findsDirectories, pattern.matches(kv.key) { listing.add(kv.key) }
-        previous = kv.key
+        listing.add(name)
       }
     }
     try await listing.end()
+    if listing.isEmpty, directories.count == 0 {
+      invocation.noteEmpty("no names match \(Quoting.shown(text))", under: prefix)
+    }
     guard let first = directories.first.first, listing.isEmpty || invocation.audience.hasPerson else { return }
     let also = listing.isEmpty ? "" : "also "
     if directories.count == 1 {
       return invocation.note(
         "1 directory \(also)matches: \(directories.listed)", run: [invocation.suggestion("ls -r", keys: [first])])
     }
-    let start: SuggestedCommand = invocation[Scope.prefix] && !prefix.isEmpty ? "find --prefix" : "find"
+    var start: SuggestedCommand = invocation[Scope.prefix] && !prefix.isEmpty ? "find --prefix" : "find"
+    if search.ignoresCase { start = "\(start) -i" }
     var operands = [Data(text + [DirectoryPath.separator])]
     if invocation.words.count == 2 { operands.append(invocation.argument(forKey: prefix)) }
     let listAll: SuggestedCommand = "\(start) \(operands: operands)"

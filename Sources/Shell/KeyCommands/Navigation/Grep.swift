@@ -6,7 +6,7 @@ import ShellOutput
 import StoredValues
 
 extension Command {
-  private static let ignoresCase = Flag.bool("ignore-case", short: "i", "treat upper and lower case as the same")
+  static let ignoresCase = Flag.bool("ignore-case", short: "i", "treat upper and lower case as the same")
   private static let keysOnly = Flag.bool("keys-only", short: "l", "print only the keys whose values match")
 
   package static let grep = Command(
@@ -19,9 +19,16 @@ extension Command {
       """,
     examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
     output: .records
-  ) { invocation in
+  ) { typed in
+    let invocation = try await typed.expandingStar(at: 1)
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
-    let range = KeyRange(prefix: invocation.prefix(at: 1))
+    var range = KeyRange(prefix: invocation.prefix(at: 1))
+    if invocation.session.isAttended, invocation.words.count == 2, !invocation[Scope.prefix] {
+      // The argument may name a single key, as it would name a file.
+      let name = invocation.words[1].data
+      let isEmpty = try? await invocation.etcd.isDirectoryEmpty(name, at: invocation.viewpoint.revision)
+      if isEmpty == true, !name.isEmpty, name.last != DirectoryPath.separator { range = KeyRange(key: name) }
+    }
     var listing = Listing(invocation[keysOnly] ? ["key"] : ["key", "line"], by: invocation, hasLinesInYAML: true)
     var pages = invocation.scan(range)
     var encryptedCount = 0
@@ -40,6 +47,12 @@ extension Command {
       }
     }
     try await listing.end()
+    if pages.count == 0 {
+      invocation.noteEmpty("there are no keys to search", under: invocation.prefix(at: 1))
+      await invocation.warnOfWildcard(in: invocation.directory(at: 1))
+    } else if listing.isEmpty {
+      invocation.noteEmpty("no values match \(invocation.words[0].shown)", under: invocation.directory(at: 1))
+    }
     if encryptedCount > 0 {
       invocation.console.writeErrorLine(
         "could not search \(keyCount(encryptedCount)) encrypted by Kubernetes")

@@ -10,30 +10,66 @@ extension Command {
   private static let isLong = Flag.bool("long", short: "l", "also show each key's value size, revision and lease")
 
   package static let ls = Command(
-    "ls", group: .navigation, summary: "Lists the keys and subdirectories in a directory",
-    parameters: [Parameter("directory", .directory, optional: true)],
+    "ls", group: .navigation, summary: "Lists the keys and directories in a directory",
+    parameters: [Parameter("directory", .directory, optional: true).repeatedAtPrompt],
     flags: [isRecursive, isLong],
     details: """
       A directory is a key prefix that ends with a slash, and is listed with that slash. Large subdirectories do not
       slow ls down: its running time depends only on the number of entries that it lists. With -l, the values are read
       too, because etcd does not report sizes.
 
-      A key can itself end with a slash. If a key named /app/ exists, `ls /app` lists it as /app/. In a script, that
-      key is reported on standard error instead.
+      At the prompt, you can specify several names, and patterns such as /registry/*/shop.
+
+      If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
+      a script, that key is reported on standard error instead.
       """,
     examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
   ) { invocation in
-    let directory = invocation.directory(at: 0)
-    let prefix = invocation.prefix(at: 0)
-    let revision = invocation.viewpoint.revision
     var listing = Listing(["entry"], by: invocation, isLong: invocation[isLong])
-    var isKey = false
+    var missing: [ShellError] = []
+    if invocation.words.isEmpty { try await list(invocation.directory(at: 0), into: &listing, by: invocation) }
+    for word in invocation.words {
+      do {
+        try await list(matchesOf: word, into: &listing, by: invocation)
+      } catch let error as ShellError where invocation.words.count > 1 {
+        missing.append(error)
+      }
+    }
+    try await listing.end()
+    for error in missing.dropLast() { invocation.console.writeErrorLine(invocation.session.describe(error)) }
+    if let error = missing.last { throw error }
+    if listing.isEmpty { invocation.noteEmpty("no keys found") }
+  }
+
+  private static func list(matchesOf word: Word, into listing: inout Listing, by invocation: Invocation) async throws {
+    guard let pattern = try await invocation.pattern(in: word) else {
+      return try await list(word.data, into: &listing, by: invocation)
+    }
+    var matches = try await invocation.matches(of: pattern)
+    if pattern.head.isEmpty {
+      // The top level also contains the names that begin with a slash.
+      let rooted = try await invocation.matches(of: KeyPattern([DirectoryPath.separator] + word.bytes))
+      matches.keys += rooted.keys
+      matches.directories += rooted.directories
+    }
+    if matches.isEmpty { throw ShellError.noMatch(for: word) }
+    for key in matches.keys { listing.add(key) }
+    for directory in matches.directories { try await list(directory, into: &listing, by: invocation) }
+  }
+
+  private static func list(_ directory: Data, into listing: inout Listing, by invocation: Invocation) async throws {
+    let prefix = invocation[Scope.prefix] ? directory : DirectoryPath.prefix(of: directory)
+    var isEmpty = true
     if invocation[isRecursive] || invocation[Scope.prefix] {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
-      while let page = try await pages.next() { for kv in page { listing.add(kv.key) } }
+      while let page = try await pages.next() {
+        isEmpty = false
+        for kv in page { listing.add(kv.key) }
+      }
     } else {
-      var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: revision)
+      var level = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: invocation.viewpoint.revision)
       while let entry = try await level.next() {
+        isEmpty = false
         // A script that descends into each entry with a slash would never end.
         guard entry == prefix, invocation.audience != .person else {
           listing.add(entry)
@@ -41,11 +77,9 @@ extension Command {
         }
         invocation.note(
           "there is also a key with the same name as the directory", run: [invocation.suggestion("get", keys: [entry])])
-        isKey = true
       }
     }
-    if listing.isEmpty, !isKey, !prefix.isEmpty { listing.add(try await invocation.file(directory).key) }
-    try await listing.end()
+    if isEmpty, !prefix.isEmpty { listing.add(try await invocation.file(directory).key) }
   }
 }
 

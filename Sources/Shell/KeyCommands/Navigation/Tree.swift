@@ -14,7 +14,8 @@ extension Command {
     flags: [depth, Scope.prefix],
     details: "A key that has the same name as its directory, such as /app/, is shown as a dot.",
     examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], effects: .readsKeys, output: .lines
-  ) { invocation in
+  ) { typed in
+    let invocation = try await typed.expandingStar()
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let root = prefix.lastIndex(of: DirectoryPath.separator).map { prefix[...$0] } ?? Data()
@@ -37,6 +38,7 @@ extension Command {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       while let page = try await pages.next() { for kv in page { show(kv.key, isKey: true) } }
     }
+    if isEmpty, prefix.isEmpty { invocation.noteEmpty("no keys found") }
     if isEmpty, !prefix.isEmpty { invocation.reportRow(key: try await invocation.file(directory).key) }
   }
 }

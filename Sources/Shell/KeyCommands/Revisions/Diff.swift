@@ -32,7 +32,7 @@ extension Command {
         diff /app/port@3 /app/port@5
 
       At the prompt, you can use a time instead of a revision: `diff --prefix /app/ 5m` shows the changes of the last
-      five minutes.
+      five minutes. You can also compare two directories there, as in `diff -r /config/prod /config/staging`.
 
       Use --with to compare the cluster with any source that `import` can read. If you specify a key, directory or
       pattern, the source is shown as the old version and the cluster as the new version:
@@ -60,6 +60,7 @@ extension Command {
       error.status = ExitStatus.error
       throw error
     }
+    if !isDifferent { invocation.noteEmpty("no differences found") }
     if isDifferent, invocation[setsStatus] {
       throw ExitAfterReport(status: ExitStatus.badFeature, message: "there are differences")
     }
@@ -79,13 +80,18 @@ extension Command {
     {
       throw ShellError.badArguments("--\(flag.name) needs --with", at: invocation.word(of: flag))
     }
-    let (old, new) = try await Comparer(invocation: invocation).sides(isPrefix: invocation[Scope.prefix])
+    let comparer = Comparer(invocation: invocation)
+    let (old, new) = try await comparer.sides(isPrefix: invocation[Scope.prefix])
+    let mayCompareDirectories = old.key != new.key && invocation.session.isAttended
     let differences = Differences(invocation)
     if invocation[Scope.prefix] {
+      if mayCompareDirectories {
+        return try await comparer.showDifferences(betweenPrefixes: old, new, keysOnly: invocation[keysOnly])
+      }
       guard old.key == new.key else {
         throw ShellError.badArguments(
           "--prefix compares one prefix at two revisions; it cannot compare two different prefixes",
-          at: invocation.words[1])
+          remedy: "two prefixes can be compared at the interactive prompt", at: invocation.words[1])
       }
       var changes = KeyChanges(KeyRange(prefix: old.key), on: invocation.etcd, from: old.revision, to: new.revision)
       var isDifferent = false
@@ -113,6 +119,12 @@ extension Command {
     let revisions = (old.revision == 0 ? revision : old.revision, new.revision == 0 ? revision : new.revision)
     let change = KeyChange(key: old.key, old: responses[0].kvs.first, new: responses[1].kvs.first)
     if change.old == nil, change.new == nil {
+      if mayCompareDirectories, try await !invocation.etcd.isDirectoryEmpty(old.key, at: old.revision) {
+        return try await comparer.showDifferences(
+          betweenPrefixes: (DirectoryPath.prefix(of: old.key), old.revision),
+          (DirectoryPath.prefix(of: new.key), new.revision),
+          keysOnly: invocation[keysOnly])
+      }
       throw await invocation.missingKey(old.key, at: revisions.0)
     }
     if !change.isNone { differences.show(change, between: revisions) }

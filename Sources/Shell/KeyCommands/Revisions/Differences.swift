@@ -16,6 +16,12 @@ struct Differences {
     hidesSecrets = (isDryRun || invocation.flags[DryRun.flag]) && !invocation.session.isAttended
   }
 
+  /// At the prompt, a person also reads the output of `diff … | head`.
+  private var decodesValues: Bool {
+    invocation.decodesValues
+      || invocation.typedPipeline != nil && !invocation.isHex && invocation.session.settings.decodesValues
+  }
+
   /// Without this, a mistyped prefix would look like one without changes.
   func warnOfEmptyPrefix(_ prefix: Data) {
     invocation.console.writeErrorLine("no key begins with \(Quoting.quoted(prefix)) at either revision")
@@ -53,7 +59,7 @@ struct Differences {
         write(sign, name + Array(lease.utf8), TerminalStyle.heading)
       }
       let (old, new) = LineDifference.comparable(
-        change.old?.value, change.new?.value, decodes: invocation.decodesValues)
+        change.old?.value, change.new?.value, decodes: decodesValues)
       func shown(_ text: Data) -> Data { isSecret ? mask : invocation.written(text) }
       for line in LineDifference.lines(from: old, to: new) {
         switch line {

@@ -14,17 +14,19 @@ extension Command {
     flags: [Scope.prefix, limit, WholeValues.flag],
     details: """
       Lists the changes since the last compaction, oldest first. Each change has a label, such as /app/port@3, that
-      you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown. In an
-      interactive session, etch also shows the time of each change, if known.
+      you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown, and the
+      prompt adds the time of the change if it is known. At the prompt, `log /app/` implies --prefix.
 
       The server scans its whole history for this command, which can be slow if the history is never compacted.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"], output: .plain
-  ) { invocation in
+  ) { typed in
+    let invocation = try await typed.expandingDirectory()
     let limit = Int(try invocation.count(limit))
     let range = try invocation.keyRange()
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
     var isEmpty = true
+    var hasChanges = false
     if invocation.takesTimes { invocation.session.noteRevision(try await invocation.etcd.currentRevision()) }
     let printer = await HistoryPrinter(invocation, of: range)
     var waiting: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
@@ -34,6 +36,7 @@ extension Command {
       isEmpty = false
       let old = showsChanges ? exchange(&last[entry.kv.key], with: entry.type == .put ? entry.kv : nil) : nil
       guard entry.revision >= invocation[Revision.start] else { return }
+      hasChanges = true
       guard limit > 0 else { return try await printer.show(entry, after: old) }
       waiting.append((entry, old))
       if waiting.count - limit > limit { waiting.removeFirst(limit) }
@@ -45,7 +48,12 @@ extension Command {
     if !extent.isCertain {
       invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.uncertaintyReason)")
     }
-    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, at: extent.last) }
+    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, in: extent) }
+    if !hasChanges {
+      let start = max(invocation[Revision.start], extent.compacted)
+      invocation.noteEmpty(
+        "no changes found for \(typed.words[0].shown)" + (start > 0 ? " since revision \(start)" : ""))
+    }
   }
 }
 

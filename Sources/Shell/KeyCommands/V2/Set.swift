@@ -48,9 +48,14 @@ extension Command {
 
   package static let rm = Command(
     "rm", group: .v2, summary: "Removes a key or, with --recursive, a directory",
-    parameters: [Parameter("key", .key)],
+    parameters: [Parameter("key", .key).repeatedAtPrompt],
     flags: Flag.list(isRecursive, withValue, withIndex) + Plan.deletionFlags,
-    details: "Prints the deleted value. Fails with error 100 and exit status 4 if the key is missing.",
+    details: """
+      Prints the deleted value. Fails with error 100 and exit status 4 if the key is missing.
+
+      At the prompt, you can specify several names, and patterns such as /tmp/test*. rm then lists the keys and asks for
+      confirmation. A name is not a pattern if it is quoted, or if a key or directory has exactly that name.
+      """,
     examples: ["set /app/port 8080", "rm /app/port"], effects: .writesKeys, output: .plain
   ) { invocation in
     let writer = V2Writer(invocation: invocation)
@@ -59,6 +64,10 @@ extension Command {
       throw ShellError(
         "--with-index \(index): expected a number from 1 on",
         plainly: "--with-index must be at least 1, but is \(index)", at: invocation.word(of: withIndex))
+    }
+    if condition == nil, let removal = try await Removal(invocation) { return try await removal.run() }
+    if invocation.words.count > 1 {
+      throw ShellError.badArguments("--with-value and --with-index apply to only one key", at: invocation.words[1])
     }
     let key = Data(invocation.words[0].bytes)
     for scope in [isRecursive, Scope.prefix] where invocation[scope] {
@@ -139,9 +148,7 @@ private struct V2Writer {
       }
     case .refused(let current, let revision):
       if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {
-        throw V2Error.notAFile(key).error(
-          at: revision, word: invocation.words[0],
-          remedy: "use `rm --recursive` to remove a directory and everything in it")
+        throw Removal.directoryError(key, at: revision, word: invocation.words[0])
       }
       throw condition.failure(of: key, current).error(at: revision, word: invocation.words[0])
     }

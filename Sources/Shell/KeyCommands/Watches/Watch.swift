@@ -49,7 +49,8 @@ extension Command {
     effects: [.keepsRunning, .runsPrograms, .readsInput],
     except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
     output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
-  ) { invocation in
+  ) { typed in
+    let invocation = try await typed.expandingStar()
     let watch = Watch(invocation: invocation)
     if invocation[watchesInteractively] {
       try watch.refuseSettling()
@@ -74,6 +75,7 @@ extension Command {
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
     let title = "watching \(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
     if invocation.audience == .person, request.rangeEnd.isEmpty { await invocation.warnOfDirectory(request.key) }
+    if !invocation.session.isAttended || !program.isEmpty { await invocation.warnOfWildcard(in: request.key) }
     if invocation.isBackground {
       let number = Mutex(0)
       let limit = watch.eventLimit(running: program) { number.withLock { $0 } }

@@ -14,6 +14,7 @@ package struct Invocation: Sendable {
   /// The command in the last words of a wrapper.
   package var inner: CommandTable.Parsed? { nesting?.inner }
   private let nesting: CommandTable.Parsed.Nesting?
+  private let redirection: Redirection?
   package let isBackground: Bool
   package let session: Session
   /// Receives the output: the session's console, or a page at the prompt.
@@ -38,6 +39,7 @@ package struct Invocation: Sendable {
     words = parsed.words(from: viewpoint, withTimes: session.takesTimes)
     wordsBeforeDashes = parsed.wordsBeforeDashes
     nesting = parsed.nesting
+    redirection = parsed.redirection
     flags = parsed.flags.resolved(from: viewpoint)
     isBackground = parsed.isBackground
     self.session = session
@@ -66,6 +68,20 @@ package struct Invocation: Sendable {
     } catch let error as EtcdError {
       throw await explained(error)
     }
+  }
+
+  /// The text after `|`, if the line was typed at the prompt.
+  package var typedPipeline: String? {
+    guard let output = redirection?.output, output.sign.sign == .pipe, session.isAttended else { return nil }
+    return output.line.text
+  }
+
+  /// The same command with `--prefix`, and with this prefix in place of one argument.
+  package func selecting(prefix: Data, at index: Int) -> Invocation {
+    var invocation = self
+    invocation.words[index].rewrite(to: Array(prefix))
+    invocation.flags.switchOn(Scope.prefix.flag, word: words[index])
+    return invocation
   }
 
   /// The release of etcd that the server runs.

@@ -51,6 +51,7 @@ package struct Guards {
   }
 
   private func checkForm(of parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
+    try checkArgumentCount(of: parsed)
     if effects.writes, let ban = WriteBan(settings, viewpoint) { throw ban.refusal(of: parsed.command, session.mode) }
     if parsed.isBackground, !parsed.command.runsInBackground {
       throw ShellError.badArguments(
@@ -78,6 +79,14 @@ package struct Guards {
     throw ShellError(
       "\(parsed.command.name)\(flag.map { " --\($0.name)" } ?? "") cannot be part of an atomic script", cause: reason,
       remedy: "run the command before or after the script", status: ExitStatus.badFeature)
+  }
+
+  /// The parser accepts several names for `ls` and `rm`, because it doesn't know whether a line was typed.
+  private func checkArgumentCount(of parsed: CommandTable.Parsed) throws(ShellError) {
+    if parsed.words.count > parsed.command.maximumWords, parsed.command.takesSeveralNames, !session.isAttended {
+      throw parsed.tooManyArguments()
+    }
+    if let inner = parsed.inner { try checkArgumentCount(of: inner) }
   }
 
   package func checkPlace(of command: Command) throws(ShellError) {

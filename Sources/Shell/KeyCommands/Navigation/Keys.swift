@@ -1,0 +1,36 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+
+extension Command {
+  package static let keys = Command(
+    "keys", group: .navigation, summary: "Lists key names by prefix or pattern",
+    parameters: [.prefix(optional: true)],
+    details: """
+      Lists the keys that begin with a prefix. Without an argument, lists all keys under the current directory.
+
+      An argument with wildcards is a pattern that must match the whole key, as in Redis: * matches any text, including
+      slashes, ? matches one byte, and [a-z] matches one byte in that range. With --prefix or -r, these characters have
+      no special meaning. It is not an error if no keys match.
+      """,
+    examples: ["put /app/port 8080", "keys /app/", "keys '*port'"], effects: .readsKeys, output: .records
+  ) { invocation in
+    let text = invocation.directory(at: 0)
+    let pattern = KeyPattern(wholeKey: Array(text), in: invocation.viewpoint.directory, crossesSlashes: true)
+    let isPattern = pattern.hasWildcards && !invocation[Scope.prefix]
+    var listing = Listing(["key"], by: invocation)
+    var pages = invocation.scan(KeyRange(prefix: isPattern ? pattern.head : text), keysOnly: true)
+    while let page = try await pages.next() {
+      for kv in page where !isPattern || pattern.matches(kv.key) { listing.add(kv.key) }
+    }
+    try await listing.end()
+    guard listing.isEmpty else { return }
+    if isPattern {
+      invocation.noteEmpty("no keys match \(Quoting.shown(Array(text)))")
+    } else {
+      invocation.noteEmpty("no keys found", under: text)
+    }
+  }
+}

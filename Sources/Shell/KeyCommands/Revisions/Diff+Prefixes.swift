@@ -1,0 +1,47 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+
+extension Comparer {
+  /// Compares the keys under two prefixes by the rest of their names.
+  ///
+  /// - Returns: true if there are differences.
+  func showDifferences(betweenPrefixes old: Side, _ new: Side, keysOnly: Bool) async throws -> Bool {
+    let now = try await invocation.etcd.currentRevision()
+    let revisions = (old: old.revision == 0 ? now : old.revision, new: new.revision == 0 ? now : new.revision)
+    let oldKeys = StoredKeys(KeySelection(prefix: old.key), on: invocation.etcd, at: revisions.old)
+    var newKeys = RenamedKeys(scan: KeyScan(KeyRange(prefix: new.key), on: invocation.etcd, at: revisions.new)) {
+      old.key + $0.dropFirst(new.key.count)
+    }
+    let differences = Differences(invocation)
+    var isDifferent = false
+    let sameCount = try await newKeys.compare(with: oldKeys, by: ==) { change, _ in
+      isDifferent = true
+      var change = change
+      let newName = new.key + change.key.dropFirst(old.key.count)
+      change.new?.key = newName
+      if change.old == nil { change.key = newName }
+      if keysOnly { differences.showKey(of: change) } else { differences.show(change, between: revisions) }
+    }
+    if sameCount == 0, !isDifferent {
+      throw ShellError(
+        "no keys found under \(Quoting.quoted(old.key)) or \(Quoting.quoted(new.key))", status: ExitStatus.badFeature)
+    }
+    return isDifferent
+  }
+}
+
+/// The keys of a scan under other names, which must sort in the same order.
+private struct RenamedKeys: KeyPages {
+  var scan: KeyScan
+  let rename: (Data) -> Data
+  let leaseTTLs: [Int64: Int64] = [:]
+  let isAscending = true
+
+  mutating func next() async throws -> [KeyValue]? {
+    let page = try await scan.next()
+    return page?.map { KeyValue(rename($0.key), $0.value, lease: $0.lease) }
+  }
+}
