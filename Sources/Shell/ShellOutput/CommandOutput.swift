@@ -16,7 +16,7 @@ public enum CommandOutput: Sendable {
   case leaseTimeToLive(LeaseTimeToLiveResponse, keys: Bool)
   case leaseLeases(LeaseLeasesResponse)
 
-  /// `leader` is 0 if it is unknown or wasn't requested; only a terminal shows it.
+  /// `leader` is 0 if it is unknown or wasn't requested; etcdctl's formats don't show it.
   case memberList(MemberListResponse, leader: UInt64)
   case memberAdd(MemberAddResponse)
   case memberRemove(id: UInt64, MemberRemoveResponse)

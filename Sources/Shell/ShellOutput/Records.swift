@@ -9,6 +9,10 @@ import ShellLanguage
 public struct Records: Sendable, Equatable {
   public enum Field: Sendable, Equatable {
     case text(String)
+    /// Text that a terminal shows in red.
+    case problem(String)
+    /// Text that a terminal shows in yellow.
+    case warning(String)
     case number(UInt64)
     /// With one decimal place.
     case decimal(Double)
@@ -30,11 +34,19 @@ public struct Records: Sendable, Equatable {
 
     private static let keysShown = 3
 
+    var style: String {
+      switch self {
+      case .problem: TerminalStyle.bad
+      case .warning: TerminalStyle.warning
+      default: ""
+      }
+    }
+
     /// - Parameter terminal: set if the output is for a person.
     func text(on terminal: TerminalStyle? = nil) -> String {
       func written(_ key: Data) -> String { terminal?.text(ofKey: key) ?? Quoting.pastable(key) }
       return switch self {
-      case .text(let text): text
+      case .text(let text), .problem(let text), .warning(let text): text
       case .number(let number): "\(number)"
       case .decimal(let number): ShellOutput.decimal(number, places: 1)
       case .size(let bytes): sizeText(bytes)
@@ -53,6 +65,7 @@ public struct Records: Sendable, Equatable {
   public var rows: [[Field]] = []
   /// JSON writes the only row without an array around it.
   private(set) var isSingle = false
+  private(set) var layout = TableLayout()
 
   public init(_ names: [String], rows: [[Field]] = []) {
     self.names = names
@@ -62,6 +75,12 @@ public struct Records: Sendable, Equatable {
   public init(single fields: KeyValuePairs<String, Field>) {
     self.init(fields.map(\.key), rows: [fields.map(\.value)])
     isSingle = true
+  }
+
+  package func laidOut(_ layout: TableLayout) -> Records {
+    var records = self
+    records.layout = layout
+    return records
   }
 }
 
@@ -73,7 +92,7 @@ extension JSONObject {
       let isJSONName = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
       let name = isJSONName ? name : name.lowercased().split(separator: " ").joined(separator: "_")
       switch field {
-      case .text(let text): string(name, text)
+      case .text(let text), .problem(let text), .warning(let text): string(name, text)
       case .number, .decimal: literal(name, field.text())
       case .size(let bytes): number(name, bytes)
       case .flag(let isSet): bool(name, isSet)

@@ -18,7 +18,7 @@ public struct TerminalStyle: Sendable, Equatable {
   }
 
   public func paint(_ text: String, _ sgr: String) -> String {
-    color && !text.isEmpty ? "\u{1b}[\(sgr)m\(text)\u{1b}[m" : text
+    color && !text.isEmpty && !sgr.isEmpty ? "\u{1b}[\(sgr)m\(text)\u{1b}[m" : text
   }
 
   package func paint(_ type: Event.EventType) -> String { paint(type.name, type == .delete ? Self.bad : Self.good) }
@@ -29,5 +29,6 @@ public struct TerminalStyle: Sendable, Equatable {
   public static let heading = "1"
   public static let dim = "2"
   public static let good = "32"
+  public static let warning = "33"
   public static let bad = "31"
 }

@@ -32,6 +32,8 @@ package struct Examiner: Sendable {
   let lab: (any Lab)?
   private let logsIn: Bool
   let metricsURLs: [String]
+  /// The names that the user gave to new members, by ID. etcd learns a member's name only when the member starts.
+  package var addedNames: [UInt64: String] = [:]
   private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
 
   /// - Parameters:
@@ -74,6 +76,11 @@ package struct Examiner: Sendable {
     observation.probes = await askAll(observation.probes) { await confirmingSlowness(of: $0) }
     add(await ports, to: &observation)
     return observation
+  }
+
+  /// Asks each member for its status, without waiting long for members that don't respond.
+  package func observeBriefly() async -> Observation {
+    await limited(to: .seconds(2), until: .now + .seconds(5)).observe(.statusOnly)
   }
 
   /// Firewalls often drop connections from clients to peer ports. That must not delay the check of a healthy cluster.
@@ -138,6 +145,7 @@ package struct Examiner: Sendable {
     } else {
       observation = Observation(given: given)
     }
+    observation.addedNames = addedNames
     observation.isAtPrompt = remote?.roster != nil
     let others = observation.members.filter { member in !observation.probes.contains { $0.member?.id == member.id } }
     observation.probes += await askAll(others) { member in

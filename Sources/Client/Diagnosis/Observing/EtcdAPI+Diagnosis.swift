@@ -11,7 +11,7 @@ extension Member {
   /// An embedded cluster's endpoints are its members' names.
   package func hasAddress(_ endpoint: String) -> Bool {
     let address = ClusterIdentity.address(endpoint)
-    return name == address || clientUrls.contains { ClusterIdentity.address($0) == address }
+    return name == endpoint || clientUrls.contains { ClusterIdentity.address($0) == address }
   }
 }
 

@@ -19,6 +19,8 @@ package struct Observation: Sendable {
   var hasReachedAdvertisedURL = false
   /// At a prompt, a lost connection may only mean that a port forward ended. For scripts and monitors, it is a failure.
   var isAtPrompt = false
+  /// See ``Examiner/addedNames``.
+  var addedNames: [UInt64: String] = [:]
   var ports: [MemberPort] = []
   var certificates: [Certificate] = []
   /// Nil unless the cluster was sampled over time.
@@ -63,6 +65,9 @@ package struct Observation: Sendable {
   }
 
   package func name(of id: UInt64) -> String { members.first { $0.id == id }?.title ?? memberText(id) }
+
+  /// The name that a member has published, or else the name with which it was added.
+  package func knownName(of member: Member) -> String? { member.name.isEmpty ? addedNames[member.id] : member.name }
 
   /// The highest Raft index that any member reported.
   package var newestIndex: UInt64 { reached.compactMap(\.status?.raftIndex).max() ?? 0 }

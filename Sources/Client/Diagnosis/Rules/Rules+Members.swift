@@ -148,9 +148,10 @@ extension Rules {
     if !observation.serving.isEmpty {
       remedy += ". If the member was added by mistake, use `member remove \(probe.name)`"
     }
+    let title = probe.member.flatMap(observation.knownName).map { "\($0) (\(probe.name))" } ?? probe.name
     return Finding(
       .memberUnstarted, .degraded, of: probe.name,
-      "\(probe.name) was added with the peer URL \(list(probe.peerURLs)), but has not started",
+      "\(title) was added with the peer URL \(list(probe.peerURLs)), but has not started",
       remedy: remedy)
   }
 

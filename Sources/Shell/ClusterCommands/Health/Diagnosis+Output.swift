@@ -21,21 +21,35 @@ extension Invocation {
 
   /// Reads ``MetricsURLs/flag`` if the command has it.
   func examiner(through etcd: any Etcd) -> Examiner {
-    session.examiner(through: etcd, metricsURLs: flags[MetricsURLs.flag].split(separator: ",").map(String.init))
+    let metricsURLs = flags[MetricsURLs.flag].split(separator: ",").map(String.init)
+    var examiner = session.examiner(through: etcd, metricsURLs: metricsURLs)
+    if audience == .person, format == .simple { examiner.addedNames = session.addedMembers }
+    return examiner
   }
 }
 
 extension Diagnosis {
   /// Prints the members, the number of failures that the cluster can tolerate, and the verdict.
   func show(for invocation: Invocation) throws {
-    let members = members(isForProgram: false)
     let console = invocation.console
-    try invocation.show(invocation.audience == .person ? members.forPerson : members.forPipe)
+    try invocation.show(invocation.audience == .person ? membersForPerson : members(isForProgram: false).forPipe)
     console.writeLine("")
     if invocation.audience == .person, let waits = latencyText { console.writeLine(waits) }
-    if let spare = faultToleranceText, observation.members.count > 1 { console.writeLine(console.fitted(spare)) }
+    if let spare = faultToleranceText, observation.members.count > 1 {
+      invocation.writeLine(spare, style: faultTolerance == 0 ? TerminalStyle.warning : "")
+    }
     let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.formattedInReport)
-    console.writeLine(console.fitted(report))
+    let parts = report.split(separator: "\n", maxSplits: 1).map(String.init)
+    invocation.writeLine(parts[0], style: verdictStyle)
+    if parts.count > 1 { console.writeLine(console.fitted(parts[1])) }
+  }
+
+  private var verdictStyle: String {
+    switch severity {
+    case .note: TerminalStyle.good
+    case .warning, .unknown: TerminalStyle.warning
+    case .degraded, .unhealthy: TerminalStyle.bad
+    }
   }
 
   /// `reads take 1 to 2 ms and writes take 4 ms`; nil if they weren't timed.
@@ -65,6 +79,31 @@ extension Diagnosis {
       return columns.map { fields[$0, default: .nothing] }
     }
     return Records(columns, rows: rows)
+  }
+
+  /// The table of members for a terminal: the name first, and the endpoint without its scheme.
+  private var membersForPerson: Records {
+    let columns = ["name", "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version"]
+    let rows = observation.probes.map { probe in
+      var fields = fields(of: probe, isForProgram: false)
+      if let name = probe.member.flatMap(observation.knownName) { fields["name"] = .text(name) }
+      let condition = observation.condition(of: probe)
+      if condition != .serving { fields["leader"] = condition.leaderField(isLeader: observation.isLeading(probe)) }
+      // An embedded node's endpoint is its name, and an unstarted member has only a peer URL.
+      if fields["name"] == fields["endpoint"] || condition == .unstarted {
+        fields["endpoint"] = nil
+      } else if probe.endpoint.hasPrefix("http") {
+        fields["endpoint"] = .text(String(ClusterIdentity.address(probe.endpoint)))
+      }
+      return columns.map { fields[$0, default: .nothing] }
+    }
+    let areAllNamed = observation.probes.allSatisfy { $0.member != nil }
+    let layout = TableLayout(
+      [
+        "name": .memberName, "endpoint": .address(areAllNamed ? .normal : .essential), "leader": .essential,
+        "term": .low, "index": .low, "lag": .high, "size": .high, "quota": .high, "alarms": .essential,
+      ], sortedBy: "name", remedy: "use `status -w table`")
+    return Records(columns, rows: rows).laidOut(layout)
   }
 
   /// The values that are known for a member, by column name.
@@ -111,20 +150,7 @@ extension Diagnosis {
     var alarms: [String] = []
     if observation.isRaised(.nospace) { alarms.append("NOSPACE") }
     if observation.isRaised(.corrupt), mayBeCorrupt { alarms.append("CORRUPT") }
-    return alarms.isEmpty ? .nothing : .text(alarms.joined(separator: " "))
-  }
-}
-
-extension Observation.Condition {
-  /// The text that a table shows in place of a member's status; nil if the status is available.
-  var absence: String? {
-    switch self {
-    case .serving, .leaderless, .stalled: nil
-    case .down, .unknown, .unstarted: "no answer"
-    case .unreachable: "not reached"
-    case .refusing: "refused"
-    case .foreign: "foreign"
-    }
+    return alarms.isEmpty ? .nothing : .problem(alarms.joined(separator: " "))
   }
 }
 
@@ -153,22 +179,5 @@ extension Records {
   fileprivate var forPipe: Records {
     let end = names.firstIndex(of: "name")!
     return Records(Array(names[..<end]), rows: rows.map { Array($0[..<end]) })
-  }
-
-  /// The table of members for 80 columns: the name first, and the endpoint without its scheme.
-  fileprivate var forPerson: Records {
-    let nameColumn = names.firstIndex(of: "name")!
-    let rows = rows.map { row -> [Field] in
-      var name = row[nameColumn]
-      var endpoint = row[0]
-      if case .text(let url) = endpoint, url.hasPrefix("http") {
-        endpoint = .text(String(ClusterIdentity.address(url)))
-      } else if name == endpoint {
-        // An embedded node's endpoint is its name.
-        name = .nothing
-      }
-      return [name, endpoint] + row[1..<nameColumn]
-    }
-    return Records(["name"] + names[..<nameColumn], rows: rows)
   }
 }

@@ -14,8 +14,9 @@ struct LoadView: ScreenView {
   typealias Answer = Result<Observation, ShellError>
 
   private static let historyMax = 1000
-  private static let columnGap = "  "
-  private static let minimumNameWidth = 8
+  private static let layout = TableLayout(
+    ["member": .memberName, "leader": .essential, "writes/s": .high, "fsync ms": .high, "lag": .high, "size": .high],
+    remedy: "widen the terminal", keepsEmptyColumns: true)
   /// The width of the label, and of the current value, before a sparkline.
   private static let captionWidth = 10
   /// The width reserved for the maximum after a sparkline.
@@ -66,7 +67,7 @@ struct LoadView: ScreenView {
     switch answer {
     case .success(let next):
       problem = nil
-      activities = MemberActivity.all(from: last, to: next)
+      activities = MemberActivity.all(from: last, to: next).sortedByName
       remarks = Diagnosis(next).remarks
       last = next
       for curve in Curve.allCases {
@@ -110,35 +111,22 @@ struct LoadView: ScreenView {
 
   private var table: [ScreenLine] {
     if activities.isEmpty { return ["collecting the first sample"] }
-    let headings = ["MEMBER", "LEADER", "WRITES/S", "READS/S", "SENT/S", "WATCHES", "FSYNC MS", "LAG", "SIZE"]
-    let rows = activities.map { activity in
-      let probe = activity.probe
-      if let absence = activity.condition.absence { return [probe.name, absence] + Array(repeating: "", count: 7) }
-      return [
-        probe.name, activity.isLeader == true ? "yes" : "", Self.text(activity.writes), Self.text(activity.reads),
-        activity.sent.map { sizeText(Int64(figure: $0)) } ?? "",
-        activity.watches.map(String.init) ?? "", Self.text(activity.syncTime), activity.lag.map(String.init) ?? "",
-        probe.size.map(sizeText) ?? "",
-      ]
+    let headings = ["member", "leader", "writes/s", "reads/s", "sent/s", "watches", "fsync ms", "lag", "size"]
+    let records = Records(headings, rows: activities.map(Self.row)).laidOut(Self.layout)
+    return FittedTable(records, style: TerminalStyle(color: true, width: size.columns)).lines.map { spans in
+      spans.reduce(into: ScreenLine()) { $0.add($1.text, $1.style) }
     }
-    var widths = headings.indices.map { column in ([headings] + rows).map { $0[column].columnCount }.max()! }
-    // Long names are truncated so that the numbers stay visible.
-    let otherColumnsWidth = widths.dropFirst().reduce(0) { $0 + $1 + Self.columnGap.count }
-    widths[0] = max(Self.minimumNameWidth, min(widths[0], size.columns - otherColumnsWidth))
-    func line(_ cells: [String], _ style: String) -> ScreenLine {
-      var line = ScreenLine()
-      for (column, cell) in cells.enumerated() {
-        let gap = ScreenLine(column == 0 ? "" : Self.columnGap)
-        line = line + gap + ScreenLine(cell, style).fitted(to: widths[column])
-      }
-      return line
-    }
-    var lines = [line(headings, TerminalStyle.heading)]
-    for (row, activity) in zip(rows, activities) {
-      let isWorking = [.serving, .unreachable].contains(activity.condition)
-      lines.append(line(row, isWorking ? "" : TerminalStyle.bad))
-    }
-    return lines
+  }
+
+  private static func row(of activity: MemberActivity) -> [Records.Field] {
+    let condition = activity.condition
+    let figures: [Records.Field] = [
+      .text(text(activity.writes)), .text(text(activity.reads)),
+      activity.sent.map { .size(Int64(figure: $0)) } ?? .nothing, activity.watches.map { .count($0) } ?? .nothing,
+      .text(text(activity.syncTime)), .number(activity.lag), activity.probe.size.map { .size($0) } ?? .nothing,
+    ]
+    let member = [condition.field(activity.probe.name), condition.leaderField(isLeader: activity.isLeader)]
+    return member + figures.map { condition.absence == nil ? $0 : .nothing }
   }
 
   private var curves: [ScreenLine] {

@@ -65,7 +65,7 @@ struct MemberActivity: Sendable {
       if isForProgram { row.append(activity.requestRecords) }
       records.rows.append(row)
     }
-    return records
+    return records.laidOut(TableLayout(["endpoint": .address(.essential), "leader": .essential]))
   }
 
   private var requestRecords: Records.Field {
@@ -83,7 +83,8 @@ struct MemberActivity: Sendable {
 
   private func row(isForProgram: Bool) -> [Records.Field] {
     if let absence = condition.absence {
-      return [.text(probe.endpoint), isForProgram ? .nothing : .text(absence)] + Array(repeating: .nothing, count: 6)
+      return [.text(probe.endpoint), isForProgram ? .nothing : condition.field(absence)]
+        + Array(repeating: .nothing, count: 6)
     }
     func field(_ number: Double?) -> Records.Field { number.map { .decimal($0) } ?? .nothing }
     return [
@@ -92,6 +93,10 @@ struct MemberActivity: Sendable {
       probe.size.map { .size($0) } ?? .nothing,
     ]
   }
+}
+
+extension [MemberActivity] {
+  var sortedByName: [MemberActivity] { sorted { $0.probe.name.isListed(before: $1.probe.name) } }
 }
 
 extension Diagnosis {

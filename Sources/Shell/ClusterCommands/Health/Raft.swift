@@ -15,8 +15,9 @@ extension Command {
       """,
     examples: ["raft"], output: .records
   ) { invocation in
-    if let lab = invocation.session.node.lab { return try invocation.show(Records(lab.members)) }
-    try invocation.show(try await Records(raftOf: invocation.etcd))
+    let layout = TableLayout(["member": .memberName, "role": .essential], sortedBy: "member")
+    if let lab = invocation.session.node.lab { return try invocation.show(Records(lab.members).laidOut(layout)) }
+    try invocation.show(try await Records(raftOf: invocation.etcd).laidOut(layout))
   }
 }
 
@@ -27,7 +28,7 @@ extension Records {
       let raftStatus = member.raftStatus
       rows.append([
         .text(member.name.isEmpty ? memberText(member.id) : member.name),
-        .text(raftStatus?.role.rawValue ?? member.condition.rawValue), .number(raftStatus?.term),
+        raftStatus?.role.field ?? member.condition.field, .number(raftStatus?.term),
         .number(raftStatus?.lastIndex), .number(raftStatus?.committed), .number(raftStatus?.applied),
         .number(member.progress?.match), member.progress.map { .text($0.state) } ?? .nothing,
       ])
@@ -50,15 +51,15 @@ extension Records {
     }
     self.init(["member", "role", "term", "commit", "applied"])
     for (member, status) in zip(members, statuses) {
-      let role =
+      let role: Field =
         switch status {
-        case nil: "no answer"
-        case let status? where status.leader == member.id: "leader"
-        case _ where member.isLearner: "learner"
-        default: "follower"
+        case nil: .problem("no answer")
+        case let status? where status.leader == member.id: .text("leader")
+        case _ where member.isLearner: .text("learner")
+        default: .text("follower")
         }
       rows.append([
-        .text(member.name.isEmpty ? memberText(member.id) : member.name), .text(role), .number(status?.raftTerm),
+        .text(member.name.isEmpty ? memberText(member.id) : member.name), role, .number(status?.raftTerm),
         .number(status?.raftIndex), .number(status?.raftAppliedIndex),
       ])
     }

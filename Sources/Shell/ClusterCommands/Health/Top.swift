@@ -45,14 +45,18 @@ extension Command {
 
 private func showTables(every interval: Duration, times count: Int64, _ invocation: Invocation) async throws {
   var last = try await invocation.examiner.load(after: nil)
+  let isForPerson = invocation.audience == .person && invocation.format == .simple
   var remarks: [String] = []
   for _ in 0..<count {
     try await Task.sleep(for: interval)
     let next = try await invocation.examiner.load(after: last)
-    let activities = MemberActivity.all(from: last, to: next)
+    var activities = MemberActivity.all(from: last, to: next)
+    if isForPerson { activities = activities.sortedByName }
     try invocation.show(MemberActivity.records(activities, isForProgram: [.json, .ndjson].contains(invocation.format)))
-    if invocation.audience == .person, invocation.format == .simple {
-      for line in activities.compactMap(\.requestsText) { invocation.console.writeLine(line) }
+    if isForPerson {
+      for line in activities.compactMap(\.requestsText) {
+        invocation.console.writeLine(invocation.console.fitted(line))
+      }
     }
     let current = Diagnosis(next).remarks
     for remark in current where !remarks.contains(remark) { invocation.console.writeErrorLine(remark) }

@@ -24,17 +24,22 @@ extension Command {
     for (member, hash) in zip(members, hashes) {
       let raftStatus = member.raftStatus
       records.rows.append([
-        .text(member.name.isEmpty ? memberText(member.id) : member.name), .text(member.condition.rawValue),
-        raftStatus.map { .text($0.role.rawValue) } ?? .nothing, .number(raftStatus?.term),
+        .text(member.name.isEmpty ? memberText(member.id) : member.name), member.condition.field,
+        raftStatus?.role.field ?? .nothing, .number(raftStatus?.term),
         .number(raftStatus?.committed),
         .number(hash.map { UInt64($0.header.revision) }), hash.map { .text(String($0.hash, radix: 16)) } ?? .nothing,
       ])
     }
     try invocation.show(records) {
-      try invocation.show(records)
+      try invocation.show(records.laidOut(TableLayout(["node": .memberName, "state": .essential], sortedBy: "node")))
       let quorum = lab.quorum
-      invocation.console.writeLine("\(quorum.isReached ? "quorum" : "no quorum"): \(quorum)")
-      for fault in lab.faults { invocation.console.writeLine(fault.text) }
+      if quorum.isReached {
+        let isComplete = quorum.reachableCount == quorum.voterCount
+        invocation.writeLine("quorum: \(quorum)", style: isComplete ? TerminalStyle.good : TerminalStyle.warning)
+      } else {
+        invocation.writeLine("no quorum: \(quorum)", style: TerminalStyle.bad)
+      }
+      for fault in lab.faults { invocation.writeLine(fault.text, style: TerminalStyle.warning) }
     }
   }
 

@@ -14,8 +14,9 @@ extension Command {
   package static let memberList = Command(
     "member list", group: .members, summary: "Lists the members with their addresses", flags: [Consistency.flag],
     details: """
-      Prints each member's ID, status, name, peer URLs, client URLs, and whether it is a learner. On a terminal, the
-      output is a table that also marks the leader.
+      Prints each member's ID, status, name, peer URLs, client URLs, and whether it is a learner. On a terminal, etch
+      also contacts each member, and shows its current role or that it is not responding. In piped output and with
+      `-w table`, the status "started" only means that the member has joined the cluster, as in etcdctl.
 
       If the cluster has no leader, or if you pass `--consistency s`, the list comes from the first endpoint that
       responds and may be out of date.
@@ -27,8 +28,13 @@ extension Command {
     var response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
     // Scripts get what the member has recorded, as they would from etcd.
     if invocation.audience == .person { response.members = invocation.withTrueAddresses(response.members) }
+    if invocation.audience == .person, invocation.format == .simple, !invocation.isHex {
+      let cluster = await invocation.examiner(through: etcd).observeBriefly()
+      try Task.checkCancellation()
+      return try invocation.show(cluster.table(of: response.members))
+    }
     // etcdctl's formats don't show the leader, so don't request it for them.
-    let needsLeader = invocation.audience == .person || [.ndjson, .yaml].contains(invocation.format)
+    let needsLeader = [.ndjson, .yaml].contains(invocation.format)
     let leader = needsLeader ? await etcd.leader() : nil
     try await invocation.show(.memberList(response, leader: leader ?? 0))
   }

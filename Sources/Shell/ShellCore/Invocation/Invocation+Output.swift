@@ -80,6 +80,14 @@ extension Invocation {
     if !printsFields { console.writeLine(line) } else if format == .ndjson, !line.isEmpty { report(line) }
   }
 
+  /// Prints a line that a person sees in this style, wrapped at the width of the terminal.
+  package func writeLine(_ text: String, style: String) {
+    guard audience == .person else { return console.writeLine(text) }
+    for line in console.fitted(text.escapingControls).split(separator: "\n") {
+      console.writeRaw(terminalStyle.paint(String(line), style) + "\n")
+    }
+  }
+
   /// True if reports are printed as JSON. etcdctl prints its sentences as they are, even with `-w json`.
   package var printsFields: Bool {
     switch format {

@@ -23,9 +23,9 @@ struct TerminalForm: KeyLines {
         out.text("  ")
         key(attached, to: &out)
       }
-    case .memberList(let response, let leader): aligned(members(response.members, leader: leader), to: &out)
-    case .endpointHealth, .endpointStatus, .endpointHashKV, .snapshotStatus, .fileHash, .records:
-      if let table = OutputTable(output, terminal: style) { aligned(table, to: &out) }
+    case .records(let records): write(records, to: &out)
+    case .endpointHealth, .endpointStatus, .endpointHashKV, .snapshotStatus, .fileHash:
+      if let table = OutputTable(output) { write(table.forTerminal, to: &out) }
     case .roleGet(let name, let response):
       RolePage(name: name.escapingControls, permissions: response.perm, terminal: style).write(to: &out)
     default:
@@ -84,67 +84,13 @@ struct TerminalForm: KeyLines {
     guard style.decodes else { return out.line(Quoting.pastable(kv.value, keepsLines: true)) }
     guard style.color else { return out.line(readable(kv.value).escapingControls) }
     for line in ColoredValue(kv.value).lines {
-      out.line(line.map { $1.isEmpty ? String($0) : style.paint(String($0), $1) }.joined())
+      out.line(line.map { style.paint(String($0), $1) }.joined())
     }
   }
 
-  /// Joins three of etcdctl's columns into one, so that a member fits into 80 characters.
-  private func members(_ members: [Member], leader: UInt64) -> OutputTable {
-    OutputTable(
-      headings: ["ID", "Name", "Status", "Peer Addrs", "Client Addrs"],
-      rows: members.map { member in
-        let isStarted = !member.name.isEmpty
-        let status =
-          switch (isStarted, member.isLearner) {
-          case (true, false): member.id == leader ? "leader" : "started"
-          case (true, true): "learner"
-          case (false, false): "unstarted"
-          case (false, true): "unstarted learner"
-          }
-        return [
-          memberText(member.id), member.name, status, member.peerUrls.joined(separator: ","),
-          member.clientUrls.joined(separator: ","),
-        ]
-      })
-  }
-
-  /// Writes columns of equal width, two spaces apart, without trailing spaces. Omits empty columns. If a row doesn't
-  /// fit on the terminal, long keys go last and run on in the next line. Otherwise each field gets its own line.
-  private func aligned(_ table: OutputTable, to out: inout ByteWriter) {
-    let filled = table.headings.indices.filter { column in
-      table.rows.isEmpty || table.rows.contains { !$0[column].isEmpty }
-    }
-    let table = OutputTable(
-      headings: filled.map { table.headings[$0] },
-      rows: table.rows.map { row in filled.map { row[$0].escapingControls } })
-    let lines = [table.headings.map { $0.uppercased() }] + table.rows
-    let widths = table.headings.indices.map { column in lines.map { $0[column].columnCount }.max() ?? 0 }
-    var columns = Array(widths.indices)
-    let total = widths.reduce(-2) { $0 + $1 + 2 }
-    if let limit = style.width, !table.rows.isEmpty, total > limit {
-      guard let key = lines[0].firstIndex(where: ["KEY", "ENTRY"].contains), total - widths[key] <= limit / 2 else {
-        return stacked(table, to: &out)
-      }
-      columns.append(columns.remove(at: key))
-    }
-    for (index, cells) in lines.enumerated() {
-      var line = ""
-      for column in columns {
-        line += cells[column] + String(repeating: " ", count: widths[column] - cells[column].columnCount + 2)
-      }
-      while line.last == " " { line.removeLast() }
-      out.line(index == 0 ? style.paint(line, TerminalStyle.heading) : line)
-    }
-  }
-
-  private func stacked(_ table: OutputTable, to out: inout ByteWriter) {
-    let width = table.headings.map(\.columnCount).max() ?? 0
-    for (index, row) in table.rows.enumerated() {
-      if index > 0 { out.newline() }
-      for (heading, cell) in zip(table.headings, row) where !cell.isEmpty {
-        let padding = String(repeating: " ", count: width - heading.columnCount + 2)
-        out.line(style.paint(heading.uppercased(), TerminalStyle.heading) + padding + cell)
-      }
+  private func write(_ records: Records, to out: inout ByteWriter) {
+    for line in FittedTable(records, style: style).lines {
+      out.line(line.map { style.paint($0.text, $0.style) }.joined())
     }
   }
 }

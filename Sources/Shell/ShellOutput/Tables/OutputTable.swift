@@ -6,15 +6,8 @@ struct OutputTable {
   var headings: [String]
   var rows: [[String]]
 
-  init(headings: [String], rows: [[String]]) {
-    self.headings = headings
-    self.rows = rows
-  }
-
   /// Nil if the output isn't a table.
-  ///
-  /// - Parameter terminal: set if the output is for a person.
-  init?(_ output: CommandOutput, terminal: TerminalStyle? = nil) {
+  init?(_ output: CommandOutput) {
     switch output {
     case .memberList(let response, _):
       headings = ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"]
@@ -50,7 +43,7 @@ struct OutputTable {
       rows = [["\(hash.hash)", "\(hash.hashRevision)", "\(hash.compactRevision)"]]
     case .records(let records):
       headings = records.names
-      rows = records.rows.map { row in row.map { $0.text(on: terminal) } }
+      rows = records.rows.map { row in row.map { $0.text() } }
     default: return nil
     }
   }

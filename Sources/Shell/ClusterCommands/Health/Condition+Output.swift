@@ -1,0 +1,48 @@
+import Diagnosis
+import EtcdAPI
+import ShellOutput
+
+extension Observation.Condition {
+  /// The text that a table shows in place of a member's status; nil if the status is available. Scripts see it too.
+  var absence: String? {
+    switch self {
+    case .serving, .leaderless, .stalled: nil
+    case .down, .unknown, .unstarted: "no answer"
+    case .unreachable: "not reached"
+    case .refusing: "refused"
+    case .foreign: "foreign"
+    }
+  }
+
+  /// Tells a person what is wrong with a member; nil if it is serving.
+  var trouble: String? {
+    switch self {
+    case .leaderless: "no leader"
+    case .stalled, .unstarted, .unknown: rawValue
+    case .serving, .down, .unreachable, .refusing, .foreign: absence
+    }
+  }
+
+  /// A cell about a member in this condition. It is only a warning if the member may be working for other clients.
+  func field(_ text: String) -> Records.Field {
+    switch self {
+    case .serving: .text(text)
+    case .unreachable, .unknown, .refusing: .warning(text)
+    case .down, .unstarted, .foreign, .leaderless, .stalled: .problem(text)
+    }
+  }
+
+  /// The leader column for a person, which also shows what is wrong with the member.
+  func leaderField(isLeader: Bool?) -> Records.Field {
+    guard let trouble else { return isLeader.map { .flag($0) } ?? .nothing }
+    return field(self == .stalled && isLeader == true ? "yes (\(trouble))" : trouble)
+  }
+}
+
+extension LabMember.Condition {
+  var field: Records.Field { self == .up ? .text(rawValue) : .problem(rawValue) }
+}
+
+extension LabMember.Role {
+  var field: Records.Field { self == .candidate || self == .preCandidate ? .warning(rawValue) : .text(rawValue) }
+}

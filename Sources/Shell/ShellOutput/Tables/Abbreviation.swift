@@ -1,0 +1,59 @@
+import ShellLanguage
+
+/// Shortens the cells of a column so that different cells still look different.
+///
+///     ip-10-0-12-34.ec2.internal          ip-10-0-12-34…
+///     production-control-plane-1          produ…ol-plane-1
+///     https://10.0.12.34:2379             10.0.12.34:2379
+enum Abbreviation: Sendable, Equatable {
+  case text, hostName, address
+
+  /// Cells up to this width, such as numbers, IDs and IPv4 addresses, are never cut.
+  var minimumWidth: Int {
+    switch self {
+    case .text: 24
+    case .hostName: 16
+    case .address: 21
+    }
+  }
+
+  /// Returns nil if the cells can't be told apart at this width.
+  func shorten(_ cells: [String], to width: Int) -> [String]? {
+    let distinctCount = Set(cells).count
+    let texts = self == .address ? cells.map(Self.withoutSchemes) : cells
+    let sharedCount = Self.sharedWordsLength(of: texts.filter { $0.columnCount > width })
+    var cuts: [(String) -> String] = [
+      { $0.prefix(columns: width / 3) + "…" + $0.suffix(columns: width - width / 3 - 1) },
+      { $0.truncated(to: width) },
+      { "…" + String($0.dropFirst(sharedCount)).truncated(to: width - 1) },
+      { "…" + $0.suffix(columns: width - 1) },
+    ]
+    if self != .text { cuts.insert({ Self.withoutDomain($0).truncated(to: width) }, at: 0) }
+    for cut in cuts {
+      let shortened = texts.map { $0.columnCount > width ? cut($0) : $0 }
+      if Set(shortened).count == distinctCount { return shortened }
+    }
+    return nil
+  }
+
+  private static func withoutSchemes(_ urls: String) -> String {
+    urls.replacing("https://", with: "").replacing("http://", with: "")
+  }
+
+  private static func withoutDomain(_ name: String) -> String {
+    let host = name.prefix { $0 != "." }
+    let isIPAddress = host.allSatisfy(\.isNumber)
+    return isIPAddress || host.endIndex == name.endIndex ? name : host + "…"
+  }
+
+  /// The number of characters in the whole words with which all texts begin.
+  private static func sharedWordsLength(of texts: [String]) -> Int {
+    guard let first = texts.min(), let last = texts.max() else { return 0 }
+    let shared = zip(first, last).prefix { $0 == $1 }
+    return shared.lastIndex { !$0.0.isLetter && !$0.0.isNumber }.map { $0 + 1 } ?? shared.count
+  }
+}
+
+extension String {
+  fileprivate func suffix(columns: Int) -> String { String(String(reversed()).prefix(columns: columns).reversed()) }
+}

@@ -1,0 +1,42 @@
+/// How a table is arranged on a terminal. It has no effect on piped output or on the other formats.
+package struct TableLayout: Sendable, Equatable {
+  /// Decides which columns give way when a table is too wide.
+  package enum Priority: Sendable, Comparable {
+    /// Dropped before any cell is shortened.
+    case low
+    case normal
+    case high
+    /// Never dropped.
+    case essential
+  }
+
+  package struct Column: Sendable, Equatable {
+    var priority: Priority
+    var abbreviation = Abbreviation.text
+
+    package static let low = Column(priority: .low)
+    package static let normal = Column(priority: .normal)
+    package static let high = Column(priority: .high)
+    package static let essential = Column(priority: .essential)
+    package static let memberName = Column(priority: .essential, abbreviation: .hostName)
+    package static func address(_ priority: Priority) -> Column { Column(priority: priority, abbreviation: .address) }
+  }
+
+  /// By heading. Of the columns that aren't listed, the first column and keys are essential, and the others normal.
+  var columns: [String: Column]
+  var sortColumn: String?
+  /// Tells the user how to see what didn't fit.
+  var remedy: String
+  /// Keeps the columns of a table that is redrawn from moving when a value comes and goes.
+  var keepsEmptyColumns: Bool
+
+  package init(
+    _ columns: [String: Column] = [:], sortedBy sortColumn: String? = nil, remedy: String = "add -w table",
+    keepsEmptyColumns: Bool = false
+  ) {
+    self.columns = columns
+    self.sortColumn = sortColumn
+    self.remedy = remedy
+    self.keepsEmptyColumns = keepsEmptyColumns
+  }
+}
