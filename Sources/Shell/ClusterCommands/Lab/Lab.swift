@@ -49,6 +49,8 @@ extension Command {
   package static let labStart = onNodes(
     "start", "Starts stopped nodes or newly added members",
     details: """
+      At the prompt, `lab start all` starts every node that is not running.
+
       To grow the embedded cluster, add a member and then start it by name:
 
         member add node-6 http://node-6:2380
@@ -81,6 +83,7 @@ extension Command {
       let control = LabControl(invocation: invocation)
       // A member that was added by another client gets its name when it is started.
       let isNaming = verb == "start"
+      if isNaming, try control.meansAllNodes { return try await control.startAll() }
       var names: [String] = []
       for word in invocation.words { names.append(isNaming ? word.text : try await control.node(word)) }
       for (name, word) in zip(names, invocation.words) {
@@ -95,6 +98,9 @@ extension Command {
     details: """
       Separate the nodes in a group with commas, and separate groups with |. Any nodes that you do not list form one
       additional group. A new partition replaces the previous partition. Use `lab heal` to reconnect all nodes.
+
+      You can also separate groups with spaces if you list every node, as in `lab partition a,b c,d,e`. At the prompt,
+      this also works for some of the nodes, as long as one group contains a comma.
       """,
     examples: ["lab partition node-1,node-2|node-3", "lab partition node-1"], place: .lab
   ) { invocation in
@@ -217,6 +223,26 @@ private struct LabControl {
       invocation.audience == .person && !invocation.printsFields ? action.plainText : action.text, fields)
   }
 
+  /// In a script, `all` is a name like any other.
+  var meansAllNodes: Bool {
+    get throws(ShellError) {
+      guard invocation.session.isAttended, words.map(\.text) == ["all"] else { return false }
+      return try !lab.members.contains { $0.name == "all" }
+    }
+  }
+
+  func startAll() async throws {
+    // Stopped nodes go first, because a new member needs a running node to join.
+    let members = try lab.members.filter { !$0.name.isEmpty }
+    let down = members.filter { $0.condition == .stopped } + members.filter { $0.condition == .unstarted }
+    for member in down { try await perform(.start(member.name), ["node": .text(member.name)], at: words[0]) }
+    if down.isEmpty { invocation.console.writeErrorLine("no node is stopped") }
+    for member in members where member.condition == .paused {
+      let command = invocation.session.formatted("lab resume \(member.name)")
+      invocation.console.writeErrorLine("\(member.name) is paused\n  \(command)")
+    }
+  }
+
   /// Checks that a word names a node, and returns the name. `leader` stands for the node that leads.
   func node(_ word: Word, _ name: String? = nil) async throws -> String {
     let name = name ?? word.text
@@ -253,8 +279,35 @@ private struct LabControl {
     return (from, to)
   }
 
-  /// Reads groups such as `a,b|c`, with optional spaces.
+  /// Reads the groups of a partition. Spaces separate nodes, unless they were evidently meant to separate groups.
   func groups() async throws -> [[String]] {
+    var groups = try await groupsBetweenBars()
+    guard groups.count == 1 else { return groups }
+    let members = try lab.members
+    var nodes = groups[0][...]
+    let listsAllNodes = members.allSatisfy { $0.condition == .unstarted || nodes.contains($0.name) }
+    let sizes = groupSizesBetweenSpaces
+    if listsAllNodes || invocation.session.isAttended && sizes.contains(where: { $0 > 1 }) {
+      groups = sizes.map { size in (0..<size).compactMap { _ in nodes.popFirst() } }
+    }
+    guard groups[0].count < members.count else {
+      throw ShellError(
+        "this partition would not disconnect any nodes", cause: "all nodes are in the same group",
+        remedy: "list only the nodes to isolate, or separate the groups with |, as in `lab partition a,b|c,d,e`",
+        at: words[0])
+    }
+    return groups
+  }
+
+  /// `[2, 3]` for `a,b c,d,e`, and also for `a, b c, d, e`.
+  private var groupSizesBetweenSpaces: [Int] {
+    let text = words.flatMap { $0.text.split(separator: " ") }.joined(separator: " ")
+    let groups = text.replacing(", ", with: ",").replacing(" ,", with: ",").split(separator: " ")
+    return groups.map { $0.split(separator: ",").count }
+  }
+
+  /// Reads groups such as `a,b|c`, with optional spaces.
+  private func groupsBetweenBars() async throws -> [[String]] {
     var groups: [[String]] = [[]]
     var seen: Set<String> = []
     for word in words {
