@@ -14,7 +14,10 @@ extension EmbeddedCluster: Etcd {
     let function = EtcdNode.function(for: rpc)
     let begin: CallStart<Response> = { node, then in function.answer(node, request, .root, then) }
     let read = request as? RangeRequest
-    if let endpoint { return try await call(at: endpoint, needsLeader: read?.serializable == false, begin) }
+    if let endpoint {
+      let needsLeader = rpc.method.service == RPCs.range.method.service && read?.serializable != true
+      return try await call(at: endpoint, needsLeader: needsLeader, begin)
+    }
     if read?.serializable == true { return try await callAnyone(begin) }
     if let list = request as? MemberListRequest, !list.linearizable || !quorum.isReached {
       // Without a quorum the list can't change, so any running node's copy is current.

@@ -1,3 +1,4 @@
+import EtcdAPI
 import EtcdClient
 import Keyspace
 import ShellCore
@@ -15,6 +16,9 @@ extension Command {
       Connecting stops background watches. If the session is using an in-memory node, the node and its keys are
       discarded. In an interactive session, etch asks for confirmation before any keys are lost.
 
+      At the prompt of an embedded cluster, `connect NODE` keeps the cluster running, and sends your reads and writes
+      to that node only. Use `connect all` to return to the whole cluster. See `help fault-lab` for an example.
+
       If you switch from TLS to an unencrypted endpoint at the prompt, your credentials are not sent unless you pass
       --user. In a script, they are sent and a warning is printed.
       """,
@@ -24,6 +28,12 @@ extension Command {
     guard !endpoints.isEmpty else {
       throw ShellError.badArguments(
         "\"\(invocation.words[0].shown)\" does not contain an endpoint", at: invocation.words[0])
+    }
+    // In a script, a node's name is a host name like any other.
+    if let lab = invocation.session.node.lab, invocation.session.isAttended,
+      Set(endpoints).isSubset(of: lab.members.map(\.name) + ["all", "leader"])
+    {
+      return try invocation.connect(toNodes: endpoints, of: lab)
     }
     try await invocation.confirmLeaving()
     var connection = invocation.session.connection
@@ -39,6 +49,27 @@ extension Command {
 }
 
 extension Invocation {
+  fileprivate func connect(toNodes names: [String], of lab: any Lab) throws(ShellError) {
+    if let flag = GlobalFlags.identity.first(where: { isGiven($0) }) {
+      throw .badArguments("--\(flag.name) does not apply to the nodes of an embedded cluster", at: word(of: flag))
+    }
+    if names == ["all"] || Set(names) == Set(etcd.endpoints) {
+      try session.pin(to: nil)
+      return console.writeErrorLine("connected to the whole cluster")
+    }
+    guard names.count == 1 else {
+      throw .badArguments("cannot connect to only some of the nodes", remedy: "specify one node, or all", at: words[0])
+    }
+    guard let name = names == ["leader"] ? lab.quorum.leader : names[0] else {
+      throw ShellError("there is no leader", cause: "\(lab.quorum)", at: words[0])
+    }
+    guard etcd.endpoints.contains(name) else {
+      throw ShellError("\(name) has not been started", run: ["lab start \(name)"], at: words[0])
+    }
+    try session.pin(to: name)
+    console.writeErrorLine("connected to \(name); use `connect all` to return to the whole cluster")
+  }
+
   /// Keeps the credentials of a TLS session from going to an endpoint without TLS unnoticed.
   fileprivate func protectInheritedCredentials(of connection: inout Connection) {
     let hasCredentials = connection.user != nil || connection.token != nil
