@@ -57,6 +57,8 @@ package struct DirectoryLister {
   private var position = 0
   /// The revision that is listed: the one given, or that of the first read. If the list is live, that of the last read.
   package private(set) var revision: Int64
+  /// The number of keys that have been read.
+  package private(set) var keyCount: Int64 = 0
 
   /// - Parameters:
   ///   - prefix: a directory with its slash, nothing for the top level, or the beginning of a name.
@@ -89,10 +91,12 @@ package struct DirectoryLister {
 
   /// Reads once, and returns the entries found, in key order. Later reads may find others between them. Don't combine
   /// it with ``next()``.
-  package mutating func read() async throws(EtcdError) -> [Data] {
+  ///
+  /// - Parameter keyLimit: the most keys to read, at least 1.
+  package mutating func read(keyLimit: Int64 = .max) async throws(EtcdError) -> [Data] {
     parts.removeAll { if case .entry = $0 { true } else { false } }
     position = 0
-    if !parts.isEmpty { try await readFirstGaps() }
+    if !parts.isEmpty { try await readFirstGaps(keyLimit: keyLimit) }
     return parts.compactMap { if case .entry(let entry) = $0 { entry } else { nil } }
   }
 
@@ -102,13 +106,19 @@ package struct DirectoryLister {
     return nil
   }
 
-  private mutating func readFirstGaps() async throws(EtcdError) {
+  private mutating func readFirstGaps(keyLimit: Int64 = .max) async throws(EtcdError) {
     var gaps: [Gap] = []
-    for case .gap(let gap) in parts[position...] where gaps.count < Self.gapsMax { gaps.append(gap) }
+    var keysLeft = keyLimit
+    for case .gap(var gap) in parts[position...] where gaps.count < Self.gapsMax && keysLeft > 0 {
+      gap.limit = min(gap.limit, keysLeft)
+      keysLeft -= gap.limit
+      gaps.append(gap)
+    }
     var found = try await read(gaps)[...]
     var known: [Part] = []
     for part in parts[position...] {
       if case .gap(let gap) = part, let response = found.popFirst() {
+        keyCount += Int64(response.kvs.count)
         known += contents(of: gap, response)
       } else {
         known.append(part)
