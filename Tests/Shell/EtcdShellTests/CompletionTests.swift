@@ -69,7 +69,8 @@ struct CompletionTests {
       ("ge", ["get"]), ("lease ", []), ("get --pre", ["--prefix"]), ("get -w js", ["json"]),
       ("get --write-out=js", ["--write-out=json"]),
       ("get a -w n", ["ndjson"]), (":set tim", ["timing"]), (":set timing o", ["on", "off"]), ("time ge", ["get"]),
-      ("time get /appl", ["/apple"]), ("help ge", ["get", "getting-started"]), ("help @se", ["@session"]), ("get a # to", []),
+      ("time get /appl", ["/apple"]), ("help ge", ["get", "getting-started"]), ("help @se", ["@session"]),
+      ("get a # to", []),
       ("bogus to", []),
       ("put a to", []), ("get -- to", ["top"]), ("exit ", []), ("put a <<EOF\nto", []), ("get a\nget to", ["top"]),
     ])
@@ -145,7 +146,9 @@ struct CompletionTests {
   func middle() async {
     let session = CapturedSession(Self.etcd, mode: .prompt).session
     let found = await Completer(waitingFor: session).complete("get to --prefix", cursor: 6)
-    #expect(found == Completion(replacing: 4..<6, candidates: [.init(insertion: "top")]))
+    #expect(found.replacing == 4..<6 && !found.isPartial && found.failure == nil && found.note == nil)
+    #expect(found.candidates.map(\.insertion) == ["top"])
+    #expect(found.candidates.allSatisfy { $0.display == "top" && $0.isWhole && $0.description == nil })
   }
 
   @Test(
@@ -250,11 +253,11 @@ struct CompletionTests {
     }
   }
 
-  @Test("When there are more keys than fit, only the typed prefix is inserted")
+  @Test("When there are more keys than fit, a note says so")
   func cut() async {
     let found = await Self.complete("get /f", on: StubEtcd(keys: (0..<500).map { "/flat\(1000 + $0)" }))
-    #expect(found.candidates.count == KeyLister.limit + 1)
-    #expect(found.candidates.last == .init(insertion: "/f", display: "…"))
+    #expect(found.candidates.count == KeyLister.limit)
+    #expect(found.note == "the list is incomplete; type more to narrow it")
   }
 
   @Test("Completion gives up on a node that does not answer")

@@ -11,8 +11,8 @@ extension Completer {
       return Matches(words: Comparison.targets.map { .init($0 + "(", isWhole: false) })
     }
     var found = await keys(Array(typed[(open + 1)...]))
-    found.words = found.words.map { key in
-      .init(typed[...open] + key.bytes + (key.isWhole ? [UInt8(ascii: ")")] : []), isWhole: key.isWhole)
+    for (index, key) in found.words.enumerated() {
+      found.words[index].bytes = typed[...open] + key.bytes + (key.isWhole ? [UInt8(ascii: ")")] : [])
     }
     return found
   }
@@ -23,7 +23,7 @@ extension Completer {
     let quote = UInt8(ascii: "\"")
     func choice(of words: [String], from start: Int, isWhole: Bool) -> Completion {
       let typed = head[start...].drop(while: RequestLine.isBlank)
-      let matching = words.filter { $0.utf8.starts(with: typed) }
+      let matching = NameMatcher.best(of: words, for: typed) { Array($0.utf8) }
       return Completion(
         replacing: typed.indices, candidates: matching.map { Candidate(insertion: $0, isWhole: isWhole) })
     }
@@ -36,18 +36,17 @@ extension Completer {
     }
 
     let found = await keys(key)
-    var candidates = found.words.map { word in
+    let candidates = zip(found.words, found.labels).map { word, label in
       let quoted = GoValue.quoted(word.bytes)
       return Candidate(
-        insertion: word.isWhole ? quoted + ")" : String(quoted.dropLast()), display: quoted, isWhole: word.isWhole)
-    }
-    if found.hasMore {
-      candidates.append(Candidate(insertion: String(decoding: head[open...], as: UTF8.self), display: "…"))
+        insertion: word.isWhole ? quoted + ")" : String(quoted.dropLast()), display: label, isWhole: word.isWhole,
+        preview: word.preview)
     }
     var completion = Completion(
-      replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial, failure: found.failure)
+      replacing: open..<head.count, candidates: candidates, isPartial: found.isPartial, failure: found.failure,
+      note: found.note)
     // The common start of the insertions could end inside an escape.
-    if !found.hasMore, let start = Self.commonStart(of: found.words) {
+    if let start = Self.commonStart(of: found.words) {
       completion.shared = String(GoValue.quoted(start).dropLast())
     }
     return completion

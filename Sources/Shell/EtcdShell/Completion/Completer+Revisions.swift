@@ -35,15 +35,22 @@ extension Completer {
     let history = KeyHistory(
       range: KeyRange(key: Data(viewpoint.key(key))), etcd: session.etcd, last: viewpoint.revision)
     var count = 0
+    var values: [Data?] = []
     _ = try await history.read { entry in
       count += 1
-      let text = entry.type == .put ? Quoting.shown(Array(entry.kv.value)) : entry.type.name
+      values.insert(entry.type == .put ? entry.kv.value : nil, at: 0)
       query.learn { found in
-        found.words.insert(.init(lead + "\(entry.revision)".utf8, text), at: 0)
+        found.words.insert(.init(lead + "\(entry.revision)".utf8, entry.type.name, rule: .prefixOnly), at: 0)
         guard found.words.count > KeyLister.limit else { return }
         found.words.removeLast()
+        values.removeLast()
         found.hasMore = true
       }
+    }
+    // Checking every value of a long history for credentials would be slow.
+    for case (let index, let value?) in values.enumerated() {
+      let text = ValuePreview.text(of: value, named: viewpoint.key(key))
+      query.learn { $0.words[index].description = text }
     }
     return count
   }

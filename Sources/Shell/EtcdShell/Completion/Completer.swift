@@ -1,3 +1,5 @@
+import Diagnosis
+import Essentials
 import EtcdAPI
 import KeyCommands
 import Keyspace
@@ -18,35 +20,8 @@ package final class Completer: Sendable {
   let session: Session
   private let timeout: Duration
   private let query = Mutex<CompletionQuery?>(nil)
-  private let listings = KnownListings()
-
-  /// Possible words, before quoting.
-  struct Matches: Sendable {
-    var words: [Word] = []
-    /// True if there are more words than these.
-    var hasMore = false
-    /// True if the search is still running.
-    var isPartial = false
-    /// Why the search ended early.
-    var failure: String?
-
-    struct Word: Sendable {
-      var bytes: [UInt8]
-      var description: String?
-      /// False for a directory in a path, after which the user continues to type.
-      var isWhole = true
-
-      init(_ bytes: [UInt8], _ description: String? = nil, isWhole: Bool = true) {
-        self.bytes = bytes
-        self.description = description
-        self.isWhole = isWhole
-      }
-
-      init(_ text: String, _ description: String? = nil, isWhole: Bool = true) {
-        self.init(Array(text.utf8), description, isWhole: isWhole)
-      }
-    }
-  }
+  let listings = KnownListings()
+  private let lastPoll = Mutex<(connection: Connection, observation: Observation)?>(nil)
 
   /// - Parameter timeout: how long a Tab waits for etcd.
   package init(session: Session, timeout: Duration = .milliseconds(150)) {
@@ -56,6 +31,16 @@ package final class Completer: Sendable {
 
   var settings: Settings { session.settings }
   var variables: Variables { session.variables }
+
+  /// The cluster as the prompt last observed it; nil if the session has connected elsewhere since.
+  var observation: Observation? {
+    guard let poll = lastPoll.withLock({ $0 }), poll.connection == session.connection else { return nil }
+    return poll.observation
+  }
+
+  func record(_ observation: Observation, of connection: Connection) {
+    lastPoll.withLock { $0 = (connection, observation) }
+  }
 
   /// Forgets remembered answers, after a command has run.
   package func forget() {
@@ -74,41 +59,34 @@ package final class Completer: Sendable {
     if let completion = completeVariable(typed, cursor) { return completion }
     let isFile = session.table.expectsFile(at: typed, settings)
     let expectation = isFile ? .file : session.table.expectation(at: typed, settings)
-    let found = await find(expectation, typed)
+    var found = await find(expectation, typed)
     var prefix = typed.typed
     if case .flagValue(_, let before) = expectation { prefix = Array(prefix.dropFirst(before.utf8.count)) }
-    let matching = found.words.filter { $0.bytes.starts(with: prefix) }
-    var candidates = Self.candidates(matching, expectation, isQuoted: typed.quote != nil)
-    let hasMore = found.hasMore && !candidates.isEmpty
-    if hasMore {
-      // The words that aren't listed have only the typed text in common.
-      candidates.append(
-        Candidate(
-          insertion: String(line.utf8.dropFirst(typed.start).prefix(cursor - typed.start))!, display: Candidate.ellipsis
-        ))
-    }
+    found.keepBest(for: prefix)
     var completion = Completion(
-      replacing: typed.start..<cursor, candidates: candidates, isPartial: found.isPartial, failure: found.failure)
-    if !hasMore, typed.quote == nil {
+      replacing: typed.start..<cursor, candidates: Self.candidates(found, expectation, isQuoted: typed.quote != nil),
+      isPartial: found.isPartial, failure: found.failure, note: found.note)
+    if typed.quote == nil {
       switch expectation {
-      case .parameter, .file: completion.shared = Self.shared(matching)
+      case .parameter, .file: completion.shared = Self.shared(found.words)
       default: break
       }
     }
     return completion
   }
 
-  /// Nil if no variable begins like the end of the word.
+  /// Nil if no variable matches the end of the word.
   private func completeVariable(_ line: TypedLine, _ cursor: Int) -> Completion? {
     guard let typed = line.variable else { return nil }
     let isBraced = line.typed.dropLast(typed.count).last == UInt8(ascii: "{")
-    let found = variables.values.filter { $0.key.utf8.starts(with: typed) }.sorted { $0.key < $1.key }
+    let found = NameMatcher.best(of: variables.values.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
     if found.isEmpty { return nil }
     return Completion(
       replacing: (cursor - typed.count)..<cursor,
       candidates: found.map { name, value in
         Candidate(
-          insertion: isBraced ? name + "}" : name, display: "$" + name, description: Quoting.shown(value),
+          insertion: isBraced ? name + "}" : name, display: "$" + name,
+          description: ValuePreview.text(of: Data(value), named: Array(name.utf8)),
           isWhole: line.quote == nil)
       })
   }
@@ -122,21 +100,26 @@ package final class Completer: Sendable {
   /// Nil unless there are several words, and their common start is text.
   static func commonStart(of words: [Matches.Word]) -> String? {
     guard words.count > 1 else { return nil }
-    var start = words[0].bytes[...]
-    for word in words.dropFirst() { start = start.prefix(zip(start, word.bytes).prefix { $0 == $1 }.count) }
-    return String(validating: start, as: UTF8.self)
+    return String(validating: commonPrefix(of: words.map { $0.bytes[...] }), as: UTF8.self)
   }
 
-  private static func candidates(_ words: [Matches.Word], _ expectation: Expectation, isQuoted: Bool) -> [Candidate] {
+  static func commonPrefix(of words: [ArraySlice<UInt8>]) -> ArraySlice<UInt8> {
+    var start = words.first ?? []
+    for word in words.dropFirst() { start = start.prefix(zip(start, word).prefix { $0 == $1 }.count) }
+    return start
+  }
+
+  private static func candidates(_ found: Matches, _ expectation: Expectation, isQuoted: Bool) -> [Candidate] {
     var before = ""
     if case .flagValue(_, let prefix) = expectation { before = prefix }
-    return words.map { word in
+    return zip(found.words, found.labels).map { word, label in
       let shown = Quoting.quoted(word.bytes)
       var insertion = Quoting.quoted(word.bytes, always: isQuoted)
       // Leave the quote open, because the word continues.
       if !word.isWhole, isQuoted || shown != String(decoding: word.bytes, as: UTF8.self) { insertion.removeLast() }
       return Candidate(
-        insertion: before + insertion, display: shown, description: word.description, isWhole: word.isWhole)
+        insertion: before + insertion, display: label, description: word.description, isWhole: word.isWhole,
+        preview: word.preview)
     }
   }
 
@@ -145,18 +128,18 @@ package final class Completer: Sendable {
     case .nothing: return Matches()
     case .command where session.transactionPart == .requests:
       return await find(.keyword(OneLineTransaction.requests), line)
-    case .command: return Matches(words: firstWords())
+    // At the prompt, a path on its own reads the key.
+    case .command where line.typed.first == DirectoryPath.separator: return await keys(line.typed)
+    case .command: return commands(line.typed)
     case .member(let family):
       return Matches(words: family.map { .init(String($0.name.drop { $0 != " " }.dropFirst()), $0.summary) })
-    case .flag(let command):
-      return Matches(
-        words: (command.flags + GlobalFlags.everywhere).map { .init("--\($0.name)", $0.summary) })
+    case .flag(let command): return flags(of: command, line.typed)
     case .flagValue(let flag, let prefix):
       let typed = Array(line.typed.dropFirst(prefix.utf8.count))
       switch flag.kind {
       case .choice(let words): return Matches(words: words.map { .init($0) })
       case .bool: return Matches(words: [.init("true"), .init("false")])
-      case .lease: return await leases()
+      case .lease: return await leases(typed)
       case .key: return await keys(typed)
       case .file: return FileLister.list(typed)
       case .integer, .duration, .text: return Matches()
@@ -174,17 +157,14 @@ package final class Completer: Sendable {
     case .key: return await keys(line.typed)
     case .pastKey: return await pastKeys(line.typed)
     case .revision: return await revisions(line.typed, of: words.first)
-    case .directory:
-      var found = await keys(line.typed)
-      found.words.removeAll { $0.bytes.last != DirectoryPath.separator }
-      return found
+    case .directory: return await keys(line.typed, directoriesOnly: true)
     case .member: return await members(withAllIDs: !line.typed.isEmpty)
-    case .node: return Matches(words: nodes().map { .init($0.name, $0.condition.rawValue) })
+    case .node: return Matches(words: nodes())
     case .nodeGroups: return nodeGroups(line.typed)
-    case .lease: return await leases()
+    case .lease: return await leases(line.typed)
     case .user: return await users()
     case .role: return await roles()
-    case .watch: return Matches(words: session.jobs.all.map { .init(String($0.number), $0.title) })
+    case .watch: return Matches(words: session.jobs.all.map { .init(String($0.number), $0.title, rule: .prefixOnly) })
     case .file: return FileLister.list(line.typed)
     case .choice(let words): return Matches(words: words.map { .init($0) })
     case .endpoint: return await endpoints()
@@ -202,6 +182,13 @@ package final class Completer: Sendable {
 
   // MARK: Words from the command table
 
+  /// Familiar spellings would crowd the menu, so they appear only if no command has the typed prefix.
+  private func commands(_ typed: [UInt8]) -> Matches {
+    let own = firstWords()
+    if own.contains(where: { $0.bytes.starts(with: typed) }) { return Matches(words: own) }
+    return Matches(words: own + FamiliarSpellings.firstWords.map { .init($0, rule: .prefixOnly) })
+  }
+
   private func firstWords() -> [Matches.Word] {
     let table = session.table
     let aliases = session.settings.aliases.sorted { $0.key < $1.key }.map { name, words in
@@ -213,6 +200,14 @@ package final class Completer: Sendable {
         if family.isEmpty { return .init(word, table[word]?.summary) }
         return .init(word, family.map { $0.name.drop { $0 != " " }.dropFirst() }.joined(separator: ", "))
       }
+  }
+
+  private func flags(of command: Command, _ typed: [UInt8]) -> Matches {
+    // A shorthand such as `-r` is complete, and must not turn into another flag.
+    guard "--".utf8.starts(with: typed.prefix(2)) else { return Matches() }
+    let all = command.flags + GlobalFlags.everywhere
+    let flags = NameMatcher.best(of: all, for: typed.dropFirst(2)) { Array($0.name.utf8) }
+    return Matches(words: flags.map { .init("--\($0.name)", $0.summary, rule: .alreadyMatched) })
   }
 
   private func commandNames(after words: [Word]) -> Matches {
@@ -227,62 +222,6 @@ package final class Completer: Sendable {
 
   // MARK: Words from the node
 
-  func keys(_ typed: [UInt8]) async -> Matches {
-    await search("key \(typed)") { [self] query in try await listKeys(typed, for: query) }
-  }
-
-  func listKeys(_ typed: [UInt8], for query: CompletionQuery) async throws {
-    let viewpoint = session.viewpoint
-    let prefix = viewpoint.key(typed)
-    // Only `.` and `..` don't end like the key they stand for: its slash is still missing.
-    let typed = typed.isEmpty || typed.last == prefix.last ? typed : typed + [DirectoryPath.separator]
-    let hasQuorum = session.node.lab?.quorum.isReached ?? (session.outage == nil)
-    func show(_ entry: [UInt8]) {
-      // Continues what was typed, relative to the session's directory.
-      let word = Matches.Word(
-        typed + entry.dropFirst(prefix.count),
-        isWhole: entry.last != DirectoryPath.separator || entry.count == prefix.count)
-      query.learn { $0.words.append(word) }
-    }
-    let etcd = session.permittedEtcd
-    let hasMore =
-      hasQuorum && viewpoint.revision == 0
-      ? try await listings.list(prefix, on: etcd, show)
-      : try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum, show).hasMore
-    query.learn { $0.hasMore = hasMore }
-  }
-
-  /// - Parameter withAllIDs: false lists each member once, by its name if it has one.
-  private func members(withAllIDs: Bool) async -> Matches {
-    await search("members \(withAllIDs)") { [session] query in
-      let members = try await session.etcd.memberList(.init()).members
-      let added = session.addedMembers
-      let named = members.compactMap { member in
-        (member.name.isEmpty ? added[member.id] : member.name).map { (name: $0, id: member.id) }
-      }
-      let numbered = members.filter { member in withAllIDs || !named.contains { $0.id == member.id } }
-      query.learn {
-        $0.words =
-          named.map { .init($0.name, memberText($0.id)) }
-          + numbered.map { .init(memberText($0.id), $0.name.isEmpty ? "not started" : $0.name) }
-      }
-    }
-  }
-
-  private func nodes() -> [LabMember] { session.node.lab?.members.filter { !$0.name.isEmpty } ?? [] }
-
-  /// Completes `node-1,node-2|no` with the nodes that are not in the list yet.
-  private func nodeGroups(_ typed: [UInt8]) -> Matches {
-    let text = String(decoding: typed, as: UTF8.self)
-    let isSeparator: (Character) -> Bool = { $0 == "," || $0 == "|" }
-    let start = text.lastIndex(where: isSeparator).map { text.index(after: $0) } ?? text.startIndex
-    let given = Set(text[..<start].split(whereSeparator: isSeparator).map(String.init))
-    return Matches(
-      words: nodes().filter { !given.contains($0.name) }.map { node in
-        .init(text[..<start] + node.name, node.condition.rawValue, isWhole: false)
-      })
-  }
-
   private func endpoints() async -> Matches {
     await search("endpoints") { [session] query in
       let members = try await session.etcd.memberList(.init()).members
@@ -290,9 +229,10 @@ package final class Completer: Sendable {
     }
   }
 
-  private func leases() async -> Matches {
-    await search("leases") { [session] query in
-      let leases = try await session.etcd.leaseLeases(.init()).leases
+  private func leases(_ typed: [UInt8]) async -> Matches {
+    await search("leases \(typed)") { [session] query in
+      let all = try await session.etcd.leaseLeases(.init()).leases
+      let leases = NameMatcher.best(of: all, for: typed) { Array(leaseText($0.id).utf8) }
       let shown = leases.prefix(KeyLister.limit).map(\.id)
       query.learn {
         $0.words = shown.map { .init(leaseText($0)) }

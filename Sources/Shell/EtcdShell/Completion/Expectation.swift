@@ -22,13 +22,16 @@ enum Expectation: Sendable {
 
 extension CommandTable {
   func expectation(at line: TypedLine, _ settings: Settings = Settings()) -> Expectation {
-    expectation(for: role(of: line.typed, after: line.words[...], settings), typed: line.typed)
+    let words = FamiliarSpellings(table: self, settings: settings).wordsForCompletion(line.words)
+    return expectation(for: role(of: line.typed, after: words[...], settings), typed: line.typed)
   }
 
   /// True after a redirection operator, unless the command treats it as text.
   func expectsFile(at line: TypedLine, _ settings: Settings) -> Bool {
     guard let sign = line.words.last?.sign, sign != .pipe else { return false }
-    return Line(Statement(words: line.words + [Word(line.typed)]), self, settings).tailCount > 0
+    let typed = Statement(words: line.words + [Word(line.typed)])
+    let statement = FamiliarSpellings(table: self, settings: settings).translation(of: typed) ?? typed
+    return Line(statement, self, settings).tailCount > 0
   }
 
   func expectation(for role: WordRole, typed: [UInt8]) -> Expectation {

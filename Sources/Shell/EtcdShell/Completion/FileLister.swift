@@ -1,7 +1,7 @@
 import Platform
 import ShellCore
 
-/// Lists the files whose path starts with the typed text. `~/` stays as typed.
+/// Lists the files whose name matches the last segment of the typed path. `~/` stays as typed.
 enum FileLister {
   static func list(_ typed: [UInt8]) -> Completer.Matches {
     let slash = UInt8(ascii: "/")
@@ -20,15 +20,15 @@ enum FileLister {
           UnsafeBufferPointer(
             start: bytes, count: strlen(UnsafeRawPointer(pointer).assumingMemoryBound(to: CChar.self))))
       }
-      if name == [UInt8(ascii: ".")] || name == Array("..".utf8) || !name.starts(with: begin) { continue }
-      if name.first == UInt8(ascii: "."), begin.isEmpty { continue }
+      if name == [UInt8(ascii: ".")] || name == Array("..".utf8) { continue }
+      if name.first == UInt8(ascii: "."), begin.first != name.first { continue }
       names.append(name)
-      if names.count > KeyLister.limit { break }
     }
+    names = NameMatcher.best(of: names, for: begin) { $0 }
     let hasMore = names.count > KeyLister.limit
     let words = names.prefix(KeyLister.limit).sorted { $0.lexicographicallyPrecedes($1) }.map { name in
       let isFolder = isFolder(String(decoding: expanded + name, as: UTF8.self))
-      return Completer.Matches.Word(folder + name + (isFolder ? [slash] : []), isWhole: !isFolder)
+      return Completer.Matches.Word(path: folder + name + (isFolder ? [slash] : []), isWhole: !isFolder)
     }
     return .init(words: words, hasMore: hasMore)
   }

@@ -75,17 +75,41 @@ struct Highlighter: Sendable {
   private func styles(
     of words: ArraySlice<Word>, in line: ScannedLine, _ settings: Settings
   ) -> [(word: Word, style: String)] {
-    var styles: [(Word, String)] = []
-    for (index, word) in words.enumerated().prefix(Self.wordLimit) {
+    var styles: [(word: Word, style: String)] = []
+    let leadingWords = Array(words.prefix(Self.wordLimit))
+    let isPasted = pastedCommand(in: leadingWords[...], settings) != nil
+    for (index, word) in leadingWords.enumerated() {
       let before = words.prefix(index)
       let range = line.range(of: word)
       if !range.isEmpty, line.isSystemLineStart(at: range.lowerBound) { break }
       // Unfinished JSON is split as if it were not JSON, but its places show that it may become one word.
       if range.lowerBound > 0, line.places[range.lowerBound - 1] == .word { break }
       let isTyped = range.upperBound == line.places.count
-      if let style = style(of: word, after: before, isTyped: isTyped, settings) { styles.append((word, style)) }
+      let style =
+        isPasted
+        ? style(ofPasted: word, after: before, isTyped: isTyped, settings)
+        : style(of: word, after: before, isTyped: isTyped, settings)
+      if let style { styles.append((word, style)) }
+    }
+    let mistakes = styles.indices.filter { styles[$0].style == Style.bad }
+    if !mistakes.isEmpty, FamiliarSpellings(table: table, settings: settings).accepts(unfinished: leadingWords) {
+      for index in mistakes { styles[index].style = styles[index].word.looksLikeFlag ? Style.flag : Style.command }
     }
     return styles
+  }
+
+  /// The words after `etcdctl`, without connection flags. Nil if there is no such program name.
+  private func pastedCommand(in words: ArraySlice<Word>, _ settings: Settings) -> [Word]? {
+    PastedCommand(Statement(words: Array(words)), table, settings)?.statement.words
+  }
+
+  private func style(ofPasted word: Word, after words: ArraySlice<Word>, isTyped: Bool, _ settings: Settings) -> String?
+  {
+    guard let withWord = pastedCommand(in: words + [word], settings) else { return nil }
+    guard let before = pastedCommand(in: words, settings) else { return Style.command }
+    let isConnectionSetting = withWord.count == before.count
+    if isConnectionSetting { return word.looksLikeFlag ? Style.flag : nil }
+    return style(of: word, after: before[...], isTyped: isTyped, settings)
   }
 
   /// Nil for an argument.
@@ -104,9 +128,9 @@ struct Highlighter: Sendable {
     case .command:
       // The program's own flags may stand before the command.
       if word.looksLikeFlag { return nil }
-      let aliases = Array(settings.aliases.keys)
-      let isKnown = aliases.contains(word.text) || table.beginsCommand(word.text)
-      return style(isKnown, among: aliases + table.commands.flatMap { [$0.name] + $0.aliases })
+      let otherNames = settings.aliases.keys + FamiliarSpellings.firstWords
+      let isKnown = otherNames.contains(word.text) || table.beginsCommand(word.text)
+      return style(isKnown, among: otherNames + table.commands.flatMap { [$0.name] + $0.aliases })
     case .member(let family):
       let first = String(family[0].name.prefix { $0 != " " })
       if table[first] != nil { return nil }

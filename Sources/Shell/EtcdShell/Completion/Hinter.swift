@@ -3,7 +3,7 @@ import ShellLanguage
 
 /// Shows the missing arguments in grey after the line being typed.
 ///
-///     lease grant |<ttl>        get /app |[range_end]        get --limit |N
+///     lease grant |<ttl>        put /app |[value]        get --limit |N
 struct Hinter: Sendable {
   let table: CommandTable
 
@@ -26,6 +26,10 @@ struct Hinter: Sendable {
   }
 
   private func missing(_ line: TypedLine, _ settings: Settings) -> String? {
+    let spellings = FamiliarSpellings(table: table, settings: settings)
+    let isTranslated = spellings.wordsForCompletion(line.words) != line.words
+    // A familiar spelling need not accept all the optional arguments of the command that it stands for.
+    if isTranslated, spellings.translation(of: Statement(words: line.words)) != nil { return nil }
     switch table.expectation(at: line, settings) {
     case .command: return line.words.isEmpty ? nil : "<command>"
     case .flag, .file, .nothing: return nil
@@ -36,6 +40,9 @@ struct Hinter: Sendable {
     case .keyword(let words): return words.joined(separator: "|")
     case .comparison: return "value(<key>) = <value>"
     case .parameter(let parameter, let command, let words):
+      // Few commands need a range, and the hint would make a complete line look unfinished.
+      if parameter.name == "range_end" { return nil }
+      if isTranslated { return parameter.usage }
       let index = command.parameters.firstIndex { $0.name == parameter.name }!
       let rest = command.parameters[index...].map { $0.isRepeated && !words.isEmpty ? "[\($0.name)]..." : $0.usage }
       let isFresh = words.isEmpty && !settings.expanded(line.words).contains(where: \.looksLikeFlag)
