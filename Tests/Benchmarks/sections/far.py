@@ -6,7 +6,7 @@ from functools import partial
 
 from key_files import write_keys
 from page import ETCD_CPU, FAR, MANY_KEYS, PEAK, SECONDS
-from processes import Command, run, run_with_peak
+from processes import Command, require, run, run_with_peak
 from programs import PREFIX, VALUE
 from prompt import Prompt
 from relay import start_relay
@@ -14,17 +14,40 @@ from rows import Figures, Row, Section, once
 
 ROUND_TRIP = 0.05
 TAB = ["Round trips until the first candidate", "Round trips until the list is complete", "Round trips for a repeated Tab"]
+MENU = ["Slowest of 20 moves, ms", "Round trips until the value is shown"]
+INEXACT = ["Round trips to expand an abbreviated path", "Round trips until a search without matches stops"]
+INEXACT_KEY_LIMIT = 5000
+
+
+def press_tab(prompt: Prompt, path: str, *texts: str) -> list[float]:
+    """The times from Tab until the texts are shown, divided by the round trip."""
+    # The shell is connected once it has run a line, and no longer has the candidates of the line before.
+    prompt.type("\x15get /none --count-only -w fields\r", '"Count"')
+    prompt.type(f"get {path}", path)
+    return [seconds / ROUND_TRIP for seconds in prompt.type("\t", *texts)]
 
 
 def tab(command: Command, directory: str, first: str, last: str) -> Figures:
-    """The times from Tab until two entries of a directory are shown, divided by the round trip."""
     with Prompt(command) as prompt:
-        def press() -> list[float]:
-            # The shell is connected once it has run a line, and no longer has the candidates of the line before.
-            prompt.type("\x15get /none --count-only -w fields\r", '"Count"')
-            prompt.type(f"get {directory}", directory)
-            return [seconds / ROUND_TRIP for seconds in prompt.type("\t", first, last)]
-        return dict(zip(TAB, press() + press()[1:], strict=True))
+        times = press_tab(prompt, directory, first, last) + press_tab(prompt, directory, last)
+    return dict(zip(TAB, times, strict=True))
+
+
+def menu(command: Command) -> Figures:
+    """Moves through keys whose values have not been read yet. The selected label is in reverse video."""
+    down = "\x1b[B"
+    with Prompt(command) as prompt:
+        press_tab(prompt, f"{PREFIX}000/00", "0099")
+        preview = prompt.type(down, VALUE[:20])[0]
+        moves = [prompt.type(down, f"7m{number:04}")[0] for number in range(1, 21)]
+    require(min(moves) < ROUND_TRIP, "moving in the menu waits for the network")
+    return dict(zip(MENU, [1000 * max(moves), preview / ROUND_TRIP], strict=True))
+
+
+def inexact_tab(command: Command, expected: dict[str, str]) -> Figures:
+    """Completes each path, and waits for its text."""
+    with Prompt(command) as prompt:
+        return dict(zip(INEXACT, [press_tab(prompt, path, text)[0] for path, text in expected.items()], strict=True))
 
 
 def rows(section: Section) -> Iterator[list[Row]]:
@@ -52,6 +75,12 @@ def rows(section: Section) -> Iterator[list[Row]]:
     shared = len(os.path.commonprefix([first[:2], last]))
     yield [Row(FAR, f"Tab on {directories} directories that hold {keys:,} keys", TAB,
                lambda: tab(programs.client("etch", link()), PREFIX + first[:shared], first[shared:], last[shared:]))]
+    yield [Row(FAR, f"Tab and the arrow keys in the menu, among {keys:,} keys", MENU,
+               lambda: menu(programs.client("etch", link())))]
+    # A search that reaches the end of a small directory only rings the bell.
+    no_match = f"search stopped after {INEXACT_KEY_LIMIT} keys" if keys > INEXACT_KEY_LIMIT else "\a"
+    yield [Row(FAR, f"Tab with inexact text, among {keys:,} keys", INEXACT,
+               lambda: inexact_tab(programs.client("etch", link()), {"/L/000/000": "0009", f"{PREFIX}000/x": no_match}))]
 
     def write(extension: str, is_sorted: bool, is_far: bool) -> Figures:
         file = write_keys(programs.folder() / f"keys.{extension}", records, is_sorted)
