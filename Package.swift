@@ -182,7 +182,7 @@ let package = Package(
         dependencies: [
           "Platform", "Essentials", "GoText", "Roff", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ManualPages",
           "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse",
-          "Diagnosis", "EtcdClient", protobuf,
+          "Diagnosis", "EtcdClient", "StoredValues", protobuf,
         ])
     ),
     [

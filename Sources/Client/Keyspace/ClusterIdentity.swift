@@ -43,9 +43,14 @@ package struct ClusterIdentity: Sendable {
     Set(reached.map { $0.hasPrefix("localhost:") ? $0.replacing("localhost", with: "127.0.0.1") : $0 })
   }
 
-  /// Reduces `http://10.0.0.1:2379/` and `10.0.0.1:2379` to the same text.
+  /// Reduces `http://10.0.0.1:2379/`, `10.0.0.1:2379` and `10.0.0.1` to the same text.
   package static func address(_ endpoint: String) -> Substring {
     let rest = endpoint.firstRange(of: "://").map { endpoint[$0.upperBound...] } ?? endpoint[...]
-    return rest.prefix { $0 != "/" }
+    var address = rest.prefix { $0 != "/" }
+    if endpoint.hasPrefix("unix:") || endpoint.hasPrefix("unixs:") { return address }
+    let isBareIPv6 = !address.hasPrefix("[") && address.count(where: { $0 == ":" }) > 1
+    if isBareIPv6 { address = "[\(address)]" }
+    let hasPort = address.contains(":") && !address.hasSuffix("]")
+    return hasPort ? address : "\(address):2379"
   }
 }

@@ -13,7 +13,7 @@ import Testing
 @Suite("A yes covers what was shown, and undo one typed line", .timeLimit(.minutes(5)))
 struct ConsentTests {
   /// A prompt whose user gives prepared answers, and then says no.
-  private final class Prompt: Sendable {
+  final class Prompt: Sendable {
     final class Person: LineInput {
       let answers = Mutex<[String]>([])
       let questions = Mutex<[String]>([])
@@ -32,7 +32,7 @@ struct ConsentTests {
 
     let etcd: EtcdNode
     let person = Person()
-    private let captured: CapturedSession
+    let captured: CapturedSession
 
     init(keys: [String] = []) async throws {
       etcd = try EtcdNode.boot()
@@ -150,7 +150,8 @@ struct ConsentTests {
     }
     #expect(try await prompt.type("mv /in/b /done/") == "1 key moved\n")
     #expect(try await prompt.type("mv /in/a /done/").hasPrefix("~ /done/a\n- /in/a\noverwrite 1 key, delete 1?"))
-    #expect(try await prompt.type("cp /in/a /x") == "1 key copied\n/x was overwritten; `undo` restores its previous value\n")
+    #expect(
+      try await prompt.type("cp /in/a /x") == "1 key copied\n/x was overwritten; `undo` restores its previous value\n")
     #expect(try await prompt.type("mv /in /out").hasSuffix("mv -r /in /out\n"))
   }
 
@@ -178,7 +179,7 @@ struct ConsentTests {
     let prompt = try await Prompt()
     #expect(try await !prompt.type("put /keep precious\ndel /typo\nput /a 1\nput /b 1\nundo\nundo").contains("[y/N]"))
     #expect(
-      try await prompt.type("undo").contains("undo the earlier `put` command (this will delete 1 key)?"))
+      try await prompt.type("undo").contains("undo the earlier command `put /keep precious` (this will delete 1 key)?"))
     #expect(try await prompt.contents == ["/keep=precious"])
   }
 
@@ -207,7 +208,12 @@ struct ConsentTests {
     let prompt = try await Prompt(keys: ["/a"])
     let member = try await prompt.etcd.range(RangeRequest(.all)).header.memberID
     _ = try await prompt.etcd.alarm(.with { ($0.action, $0.memberID, $0.alarm) = (.activate, member, .nospace) })
-    #expect(try await prompt.type("del /a") == "deleted /a\n`undo` cannot restore the key while the database is full\n")
+    // With the value in memory, undo would not depend on the history.
+    let journal = Journal(valueLimit: 0)
+    prompt.captured.session.withWriteLog { $0.journal = journal }
+    #expect(
+      try await prompt.type("del /a")
+        == "deleted /a\n`undo` cannot restore the key while the database is full\n\(journal.limitWarning)\n")
     for line in ["undo", "revert /a"] {
       #expect(try await prompt.type(line).contains("first\n  run: export '' --rev 2 > before.ndjson"), "\(line)")
     }

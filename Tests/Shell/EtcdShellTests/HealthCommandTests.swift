@@ -45,7 +45,8 @@ struct HealthCommandTests {
     var view = LoadView(place: "lab", interval: "2s", seen)
     _ = view.handle(.answer(.success(seen)))
     let lines = view.lines.map(\.text)
-    #expect(lines[2].contains("SIZE") && lines[5].hasSuffix(" kB") && lines[5].count == 80, "\(lines)")
-    #expect(lines[6].hasPrefix("there is no quorum"), "\(lines)")
+    #expect(lines[2].contains("SIZE") && lines[3].contains(" kB") && lines[3].count == 80, "\(lines)")
+    #expect(lines[3].hasPrefix("ip-10-0-143-201…") && lines[6].contains("widen the terminal"), "\(lines)")
+    #expect(lines[7].hasPrefix("there is no quorum"), "\(lines)")
   }
 }

@@ -143,8 +143,9 @@ struct PromptTests {
     let home = TemporaryFolder()
     try home.write("alias fetch get --print-value-only\nput /app/port 8080\n", to: ".etchrc")
     let terminal = try Self.start(home: home)
-    terminal.type("fetch /app/p")
-    try terminal.wait(for: "[range_end]")
+    terminal.type("fetch ")
+    try terminal.wait(for: "<key> [range_end]")
+    terminal.type("/app/p")
     try terminal.pressTab(until: "fetch /app/port")
     terminal.type("\r")
     try terminal.wait(for: "8080\r\n")
@@ -237,7 +238,7 @@ struct PromptTests {
     terminal.type("get")
     try terminal.waitForScreen { line($0) == "etch:memory> get /app/port" }
     terminal.type(" /app/pr")
-    try terminal.waitForScreen { line($0) == "etch:memory> get /app/pr [range_end]" }
+    try terminal.waitForScreen { line($0) == "etch:memory> get /app/pr" }
   }
 
   @Test("A member has the name that it was added with, before it starts")
@@ -401,7 +402,7 @@ struct PromptTests {
     try terminal.wait(for: "\r\n")
     terminal.type("top 0.2\r")
     try terminal.waitForScreen { screen in
-      screen.lines[0].hasPrefix("memory") && screen.lines.contains { $0.hasPrefix("MEMBER    LEADER") }
+      screen.lines[0].hasPrefix("memory") && screen.lines.contains { $0.hasPrefix("MEMBER   LEADER") }
         && screen.lines.contains { $0.hasPrefix("size ") && $0.contains("▅") || $0.contains("█") }
     }
     terminal.type("xyzq")

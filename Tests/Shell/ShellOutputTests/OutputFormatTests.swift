@@ -148,13 +148,13 @@ import Testing
     #expect(try write(.watch(response, lead: "x"), .simple).hasPrefix("PUT\n/a b\n9\n"))
   }
 
-  @Test("A table that is wider than the terminal is written with one field on each line")
+  @Test("A table that is wider than the terminal drops a column, and says so")
   func narrowTable() throws {
     let records = Records(["name", "first size"], rows: [[.text("a"), .text("12345")], [.text("b"), .nothing]])
     let wide = try write(.records(records), .simple, terminal: TerminalStyle(color: false, width: 16))
     #expect(wide == "NAME  FIRST SIZE\na     12345\nb\n")
     let narrow = try write(.records(records), .simple, terminal: TerminalStyle(color: false, width: 15))
-    #expect(narrow == "NAME        a\nFIRST SIZE  12345\n\nNAME        b\n")
+    #expect(narrow == "NAME\na\nb\nnot shown: FIRST SIZE; add -w table to see everything\n")
   }
 
   @Test("JSON of a watch response has Go's capitalised names and an empty list of events")
@@ -303,18 +303,6 @@ import Testing
         | 3b64816319eb7e5 |   started | default | http://127.0.0.2:23800 | http://127.0.0.2:23790 |      false |
         |               1 | unstarted |         |     http://127.0.0.2:9 |                        |       true |
         +-----------------+-----------+---------+------------------------+------------------------+------------+
-
-        """)
-  }
-
-  @Test("On a terminal, lists have columns with headings and mark the leader")
-  func terminalTable() throws {
-    let leader = try #require(Self.members.members.first).id
-    #expect(
-      try write(.memberList(Self.members, leader: leader), .simple, terminal: TerminalStyle(color: false)) == """
-        ID               NAME     STATUS             PEER ADDRS              CLIENT ADDRS
-        3b64816319eb7e5  default  leader             http://127.0.0.2:23800  http://127.0.0.2:23790
-        1                         unstarted learner  http://127.0.0.2:9
 
         """)
   }

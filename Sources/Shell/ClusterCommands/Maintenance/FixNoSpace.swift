@@ -69,14 +69,14 @@ private struct SpaceFix {
     }
   }
 
-  /// `undo` needs the history that the compaction discards. Nil if the session has nothing to undo.
+  /// Nil unless undoing the last write needs the history that the compaction discards.
   private var lossOfUndo: String? {
     let session = invocation.session
     let lastWrite = session.withWriteLog { $0.journal.last(wholeLine: true) }
-    guard let revision = lastWrite?.revisionBefore else { return nil }
+    guard let lastWrite, lastWrite.needsHistory, let revision = lastWrite.revisionBefore else { return nil }
     let commands = session.rescueCommands(for: revision).map { "  " + session.formatted($0) }
     return """
-      After compaction, this session's writes can no longer be undone. To save the keys as they were before your last \
+      After compaction, your last write can no longer be undone. To save the keys as they were before that \
       write, answer no and export them first.
       \(commands.joined(separator: "\n"))
       """

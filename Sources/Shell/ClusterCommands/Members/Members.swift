@@ -12,7 +12,8 @@ extension Command {
   static let waitsForMember = Flag.bool("wait", "add the member as a learner, wait for it to catch up, then promote it")
 
   package static let memberList = Command(
-    "member list", group: .members, summary: "Lists the members with their addresses", flags: [Consistency.flag],
+    "member list", aliases: ["members"], group: .members, summary: "Lists the members with their addresses",
+    flags: [Consistency.flag],
     details: """
       Prints each member's ID, status, name, peer URLs, client URLs, and whether it is a learner. On a terminal, etch
       also contacts each member, and shows its current role or that it is not responding. In piped output and with

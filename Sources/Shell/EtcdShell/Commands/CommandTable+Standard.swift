@@ -8,7 +8,7 @@ extension CommandTable {
   package static let standard = CommandTable([
     .get, .put, .del, .txn, .assertion,
     .edit, .cp, .mv, .export, .import,
-    .browse, .changeDirectory, .printDirectory, .ls, .tree, .find, .grep, .diskUsage,
+    .browse, .changeDirectory, .printDirectory, .ls, .tree, .find, .keys, .grep, .diskUsage,
     .at, .log, .diff, .revert, .undo,
     .watch, .watches, .foreground, .unwatch, .awaitChanges,
     .leaseGrant, .leaseRevoke, .leaseTimeToLive, .leaseList, .leaseOf, .leaseKeepAlive,

@@ -9,7 +9,7 @@ extension Command {
     parameters: [Parameter("count", .integer, optional: true)],
     details: """
       Lists commands from this session and earlier ones, oldest first. Press Ctrl-R to search the history, or the Up
-      arrow to recall commands that start with what you have typed. The Up arrow does not recall commands that other
+      arrow to recall commands that contain what you have typed. The Up arrow does not recall commands that other
       sessions added after this session started.
 
       The history is saved in ~/.etch_history. Set the environment variable ETCH_HISTORY to use another file, or set it

@@ -224,6 +224,10 @@ package final class Completer: Sendable {
 
   private func endpoints() async -> Matches {
     await search("endpoints") { [session] query in
+      if session.node.lab != nil {
+        query.learn { $0.words = session.etcd.endpoints.map { .init($0, "") } + [.init("all", "the whole cluster")] }
+        return
+      }
       let members = try await session.etcd.memberList(.init()).members
       query.learn { $0.words = members.flatMap { member in member.clientUrls.map { .init($0, member.name) } } }
     }

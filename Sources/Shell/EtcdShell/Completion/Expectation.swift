@@ -69,7 +69,7 @@ extension CommandTable {
   }
 
   private func parameter(of command: Command, after arguments: [Word]) -> Expectation {
-    guard arguments.count < command.maximumWords else { return .nothing }
+    guard arguments.count < command.maximumWords || command.takesSeveralNames else { return .nothing }
     let index = min(arguments.count, command.parameters.count - 1)
     return .parameter(command.parameters[index], of: command, words: arguments)
   }

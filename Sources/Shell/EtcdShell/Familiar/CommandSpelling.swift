@@ -45,6 +45,12 @@ struct CommandSpelling: Sendable {
     self.result = result
   }
 
+  /// The alternatives for the pattern's first word. Empty if the spelling only leads to advice.
+  var firstWords: [String] {
+    if case .other(.advice) = result { return [] }
+    return pattern[0].map(String.init)
+  }
+
   func match(_ words: [Word]) -> Match? {
     guard words.count >= pattern.count else { return nil }
     var arguments: [Substring: Word] = [:]

@@ -10,7 +10,7 @@ extension Shell {
   func runPrompt(
     _ node: Session.Node, _ launch: Launch, _ plain: Console, _ environment: [String: String]
   ) async -> Int32 {
-    guard LineEditor.isPossible() else { return await runPlainPrompt(node, launch, plain) }
+    guard LineEditor.isPossible() else { return await runPlainPrompt(node, launch, plain, environment) }
     let interrupts = InterruptSource()
     // The completer needs the session, whose console needs the editor, which needs the completer.
     let completing = Mutex<Completer?>(nil)
@@ -59,7 +59,7 @@ extension Shell {
       editor = try LineEditor(configuration)
     } catch {
       plain.writeErrorLine("warning: \(error.message)")
-      return await runPlainPrompt(node, launch, plain)
+      return await runPlainPrompt(node, launch, plain, environment)
     }
     let sink = PromptSink(editor: editor)
     let console = Console(sink: sink, isTerminal: true, isColored: plain.isColored)
@@ -75,6 +75,7 @@ extension Shell {
       sink.promptChanged()
     }
     var monitor = ClusterMonitor(session: session) { sink.announce(console.fitted($0.escapingControls)) }
+    monitor.observed = completer.record
     monitor.promptChanged = sink.promptChanged
     let monitoring = await start(monitor)
     await runStartupFile(session, interrupts)
@@ -101,7 +102,9 @@ extension Shell {
   }
 
   /// Runs a prompt on a terminal that cannot move its cursor, which edits lines itself.
-  private func runPlainPrompt(_ node: Session.Node, _ launch: Launch, _ console: Console) async -> Int32 {
+  private func runPlainPrompt(
+    _ node: Session.Node, _ launch: Launch, _ console: Console, _ environment: [String: String]
+  ) async -> Int32 {
     let interrupts = InterruptSource()
     let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
     // The session needs the reader, which shows the session's prompt.
@@ -126,7 +129,8 @@ extension Shell {
     var status = ExitStatus.success
     do throws(ExitRequest) {
       // The user has seen every error, so leaving with Ctrl-D is a success.
-      let runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
+      var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
+      runner.interpreter = PromptInterpreter(session: session, environment: environment).runWithoutEditor
       // While no command runs, Ctrl-C drops the line being typed. The terminal does that by itself.
       _ = try await interrupts.handling {
         reader.dropUnfinished()

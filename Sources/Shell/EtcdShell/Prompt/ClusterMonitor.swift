@@ -13,6 +13,8 @@ struct ClusterMonitor: Sendable {
   let announce: @Sendable (String) -> Void
   /// Called when the text of the prompt has changed.
   var promptChanged: @Sendable () -> Void = {}
+  /// Called with the result of each poll.
+  var observed: @Sendable (Observation, Connection) -> Void = { _, _ in }
   /// The time between two polls.
   var pause = Duration.seconds(1)
   /// Opens a new connection after this many polls, to test whether that still works. Only done with TLS, where a
@@ -60,6 +62,7 @@ struct ClusterMonitor: Sendable {
       report(notices.sentences(after: Diagnosis(observation)))
       noteNewest(of: observation.reached.map(\.revision))
       show(notices.outage)
+      observed(observation, connection)
       await session.follow(observation, of: connection)
       if session.connection != connection { break }
       failover = reportFailover(after: failover)

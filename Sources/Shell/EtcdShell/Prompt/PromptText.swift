@@ -22,7 +22,8 @@ struct PromptText {
   var prompt: Prompt {
     let view = viewpoint.shown.isEmpty ? "" : " \(viewpoint.shown)"
     let lock = settings.isReadOnly ? " (read-only)" : ""
-    return Prompt("\(place)\(view)\(lock)> ", continuation: "> ", isForCommand: true)
+    let pinned = node.pinnedNode.map { " " + paint("via \($0.escapingControls)", Self.warning) } ?? ""
+    return Prompt("\(place)\(pinned)\(view)\(lock)> ", continuation: "> ", isForCommand: true)
   }
 
   private var place: String {

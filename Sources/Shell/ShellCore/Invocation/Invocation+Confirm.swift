@@ -90,7 +90,7 @@ extension Session {
       $0.countOnly = true
       $0.serializable = true
     }
-    let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await etcd.range(request) }
+    let found = await CommandTimeout.$current.withValue(.seconds(1)) { try? await node.wholeCluster.range(request) }
     guard let count = found?.count, count > 0 else { return nil }
     return "The in-memory node and its \(keyCount(Int(count))) will be lost"
   }

@@ -16,6 +16,8 @@ package struct ScriptRunner {
   /// Receives the output in place of the session's console.
   var output: Console?
   var isSourced = false
+  /// Runs the statements of a prompt without a line editor, which accepts more spellings than a script.
+  package var interpreter: (@Sendable (Statement) async throws -> Void)?
   private let echoes: Bool
 
   package init(
@@ -204,7 +206,10 @@ package struct ScriptRunner {
     do {
       try await interrupts.handling(canceller.cancel) {
         try await canceller.start {
-          Task(executorPreference: session.node.executor) { try await session.run(line, on: nil) }
+          Task(executorPreference: session.node.executor) { [interpreter] in
+            if let interpreter { return try await interpreter(line.statement) }
+            try await session.run(line, on: nil)
+          }
         }.value
       }
     } catch {

@@ -26,7 +26,7 @@ extension Session {
   }
 
   func run(_ line: Line, on other: Console?) async throws {
-    if isAttended { withWriteLog { $0.beginLine((try? line.command.get().command.name) ?? "") } }
+    if isAttended { beginUndoGroup(for: line) }
     do {
       try await run(try review(line), on: other)
     } catch {
@@ -77,14 +77,6 @@ extension Session {
       guard conventions.keepsJournal, !effects.contains(.undoes) else { return WriteRecorder?.none }
       return WriteRecorder(etcd, title: parsed.command.name, isReversible: !effects.contains(.administers))
     }
-    defer {
-      if let write = recorder?.write {
-        record(write)
-        // Locks, leases and upkeep leave nothing to back up.
-        let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: [.keepsRunning, .runsPrograms])
-        if hasKeys || parsed.command.group == .auth { script.noteWrite() }
-      }
-    }
     let invocation = Invocation(
       parsed, session: self, viewpoint: position.viewpoint,
       console: page.map { Console(sink: $0, isTerminal: true, isColored: console.isColored) } ?? console,
@@ -109,7 +101,16 @@ extension Session {
       failure = error
     }
     let took = start?.duration(to: .now)
+    if let write = recorder?.write {
+      record(write)
+      // Locks, leases and upkeep leave nothing to back up.
+      let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: [.keepsRunning, .runsPrograms])
+      if hasKeys || parsed.command.group == .auth { script.noteWrite() }
+    }
+    // The user may stay in the pager until after the next compaction.
+    let undoWarning = isAttended ? await savePreviousValues() : nil
     if let page { await page.end() }
+    if let undoWarning { console.writeErrorLine(undoWarning) }
     // Ctrl-C is the usual end of a command that waits, such as for a lock.
     if effects.isDisjoint(with: [.keepsRunning, .runsPrograms]), recorder?.isInterrupted == true {
       console.writeErrorLine("\nthe write was already in progress and may have been applied")

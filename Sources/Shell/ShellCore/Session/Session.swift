@@ -245,6 +245,12 @@ package final class Session: Sendable {
     }
   }
 
+  /// Sends reads and writes to one node of the embedded cluster, or to any node if the name is nil.
+  package func pin(to name: String?) throws(ShellError) {
+    guard overlay == nil else { throw ShellError("cannot select a node during a dry run or an atomic script") }
+    state.withLock { $0.node.pinnedNode = name }
+  }
+
   /// Switches to other nodes or another user, once one of the nodes has answered. Stops the watches on the old node.
   package func connect(by connection: Connection, changesOnlyUser: Bool = false) async throws {
     try await HeldWrites(session: self).checkOverlayIsUnused()

@@ -172,6 +172,9 @@ package final class Command: Sendable {
   package let minimumWords: Int
   package let maximumWords: Int
 
+  /// True if the prompt accepts more than ``maximumWords`` arguments.
+  package var takesSeveralNames: Bool { parameters.last?.isRepeatedAtPrompt == true }
+
   /// `get [flags] <key> [range-end]`
   package var usage: String {
     ([name] + (flags.isEmpty ? [] : ["[flags]"]) + parameters.map(\.usage)).joined(separator: " ")

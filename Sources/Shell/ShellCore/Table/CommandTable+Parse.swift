@@ -245,7 +245,9 @@ extension CommandTable.Parsed {
       throw .badArguments(
         command.wordsMessage ?? plainMessage, plainly: plainMessage, usage: command.usage, at: first)
     }
-    if words.count > command.maximumWords { throw tooManyArguments() }
+    if words.count > command.maximumWords, !command.takesSeveralNames || commandSeparator != nil {
+      throw tooManyArguments()
+    }
     var index = 0
     for word in command.takesAnyWords ? [] : words {
       index = command.parameterIndex(of: word, from: index)
@@ -254,12 +256,16 @@ extension CommandTable.Parsed {
     }
   }
 
-  private func tooManyArguments() -> ShellError {
+  /// The first argument that would end a command in a Unix shell.
+  private var commandSeparator: Word? {
+    words.first { [";", "&&", "||", "&"].contains(where: $0.isKeyword) || $0.endsInSemicolon }
+  }
+
+  func tooManyArguments() -> ShellError {
     let extra = words[command.maximumWords]
     let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
     var error = ShellError.badArguments(command.wordsMessage ?? plainMessage, plainly: plainMessage, at: extra)
-    let separators = [";", "&&", "||", "&"]
-    if let found = words.first(where: { separators.contains(where: $0.isKeyword) || $0.endsInSemicolon }) {
+    if let found = commandSeparator {
       error.remedy = "write each command on its own line; if `\(found.text)` is meant as text, quote it"
     } else {
       error.usage = command.usage

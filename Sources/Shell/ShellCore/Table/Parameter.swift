@@ -13,6 +13,7 @@ package struct Parameter: Sendable {
   private(set) var isStart = false
   /// True if the argument is a prefix even without `--prefix`.
   private(set) var isPrefix = false
+  private(set) var isRepeatedAtPrompt = false
 
   /// The kind of word, which decides how it is checked and completed.
   package enum Kind: Sendable, Equatable {
@@ -81,6 +82,13 @@ package struct Parameter: Sendable {
   package static func prefix(optional: Bool = false) -> Parameter {
     var parameter = Parameter("prefix", .key, optional: optional)
     parameter.isPrefix = true
+    return parameter
+  }
+
+  /// The same parameter, which takes several names at the prompt. In a script, a second name is still an error.
+  package var repeatedAtPrompt: Parameter {
+    var parameter = self
+    parameter.isRepeatedAtPrompt = true
     return parameter
   }
 

@@ -52,7 +52,7 @@ struct EverySpellingTests {
   }
 
   @Test("The commands that read keys say so") func declared() {
-    let known = ["get", "ls", "tree", "find", "grep", "du", "export", "cp", "bigkeys"] + Self.starting
+    let known = ["get", "ls", "tree", "find", "keys", "grep", "du", "export", "cp", "bigkeys"] + Self.starting
     #expect(Set(known).subtracting(Self.readers).sorted() == [])
   }
 
