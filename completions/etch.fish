@@ -495,7 +495,7 @@ complete -c etch -n '__etch_at hashkv' -l timeout -x -d 'how long to wait for an
 complete -c etch -n '__etch_at hashkv' -F
 complete -c etch -n '__etch_at migrate' -l data-dir -r -F -d 'the data directory of a stopped member'
 complete -c etch -n '__etch_at migrate' -l target-version -x -d 'the etcd version to migrate to, such as 3.6; must be 3.5 or later'
-complete -c etch -n '__etch_at migrate' -l force -d 'set the storage version even if etch does not know the target version'
+complete -c etch -n '__etch_at migrate' -l force -d 'set the storage version even if the target version is unknown'
 complete -c etch -n '__etch_at migrate' -l timeout -x -d 'how long to wait for another process to unlock the database (0 waits forever; etcdutl\'s default is 10s)'
 complete -c etch -n '__etch_at alarm disarm' -s y -l yes -d 'do not ask for confirmation'
 complete -c etch -n '__etch_at downgrade enable' -s y -l yes -d 'do not ask for confirmation'

@@ -238,7 +238,7 @@ import Testing
     try await cluster.perform(.resume(others[1]))
     #expect(await refusal(at: others[0]) == "lab heal")
     #expect(try await cluster.status(StatusRequest(), at: others[0]).header.memberID != 0)
-    #expect(await refusal(at: "node-9") == "there are node-1, node-2, node-3")
+    #expect(await refusal(at: "node-9") == "use one of these endpoints: node-1, node-2, node-3")
     await cluster.close()
   }
 }

@@ -8,7 +8,7 @@ extension Command {
   private static let targetVersion = Flag.text(
     "target-version", "the etcd version to migrate to, such as 3.6; must be 3.5 or later")
   private static let isForced = Flag.bool(
-    "force", "set the storage version even if etch does not know the target version")
+    "force", "set the storage version even if the target version is unknown")
 
   package static let migrate = Command(
     "migrate", group: .maintenance, summary: "Migrates a data directory to another etcd version",
