@@ -16,12 +16,13 @@ extension EtcdError {
     self.init(code, message, plainly: plainMessage, cause: "\(error)", remedy: error.remedy)
   }
 
-  init(_ message: String, _ error: LogError) {
+  init(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) {
     switch error {
     case .disk(let error): self.init(message, error)
     case .damaged, .missingSegment:
       self.init(.dataLoss, message, cause: "\(error)", remedy: Remedy.damagedDataDirectory)
     }
+    self.plainMessage = plainMessage
   }
 
   init(_ message: String, _ error: BoltError) {
