@@ -22,6 +22,8 @@ struct FamiliarSpellingTests {
       time ll /a => time ls -l /a
       ls -laR => ls -l -r
       ls -a -- -a => ls -- -a
+      ls -lh /a => ls -l /a
+      du -h => du
       du -sh /a => du /a
       find / -type f -name '*x' => find '*x' /
       find /a -type f => ls -r /a

@@ -60,7 +60,16 @@ struct FamiliarSpellings: Sendable {
   }
 
   private func isValid(_ statement: Statement) -> Bool {
-    !Line(statement, table, settings, variables).isRejectedAtPrompt
+    !Line(statement, table, settings, variables).isRejectedAtPrompt && !Self.asksForReadableSizes(statement)
+  }
+
+  /// In `ls -lh` and `du -h`, the h stands for "human-readable", although the parser would read it as --help.
+  private static func asksForReadableSizes(_ statement: Statement) -> Bool {
+    let words = statement.commandWords
+    guard let name = words.first?.text, name == "ls" || name == "du" else { return false }
+    let arguments = words.dropFirst().map(\.text).prefix { $0 != "--" }
+    if name == "ls", arguments == ["-h"] { return false }
+    return arguments.contains { $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.contains("h") }
   }
 
   /// The possible meanings of the statement's innermost command, best first.

@@ -73,7 +73,7 @@ struct PromptInterpreter: Sendable {
   }
 
   private func correction(of original: Statement, to statement: Statement) -> Correction {
-    var reason = "etch's form of this command would make changes"
+    var reason = "this command has a different form in etch"
     if statement == original.withoutTrailingSemicolon {
       reason = "the trailing semicolon was removed; quote it if it is part of the argument"
     }
@@ -84,7 +84,7 @@ struct PromptInterpreter: Sendable {
   private func showTranslation(_ statement: Statement) {
     guard (try? session.line(statement).command.get())?.command.needsNode == true else { return }
     let style = TerminalStyle(color: session.console.isColored && session.settings.isColored)
-    session.console.writeErrorLine(style.paint("running: \(statement.text)".escapingControls, TerminalStyle.dim))
+    session.console.writeError(style.paint("running: \(statement.text)".escapingControls, TerminalStyle.dim) + "\n")
   }
 
   private var identity: String {
