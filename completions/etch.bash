@@ -36,7 +36,7 @@ _etch() {
   case $first,$second in
     ,)
       if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --echo --check --dry-run --run-let --atomic --batch $everywhere"
-      else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
+      else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
       return ;;
     lease,) _etch_words 'grant revoke timetolive list of keep-alive'; return ;;
     member,) _etch_words 'list add remove update promote replace restart'; return ;;
@@ -81,6 +81,8 @@ _etch() {
     tree,*)
       if [[ $current == -* ]]; then _etch_words "--depth --prefix --recursive --rev $everywhere"; fi ;;
     find,*)
+      if [[ $current == -* ]]; then _etch_words "--ignore-case --prefix --recursive --rev $everywhere"; fi ;;
+    keys,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --recursive --rev $everywhere"; fi ;;
     grep,*)
       if [[ $current == -* ]]; then _etch_words "--ignore-case --keys-only --prefix --recursive --rev $everywhere"; fi ;;
@@ -243,7 +245,7 @@ _etch() {
     version,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     help,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks'; fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks'; fi ;;
     set,*)
       if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index --dry-run --yes $everywhere"; fi ;;
     mk,*)

@@ -46,7 +46,8 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'browse' { '--rev' }
       'ls' { '--recursive --long --prefix --rev' }
       'tree' { '--depth --prefix --recursive --rev' }
-      'find' { '--prefix --recursive --rev' }
+      'find' { '--ignore-case --prefix --recursive --rev' }
+      'keys' { '--prefix --recursive --rev' }
       'grep' { '--ignore-case --keys-only --prefix --recursive --rev' }
       'du' { '--count-only --sort --prefix --recursive --rev' }
       'log' { '--prefix --limit --full --recursive --rev' }
@@ -112,7 +113,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
     }
   } elseif (-not $second) {
     switch -CaseSensitive ($first) {
-      '' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual' }
+      '' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual' }
       'lease' { 'grant revoke timetolive list of keep-alive' }
       'member' { 'list add remove update promote replace restart' }
       'endpoint' { 'health status hashkv' }
@@ -126,7 +127,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'check' { 'perf datascale v2store' }
       'bench' { 'put get watch txn' }
       'completion' { 'bash zsh fish powershell' }
-      'help' { 'get put del txn assert edit cp mv export import browse ls tree find grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks' }
+      'help' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks' }
     }
   }
   "$found".Split(' ') | Where-Object { $_ -and $_.StartsWith($current) } | Select-Object -Unique
