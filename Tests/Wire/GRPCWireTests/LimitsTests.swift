@@ -106,7 +106,7 @@ import Testing
     "A flood of SETTINGS, empty DATA, PRIORITY or unknown frames ends the connection",
     arguments: [
       TestFrame(.settings), TestFrame(.data, stream: 1), TestFrame(.priority, stream: 1, [0, 0, 0, 0, 1]),
-      TestFrame(type: 0xbb, [1]), TestFrame(.window, stream: 3, bigEndian(1)),
+      TestFrame(type: 0xbb, [1]), TestFrame(.reset, stream: 3, bigEndian(8)),
     ])
   func floods(frame: TestFrame) {
     for role in [ConnectionCodec.Role.server, .client] {

@@ -17,22 +17,12 @@ extension ConnectionCodec {
     precondition(role == .client && canOpen)
     let id = nextStream
     nextStream += 2
-    let wanted =
-      switch size {
-      case .usual: limits.streamWindow
-      case .large: limits.wideStreamWindow
-      case .atMost(let bytes): bytes / 2
-      case .unbounded(let window): window
-      }
-    let window = max(min(wanted, limits.wideStreamWindow), limits.streamWindow)
+    let window = permittedWindow(size.initialWindow, for: id)
     let stream = Stream(
       id: id, receiving: .awaitingHeaders, sendWindow: peerSettings.initialWindowSize,
       receiveWindow: ReceiveWindow(capacity: window))
     if case .atMost(let bytes) = size { stream.maxMessageSize = bytes }
-    if case .unbounded = size {
-      stream.deframer.fragmentSize = window / 8
-      stream.receiveWindow = ReceiveWindow(capacity: window, growingTo: limits.wideStreamWindow)
-    }
+    if case .unbounded = size { stream.deframer.fragmentSize = limits.streamWindow / 8 }
     streams[id] = stream
     sendHeaders(requestHeaders(head), on: id, endStream: false)
     if window > limits.streamWindow { output.writeWindowUpdate(id, increment: window - limits.streamWindow) }

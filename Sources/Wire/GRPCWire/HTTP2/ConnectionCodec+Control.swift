@@ -117,8 +117,10 @@ extension ConnectionCodec {
       return sendBlocked()
     }
     guard !isIdle(id) else { throw HTTP2Error(.protocolError, "WINDOW_UPDATE on stream \(id), which was never opened") }
-    // The peer may still send updates for streams that have just closed.
-    guard let stream = streams[id] else { return try countIdleFrame(now: now) }
+    guard let stream = streams[id] else {
+      if limits.lateWindowUpdates.take(now: now) { return }
+      throw HTTP2Error(.enhanceYourCalm, "too many WINDOW_UPDATEs for closed streams")
+    }
     guard increment > 0 else { return try failStream(id, StreamError(.protocolError, "WINDOW_UPDATE by 0"), now: now) }
     guard let wider = FlowControl.widened(stream.sendWindow, by: increment) else {
       return try failStream(id, StreamError(.flowControlError, "the stream's window overflows"), now: now)

@@ -237,7 +237,7 @@ extension ConnectionCodec {
     } catch {
       return try failStream(id, error, now: now)
     }
-    stream.receiveWindow.grow(afterReceiving: header.length, at: now)
+    if role == .client { stream.arrivalRate.record(header.length, at: now, window: stream.receiveWindow.capacity) }
     if !stream.isGRPC {
       if content.readableBytes > 0 { events.append(.body(id, content)) }
     } else if !receiveMessages(stream, content) {
@@ -245,8 +245,8 @@ extension ConnectionCodec {
     }
     if endStream {
       receiveDataEnd(id, isInsideMessage: stream.deframer.isInsideMessage)
-    } else if let increment = stream.receiveWindow.grant() {
-      output.writeWindowUpdate(id, increment: increment)
+    } else {
+      updateWindow(of: stream)
     }
   }
 
@@ -320,9 +320,6 @@ extension ConnectionCodec {
     guard let stream = streams[id] else { return }
     stream.receiveWindow.consume(MessageDeframer.prefixSize + size)
     heldBytes -= MessageDeframer.prefixSize + size
-    guard case .messages = stream.receiving, let increment = stream.receiveWindow.grant() else {
-      return
-    }
-    output.writeWindowUpdate(id, increment: increment)
+    if case .messages = stream.receiving { updateWindow(of: stream) }
   }
 }

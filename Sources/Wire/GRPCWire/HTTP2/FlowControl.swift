@@ -17,30 +17,20 @@ enum FlowControl {
 /// An incomplete message doesn't count as unconsumed, since a message larger than the window must be able to arrive. So
 /// a stream holds at most `capacity` and one message of the maximum size.
 struct ReceiveWindow: Equatable {
-  private(set) var capacity: Int
+  var capacity: Int
   private(set) var available: Int
   private(set) var unconsumed = 0
-  private let maxCapacity: Int
-  /// The bytes that have come since `roundStart`.
-  private var roundBytes = 0
-  private var roundStart: UInt64 = 0
 
-  /// In nanoseconds. After the window has doubled, other calls wait at most twice as long behind it.
-  private static let fastRound: UInt64 = 500_000_000
+  /// Bytes that wait to be granted can't be in flight, so a large window must not wait for half of its capacity.
+  private static var maxStep: Int { 1 << 20 }
 
-  init(capacity: Int, growingTo maxCapacity: Int = 0) {
-    (self.capacity, available, self.maxCapacity) = (capacity, capacity, maxCapacity)
+  init(capacity: Int) {
+    self.capacity = capacity
+    available = capacity
   }
 
-  /// Doubles the capacity whenever the link has quickly carried that much.
-  mutating func grow(afterReceiving count: Int, at now: UInt64) {
-    guard capacity < maxCapacity else { return }
-    if roundBytes == 0 { roundStart = now }
-    roundBytes += count
-    guard roundBytes >= capacity else { return }
-    if now <= roundStart + Self.fastRound { capacity = min(2 * capacity, maxCapacity) }
-    roundBytes = 0
-  }
+  /// The bytes that may have to be buffered. This exceeds a reduced capacity, because a grant can't be taken back.
+  var committed: Int { max(capacity, unconsumed + available) }
 
   /// Returns false if the peer exceeds the window.
   mutating func receive(_ count: Int) -> Bool {
@@ -56,11 +46,29 @@ struct ReceiveWindow: Equatable {
     unconsumed -= count
   }
 
-  /// The increment to send in a WINDOW_UPDATE now, which is then counted as sent; nil if it is below half the capacity.
+  /// The increment to send in a WINDOW_UPDATE now, which is then counted as sent; nil if it is still too small.
   mutating func grant() -> Int? {
     let increment = capacity - unconsumed - available
-    guard increment >= capacity / 2 else { return nil }
+    guard increment >= min(capacity / 2, Self.maxStep) else { return nil }
     available += increment
     return increment
+  }
+}
+
+/// Measures how fast a stream's data arrives, once for each full window.
+struct ArrivalRate {
+  /// The latest measurement, until it has been used to resize the window.
+  var bytesPerSecond: Int?
+  private var byteCount = 0
+  private var start: UInt64 = 0
+
+  /// `now` is in nanoseconds on a monotonic clock.
+  mutating func record(_ count: Int, at now: UInt64, window: Int) {
+    if byteCount == 0 { start = now }
+    byteCount += count
+    guard byteCount >= window else { return }
+    let nanoseconds = now > start ? Int(now - start) : 1
+    bytesPerSecond = byteCount * 1_000_000_000 / nanoseconds
+    byteCount = 0
   }
 }

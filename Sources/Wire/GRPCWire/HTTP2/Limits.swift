@@ -11,13 +11,13 @@ struct Limits {
   /// limit, because the compression state is lost.
   var maxHeaderListSize = 65_536
   var maxContinuations = 32
-  /// Receive windows in bytes. They limit the data in flight, and a stream's also limits what a slow consumer can
+  /// A stream's initial and smallest receive window in bytes. It limits the data in flight, and what a slow consumer can
   /// accumulate.
   var streamWindow = 1 << 20
-  /// A stream's window for a response that is expected to be large (client role). No more than a window can come in a round
-  /// trip. It isn't the default, since other calls on a slow link wait behind all that is in flight.
-  var wideStreamWindow = 1 << 23
-  var connectionWindow = 1 << 23
+  /// The bytes that the windows larger than `streamWindow` may have in total (client role).
+  var windowBudget = 32 << 20
+  /// Limits only the data in flight, and costs no memory.
+  var connectionWindow = 32 << 20
   /// The maximum size of incomplete or unconsumed messages on all streams. A call that exceeds this is ended (server role).
   var maxHeld = 128 << 20
   /// Bytes waiting for a stream's send window, above which the producer must wait.
@@ -30,6 +30,9 @@ struct Limits {
   /// High, because Go's gRPC sends a PING for nearly every call. A flood of PINGs could only accumulate responses,
   /// which is prevented by not reading from a peer that doesn't read.
   var pings = TokenBucket(burst: 100_000, perSecond: 50_000)
+  /// WINDOW_UPDATEs for closed streams. High, because a client sends them while it reads a response that has already
+  /// been sent in full. Go's gRPC does so for responses as small as 16 KiB.
+  var lateWindowUpdates = TokenBucket(burst: 100_000, perSecond: 50_000)
   /// An additional limit for a server's clients, in nanoseconds.
   var minPingInterval: UInt64?
   /// Frames that cause work without content: empty DATA, PRIORITY, unknown types, frames for closed streams.

@@ -22,6 +22,7 @@ final class Stream {
   var receiving: Receiving
   var sendWindow: Int
   var receiveWindow: ReceiveWindow
+  var arrivalRate = ArrivalRate()
   /// The bytes that are missing from a request's `content-length`; nil if it has none.
   var missingContent: Int?
   var deframer = MessageDeframer()

@@ -1,0 +1,38 @@
+import NIOCore
+
+/// Sizes the streams' receive windows.
+///
+/// At most one window of data can arrive in a round trip, so a distant server needs a large window. On a slow link,
+/// however, other calls wait behind everything that is in flight. A client therefore sets each stream's window to the
+/// amount of data that the stream receives in one second, within a memory budget.
+///
+/// A server's windows have a fixed size, because requests are small and clients are many.
+extension ConnectionCodec {
+  /// A short burst can arrive much faster than the link's sustained rate.
+  private static var maxGrowthFactor: Int { 4 }
+
+  /// Lets the peer send more, if the consumer has made enough room.
+  mutating func updateWindow(of stream: Stream) {
+    if let rate = stream.arrivalRate.bytesPerSecond { resizeWindow(of: stream, toward: rate) }
+    if let increment = stream.receiveWindow.grant() { output.writeWindowUpdate(stream.id, increment: increment) }
+  }
+
+  private func resizeWindow(of stream: Stream, toward wanted: Int) {
+    let window = stream.receiveWindow
+    // While the consumer is the bottleneck, a larger window would only use more memory.
+    if wanted > window.capacity, window.unconsumed > window.capacity / 2 { return }
+    stream.arrivalRate.bytesPerSecond = nil
+    stream.receiveWindow.capacity = permittedWindow(min(wanted, Self.maxGrowthFactor * window.capacity), for: stream.id)
+  }
+
+  /// Limits a window to half of the budget that the other streams leave. A watch keeps its window while it is idle, so
+  /// no stream may take everything.
+  func permittedWindow(_ wanted: Int, for id: UInt32) -> Int {
+    guard wanted > limits.streamWindow else { return limits.streamWindow }
+    var remaining = limits.windowBudget
+    for other in streams.values where other.id != id && other.receiveWindow.committed > limits.streamWindow {
+      remaining -= other.receiveWindow.committed
+    }
+    return max(limits.streamWindow, min(wanted, remaining / 2))
+  }
+}
