@@ -7,9 +7,10 @@ import EtcdAPI
 /// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends. A page with far
 /// larger values than expected is refused by its length, and asked for again, to be taken in parts as it arrives.
 ///
-/// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest, or
-/// else several pages are requested at once. If any of this fails, the scan continues after its last key with one small
-/// page at a time. So only that way has to deal with errors.
+/// Once a link has proved fast, the scan no longer waits a round trip for each page: the server streams the rest. If it
+/// can't, small values are read with several requests at once, and large values in bulk pages, which are taken in parts.
+/// If any of this fails, the scan continues after its last key with one small page at a time. So only that way has to
+/// deal with errors.
 ///
 /// If the revision is compacted meanwhile, a later one takes its place, provided that the unread keys are the same
 /// there.
@@ -29,6 +30,8 @@ package struct KeyScan {
     var trialBytes = 1 << 20
     /// A page of this size is accepted, whatever was expected.
     var bytesInAnyPage = 2 << 20
+    /// The server holds a bulk page in memory. Here, flow control limits how much of it is buffered.
+    var bytesInBulkPage = 32 << 20
 
     /// Fewer than fit into a page, since a guess is rarely exact.
     var keysInRange: Int { keysInPage * 4 / 5 }
@@ -42,13 +45,20 @@ package struct KeyScan {
     case singlePages
   }
 
+  /// A page that is too large to be taken whole, and how much of it has arrived.
+  private struct LargePage {
+    let stream: PageStream
+    var firstKey: Data?
+    var keyCount = 0
+    var size = 0
+  }
+
   var limits = Limits()
   private let etcd: any Etcd
   private var mode = Mode.trial(bytes: 0, time: .zero)
   private var ranges: PageRanges
   private var isStreamComplete = false
-  /// A page that was too large to be taken whole, and how much of it has come.
-  private var largePage: (stream: PageStream, keyCount: Int, size: Int)?
+  private var largePage: LargePage?
   /// The rest of the last page, if the caller takes less at a time.
   private var pending: ArraySlice<KeyValue> = []
   private var request = RangeRequest()
@@ -125,7 +135,11 @@ package struct KeyScan {
 
   private mutating func nextPage() async throws(EtcdError) -> [KeyValue] {
     request.range = ranges.next
-    let page = if let early = takeEarlyPage() { await answer(of: early) } else { try await read() }
+    let early = takeEarlyPage()
+    if early == nil, let keysInBulkPage, await openLargePage(limit: keysInBulkPage, window: limits.bytesAtOnce) {
+      return []
+    }
+    let page = if let early { await answer(of: early) } else { try await read() }
     guard let (response, time) = page else { return [] }
     let size = Self.size(of: response)
     if header == nil {
@@ -147,7 +161,10 @@ package struct KeyScan {
   }
 
   /// The number of keys that the range of a page should have.
-  private var reach: Int { min(max(1024, Pace.bounds.upperBound / bytesPerKey), limits.keysInRange) }
+  private var reach: Int {
+    let fitting = keysInBulkPage.map { $0 * 4 / 5 } ?? Pace.bounds.upperBound / bytesPerKey
+    return min(max(1024, fitting), limits.keysInRange)
+  }
 
   private static func size(of response: RangeResponse) -> Int {
     response.kvs.reduce(1) { $0 + $1.key.count + $1.value.count + 32 }
@@ -207,10 +224,16 @@ package struct KeyScan {
 
   /// Returns false if smaller pages have to do.
   private mutating func openLargePage() async -> Bool {
+    await openLargePage(limit: Int(request.limit), window: 2 * pace.bytes)
+  }
+
+  private mutating func openLargePage(limit: Int, window: Int) async -> Bool {
     if case .singlePages = mode { return false }
     // The count and the revision must be known with the first keys, but come with the last part.
     guard header != nil, request.revision != 0, let reader = etcd.remoteReader else { return false }
-    largePage = await PageStream(request, window: 2 * pace.bytes, from: reader).map { ($0, 0, 0) }
+    var request = request
+    request.limit = Int64(limit)
+    largePage = await PageStream(request, window: window, from: reader).map { LargePage(stream: $0) }
     if largePage == nil { fallBackToSinglePages() }
     return largePage != nil
   }
@@ -220,14 +243,18 @@ package struct KeyScan {
       fallBackToSinglePages()
       return []
     }
+    page.firstKey = page.firstKey ?? part.kvs.first?.key
     page.keyCount += part.kvs.count
     page.size += Self.size(of: part)
     if !part.kvs.isEmpty || !part.more { ranges.move(past: part, reach: reach) }
-    if part.hasHeader {
-      bytesPerKey = page.size / max(1, page.keyCount)
-      request.limit = min(request.limit, Int64(max(1, pace.bytes / bytesPerKey)))
-    } else {
+    if !part.hasHeader {
       largePage = page
+    } else if let firstKey = page.firstKey {
+      bytesPerKey = page.size / page.keyCount
+      request.limit = min(request.limit, Int64(max(1, pace.bytes / bytesPerKey)))
+      if part.more {
+        ranges.narrow(afterPageFrom: [UInt8](firstKey), keyCount: page.keyCount, of: Int(part.count), reach: reach)
+      }
     }
     return part.kvs
   }
@@ -254,8 +281,14 @@ package struct KeyScan {
     return part.kvs
   }
 
+  /// Nil unless the values are so large that a bulk page carries more in a round trip than several ordinary pages.
+  private var keysInBulkPage: Int? {
+    guard case .severalPages = mode, limits.keysInPage * bytesPerKey >= limits.bytesInBulkPage / 2 else { return nil }
+    return max(1, min(limits.bytesInBulkPage / bytesPerKey, limits.keysInPage))
+  }
+
   private mutating func requestEarlyPages() {
-    guard case .severalPages(let pages) = mode else { return }
+    guard case .severalPages(let pages) = mode, keysInBulkPage == nil else { return }
     let fitting = limits.bytesAtOnce / max(1, Int(request.limit) * bytesPerKey)
     mode = .severalPages(
       ranges.upcoming(min(fitting, limits.pagesAtOnce)).map { [request, etcd, pageBytesMax] range in

@@ -71,10 +71,17 @@ struct PageRanges {
     guess?.keyCount += response.kvs.count
     guard response.more else { return passEnd(reach: reach) }
     start = Data(last + [0])
-    guard first.lexicographicallyPrecedes(last), Int(response.count) - response.kvs.count > 2 * reach else { return }
+    narrow(afterPageFrom: first, keyCount: response.kvs.count, of: Int(response.count), reach: reach)
+  }
+
+  /// Guesses a closer end if the range has far more keys than `reach`. For a page that arrives in parts, call this after
+  /// the last part, which has the range's `total`.
+  mutating func narrow(afterPageFrom first: [UInt8], keyCount: Int, of total: Int, reach: Int) {
+    guard first.lexicographicallyPrecedes(lastKey), total - keyCount > 2 * reach else { return }
     trend = nil
-    let span = alphabets[fork].count { $0 <= last[fork] && (fork == first.count || $0 > first[fork]) }
-    let closer = makeGuess(afterLastKeyAt: fork, step: span * reach / response.kvs.count)
+    let fork = Self.sharedLength(first, lastKey)
+    let span = alphabets[fork].count { $0 <= lastKey[fork] && (fork == first.count || $0 > first[fork]) }
+    let closer = makeGuess(afterLastKeyAt: fork, step: span * reach / keyCount)
     if let closer, next.contains(closer.end) { guess = closer }
   }
 

@@ -11,6 +11,7 @@ final class FarEtcd: EtcdWrapper, RemoteReader {
 
   struct Counts {
     var ranges = 0
+    var readsInParts = 0
     var parts = 0
     var refusals = 0
     var underWay = 0
@@ -56,6 +57,7 @@ final class FarEtcd: EtcdWrapper, RemoteReader {
     of request: RangeRequest, isStreamed: Bool, window: Int
   ) async throws(EtcdError) -> ResponseStream<RangeResponse> {
     if isStreamed, stream == .unknown { throw EtcdError(.unimplemented, "unknown method RangeStream") }
+    state.withLock { $0.readsInParts += 1 }
     let rest = Mutex<RangeResponse?>(try await base.range(request))
     return ResponseStream { [self] () async throws(EtcdError) -> RangeResponse? in
       guard var answer = rest.withLock({ $0.take() }) else { return nil }

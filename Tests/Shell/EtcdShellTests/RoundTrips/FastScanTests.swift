@@ -62,6 +62,7 @@ struct FastScanTests {
         }
       }
       var scan = Self.scan(range, on: etcd, keysOnly: keysOnly, keysInPage: .random(in: 32...50, using: &random))
+      if Bool.random(using: &random) { scan.limits.bytesInBulkPage = 3000 }
       let found = try await Self.rest(of: &scan)
       let whole = try await node.range(RangeRequest(range, at: scan.revision) { $0.keysOnly = keysOnly })
       let isSame = found == whole.kvs
@@ -87,6 +88,21 @@ struct FastScanTests {
     #expect(try await Self.rest(of: &scan).map(\.key) == pairs.map(\.key))
     #expect(etcd.counts.refusals == 3)
     #expect(etcd.counts.ranges < 70, "for 40 pages")
+  }
+
+  @Test("reads large values in a few bulk pages if the server can't stream")
+  func bulkPages() async throws {
+    let value = Data(count: 100_000)
+    let pairs = Self.numbered.map { KeyValue($0.key, value) }
+    let etcd = FarEtcd(try await EtcdNode.boot(with: pairs)) { request, _ in
+      #expect(Int((request as! RangeRequest).limit) * value.count <= 32 << 20)
+    }
+    var scan = KeyScan(.all, on: etcd, firstLimit: 8)
+    scan.limits = KeyScan.Limits(bytesPerSecond: 0, trialBytes: 1)
+    var keys: [Data] = []
+    while let page = try await scan.next() { keys += page.map(\.key) }
+    #expect(keys == pairs.map(\.key))
+    #expect(etcd.counts.ranges == 2 && etcd.counts.readsInParts == 3)
   }
 
   @Test("returns no more bytes at a time than its caller takes, but at least a key")
