@@ -70,6 +70,8 @@ extension ConnectionFailure {
       self.init(failure, of: proxy)
     case .refused:
       self.init(cause: "connection refused: no server is listening there", remedy: Remedy.start, kind: .refused)
+    case .unreachable(let failure as SSHFailure):
+      self.init(failure, through: tls.tunnel?.destination ?? "")
     case .unreachable(let error):
       self.init(cause: "the connection failed: \(error)", remedy: Remedy.reach)
     case .nameNotResolved(let host, _):

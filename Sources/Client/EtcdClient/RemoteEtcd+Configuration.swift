@@ -28,6 +28,8 @@ extension RemoteEtcd {
     public var waitsForFirstServer = false
     /// Lets the client fail over to other members of the cluster.
     package var roster: MemberRoster?
+    /// Carries every connection, so that addresses mean what they mean on the SSH host.
+    package var tunnel: SSHTunnel?
 
     public init(endpoints: [String] = ["127.0.0.1:2379"]) { self.endpoints = endpoints }
   }

@@ -10,8 +10,10 @@ extension RemoteEtcd: MetricsSource {
       return try await MetricsRequest(dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout).answer()
     } catch let error as EtcdError {
       throw error
-    } catch GRPCConnectionError.proxy(let proxy, let failure) {
-      throw ConnectionFailure.combined([(endpoint, ConnectionFailure(failure, of: proxy))])
+    } catch let error as GRPCConnectionError {
+      throw ConnectionFailure.combined([(endpoint, ConnectionFailure(error, endpoint, dialer.tls))])
+    } catch let error as SSHFailure {
+      throw ConnectionFailure.combined([(endpoint, ConnectionFailure(.unreachable(error), endpoint, dialer.tls))])
     } catch {
       let cause = (error as? IOError)?.plainReason ?? "\(error)"
       throw EtcdError(.unavailable, "cannot read the metrics of \(endpoint.text)", cause: cause)

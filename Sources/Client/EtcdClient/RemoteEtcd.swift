@@ -52,7 +52,7 @@ public final class RemoteEtcd: Etcd {
         .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
         run: [.system("ulimit -n 1024")])
     }
-    let tls = try TLSSetup(configuration.tls, for: parsed)
+    let tls = try TLSSetup(configuration.tls, for: parsed, through: configuration.tunnel)
     let dialer = Dialer(
       loop: Self.loop, executor: Self.executor, timeout: configuration.dialTimeout,
       keepAlive: GRPCKeepAlive(
@@ -80,7 +80,7 @@ public final class RemoteEtcd: Etcd {
   public var preferredExecutor: any TaskExecutor { Self.executor }
 
   /// All clients of the process share a thread that is never stopped, because tasks on it may outlive them.
-  private static let loop: any EventLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+  static let loop: any EventLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
   private static let executor = EventLoopTaskExecutor(loop)
 
   /// How long a unary call of the current task may take.

@@ -26,11 +26,13 @@ final class TLSSetup: Sendable {
   }
 
   let options: RemoteEtcd.TLS?
+  let tunnel: SSHTunnel?
   private let proxyRules = ProxyRules()
   private let state = Mutex(State())
 
   /// - Throws: if a file can't be read or used.
-  init(_ options: RemoteEtcd.TLS?, for endpoints: [Endpoint]) throws(EtcdError) {
+  init(_ options: RemoteEtcd.TLS?, for endpoints: [Endpoint], through tunnel: SSHTunnel?) throws(EtcdError) {
+    self.tunnel = tunnel
     self.options = options
     if options != nil || endpoints.contains(where: { $0.security == .tls }) { _ = try current() }
   }
@@ -116,7 +118,8 @@ final class TLSSetup: Sendable {
   private func plainTarget(for endpoint: Endpoint) throws(EtcdError) -> GRPCTarget {
     let hostname = serverName.flatMap { NetworkAddress.isIP($0) ? nil : $0 }
     var target = GRPCTarget(endpoint.address, authority: hostname ?? endpoint.authority)
-    target.proxy = try proxyRules.proxy(for: endpoint.address)
+    target.tunnel = tunnel
+    if tunnel == nil { target.proxy = try proxyRules.proxy(for: endpoint.address) }
     return target
   }
 

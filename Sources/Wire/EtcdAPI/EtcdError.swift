@@ -18,6 +18,8 @@ public struct EtcdError: Error, Sendable, Equatable {
     case refused
     /// The host or a proxy can't be reached, or the connection broke.
     case network
+    /// The SSH tunnel is down or may not be used, so nothing is known about the server.
+    case tunnel
     /// The server has accepted the connection, but has sent nothing.
     case handshakeTimeout
     /// The server can't load its own certificate.
@@ -36,7 +38,7 @@ public struct EtcdError: Error, Sendable, Equatable {
     /// True if the server may be serving other clients normally.
     public var serverMayBeRunning: Bool {
       switch self {
-      case .certificate, .protocolMismatch, .unresponsive, .unverified, .otherCluster: true
+      case .certificate, .protocolMismatch, .unresponsive, .unverified, .otherCluster, .tunnel: true
       case .refused, .network, .handshakeTimeout, .serverCertificateMissing: false
       }
     }

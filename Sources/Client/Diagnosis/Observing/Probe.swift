@@ -52,7 +52,9 @@ package struct Probe: Sendable {
   var mayRespondLater: Bool { failure?.isFrozenServer == true }
 
   /// True if a server listens at this address, but this client can't or won't talk to it.
-  var isInaccessible: Bool { [.certificate, .protocolMismatch, .unverified].contains(failure?.connectionProblem) }
+  var isInaccessible: Bool {
+    [.certificate, .protocolMismatch, .unverified, .tunnel].contains(failure?.connectionProblem)
+  }
 
   // Recent releases show their status only to root, but their metrics to everyone.
 

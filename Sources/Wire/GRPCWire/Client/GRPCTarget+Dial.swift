@@ -3,10 +3,11 @@ import NIOPosix
 import Platform
 
 extension GRPCTarget {
-  /// Opens a connection to the server, or a tunnel through the proxy. It has no TLS yet.
+  /// Opens a connection to the server: directly, or through the tunnel or proxy. It has no TLS yet.
   ///
   /// - Parameter timeout: for the connection, and again for the proxy's response.
   public func dial(on loop: any EventLoop, timeout: Duration) -> EventLoopFuture<any Channel> {
+    if let tunnel { return tunnel.connect(to: address, on: loop, timeout: timeout) }
     let connected = ClientBootstrap(group: loop)
       .connectTimeout(TimeAmount(timeout))
       .resolver(resolver)

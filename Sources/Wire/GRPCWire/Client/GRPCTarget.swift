@@ -13,6 +13,8 @@ public struct GRPCTarget: Sendable {
   public var serverHostname: String?
   /// Nil for a direct connection.
   public var proxy: HTTPProxy?
+  /// Opens the connection if it is set. The proxy is not used then.
+  public var tunnel: (any Tunnel)?
   public var userAgent: String
   /// Looks up the addresses of a host name; nil for the system's resolver.
   var resolver: (any Resolver & Sendable)?
@@ -49,7 +51,7 @@ public struct GRPCKeepAlive: Sendable, Equatable {
 public enum GRPCConnectionError: Error, Sendable {
   /// No server listens at the address.
   case refused
-  /// Another system error, such as a missing route or socket file.
+  /// Another system error, such as a missing route or socket file, or the error of a ``Tunnel``.
   case unreachable(any Error)
   case nameNotResolved(host: String, any Error)
   /// There was no connection, or no HTTP/2 on it, within the time limit.

@@ -1,0 +1,159 @@
+import CPlatform
+import Platform
+
+/// The processes of one `ssh`, in a session with a pseudo-terminal of its own.
+///
+/// So Ctrl-C at the user's terminal reaches neither ssh nor its helpers for jump hosts. And however etch ends, even by
+/// SIGKILL, the system hangs up the pseudo-terminal, at which the session's leader cleans up.
+struct SSHSession {
+  struct Output {
+    var exitStatus: Int?
+    /// What ssh has written to its terminal.
+    var questions: [UInt8]
+    /// What ssh has written to standard error.
+    var messages: [UInt8]
+  }
+
+  private final class PseudoTerminal {
+    private(set) var master: Int32 = -1
+    /// Kept open, because `poll` would otherwise report a hangup until the session has opened it.
+    private var slave: Int32 = -1
+    private(set) var path = ""
+
+    init() throws(SSHFailure) {
+      var name = [CChar](repeating: 0, count: Int(PATH_MAX))
+      guard openpty(&master, &slave, &name, nil, nil) == 0 else { throw .notStarted(reason: SystemCalls.errorText()) }
+      for end in [master, slave] { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+      _ = fcntl(master, F_SETFL, O_NONBLOCK)
+      path = name.withUnsafeBufferPointer { String(cString: $0.baseAddress!) }
+    }
+
+    deinit {
+      close(master)
+      close(slave)
+    }
+  }
+
+  /// The leader. The first terminal that it opens becomes the session's. It prints ssh's exit status.
+  private static let script = """
+    directory=$1
+    finish() { trap '' HUP TERM PIPE; kill 0; kill -CONT 0; command -p rm -rf "$directory"; wait; exit; }
+    trap finish HUP TERM PIPE EXIT
+    exec <>"$2" 2>"$3"
+    shift 3
+    "$@" >/dev/null &
+    wait $!
+    echo $?
+    """
+
+  /// These override the user's configuration, which may be meant for interactive logins.
+  private static let options = [
+    "ControlMaster=yes", "ControlPersist=no", "ClearAllForwardings=yes", "ForwardAgent=no", "ForwardX11=no",
+    "PermitLocalCommand=no", "RemoteCommand=none", "RequestTTY=no", "ServerAliveInterval=5",
+  ]
+
+  let leader: pid_t
+  let socketPath: String
+  private let directory: String
+  private let terminal: PseudoTerminal
+  /// Only if standard error is a terminal does ssh ask there for a security key to be touched.
+  private let errors: PseudoTerminal
+  private let statusPipe: Int32
+
+  init(to destination: String) throws(SSHFailure) {
+    terminal = try PseudoTerminal()
+    errors = try PseudoTerminal()
+    directory = try Self.makePrivateDirectory()
+    socketPath = directory + "/control"
+    let ssh = ["ssh", "-N", "-S", socketPath] + Self.options.map { "-o\($0)" } + ["--", destination]
+    let words = ["/bin/sh", "-c", Self.script, "etch", directory, terminal.path, errors.path] + ssh
+    do {
+      (leader, statusPipe) = try Self.startSession(words)
+    } catch {
+      rmdir(directory)
+      throw error
+    }
+  }
+
+  /// - Parameter limit: -1 for no limit.
+  func read(waitingMilliseconds limit: Int32) -> Output {
+    var sources = [statusPipe, terminal.master, errors.master].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+    _ = poll(&sources, nfds_t(sources.count), limit)
+    // The status is read first, so that all of ssh's messages come with it. There is none if the leader was killed.
+    let status = SystemCalls.read(from: statusPipe).map { Int(SSHFailure.text($0)) ?? 255 }
+    return Output(
+      exitStatus: status, questions: SystemCalls.read(from: terminal.master) ?? [],
+      messages: SystemCalls.read(from: errors.master) ?? [])
+  }
+
+  func type(_ keys: [UInt8]) { SystemCalls.write(keys, to: terminal.master, waits: false) }
+
+  func waitForEnd() {
+    while read(waitingMilliseconds: -1).exitStatus == nil {}
+  }
+
+  /// Stops all processes of the session. Must be called exactly once.
+  func end() {
+    kill(-leader, SIGTERM)
+    while waitpid(leader, nil, 0) < 0, errno == EINTR {}
+    close(statusPipe)
+    unlink(socketPath)
+    rmdir(directory)
+  }
+
+  private static func makePrivateDirectory() throws(SSHFailure) -> String {
+    var parent = getenv("TMPDIR").map { String(cString: $0) } ?? ""
+    // A socket's path has at most 104 bytes, of which ssh needs 17. ssh also expands % and $ in it.
+    if !parent.hasPrefix("/") || parent.utf8.count > 60 || parent.contains(where: "%$".contains) { parent = "/tmp" }
+    var template = "\(parent)/etch-ssh-XXXXXX".utf8CString
+    let path = template.withUnsafeMutableBufferPointer { mkdtemp($0.baseAddress!).map { String(cString: $0) } }
+    guard let path else { throw .notStarted(reason: "\(parent): \(SystemCalls.errorText())") }
+    return path
+  }
+
+  /// - Returns: the new session's leader, and a non-blocking pipe from its standard output.
+  private static func startSession(_ words: [String]) throws(SSHFailure) -> (leader: pid_t, output: Int32) {
+    var ends: [Int32] = [-1, -1]
+    guard pipe(&ends) == 0 else { throw .notStarted(reason: SystemCalls.errorText()) }
+    for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+    _ = fcntl(ends[0], F_SETFL, O_NONBLOCK)
+    var arguments = words.map { strdup($0) } + [nil]
+    #if canImport(Darwin)
+      var attributes: posix_spawnattr_t?
+      var actions: posix_spawn_file_actions_t?
+    #else
+      var attributes = posix_spawnattr_t()
+      var actions = posix_spawn_file_actions_t()
+    #endif
+    posix_spawnattr_init(&attributes)
+    posix_spawn_file_actions_init(&actions)
+    defer {
+      posix_spawnattr_destroy(&attributes)
+      posix_spawn_file_actions_destroy(&actions)
+      for pointer in arguments { free(pointer) }
+      close(ends[1])
+    }
+    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO)
+    #if canImport(Darwin)
+      let flags = POSIX_SPAWN_SETSID | POSIX_SPAWN_CLOEXEC_DEFAULT
+    #else
+      // POSIX_SPAWN_SETSID, which glibc defines only with _GNU_SOURCE.
+      let flags: Int32 = 0x80
+      posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1)
+    #endif
+    var signals = sigset_t()
+    sigemptyset(&signals)
+    posix_spawnattr_setsigmask(&attributes, &signals)
+    // A shell can't trap a signal that it has inherited as ignored, as under nohup.
+    for number in [SIGHUP, SIGTERM, SIGPIPE] { sigaddset(&signals, number) }
+    posix_spawnattr_setsigdefault(&attributes, &signals)
+    posix_spawnattr_setflags(&attributes, Int16(flags | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
+    var leader: pid_t = 0
+    let code = posix_spawn(&leader, words[0], &actions, &attributes, &arguments, environ)
+    guard code == 0 else {
+      close(ends[0])
+      throw .notStarted(reason: SystemCalls.errorText(code))
+    }
+    return (leader, ends[0])
+  }
+}

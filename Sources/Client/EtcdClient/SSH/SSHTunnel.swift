@@ -1,0 +1,136 @@
+import EtcdAPI
+import GRPCWire
+import NIOCore
+import NIOPosix
+import Platform
+import Synchronization
+
+/// Carries any number of connections over one login of the system's `ssh`.
+///
+/// If ssh has ended, the next connection starts it again. ssh is stopped when the tunnel is released.
+package final class SSHTunnel: Tunnel, Equatable {
+  private struct Reference {
+    weak var tunnel: SSHTunnel?
+  }
+
+  private struct State {
+    var process: SSHProcess?
+    /// The time between a failed login and the next. It grows, because servers ban clients that fail often.
+    var retryDelay = Duration.zero
+  }
+
+  private static let tunnels = Mutex<[String: Reference]>([:])
+  private static let longestRetryDelay = Duration.seconds(30)
+
+  /// `[USER@]HOST` or `ssh://[USER@]HOST[:PORT]`.
+  package let destination: String
+  private let state = Mutex(State())
+
+  private init(destination: String) { self.destination = destination }
+
+  deinit { state.withLock { $0.process }?.stop() }
+
+  /// Returns the tunnel that all users of this destination share. It makes no connection.
+  package static func to(_ destination: String) throws(EtcdError) -> SSHTunnel {
+    try validate(destination)
+    return tunnels.withLock { tunnels in
+      let tunnel = tunnels[destination]?.tunnel ?? SSHTunnel(destination: destination)
+      tunnels[destination] = Reference(tunnel: tunnel)
+      return tunnel
+    }
+  }
+
+  package static func == (first: SSHTunnel, second: SSHTunnel) -> Bool { first === second }
+
+  /// ssh inserts the user and host into the shell commands of its configuration, such as ProxyCommand.
+  private static func validate(_ destination: String) throws(EtcdError) {
+    let scheme = "ssh://"
+    let message = "'\(destination)' is not a valid SSH destination"
+    let parts = destination.trimmingPrefix(scheme).split(separator: "@", omittingEmptySubsequences: false)
+    let isValid = parts.allSatisfy { part in
+      !part.isEmpty && !part.hasPrefix("-") && part.allSatisfy { $0.isLetter || $0.isNumber || "._-+:[]%".contains($0) }
+    }
+    guard isValid, let host = parts.last else {
+      throw EtcdError(
+        .invalidArgument, message,
+        remedy: "use HOST, USER@HOST or ssh://USER@HOST:PORT, and put other options in ~/.ssh/config")
+    }
+    if !destination.hasPrefix(scheme), host.count(where: { $0 == ":" }) == 1 {
+      throw EtcdError(
+        .invalidArgument, message, cause: "ssh accepts a port only in a URL",
+        remedy: "use \(scheme)\(destination) if this is the SSH port, or --endpoints if it is etcd's")
+    }
+  }
+
+  /// Logs in unless ssh is connected. Only this login can ask questions, so nothing else may be reading the terminal.
+  package func logIn() async throws(EtcdError) {
+    let process = process(isInteractive: true)
+    do {
+      _ = try await process.controlSocket.getUnlessCancelled()
+    } catch {
+      // Waits until the terminal has been restored.
+      if !process.isConnected { process.stop() }
+      _ = try? await process.controlSocket.get()
+      throw explain(error, as: "cannot connect to \(destination) with ssh")
+    }
+  }
+
+  package func connect(
+    to address: NetworkAddress, on loop: any EventLoop, timeout: Duration
+  ) -> EventLoopFuture<any Channel> {
+    openChannel(for: .connection(address), on: loop, timeout: timeout)
+  }
+
+  /// - Parameter timeout: for the login, which continues regardless, and again for the channel.
+  func openChannel(
+    for purpose: SSHChannelHandler.Purpose, on loop: any EventLoop, timeout: Duration
+  ) -> EventLoopFuture<any Channel> {
+    let process = process(isInteractive: false)
+    let loggedIn = process.controlSocket.hop(to: loop).failing(after: timeout, with: SSHFailure.loginTimedOut)
+    return loggedIn.flatMap { path in
+      let opened = loop.makePromise(of: (any Channel).self)
+      ClientBootstrap(group: loop).connect(unixDomainSocketPath: path).whenComplete { result in
+        do {
+          try result.get().pipeline.syncOperations.addHandler(
+            SSHChannelHandler(purpose, timeout: timeout, opened: opened))
+        } catch {
+          // ssh is of no use without its socket, which a cleaner of temporary files may have removed.
+          if (error as? IOError)?.errnoCode == ENOENT { process.stop() }
+          opened.fail(SSHFailure.lost)
+        }
+      }
+      return opened.futureResult
+    }
+  }
+
+  func explain(_ error: any Error, as message: String) -> EtcdError {
+    if error is CancellationError || error as? SSHFailure == .cancelled { return .cancelled }
+    let failure = ConnectionFailure(error as? SSHFailure ?? .lost, through: destination)
+    var explained = EtcdError(.unavailable, message, cause: failure.cause, remedy: failure.remedy)
+    explained.connectionProblem = failure.kind
+    return explained
+  }
+
+  /// Returns the running process, a new one, or the one that failed if it is too early to try again.
+  private func process(isInteractive: Bool) -> SSHProcess {
+    state.withLock { state in
+      if let process = state.process {
+        switch process.phase {
+        case .connected: return process
+        case .loggingIn:
+          if process.isInteractive || !isInteractive { return process }
+          process.stop()
+        case .failed(let failure, let time):
+          var isDue = .now >= time + state.retryDelay
+          if case .needsAnswer = failure { isDue = false }
+          guard isDue || isInteractive else { return process }
+          state.retryDelay = min(state.retryDelay * 1.5 + .milliseconds(500), Self.longestRetryDelay)
+        case .disconnected: state.retryDelay = .zero
+        }
+      }
+      let process = SSHProcess(to: destination, isInteractive: isInteractive, on: RemoteEtcd.loop)
+      state.process = process
+      return process
+    }
+  }
+}
