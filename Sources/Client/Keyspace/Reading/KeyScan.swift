@@ -199,7 +199,8 @@ package struct KeyScan {
           request.revision = later
         } else if request.limit > 1, error.isTooLarge {
           if await openLargePage() { return nil }
-          carefulCount = returnedCount + Int(request.limit)
+          // Only the first page can't be taken in parts, so the pages after it may grow at once.
+          if header != nil || etcd.remoteReader == nil { carefulCount = returnedCount + Int(request.limit) }
           request.limit = max(1, request.limit / 16)
         } else if canReadMoreSlowly, await etcd.suggestsSmallerRead(after: error) {
           (request.limit, patientReader) = (max(1, request.limit / 16), etcd.remoteReader)

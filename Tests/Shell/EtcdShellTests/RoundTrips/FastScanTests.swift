@@ -105,6 +105,17 @@ struct FastScanTests {
     #expect(etcd.counts.ranges == 2 && etcd.counts.readsInParts == 3)
   }
 
+  @Test("lets its pages grow again after the first one was too large")
+  func largeFirstPage() async throws {
+    var pairs = Self.numbered
+    pairs[400].value = Data(count: 20_000)
+    let etcd = FarEtcd(try await EtcdNode.boot(with: pairs))
+    var scan = Self.scan(on: etcd, keysInPage: 500)
+    scan.limits.bytesPerSecond = .max
+    #expect(try await Self.rest(of: &scan).map(\.key) == pairs.map(\.key))
+    #expect(etcd.counts.ranges < 10)
+  }
+
   @Test("returns no more bytes at a time than its caller takes, but at least a key")
   func portions() async throws {
     let pairs = [4, 6, 1, 30, 0, 10].enumerated().map { KeyValue("/\($0)".data, Data(count: $1)) }
