@@ -88,6 +88,10 @@ class Programs:
         """The beginning of a command of "etch" or "etcdctl"."""
         return [self.etch if name == "etch" else self.etcdctl, "--endpoints", endpoint, "--command-timeout", "10m"]
 
+    def stream_flags(self) -> list[str]:
+        """The flag that makes `etcdctl get` stream its result, if this release has it."""
+        return ["--stream"] if b"--stream" in run([self.etcdctl, "get", "--help"]).output else []
+
     def load(self, member: Member, *arguments: str | int) -> Load:
         return Load(**json.loads(run([self.load_bench, member.endpoint, *arguments], timeout=600).output))
 

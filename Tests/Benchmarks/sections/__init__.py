@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, keys, machine, members, node, shell
+from . import far, keys, machine, members, node, shell, streams
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -18,6 +18,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "keys": keys.many,
     "files": keys.files,
     "far": far.rows,
+    "streams": streams.rows,
     "health": shell.health,
     "shell": shell.scripts,
     "instructions": shell.instruction_counts,

@@ -63,7 +63,7 @@ def rows(section: Section) -> Iterator[list[Row]]:
         done.require_count(VALUE.encode(), keys)
         return {SECONDS: done.seconds, ETCD_CPU: spent, PEAK: peak}
 
-    stream = ["--stream"] if b"--stream" in run([programs.etcdctl, "get", "--help"]).output else []
+    stream = programs.stream_flags()
     get = partial(read, "etcdctl", "get", *stream, "--prefix")
     peer = " ".join(["etcdctl get", *stream, "--prefix"])
     yield [Row(FAR, f"`get --prefix` of {keys:,} keys vs. `{peer}`", [SECONDS, ETCD_CPU, PEAK],
