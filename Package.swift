@@ -156,7 +156,7 @@ let package = Package(
         name: "ShellCore",
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing",
-          "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "Documents", "TransportSecurity",
         ]),
       .target(
         name: "KeyCommands",

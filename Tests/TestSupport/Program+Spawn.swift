@@ -37,6 +37,8 @@ extension Program {
     posix_spawn_file_actions_init(&actions)
     posix_spawnattr_init(&attributes)
     var argv = ([program] + arguments).map { strdup($0) } + [nil]
+    // No test may depend on the etcd configuration of the machine that runs it.
+    let environment = environment.merging(["ETCH_LOCAL_ROOT": "/dev/null"]) { given, _ in given }
     var envp = environment.map { strdup("\($0.key)=\($0.value)") } + [nil]
     defer {
       posix_spawn_file_actions_destroy(&actions)

@@ -10,6 +10,7 @@ struct Dialer: Sendable {
   let timeout: Duration
   let keepAlive: GRPCKeepAlive
   let tls: TLSSetup
+  let remedyForTLS: @Sendable () -> String?
 
   /// For TLS and the server's first response, as in gRPC's own clients. Callers wait no longer than for their command.
   private static let handshakeTimeout = Duration.seconds(20)
@@ -32,7 +33,11 @@ struct Dialer: Sendable {
         whenDialled(ConnectionFailure(.timedOut(isConnected: true), endpoint, tls))
       }
     } catch {
-      throw await explain(error, endpoint)
+      var failure = await explain(error, endpoint)
+      if failure.kind == .certificate || failure.kind == .protocolMismatch, let remedy = remedyForTLS() {
+        failure.remedy = "\(remedy); or \(failure.remedy)"
+      }
+      throw failure
     }
   }
 

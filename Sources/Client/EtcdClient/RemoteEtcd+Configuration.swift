@@ -30,6 +30,8 @@ extension RemoteEtcd {
     package var roster: MemberRoster?
     /// Carries every connection, so that addresses mean what they mean on the SSH host.
     package var tunnel: SSHTunnel?
+    /// Returns an easier remedy to offer first if the TLS settings don't match the server's. Called on any thread.
+    package var remedyForTLS: @Sendable () -> String? = { nil }
 
     public init(endpoints: [String] = ["127.0.0.1:2379"]) { self.endpoints = endpoints }
   }
@@ -41,6 +43,8 @@ extension RemoteEtcd {
     /// The PEM files with this client's certificate chain and its key (`--cert`, `--key`).
     public var certificateFile: String?
     public var keyFile: String?
+    /// The contents of those files that are not on this machine, by name.
+    package var filesInMemory: [String: [UInt8]] = [:]
     /// The name that the server's certificate must contain, instead of the endpoint's host (`--server-name`).
     public var serverName: String?
     /// Accepts any server certificate (`--insecure-skip-tls-verify`).

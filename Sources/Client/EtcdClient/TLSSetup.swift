@@ -182,13 +182,17 @@ final class TLSSetup: Sendable {
     var configuration = plainConfiguration()
     var ownChain: [NIOSSLCertificate] = []
     let needsCAs = options.caFile != nil || !options.skipsVerification
-    let authorities = needsCAs ? try TrustedCAs.read(options.caFile, from: "--cacert") : nil
+    let inMemory = options.filesInMemory
+    let caBytes = options.caFile.flatMap { inMemory[$0] }
+    let authorities = needsCAs ? try TrustedCAs.read(options.caFile, from: "--cacert", containing: caBytes) : nil
     switch (options.certificateFile, options.keyFile) {
     case (let certificateFile?, let keyFile?):
-      ownChain = try PEMFile.read(certificateFile, from: "--cert") { contents throws(PEMFile.Problem) in
+      ownChain = try PEMFile.read(certificateFile, from: "--cert", containing: inMemory[certificateFile]) {
+        contents throws(PEMFile.Problem) in
         try contents.certificates()
       }
-      let key = try PEMFile.read(keyFile, from: "--key") { contents throws(PEMFile.Problem) in
+      let key = try PEMFile.read(keyFile, from: "--key", containing: inMemory[keyFile]) {
+        contents throws(PEMFile.Problem) in
         try contents.privateKey()
       }
       configuration.certificateChain = ownChain.map { .certificate($0) }

@@ -7,12 +7,22 @@ package struct ClusterIdentity: Sendable {
   /// The addresses at which it was reached.
   private var reached: Set<Substring>
   private var advertised: Set<Substring> = []
+  /// The machine from which the addresses were reached; nil for this one.
+  private let sshHost: String?
+  /// Names the configuration on that machine from which the addresses are read.
+  private var configuration: String?
+  /// True if all peer URLs are loopback addresses. The ID is derived from them, so other machines have it too.
+  private var isOnOneMachine = false
 
-  package init(addresses: [String]) { reached = Set(addresses.map(Self.address)) }
+  package init(addresses: [String], sshHost: String? = nil, configuration: String? = nil) {
+    reached = Set(addresses.map(Self.address))
+    self.sshHost = sshHost
+    self.configuration = configuration
+  }
 
   /// Has only the endpoints if the cluster doesn't answer soon.
-  package init(of etcd: any Etcd) async {
-    self.init(addresses: etcd.endpoints)
+  package init(of etcd: any Etcd, sshHost: String? = nil) async {
+    self.init(addresses: etcd.endpoints, sshHost: sshHost)
     let list = await CommandTimeout.$current.withValue(.seconds(2)) { try? await etcd.memberList(MemberListRequest()) }
     if let list { add(list) }
   }
@@ -20,20 +30,30 @@ package struct ClusterIdentity: Sendable {
   package mutating func add(_ list: MemberListResponse) {
     id = list.header.clusterID == 0 ? nil : list.header.clusterID
     advertised.formUnion(list.members.flatMap(\.clientUrls).map(Self.address))
+    isOnOneMachine = list.members.flatMap(\.peerUrls).allSatisfy(Self.isLocal)
   }
 
   package mutating func add(_ other: ClusterIdentity) {
     id = id ?? other.id
+    configuration = configuration ?? other.configuration
+    isOnOneMachine = isOnOneMachine || other.isOnOneMachine
     reached.formUnion(other.reached)
     advertised.formUnion(other.advertised)
   }
 
   package func mayBe(_ other: ClusterIdentity) -> Bool {
-    if let id, let otherID = other.id { return id == otherID }
-    return !reached.union(advertised).isDisjoint(with: other.reached.union(other.advertised))
+    if let id, let otherID = other.id {
+      if id != otherID { return false }
+      if sshHost == other.sshHost || !isOnOneMachine { return true }
+    }
+    let shared = reached.union(advertised).intersection(other.reached.union(other.advertised))
+    guard sshHost == other.sshHost else { return shared.contains { !$0.isEmpty && !Self.isLocal(String($0)) } }
+    return !shared.isEmpty || (configuration != nil && configuration == other.configuration)
   }
 
   package func isCertainly(_ other: ClusterIdentity) -> Bool {
+    // Separate networks often use the same private addresses.
+    guard sshHost == other.sshHost else { return false }
     let areNeighbours = !reached.isDisjoint(with: other.advertised) && !advertised.isDisjoint(with: other.reached)
     return id != nil && id == other.id && (areNeighbours || !numericAddresses.isDisjoint(with: other.numericAddresses))
   }
@@ -41,6 +61,12 @@ package struct ClusterIdentity: Sendable {
   /// The addresses at which the cluster was reached, with `localhost` spelled as an IP address.
   private var numericAddresses: Set<Substring> {
     Set(reached.map { $0.hasPrefix("localhost:") ? $0.replacing("localhost", with: "127.0.0.1") : $0 })
+  }
+
+  /// True if the endpoint leads to whichever machine connects to it.
+  package static func isLocal(_ endpoint: String) -> Bool {
+    if endpoint.hasPrefix("unix:") || endpoint.hasPrefix("unixs:") { return true }
+    return ["127.", "localhost:", "0.0.0.0:", "[::"].contains(where: address(endpoint).hasPrefix)
   }
 
   /// Reduces `http://10.0.0.1:2379/`, `10.0.0.1:2379` and `10.0.0.1` to the same text.

@@ -15,7 +15,7 @@ import Testing
     lines += Self.lines(of: .etcdutl, "etcdutl")
     lines += Self.lines(of: .etcdctlV2, "ETCDCTL_API=2 etcdctl")
     lines += CompletionScript.allCases.map { "etch completions \($0.rawValue)" }
-    lines += GlobalFlags.all.map { "\($0.variable)= etch" }
+    lines += (GlobalFlags.withVariable + [GlobalFlags.help.flag]).map { "\($0.variable)= etch" }
     try ReleasedLines.check(
       lines, file: URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Released.txt"))
   }

@@ -7,11 +7,14 @@ import ShellLanguage
 extension Command {
   static let connect = Command(
     "connect", group: .session, summary: "Connects the session to different endpoints",
-    parameters: [Parameter("endpoint", .endpoint, repeated: true)],
-    flags: Flag.list(Confirmation.yes) + GlobalFlags.identity,
+    parameters: [Parameter("endpoint", .endpoint, optional: true, repeated: true)],
+    flags: Flag.list(Confirmation.yes) + GlobalFlags.host + GlobalFlags.identity,
     details: """
-      Separate the endpoints with commas or spaces. The session keeps its current certificates and user unless you
-      override them with flags.
+      Separate the endpoints with commas or spaces. The session keeps its current SSH host, certificates and user
+      unless you override them with flags. Use `--ssh none` to stop using an SSH host.
+
+      With --local, the endpoints, certificates and user come from the machine's configuration instead. See `help
+      connecting`.
 
       Connecting stops background watches. If the session is using an in-memory node, the node and its keys are
       discarded. In an interactive session, etch asks for confirmation before any keys are lost.
@@ -22,33 +25,43 @@ extension Command {
       If you switch from TLS to an unencrypted endpoint at the prompt, your credentials are not sent unless you pass
       --user. In a script, they are sent and a warning is printed.
       """,
-    examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], place: .session
+    examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], place: .session, checkForm: { try $0.requireTarget() }
   ) { invocation in
+    try invocation.requireTarget()
     let endpoints = invocation.words.flatMap { Connection.endpoints(in: $0.text) }
-    guard !endpoints.isEmpty else {
-      throw ShellError.badArguments(
-        "\"\(invocation.words[0].shown)\" does not contain an endpoint", at: invocation.words[0])
+    if let word = invocation.words.first, endpoints.isEmpty {
+      throw ShellError.badArguments("\"\(word.shown)\" does not contain an endpoint", at: word)
     }
     // In a script, a node's name is a host name like any other.
-    if let lab = invocation.session.node.lab, invocation.session.isAttended,
+    if let lab = invocation.session.node.lab, invocation.session.isAttended, !invocation.namesHost,
       Set(endpoints).isSubset(of: lab.members.map(\.name) + ["all", "leader"])
     {
       return try invocation.connect(toNodes: endpoints, of: lab)
     }
     try await invocation.confirmLeaving()
     var connection = invocation.session.connection
-    connection.endpoints = endpoints
     connection.context = nil
     connection.readOnlyContext = nil
     if invocation.isGiven(GlobalFlags.user) { connection.password = nil }
     try connection.apply(invocation.flags)
-    invocation.protectInheritedCredentials(of: &connection)
+    connection.retarget(to: endpoints)
+    connection = try await connection.withHostAccess(reportingTo: invocation.session.console)
+    if !invocation.isGiven(GlobalFlags.local) { invocation.protectInheritedCredentials(of: &connection) }
     try await invocation.session.connect(by: try await connection.completed(in: invocation.session))
     invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
   }
 }
 
 extension Invocation {
+  fileprivate var namesHost: Bool { GlobalFlags.host.contains { isGiven($0) } }
+
+  fileprivate func requireTarget() throws(ShellError) {
+    try Connection.rejectDetachedFile(words.first, after: flags)
+    guard words.isEmpty, !namesHost else { return }
+    throw .badArguments(
+      "connect needs <endpoint>...", plainly: "connect needs an endpoint, --local or --ssh", usage: command.usage)
+  }
+
   fileprivate func connect(toNodes names: [String], of lab: any Lab) throws(ShellError) {
     if let flag = GlobalFlags.identity.first(where: { isGiven($0) }) {
       throw .badArguments("--\(flag.name) does not apply to the nodes of an embedded cluster", at: word(of: flag))

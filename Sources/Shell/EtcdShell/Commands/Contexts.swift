@@ -80,7 +80,8 @@ extension Connection {
     color = flags[ContextFlags.color]
     if !namesNodes {
       throw .badArguments(
-        "the context \(name.shown) has no endpoint", remedy: "add --endpoints to its definition", at: name)
+        "the context \(name.shown) has no endpoint", remedy: "add --endpoints, --local or --ssh to its definition",
+        at: name)
     }
   }
 
@@ -91,16 +92,20 @@ extension Connection {
   /// Adds the password and the endpoints that a context leaves open.
   func completed(in session: Session) async throws -> Connection {
     var connection = self
+    connection.localRoot = session.connection.localRoot
+    connection = try await connection.withHostAccess(reportingTo: session.console)
     connection.takePassword(from: session.credentials)
-    if let user, connection.password == nil {
+    if let user = connection.user, connection.password == nil {
       connection.password = try await session.input.nextSecret(prompt: "Password for \(user): ")
     }
     return try await connection.withDiscoveredEndpoints()
   }
 
-  /// The endpoints, or the domain to look them up in.
+  /// The endpoints, or where to look them up.
   fileprivate var endpointsText: String {
-    discovery.domain.isEmpty ? endpoints.joined(separator: ",") : "SRV \(discovery.domain)"
+    if !discovery.domain.isEmpty { return "SRV \(discovery.domain)" + routeText }
+    if !endpoints.isEmpty { return endpoints.joined(separator: ",") + routeText }
+    return (localArgument ?? Self.defaultEndpoints[0]) + routeText
   }
 }
 

@@ -68,8 +68,9 @@ struct PastedCommand {
         kept.append(word)
         continue
       }
-      let nextWord = flag.kind != .bool && inlineValue == nil ? remaining.popFirst() : nil
-      let value = inlineValue.map { word.part($0.indices) } ?? nextWord ?? Word(flag.kind == .bool ? "true" : "")
+      let nextWord = flag.needsValue && inlineValue == nil ? remaining.popFirst() : nil
+      let impliedValue = flag.kind == .bool ? "true" : flag.valueIfOmitted
+      let value = inlineValue.map { word.part($0.indices) } ?? nextWord ?? Word(impliedValue ?? "")
       if ownFlags.contains(where: { $0.name == flag.name }) {
         kept.append(word)
         if let nextWord { kept.append(nextWord) }

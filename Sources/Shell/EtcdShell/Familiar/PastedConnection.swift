@@ -10,6 +10,8 @@ struct PastedConnection {
   private let session: Session
   private var named = Connection()
   private var context: String?
+  /// The value of `--ssh`. A line without the flag was written for the session's SSH host.
+  private var sshValue: String?
   /// The variables may have been exported by an earlier line, so errors name them.
   private var variableNames: [String] = []
 
@@ -39,12 +41,15 @@ struct PastedConnection {
         try values.set(flag, to: expanded.bytes, word: expanded)
       }
       try named.apply(values)
+      sshValue = values.given(GlobalFlags.ssh)
       context = values.given(GlobalFlags.context) ?? context
     }
+    if sshValue != nil, context == nil { named.retarget(to: named.endpoints) }
   }
 
   private static func flag(forVariable name: String) -> Flag? {
-    GlobalFlags.connection.first { $0.variable == name } ?? V2GlobalFlags.successor(ofVariable: name)
+    let flags = GlobalFlags.connection.filter { flag in GlobalFlags.withVariable.contains { $0.name == flag.name } }
+    return flags.first { $0.variable == name } ?? V2GlobalFlags.successor(ofVariable: name)
   }
 
   /// Throws an error that says how to connect, unless the session has this connection.
@@ -56,13 +61,30 @@ struct PastedConnection {
     if !named.discovery.domain.isEmpty {
       throw mismatch("a cluster by its DNS domain", run: [.system("etch \(arguments: named.arguments())")])
     }
+    if sshValue != nil, named.sshHost != current.sshHost { throw mismatch("another SSH host", run: connectCommand) }
+    if let source = named.localSource {
+      let hasOtherEndpoints = named.endpoints.isEmpty && !current.usesConfiguredEndpoints
+      if source != current.localSource || hasOtherEndpoints {
+        throw mismatch("another configuration", run: connectCommand)
+      }
+    }
     if await !hasSessionEndpoints(exactly: needsSameEndpoints) {
       throw mismatch("other endpoints", run: connectCommand)
     }
     for field in [\Connection.user, \.token, \.certificateFile, \.caFile, \.serverName] {
       guard let value = named[keyPath: field], value != current[keyPath: field] else { continue }
+      if field == \.caFile, value == current.localConfiguration?.ca?.path { continue }
+      if field == \.certificateFile, await isEquivalentToConfiguredCertificate(value, of: current) { continue }
       throw mismatch("another user or other certificates", run: connectCommand)
     }
+  }
+
+  /// Runbooks use any of a node's client certificates. Without authentication, these all have the same access.
+  private func isEquivalentToConfiguredCertificate(_ path: String, of current: Connection) async -> Bool {
+    guard current.certificateFile == nil, let configuration = current.localConfiguration else { return false }
+    if path == configuration.certificate?.path { return true }
+    guard let ca = configuration.ca, named.caFile == ca.path else { return false }
+    return (try? await session.etcd.authStatus(AuthStatusRequest()).enabled) == false
   }
 
   private func hasSessionEndpoints(exactly: Bool) async -> Bool {
@@ -75,12 +97,8 @@ struct PastedConnection {
     var advertised = Self.addresses(list.members.flatMap(\.clientUrls))
     // Behind a proxy or a forwarded port, the members' addresses may lead to another cluster from here.
     guard !advertised.isDisjoint(with: current) else { return false }
-    if !current.allSatisfy(Self.isLocal) { advertised = advertised.filter { !Self.isLocal($0) } }
+    if !current.allSatisfy(ClusterIdentity.isLocal) { advertised = advertised.filter { !ClusterIdentity.isLocal($0) } }
     return wanted.isSubset(of: current.union(advertised))
-  }
-
-  private static func isLocal(_ address: String) -> Bool {
-    ["127.", "0.0.0.0:", "[::", "unix"].contains(where: address.hasPrefix)
   }
 
   private static func addresses(_ endpoints: [String]) -> Set<String> {
@@ -96,14 +114,17 @@ struct PastedConnection {
   /// Has no password, because `connect` asks for it.
   private var connectCommand: [SuggestedCommand] {
     var endpoints = named.endpoints
-    if endpoints.isEmpty {
+    if endpoints.isEmpty, named.localSource == nil {
       endpoints = session.node.isEmbedded ? Connection.defaultEndpoints : session.connection.endpoints
     }
     var identity = Connection()
     for field in [\Connection.user, \.certificateFile, \.keyFile, \.caFile, \.serverName] {
       identity[keyPath: field] = named[keyPath: field]
     }
-    let arguments = [endpoints.joined(separator: ",")] + identity.arguments()
+    var arguments = endpoints.isEmpty ? [] : [endpoints.joined(separator: ",")]
+    if let sshValue { arguments += ["--\(GlobalFlags.ssh.flag.name)", sshValue] }
+    if let local = named.localArgument { arguments.append(local) }
+    arguments += identity.arguments()
     return ["connect \(arguments: arguments)"]
   }
 

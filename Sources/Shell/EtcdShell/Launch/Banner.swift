@@ -20,7 +20,7 @@ enum Banner {
         """
         an in-memory node, whose data is lost at exit
         To keep your data, start etch with --data-dir DIR.
-        To use a running etcd instead, type connect HOST:2379.
+        \(connectAdvice(launch))
         """
       case .durable(let folder): "an embedded node; its data is kept in \(folder)"
       case .copy(let snapshot, nil):
@@ -37,6 +37,13 @@ enum Banner {
       }
     let listening = node.urls.isEmpty ? "" : "Other clients can connect at \(node.urls.joined(separator: ", "))\n"
     return "etch \(Version.etch) on \(place)\n\(listening)Type help to list the commands. Tab completes, Ctrl-D exits\n"
+  }
+
+  private static func connectAdvice(_ launch: Launch) -> String {
+    if launch.connection.mayFindLocalConfiguration {
+      return "To use this machine's etcd instead, type connect --local."
+    }
+    return "To use a running etcd instead, type connect HOST:2379."
   }
 
   /// Even without `--nodes`, a data directory may contain a cluster.

@@ -16,6 +16,10 @@ extension Launch {
     guard path.hasPrefix("./") || path.hasPrefix("../") || path.contains("/") && access(path, F_OK) == 0 else {
       return nil
     }
+    // `etch --local FILE` must not run a configuration file as a script.
+    if flags[GlobalFlags.local] == GlobalFlags.local.flag.valueIfOmitted, !isMarkedAsScript(path) {
+      try Connection.rejectDetachedFile(first, after: flags)
+    }
     try flags.set(GlobalFlags.file.flag, to: first.bytes, word: first)
     guard let extra = try readLeadingFlags(Array(rest.dropFirst()), known, table, into: &flags).first else {
       return flags
@@ -23,6 +27,13 @@ extension Launch {
     throw .badArguments(
       "unexpected argument \"\(extra.shown)\" after the script's path",
       remedy: "pass parameters to a script with -v NAME=VALUE")
+  }
+
+  private static func isMarkedAsScript(_ path: String) -> Bool {
+    if path.hasSuffix(".etch") { return true }
+    let bytes = SystemCalls.contents(of: path, limit: .standard) ?? []
+    let firstLine = String(decoding: bytes.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
+    return firstLine.hasPrefix("#!") && firstLine.contains(ProgramName.etch.rawValue)
   }
 
   /// - Parameter inherited: the flags that the ETCDCTL_ variables stand for.

@@ -85,6 +85,8 @@ struct Launch: Sendable {
     }
     if !rest.isEmpty, !isVersion2 { try Self.extractConnectionFlags(&rest, self.table, &flags) }
 
+    try Connection.rejectDetachedFile(rest.first, after: flags)
+
     // `etch HOST:2379` opens a prompt.
     if program == .etch, isInteractive, rest.count == 1, rest[0].looksLikeEndpoint,
       ScriptSource.all(in: flags).isEmpty, !flags.isGiven(GlobalFlags.endpoints)
@@ -192,7 +194,7 @@ struct Launch: Sendable {
   private mutating func chooseNode(_ flags: FlagValues) throws(ShellError) {
     let embedded = Flag.list(
       GlobalFlags.dataDirectory, GlobalFlags.snapshot, GlobalFlags.listen, GlobalFlags.nodeCount)
-    let remote = Flag.list(GlobalFlags.endpoints, GlobalFlags.context, GlobalFlags.discoveryDomain)
+    let remote = Flag.list(GlobalFlags.endpoints, GlobalFlags.context, GlobalFlags.discoveryDomain) + GlobalFlags.host
     if let one = embedded.first(where: flags.isGiven), let other = remote.first(where: flags.isGiven) {
       throw .badArguments(
         "--\(one.name) and --\(other.name) cannot be combined",
@@ -349,8 +351,6 @@ struct Launch: Sendable {
 
   // MARK: Variables
 
-  private static let variableFlags = GlobalFlags.all.filter { $0.name != GlobalFlags.help.flag.name }
-
   /// Reads every ETCDCTL_ variable as the flag that it stands for.
   private mutating func readEnvironment(
     _ environment: [String: String], isVersion2: Bool
@@ -358,7 +358,7 @@ struct Launch: Sendable {
     let prefix = "ETCDCTL_"
     var flags = isVersion2 ? try V2GlobalFlags.read(environment) : FlagValues()
     for variable in environment.keys.filter({ $0.hasPrefix(prefix) }).sorted() {
-      guard let flag = Self.variableFlags.first(where: { $0.variable == variable }) else {
+      guard let flag = GlobalFlags.withVariable.first(where: { $0.variable == variable }) else {
         let isKnown = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"].contains(variable)
         if !isKnown, !isVersion2 || V2GlobalFlags.successor(ofVariable: variable) == nil { warnAbout(variable) }
         continue
@@ -372,7 +372,7 @@ struct Launch: Sendable {
     if let flag = V2GlobalFlags.successor(ofVariable: variable) {
       return warnings.append("warning: \(variable) is ignored unless ETCDCTL_API=2; use \(flag.variable)")
     }
-    let near = NearMiss.best(for: variable, among: Self.variableFlags.map(\.variable))
+    let near = NearMiss.best(for: variable, among: GlobalFlags.withVariable.map(\.variable))
     warnings.append(
       "warning: \(variable) is not a known environment variable" + (near.map { "; did you mean \($0)?" } ?? ""))
   }

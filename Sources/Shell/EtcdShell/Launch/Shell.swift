@@ -53,6 +53,7 @@ public struct Shell: Sendable {
     _ launch: Launch, _ console: Console, _ environment: [String: String]
   ) async throws -> Int32 {
     var launch = launch
+    launch.connection.localRoot = environment["ETCH_LOCAL_ROOT"] ?? ""
     // All files are opened first: one that is missing must not leave half of the work done.
     let readers =
       if case .script(let sources) = launch.mode { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
@@ -64,8 +65,8 @@ public struct Shell: Sendable {
       launch.connection = Connection()
       launch.connection.useDefaultEndpoints()
     } else if launch.node == .remote {
-      launch.connection = try await launch.connection.withPassword(isInputTaken: launch.readsStandardInput)
-        .withDiscoveredEndpoints()
+      launch.connection = try await launch.connection.withHostAccess(reportingTo: console)
+        .withPassword(isInputTaken: launch.readsStandardInput).withDiscoveredEndpoints()
       if case .prompt = launch.mode { launch.connection = launch.connection.followingMembers() }
     }
     var node = try await open(launch, console)

@@ -10,6 +10,7 @@ struct UsagePage {
   static let synopsis: [HelpLayout.Row] = [
     ("etch", "open a prompt on a new in-memory node, or on the cluster in ETCDCTL_ENDPOINTS if that is set"),
     ("etch --endpoints A,B,C", "open a prompt on a running cluster"),
+    ("etch [--ssh HOST] --local", "open a prompt on this machine's etcd, or HOST's"),
     ("etch --data-dir DIR", "open a prompt on a node that stores its data in DIR"),
     ("etch --nodes 5", "open a prompt on an embedded five-node cluster"),
     ("etch --listen URL", "open a prompt on a node that other clients can use"),
@@ -22,7 +23,7 @@ struct UsagePage {
   ]
 
   static let variables = """
-    Connection, TLS and authentication flags can also be set as environment variables, such as ETCDCTL_ENDPOINTS for \
+    Most connection, TLS and authentication flags can be set as environment variables, such as ETCDCTL_ENDPOINTS for \
     --endpoints. Flags take precedence.
     """
 

@@ -93,10 +93,12 @@ struct PromptInterpreter: Sendable {
     var user = connection.user ?? "no user"
     if connection.token != nil {
       user = "the user of the JWT"
-    } else if connection.user == nil, let file = connection.certificateFile {
+    } else if connection.user == nil,
+      let file = connection.certificateFile ?? connection.localConfiguration?.certificate?.name
+    {
       user = "the user of the certificate \(file)"
     }
     let context = connection.context.map { " (context \($0))" } ?? ""
-    return "\(user), connected to \(session.etcd.endpoints.joined(separator: ","))\(context)"
+    return "\(user), connected to \(session.etcd.endpoints.joined(separator: ","))\(connection.routeText)\(context)"
   }
 }

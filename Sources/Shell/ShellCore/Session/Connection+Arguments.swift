@@ -7,9 +7,22 @@ extension Connection {
   package func arguments(replacingEndpointsWith otherEndpoints: [String] = []) -> [String] {
     var connection = self
     if !otherEndpoints.isEmpty { connection.endpoints = otherEndpoints }
-    let flags = connection.flags.filter { !impliedFlags.contains($0) }
+    var flags = connection.flags.filter { !impliedFlags.contains($0) }
+    let sshFlag = "--\(GlobalFlags.ssh.flag.name)"
+    if sshDestination == nil, impliedFlags.contains(where: { $0.first == sshFlag }) {
+      flags.append([sshFlag, Self.noSSH])
+    }
     let contextArguments = baseContext.map { ["--\(GlobalFlags.context.flag.name)", $0] } ?? []
     return contextArguments + flags.joined()
+  }
+
+  /// `--local` or `--local=FILE`.
+  package var localArgument: String? {
+    switch localSource {
+    case nil: nil
+    case .knownLocations: "--\(GlobalFlags.local.flag.name)"
+    case .file(let path): "--\(GlobalFlags.local.flag.name)=\(path)"
+    }
   }
 
   /// Each flag that differs from its default, with its value.
@@ -19,7 +32,9 @@ extension Connection {
     func add(_ flag: Flag, _ value: String?) {
       if let value, !value.isEmpty { flags.append(["--\(flag.name)", value]) }
     }
-    add(GlobalFlags.endpoints.flag, endpoints.joined(separator: ","))
+    add(GlobalFlags.ssh.flag, sshDestination)
+    if let localArgument { flags.append([localArgument]) }
+    if !usesConfiguredEndpoints { add(GlobalFlags.endpoints.flag, endpoints.joined(separator: ",")) }
     add(GlobalFlags.discoveryDomain.flag, discovery.domain)
     add(GlobalFlags.discoveryName.flag, discovery.cluster)
     add(GlobalFlags.caFile.flag, caFile)

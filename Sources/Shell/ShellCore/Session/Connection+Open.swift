@@ -54,13 +54,14 @@ extension Connection {
     configuration.commandTimeout = commandTimeout
     configuration.keepAliveInterval = keepAliveTime
     configuration.keepAliveTimeout = keepAliveTimeout
-    let namesFile = caFile != nil || certificateFile != nil || keyFile != nil
+    var tls = RemoteEtcd.TLS()
+    tls.caFile = caFile
+    tls.certificateFile = certificateFile
+    tls.keyFile = keyFile
+    addConfiguredFiles(to: &tls)
+    let namesFile = tls.caFile != nil || tls.certificateFile != nil || tls.keyFile != nil
     let meansTLS = namesFile || serverName != nil || !allowsPlaintext
     if meansTLS || skipsVerification {
-      var tls = RemoteEtcd.TLS()
-      tls.caFile = caFile
-      tls.certificateFile = certificateFile
-      tls.keyFile = keyFile
       tls.serverName = serverName
       tls.skipsVerification = skipsVerification
       // As in etcdctl, skipping verification doesn't enable TLS.
@@ -73,6 +74,8 @@ extension Connection {
     }
     configuration.token = token
     configuration.roster = roster
+    configuration.tunnel = try sshDestination.map(SSHTunnel.to)
+    configuration.remedyForTLS = { remedyWithLocal }
     configuration.waitsForFirstServer = followsEtcdctl
     if reportsProblems {
       configuration.waitObserver = RemoteEtcd.WaitObserver { failure in
@@ -96,12 +99,23 @@ extension Connection {
       console.writeErrorLine("warning: \(warning)")
     }
     let person = user.map { "\($0)@" } ?? ""
-    let count = endpoints.count > 1 ? " (\(endpoints.count))" : ""
     var node = Session.Node(
-      etcd: etcd, name: person + endpoints.joined(separator: ","),
-      shortName: person + (context ?? endpoints[0] + count), isEmbedded: false, executor: etcd.preferredExecutor)
+      etcd: etcd, name: person + endpoints.joined(separator: ",") + routeText,
+      shortName: person + promptLabel, isEmbedded: false, executor: etcd.preferredExecutor)
     node.style = color?.style ?? node.style
     return node
+  }
+
+  /// The text that follows the endpoints in messages; empty for a direct connection.
+  package var routeText: String { sshDestination.map { " through ssh \($0)" } ?? "" }
+
+  private var promptLabel: String {
+    if let context { return context }
+    let addresses = endpoints.count > 1 ? "\(endpoints[0]) (\(endpoints.count))" : endpoints[0]
+    guard let sshHost else { return addresses }
+    let isHostsOwnCluster =
+      endpoints == Self.defaultEndpoints || (localSource == .knownLocations && usesConfiguredEndpoints)
+    return isHostsOwnCluster ? "ssh:\(sshHost)" : "ssh:\(sshHost) \(addresses)"
   }
 }
 

@@ -22,7 +22,7 @@ package struct Connection: Sendable, Equatable {
   /// The context that this connection began with, even if its endpoints have been replaced since.
   private(set) var baseContext: String?
   /// The flags that a suggested command needn't repeat, because the context or a default supplies them.
-  private(set) var impliedFlags: [[String]] = []
+  var impliedFlags: [[String]] = []
   /// The name of the context, if sessions on its cluster begin read-only. `--endpoints` beside `--context` leaves it.
   package var readOnlyContext: String?
   /// The background of the cluster's name at the prompt.
@@ -30,6 +30,16 @@ package struct Connection: Sendable, Equatable {
   /// Where to look up the endpoints, if they aren't given.
   package var discovery = ServiceDiscovery()
   var acceptsPlaintextDiscovery = true
+  /// The value of `--ssh`.
+  package internal(set) var sshDestination: String?
+  /// Nil until the connection is used, so that the definition of a context doesn't keep ssh running.
+  package internal(set) var tunnel: SSHTunnel?
+  /// The value of `--local`.
+  package internal(set) var localSource: LocalConfiguration.Source?
+  /// Nil until the configuration has been read.
+  package internal(set) var localConfiguration: LocalConfiguration?
+  /// The directory that stands for `/` in the paths that `--local` reads. Nothing is found until the program sets it.
+  package var localRoot = "/dev/null"
   package var caFile: String?
   package var certificateFile: String?
   package var keyFile: String?
@@ -96,7 +106,9 @@ package struct Connection: Sendable, Equatable {
     return connection
   }
 
-  package var namesNodes: Bool { !endpoints.isEmpty || !discovery.domain.isEmpty }
+  package var namesNodes: Bool {
+    !endpoints.isEmpty || !discovery.domain.isEmpty || localSource != nil || sshDestination != nil
+  }
 
   /// Returns the same connection with the endpoints looked up, if it has a domain for that. They replace those given,
   /// as in etcdctl.
@@ -158,6 +170,8 @@ package struct Connection: Sendable, Equatable {
 
   /// Applies the flags that were given.
   package mutating func apply(_ flags: FlagValues) throws(ShellError) {
+    if let value = flags.given(GlobalFlags.ssh) { try setSSHDestination(value) }
+    if let value = flags.given(GlobalFlags.local) { try setLocalSource(value) }
     if flags.isGiven(GlobalFlags.endpoints) {
       endpoints = flags.all(GlobalFlags.endpoints).flatMap(Self.endpoints)
       context = nil

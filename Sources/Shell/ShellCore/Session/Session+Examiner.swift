@@ -4,6 +4,7 @@ import EtcdAPI
 extension Session {
   /// Looks at this session's cluster through a client.
   package func examiner(through etcd: any Etcd, metricsURLs: [String] = []) -> Examiner {
-    Examiner(etcd, lab: node.lab, logsIn: !node.isEmbedded && connection.user != nil, metricsURLs: metricsURLs)
+    let urls = metricsURLs.isEmpty ? connection.metricsURLs : metricsURLs
+    return Examiner(etcd, lab: node.lab, logsIn: !node.isEmbedded && connection.user != nil, metricsURLs: urls)
   }
 }

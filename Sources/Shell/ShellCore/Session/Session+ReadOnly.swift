@@ -20,16 +20,23 @@ extension Session {
   /// Guards the cluster that a prompt was started on, once its startup file has defined the contexts.
   package func guardFirstCluster() async {
     if node.isEmbedded || connection.readOnlyContext != nil || guardedClusters.isEmpty { return }
-    guardCluster(await ClusterIdentity(of: etcd))
+    guardCluster(await identifyCluster())
+  }
+
+  func identifyCluster() async -> ClusterIdentity {
+    var identity = await ClusterIdentity(of: etcd, sshHost: connection.sshHost)
+    // The session may have failed over to another member.
+    identity.add(connection.clusterIdentity)
+    return identity
   }
 
   /// A script depends only on the contexts that it uses, so one that reaches a read-only cluster by its addresses is
   /// warned.
   package func noteBypass(of contexts: @autoclosure () -> [String: Connection]) {
     guard program == .etch, !node.isEmbedded, connection.context == nil else { return }
-    let used = ClusterIdentity(addresses: connection.endpoints)
+    let used = connection.clusterIdentity
     script[\.bypassedContext] =
-      contexts().filter { $1.readOnlyContext != nil && used.mayBe(ClusterIdentity(addresses: $1.endpoints)) }.keys.min()
+      contexts().filter { $1.readOnlyContext != nil && used.mayBe($1.clusterIdentity) }.keys.min()
   }
 
   func warnOfBypass() {

@@ -256,7 +256,7 @@ package final class Session: Sendable {
     try await HeldWrites(session: self).checkOverlayIsUnused()
     let connection = conventions.followsMembers && !changesOnlyUser ? connection.followingMembers() : connection
     let next = try connector(connection)
-    var identity = ClusterIdentity(addresses: connection.endpoints)
+    var identity = connection.clusterIdentity
     do throws(EtcdError) {
       // Every member answers this request, even without a leader and for any user.
       identity.add(try await next.etcd.memberList(MemberListRequest()))
@@ -294,9 +294,7 @@ package final class Session: Sendable {
   /// Identifies the remote cluster in use, and remembers it if its context is read-only.
   private func leaveCluster() async -> ClusterIdentity? {
     if node.isEmbedded { return nil }
-    var identity = await ClusterIdentity(of: etcd)
-    // The session may have failed over to another member.
-    identity.add(ClusterIdentity(addresses: connection.endpoints))
+    let identity = await identifyCluster()
     if let context = connection.readOnlyContext {
       state.withLock { $0.guardedClusters[context, default: identity].add(identity) }
     }
@@ -307,7 +305,7 @@ package final class Session: Sendable {
   var guardedClusters: [String: ClusterIdentity] {
     state.withLock { state in
       let defined = state.settings.contexts.filter { conventions.guardsUnusedContexts && $1.readOnlyContext != nil }
-      return state.guardedClusters.merging(defined.mapValues { ClusterIdentity(addresses: $0.endpoints) }) { used, _ in
+      return state.guardedClusters.merging(defined.mapValues(\.clusterIdentity)) { used, _ in
         used
       }
     }

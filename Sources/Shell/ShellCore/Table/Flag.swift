@@ -19,6 +19,11 @@ package struct Flag: Sendable {
   var effects: Effects = []
   /// Overrides the ``placeholder`` that the flag's name and kind suggest.
   var valueName: String?
+  /// The value of a flag that may be given alone. Any other value must follow an equals sign, as in pflag.
+  package var valueIfOmitted: String?
+
+  /// True if the next word is the flag's value, unless the value is in the flag's own word.
+  package var needsValue: Bool { kind != .bool && valueIfOmitted == nil }
 
   /// The meaning of a flag for the guards.
   package enum Role: Sendable {
@@ -78,7 +83,9 @@ package struct Flag: Sendable {
 
   /// `-w, --write-out=simple|fields|json`
   package var usage: String {
-    (shorthand.map { "-\($0), " } ?? "") + "--\(name)" + (kind == .bool ? "" : "=\(placeholder)")
+    let names = (shorthand.map { "-\($0), " } ?? "") + "--\(name)"
+    if kind == .bool { return names }
+    return needsValue ? "\(names)=\(placeholder)" : "\(names)[=\(placeholder)]"
   }
 
   /// The summary, with the default if there is one.
@@ -118,6 +125,8 @@ package final class TypedFlag<Value: Sendable>: CommandFlag {
   package func adding(_ effects: Effects) -> TypedFlag { changed { $0.effects.formUnion(effects) } }
 
   package func withPlaceholder(_ name: String) -> TypedFlag { changed { $0.valueName = name } }
+
+  func withValueIfOmitted(_ value: String) -> TypedFlag { changed { $0.valueIfOmitted = value } }
 
   private func changed(_ change: (inout Flag) -> Void) -> TypedFlag {
     var flag = flag

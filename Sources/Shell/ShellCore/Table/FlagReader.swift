@@ -28,6 +28,8 @@ package struct FlagReader {
         try values.set(flag, to: Array(inlineValue), word: word)
       } else if flag.kind == .bool {
         values.switchOn(flag, word: word)
+      } else if let value = flag.valueIfOmitted {
+        try values.set(flag, to: Array(value.utf8), word: word)
       } else {
         guard position < words.endIndex else { throw missingValue(of: flag, in: word) }
         try values.set(flag, to: words[position].bytes, word: words[position])
@@ -89,6 +91,7 @@ package struct FlagReader {
         switch name {
         case GlobalFlags.endpoints.flag.name: ", or switch to other endpoints with `connect ENDPOINTS`"
         case GlobalFlags.context.flag.name: ", or switch contexts with `use CONTEXT`"
+        case _ where GlobalFlags.host.contains { $0.name == name }: ", or pass it to `connect`"
         case _ where GlobalFlags.identity.contains { $0.name == name }: ", or pass it to `connect ENDPOINTS`"
         default: ", or set it in a context (see `help contexts`)"
         }

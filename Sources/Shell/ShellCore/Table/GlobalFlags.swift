@@ -1,6 +1,6 @@
 import ShellOutput
 
-/// Flags that belong to no single command. Each of ``all`` can also be set by a variable, `ETCDCTL_COMMAND_TIMEOUT`; the
+/// Flags that belong to no single command. Most of ``all`` can also be set by a variable, `ETCDCTL_COMMAND_TIMEOUT`; the
 /// flag wins.
 package enum GlobalFlags {
   // MARK: For every command, also in scripts and at the prompt
@@ -29,6 +29,12 @@ package enum GlobalFlags {
   package static let context = Flag.text(
     "context", "connect using this context from ~/.etchrc (see `help context`)"
   ).withPlaceholder("NAME")
+  package static let local = Flag.file(
+    "local", "find the endpoints and certificates in the machine's etcd or Kubernetes configuration, or in FILE"
+  ).withValueIfOmitted("auto")
+  package static let ssh = Flag.text(
+    "ssh", "connect through this SSH host; with --local, also read the configuration there"
+  ).withPlaceholder("[USER@]HOST")
   package static let caFile = Flag.file("cacert", "CA bundle for verifying server certificates (PEM)")
   package static let certificateFile = Flag.file("cert", "client certificate for mutual TLS (PEM)")
   package static let keyFile = Flag.file("key", "private key of the client certificate (PEM)")
@@ -62,14 +68,21 @@ package enum GlobalFlags {
   static let debug = Flag.bool("debug", "print every remote request on standard error")
 
   package static let connection = Flag.list(
-    endpoints, context, caFile, certificateFile, keyFile, serverName, user, password, token, dialTimeout,
+    endpoints, context, local, ssh, caFile, certificateFile, keyFile, serverName, user, password, token, dialTimeout,
     keepAliveTime, keepAliveTimeout, requestLimit, responseLimit, skipsVerification, allowsPlaintext, insecureDiscovery,
     discoveryDomain, discoveryName, debug)
 
   /// The flags that say who the client or the server is, and so mean nothing without a cluster.
   package static let identity = Flag.list(caFile, certificateFile, keyFile, serverName, user, password, token)
 
+  /// The flags that select a cluster by its machine.
+  package static let host = Flag.list(local, ssh)
+
   package static let all = everywhere + connection
+
+  /// The flags that have an environment variable. Scripts may already use names such as ETCDCTL_LOCAL for their own
+  /// purposes, and must not be sent to another cluster.
+  package static let withVariable = all.filter { flag in !(host + [help.flag]).contains { $0.name == flag.name } }
 
   // MARK: Only on the program's command line, before the command
 
@@ -122,7 +135,7 @@ package enum GlobalFlags {
   package static let commonGroup: Group = ("Flags for every command", everywhere)
 
   package static let connectionGroups: [Group] = [
-    ("Connection flags", Flag.list(endpoints, context, discoveryDomain, discoveryName, insecureDiscovery)),
+    ("Connection flags", Flag.list(endpoints, local, ssh, context, discoveryDomain, discoveryName, insecureDiscovery)),
     ("TLS flags", Flag.list(caFile, certificateFile, keyFile, serverName, skipsVerification, allowsPlaintext)),
     ("Authentication flags", Flag.list(user, password, token)),
     (

@@ -15,8 +15,10 @@ public struct TrustedCAs: Sendable {
   public let warnings: [String]
 
   /// - Throws: an error that names the file, if it can't be used.
-  public init(file: String, from flag: String) throws(EtcdError) {
-    let bundle = try PEMFile.read(file, from: flag) { contents throws(PEMFile.Problem) in try contents.caBundle() }
+  public init(file: String, from flag: String, containing bytes: [UInt8]? = nil) throws(EtcdError) {
+    let bundle = try PEMFile.read(file, from: flag, containing: bytes) { contents throws(PEMFile.Problem) in
+      try contents.caBundle()
+    }
     given = bundle.entries.filter { !$0.usages.isEmpty }.map(\.certificate)
     forServers = CertificatePool(bundle.certificates(trustedFor: .serverAuth))
     forClients = CertificatePool(bundle.certificates(trustedFor: .clientAuth))
@@ -40,8 +42,10 @@ public struct TrustedCAs: Sendable {
   /// The CAs in the file, or the system's without one.
   ///
   /// - Throws: if the file can't be used, or the system has none, because no certificate could be verified.
-  public static func read(_ file: String?, from flag: String) throws(EtcdError) -> TrustedCAs {
-    if let file { return try TrustedCAs(file: file, from: flag) }
+  public static func read(_ file: String?, from flag: String, containing bytes: [UInt8]? = nil) throws(EtcdError)
+    -> TrustedCAs
+  {
+    if let file { return try TrustedCAs(file: file, from: flag, containing: bytes) }
     let system = TrustedCAs(systemOr: flag)
     guard system.forServers.isEmpty else { return system }
     throw EtcdError(

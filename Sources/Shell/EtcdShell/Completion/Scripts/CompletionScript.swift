@@ -87,7 +87,7 @@ struct CompletionScriptWriter {
   /// Every flag that takes a value, once. Flags with the same name take the same kind of value.
   var valueFlags: [Flag] {
     var seen: Set<String> = []
-    return (own + commands.flatMap(\.flags) + serveFlags).filter { $0.kind != .bool && seen.insert($0.name).inserted }
+    return (own + commands.flatMap(\.flags) + serveFlags).filter { $0.needsValue && seen.insert($0.name).inserted }
   }
 
   func spellings(_ flag: Flag) -> [String] { ["--\(flag.name)"] + (flag.shorthand.map { ["-\($0)"] } ?? []) }

@@ -19,6 +19,7 @@ extension CompletionScriptWriter {
         done
         local current=${words[last]} previous=${words[last-1]} first= second= index
         if [[ $current == -*=* ]]; then previous=${current%%=*} current=${current#*=}; fi
+        if [[ ${words[last]} == --\(GlobalFlags.local.flag.name)=* ]]; then COMPREPLY=($(compgen -f -- "$current")); return; fi
         local everywhere='\(flagWords(table.globalFlags))'
         for ((index = 1; index < last; index++)); do
           case ${words[index]} in

@@ -67,6 +67,8 @@ extension CompletionScriptWriter {
     let value =
       switch flag.kind {
       case .bool: ""
+      case _ where flag.name == GlobalFlags.ssh.flag.name: "-x -a '(__fish_print_hostnames)' "
+      case .file where !flag.needsValue: "-F "
       case .file: "-r -F "
       case _ where isContext(flag): "-x -a '(__\(name)_contexts)' "
       case .choice(let words): "-x -a \(fishQuoted(words.joined(separator: " "))) "

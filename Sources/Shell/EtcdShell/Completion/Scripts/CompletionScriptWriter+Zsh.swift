@@ -84,12 +84,15 @@ extension CompletionScriptWriter {
     let value =
       switch flag.kind {
       case .bool: ""
+      case _ where flag.name == GlobalFlags.ssh.flag.name: ":host:_hosts"
+      case .file where !flag.needsValue: "::file:_files"
       case .file: ":file:_files"
       case _ where isContext(flag): ":context:_\(name)_contexts"
       case .choice(let words): ":value:(\(words.joined(separator: " ")))"
       default: ":\(flag.kind.placeholder.lowercased()):()"
       }
-    let equals = flag.kind == .bool ? "" : "="
+    var equals = flag.kind == .bool ? "" : "="
+    if flag.valueIfOmitted != nil { equals = "=-" }
     guard let short = flag.shorthand else { return "'--\(flag.name)\(equals)[\(summary)]\(value)'" }
     let plus = flag.kind == .bool ? "" : "+"
     return "{-\(short)\(plus),--\(flag.name)\(equals)}'[\(summary)]\(value)'"

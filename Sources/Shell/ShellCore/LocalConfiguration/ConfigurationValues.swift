@@ -1,0 +1,72 @@
+import Documents
+import EtcdAPI
+import Keyspace
+
+/// Converts the values in a configuration file to the URLs and paths that a client on the host can use.
+struct ConfigurationValues {
+  let file: ConfigurationFile
+  let path: String
+  /// The directory that stands for `/`.
+  let root: String
+
+  func endpoints(_ value: String?) throws(Document.Flaw) -> [String] {
+    Connection.endpoints(in: try literal(value) ?? "").map { endpoint in
+      guard let url = try? EtcdURL(endpoint), url.scheme.isSocketFile, url.address.hasPrefix("/") else {
+        return endpoint
+      }
+      return "\(url.scheme.rawValue)://\(hostPath(ofAbsolute: url.address))"
+    }
+  }
+
+  /// Replaces wildcard addresses with the loopback address, and returns loopback addresses first.
+  func listenURLs(_ value: String?) throws(Document.Flaw) -> [String] {
+    var urls: [String] = []
+    for text in try endpoints(value) {
+      guard let url = try? EtcdURL(text) else {
+        throw Document.Flaw("\(text) is not a URL such as https://127.0.0.1:2379")
+      }
+      if let port = url.port, ["", "0.0.0.0", "::"].contains(url.host) {
+        urls.append("\(url.scheme.rawValue)://127.0.0.1:\(port)")
+      } else {
+        urls.append(url.text)
+      }
+    }
+    return urls.filter(ClusterIdentity.isLocal) + urls.filter { !ClusterIdentity.isLocal($0) }
+  }
+
+  /// Returns one pair, or none if neither file is set.
+  func keyPairs(_ certificate: String?, _ key: String?) throws(Document.Flaw) -> [ConfiguredCluster.KeyPair] {
+    switch (try hostPath(certificate), try hostPath(key)) {
+    case (let certificate?, let key?): return [ConfiguredCluster.KeyPair(certificateFile: certificate, keyFile: key)]
+    case (let certificate?, nil): throw Document.Flaw("no private key is set for the certificate \(certificate)")
+    case (nil, let key?): throw Document.Flaw("no certificate is set for the private key \(key)")
+    case (nil, nil): return []
+    }
+  }
+
+  /// A relative path starts at the directory of the configuration file.
+  func hostPath(_ value: String?) throws(Document.Flaw) -> String? {
+    guard let value = try literal(value) else { return nil }
+    if value.hasPrefix("/") { return hostPath(ofAbsolute: value) }
+    guard let slash = path.lastIndex(of: "/") else { return value }
+    return path[...slash] + value
+  }
+
+  private func hostPath(ofAbsolute path: String) -> String {
+    var components = path.split(separator: "/")
+    let mounts = file.mounts.filter { components.starts(with: $0.containerPath.split(separator: "/")) }
+    if let mount = mounts.max(by: { $0.containerPath.count < $1.containerPath.count }) {
+      let depth = mount.containerPath.split(separator: "/").count
+      components.replaceSubrange(..<depth, with: mount.hostPath.split(separator: "/"))
+    }
+    return root + "/" + components.joined(separator: "/")
+  }
+
+  private func literal(_ value: String?) throws(Document.Flaw) -> String? {
+    guard let value, !value.isEmpty else { return nil }
+    if value.contains(where: "$`".contains) {
+      throw Document.Flaw("\(value) depends on a command, or on a variable that the file does not set")
+    }
+    return value
+  }
+}

@@ -1,0 +1,85 @@
+import Documents
+import EtcdAPI
+import Keyspace
+
+/// What a configuration says about how to reach a cluster. All paths are paths on the host, outside any container.
+struct ConfiguredCluster {
+  struct KeyPair {
+    let certificateFile: String
+    let keyFile: String
+  }
+
+  let location: ConfigurationLocation
+  /// The files that the settings come from.
+  var files: [String]
+  /// The endpoints that etcdctl or the API server uses.
+  private(set) var clientEndpoints: [String]
+  /// The URLs of the member on the host, with the most direct one first.
+  private(set) var memberURLs: [String]
+  let metricsURLs: [String]
+  private(set) var caFile: String?
+  let serverCertificateFile: String?
+  /// The key pairs of etcdctl and of the API server.
+  private(set) var clientKeyPairs: [KeyPair]
+  /// The member's own key pairs, which clients may not be allowed to use.
+  private(set) var memberKeyPairs: [KeyPair] = []
+  /// `NAME` or `NAME:PASSWORD`.
+  let user: String?
+  let password: String?
+  /// True if this configuration counts only when the machine has no other.
+  let isFallback: Bool
+  private let isAPIServer: Bool
+
+  init(_ values: ConfigurationValues, at location: ConfigurationLocation) throws(Document.Flaw) {
+    let file = values.file
+    self.location = location
+    files = [values.path]
+    isFallback = location.mayBeStale || !file.mentionsEtcd
+    isAPIServer = file.flags["etcd-servers"] != nil
+    user = file[etcdctl: "USER"]
+    password = file[etcdctl: "PASSWORD"]
+
+    clientEndpoints = try values.endpoints(file[etcdctl: "ENDPOINTS", "ENDPOINT"] ?? file.flags["etcd-servers"])
+    memberURLs = try values.listenURLs(file[etcdFlag: "listen-client-urls"])
+    // etch can connect without these two settings, so an unknown variable in them is not an error.
+    memberURLs += (try? values.listenURLs(file[etcdFlag: "advertise-client-urls"])) ?? []
+    metricsURLs = Array(((try? values.listenURLs(file[etcdFlag: "listen-metrics-urls"])) ?? []).prefix(1))
+    if clientEndpoints.isEmpty, memberURLs.isEmpty { clientEndpoints = Connection.defaultEndpoints }
+
+    let trustedCA = file[etcdFlag: "trusted-ca-file"]
+    serverCertificateFile = try values.hostPath(file[etcdFlag: "cert-file"])
+    caFile = try values.hostPath(file[etcdctl: "CACERT", "CA_FILE"] ?? file.flags["etcd-cafile"] ?? trustedCA)
+    // A server that doesn't verify its clients names no CA, but its own certificate identifies it just as well.
+    if caFile == nil { caFile = serverCertificateFile }
+    clientKeyPairs = try values.keyPairs(file[etcdctl: "CERT", "CERT_FILE"], file[etcdctl: "KEY", "KEY_FILE"])
+    clientKeyPairs += try values.keyPairs(file.flags["etcd-certfile"], file.flags["etcd-keyfile"])
+    guard trustedCA != nil else { return }
+    let prefixes = ["client-", ""] + (file[etcdFlag: "peer-trusted-ca-file"] == trustedCA ? ["peer-"] : [])
+    for prefix in prefixes {
+      memberKeyPairs += try values.keyPairs(file[etcdFlag: "\(prefix)cert-file"], file[etcdFlag: "\(prefix)key-file"])
+    }
+  }
+
+  var urls: [String] { clientEndpoints + memberURLs }
+
+  /// Combines each API server with the member that it uses, because the two describe one cluster.
+  static func merging(_ all: [Self]) -> [Self] {
+    var clusters = all.filter { !$0.isAPIServer }
+    for apiServer in all where apiServer.isAPIServer {
+      guard let index = clusters.firstIndex(where: apiServer.isClient) else {
+        clusters.append(apiServer)
+        continue
+      }
+      if clusters[index].clientKeyPairs.isEmpty {
+        clusters[index].clientKeyPairs = apiServer.clientKeyPairs
+        clusters[index].files += apiServer.files
+      }
+    }
+    return clusters
+  }
+
+  /// The address is not enough, because nearly every distribution uses 127.0.0.1:2379.
+  private func isClient(of other: Self) -> Bool {
+    caFile == other.caFile && ClusterIdentity(addresses: urls).mayBe(ClusterIdentity(addresses: other.urls))
+  }
+}

@@ -1,0 +1,58 @@
+import Documents
+
+extension ConfigurationFile {
+  private static let variablesWithFlags = ["DAEMON_ARGS", "ETCD_ARGS", "ETCD_OPTS", "ExecStart"]
+
+  /// Reads an environment file for a shell or for systemd, a systemd unit, or a list of flags.
+  mutating func readEnvironment(_ text: String) throws(Document.Flaw) {
+    var reader = ShellWordReader(text)
+    var arguments: [String] = []
+    while true {
+      let place = Document.Place(line: reader.line, column: 1)
+      guard let command = try reader.nextCommand(variables: variables) else { break }
+      let words = Array(command.drop { $0 == "export" || $0 == "exec" })
+      guard let first = words.first, first != "set", !(first.hasPrefix("[") && first.hasSuffix("]")) else { continue }
+      let isFlagValue = words.count == 1 && arguments.last.map { $0.hasPrefix("-") && !$0.contains("=") } == true
+      if addAssignments(words) || command.first == "export" { continue }
+      guard first.hasPrefix("-") || isFlagValue || first.split(separator: "/").last == "etcd" else {
+        // Skipping a line such as `if` or `source` could select the wrong cluster.
+        throw Document.Flaw("expected NAME=VALUE or a flag; etch does not run shell commands", at: place)
+      }
+      arguments += words
+    }
+    for name in Self.variablesWithFlags {
+      arguments += try ShellWordReader.words(in: variables[name] ?? "", variables: variables)
+    }
+    addFlags(in: arguments)
+    if let other = variables["EnvironmentFile"], flags["listen-client-urls"] == nil, flags["config-file"] == nil {
+      throw Document.Flaw("this unit takes its settings from \(other.trimmingPrefix("-"))")
+    }
+  }
+
+  /// Returns false if the words don't begin with an assignment.
+  private mutating func addAssignments(_ line: [String]) -> Bool {
+    var words = line
+    // Unlike a shell, systemd allows spaces around the equals sign and in an unquoted value.
+    if words.count > 1, words[1].hasPrefix("=") { words.replaceSubrange(0...1, with: [words[0] + words[1]]) }
+    words[0].trimPrefix("Environment=")
+    var currentName: String?
+    for word in words {
+      let name = String(word.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
+      if !name.isEmpty, word.dropFirst(name.count).hasPrefix("="), !continuesFlags(of: currentName) {
+        variables[name] = String(word.dropFirst(name.count + 1))
+        currentName = name
+      } else if let currentName {
+        let separator = variables[currentName] == "" ? "" : " "
+        variables[currentName]?.append(separator + word)
+      } else {
+        return false
+      }
+    }
+    return true
+  }
+
+  /// In `ExecStart=etcd --initial-cluster a=URL`, the last word is not an assignment.
+  private func continuesFlags(of name: String?) -> Bool {
+    name.map(Self.variablesWithFlags.contains) == true
+  }
+}

@@ -1,0 +1,89 @@
+import EtcdAPI
+import ShellLanguage
+import TransportSecurity
+
+/// The endpoints and certificates that `--local` has selected from a machine's configuration.
+package struct LocalConfiguration: Sendable, Equatable {
+  package enum Source: Sendable, Equatable {
+    case knownLocations
+    case file(String)
+  }
+
+  package struct File: Sendable, Equatable {
+    package let path: String
+    /// The path, preceded by the SSH host if there is one.
+    package let name: String
+    let contents: [UInt8]
+
+    fileprivate var certificate: ParsedCertificate? {
+      (try? PEMFile(contents).certificates())?.first.flatMap(ParsedCertificate.init)
+    }
+  }
+
+  private(set) var endpoints: [String]
+  /// The endpoints, and the other URLs of the member on the host.
+  let urls: [String]
+  let metricsURLs: [String]
+  package private(set) var ca: File?
+  package private(set) var certificate: File?
+  private(set) var key: File?
+
+  /// Reads only those certificates and keys that the connection's own flags don't replace.
+  init(_ cluster: ConfiguredCluster, for connection: Connection, reader: any HostFileReader) async throws {
+    urls = cluster.urls
+    metricsURLs = cluster.metricsURLs
+    endpoints = cluster.clientEndpoints.isEmpty ? [cluster.memberURLs[0]] : cluster.clientEndpoints
+    let usedURLs = connection.endpoints.isEmpty ? urls : connection.endpoints
+    if usedURLs.allSatisfy(Self.isPlaintext) { return }
+
+    let caFile = connection.caFile == nil ? cluster.caFile : nil
+    let hasOwnKeyPair = connection.certificateFile != nil || connection.keyFile != nil
+    let keyPairs = hasOwnKeyPair ? [] : cluster.clientKeyPairs + cluster.memberKeyPairs
+    let choosesURL = connection.endpoints.isEmpty && cluster.clientEndpoints.isEmpty
+    let serverFile = choosesURL ? cluster.serverCertificateFile : nil
+    // The first key pair is nearly always the right one, so one request usually reads everything.
+    var files = CertificateFiles(reader: reader)
+    try await files.load(
+      [caFile, serverFile, keyPairs.first?.certificateFile, keyPairs.first?.keyFile].compactMap(\.self))
+
+    if let caFile { ca = try await files.file(at: caFile, replacedBy: "--cacert") }
+    if let serverFile, let server = try? await files.file(at: serverFile, replacedBy: "--endpoints").certificate {
+      let url = cluster.memberURLs.first { Self.isPlaintext($0) || server.names((try? EtcdURL($0).host) ?? "") }
+      if let url { endpoints = [url] }
+    }
+    for pair in keyPairs {
+      let candidate = try await files.file(at: pair.certificateFile, replacedBy: "--cert and --key")
+      if candidate.certificate?.allows(.clientAuth) == false { continue }
+      certificate = candidate
+      key = try await files.file(at: pair.keyFile, replacedBy: "--cert and --key")
+      return
+    }
+    if let pair = keyPairs.first, !endpoints.allSatisfy(Self.isPlaintext) {
+      throw ShellError.badArguments(
+        "\(reader.name(of: cluster.files[0])) names no certificate that a client can use",
+        cause: "\(pair.certificateFile) lacks the extended key usage clientAuth",
+        remedy: "add --cert and --key with a client certificate")
+    }
+  }
+
+  private static func isPlaintext(_ url: String) -> Bool { url.hasPrefix("http:") || url.hasPrefix("unix:") }
+}
+
+/// Reads each certificate or key once.
+private struct CertificateFiles {
+  var reader: any HostFileReader
+  var loaded: [String: HostFile] = [:]
+
+  mutating func load(_ paths: [String]) async throws {
+    let new = Set(paths).subtracting(loaded.keys).sorted()
+    if new.isEmpty { return }
+    for (path, file) in zip(new, try await reader.read(new)) { loaded[path] = file }
+  }
+
+  mutating func file(at path: String, replacedBy flags: String) async throws -> LocalConfiguration.File {
+    try await load([path])
+    let contents = try reader.trustedContents(
+      of: loaded[path] ?? .missing, at: path, remedy: "correct the path in the configuration, or add \(flags)")
+    return LocalConfiguration.File(path: path, name: reader.name(of: path), contents: contents)
+  }
+}

@@ -1,0 +1,101 @@
+import EtcdClient
+import Keyspace
+import ShellLanguage
+import ShellTerminal
+
+// The part of a connection that `--local` supplies.
+extension Connection {
+  /// True if the endpoints come from `--local`, or will once the configuration has been read.
+  package var usesConfiguredEndpoints: Bool {
+    localSource != nil && (endpoints.isEmpty || endpoints == localConfiguration?.endpoints)
+  }
+
+  /// Empty if the endpoints lead elsewhere, because members of different clusters can have the same ID.
+  var metricsURLs: [String] {
+    guard let localConfiguration,
+      ClusterIdentity(addresses: endpoints).mayBe(ClusterIdentity(addresses: localConfiguration.urls))
+    else { return [] }
+    return localConfiguration.metricsURLs
+  }
+
+  /// True if a file is in one of the places that `--local` searches. No file is opened.
+  package var mayFindLocalConfiguration: Bool {
+    ConfigurationLocation.all(under: localRoot).contains { LocalFileReader.mayExist($0.path) }
+  }
+
+  /// Rejects `--local FILE`, in which the file would be read as a command or an endpoint.
+  package static func rejectDetachedFile(_ word: Word?, after flags: FlagValues) throws(ShellError) {
+    guard flags.given(GlobalFlags.local) == GlobalFlags.local.flag.valueIfOmitted, let word else { return }
+    let isPath = word.text.contains("/") && !word.text.contains(":")
+    guard isPath || [".yaml", ".yml", ".env", ".conf"].contains(where: word.text.hasSuffix) else { return }
+    throw .badArguments("--local needs an equals sign before its file", remedy: "use `--local=\(word.shown)`", at: word)
+  }
+
+  /// Discards the endpoints and certificates from environment variables, a context or the previous cluster.
+  mutating func setLocalSource(_ value: String) throws(ShellError) {
+    if value.isEmpty {
+      throw .badArguments("--local= names no file", remedy: "specify a file, or use --local without the equals sign")
+    }
+    if !endpoints.isEmpty || !discovery.domain.isEmpty {
+      user = nil
+      password = nil
+      token = nil
+    }
+    localSource = value == GlobalFlags.local.flag.valueIfOmitted ? .knownLocations : .file(value)
+    localConfiguration = nil
+    context = nil
+    endpoints = []
+    discovery = ServiceDiscovery()
+    caFile = nil
+    certificateFile = nil
+    keyFile = nil
+    serverName = nil
+    impliedFlags.removeAll { $0.first != "--\(GlobalFlags.ssh.flag.name)" }
+  }
+
+  /// Fills in what the flags have left open, and says which files were used.
+  mutating func readLocalConfiguration(reportingTo console: Console) async throws {
+    guard var source = localSource, localConfiguration == nil else { return }
+    // Shells don't expand a tilde after `--local=`. Commands on an SSH host start in the home directory.
+    if case .file(let path) = source, path.hasPrefix("~/") {
+      let localPath = String(decoding: HomePath.expanded(Array(path.utf8)), as: UTF8.self)
+      source = .file(tunnel == nil ? localPath : "." + path.dropFirst())
+    }
+    var search = ConfigurationSearch(reader: LocalFileReader(), root: localRoot)
+    if let tunnel { search.reader = SSHFileReader(tunnel) { console.writeErrorLine($0) } }
+    let cluster = try await search.cluster(in: source)
+    let distribution = cluster.location.distribution.map { " (\($0))" } ?? ""
+    for file in cluster.files {
+      console.writeErrorLine("using \(search.reader.name(of: file).escapingControls)\(distribution)")
+    }
+    let configuration = try await LocalConfiguration(cluster, for: self, reader: search.reader)
+    localConfiguration = configuration
+    if endpoints.isEmpty { endpoints = configuration.endpoints }
+
+    var account = Connection()
+    if let user = cluster.user { account.setUser(user) }
+    if user == nil, token == nil { user = account.user }
+    account.password = cluster.password ?? account.password
+    takePassword(from: account)
+  }
+
+  /// Adds the configured certificates that no flag has replaced.
+  func addConfiguredFiles(to tls: inout RemoteEtcd.TLS) {
+    guard let found = localConfiguration else { return }
+    if tls.caFile == nil { tls.caFile = found.ca?.name }
+    if tls.certificateFile == nil, tls.keyFile == nil {
+      tls.certificateFile = found.certificate?.name
+      tls.keyFile = found.key?.name
+    }
+    // The client reads files on this machine itself, so that it notices when they are renewed.
+    guard tunnel != nil else { return }
+    for case let file? in [found.ca, found.certificate, found.key] { tls.filesInMemory[file.name] = file.contents }
+  }
+
+  /// Points to `--local` if a connection to the host's own etcd has failed without it.
+  var remedyWithLocal: String? {
+    guard localSource == nil, !followsEtcdctl, endpoints.allSatisfy(ClusterIdentity.isLocal) else { return nil }
+    guard sshDestination != nil || mayFindLocalConfiguration else { return nil }
+    return "use --local to find etcd's address and certificates on \(sshDestination ?? "this machine")"
+  }
+}
