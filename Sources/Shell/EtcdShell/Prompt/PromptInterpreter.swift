@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdClient
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -43,7 +44,18 @@ struct PromptInterpreter: Sendable {
     case nil:
       break
     }
+    try await restoreTunnel(for: statement)
     if pasted == nil { try await session.run(statement) } else { try await runbook.run(statement) }
+  }
+
+  /// A lost SSH connection returns by itself, unless ssh needs an answer. Before a command, the terminal is free for that.
+  private func restoreTunnel(for statement: Statement) async throws {
+    guard !session.node.isEmbedded, let tunnel = session.connection.tunnel,
+      let parsed = try? session.line(statement).command.get()
+    else { return }
+    // Commands such as `exit` and `connect` must work while the host is down.
+    let usesCluster = parsed.layers.contains { $0.command.group != .session } || parsed.allEffects.contains(.runsLines)
+    if usesCluster { try await tunnel.logIn() }
   }
 
   /// For a terminal without a line editor, where the user has to copy a correction.
