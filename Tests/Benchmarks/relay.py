@@ -7,7 +7,11 @@ from cluster import LOOPBACK, Member
 
 
 def start_relay(member: Member, round_trip: float) -> str:
-    """Returns an endpoint that leads to the member, and delays each direction by half of the round trip."""
+    return start_relay_to(member.host, member.port, round_trip)
+
+
+def start_relay_to(host: str, port: int, round_trip: float) -> str:
+    """Returns an endpoint that leads to the port, and delays each direction by half of the round trip."""
     loop = asyncio.new_event_loop()
 
     async def forward(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -19,7 +23,7 @@ def start_relay(member: Member, round_trip: float) -> str:
         loop.call_later(round_trip / 2, writer.close)
 
     async def accept(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        far_reader, far_writer = await asyncio.open_connection(member.host, member.port)
+        far_reader, far_writer = await asyncio.open_connection(host, port)
         await asyncio.gather(forward(reader, far_writer), forward(far_reader, writer))
 
     server = loop.run_until_complete(asyncio.start_server(accept, LOOPBACK, 0))

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, keys, machine, members, node, shell, streams
+from . import far, keys, machine, members, node, shell, ssh, streams
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -19,6 +19,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "files": keys.files,
     "far": far.rows,
     "streams": streams.rows,
+    "ssh": ssh.rows,
     "health": shell.health,
     "shell": shell.scripts,
     "instructions": shell.instruction_counts,
