@@ -142,7 +142,12 @@ public final class LogWriter {
       zeroedEnd = min(segmentSize, (end / Self.zeroAhead + 1) * Self.zeroAhead)
       buffer.append(contentsOf: [UInt8](repeating: 0, count: zeroedEnd - end))
     }
-    try tail.write(buffer, at: position)
+    do {
+      try tail.write(buffer, at: position)
+    } catch  where error.reason == .full && position + buffer.count > end {
+      // The records may have fitted without the zeros. If they were refused now, recovery would still find them.
+      try tail.write(Array(buffer.prefix(end - position)), at: position)
+    }
     byteCount += end - position
     position = end
   }
