@@ -84,7 +84,7 @@ let package = Package(
       .target(name: "AccessControl", dependencies: ["Essentials", "EtcdAPI"]),
       .target(
         name: "EtcdState",
-        dependencies: ["Essentials", "MVCC", "AccessControl", "EtcdAPI", "ProtobufWire", heap])
+        dependencies: ["Essentials", "GoText", "MVCC", "AccessControl", "EtcdAPI", "ProtobufWire", heap])
     ),
     wing(
       "Consensus",

@@ -1,9 +1,10 @@
 import Essentials
 import EtcdAPI
+import GoText
 
 /// A member in etcd's JSON form, as in the log entry that adds it (server/etcdserver/api/membership/member.go) and in
 /// the backend file's `members` bucket.
-public struct StoredMember: Codable {
+public struct StoredMember: Decodable {
   private var id: UInt64
   private var peerURLs: [String]?
   private var isLearner: Bool?
@@ -30,12 +31,14 @@ public struct StoredMember: Codable {
     return member
   }
 
-  /// The keys are sorted, so that equal members have equal bytes.
+  /// The fields are in etcd's order, because each member of a new cluster writes the first log entries by itself.
   public var json: Data {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    // Encoding strings and numbers can't fail.
-    return try! encoder.encode(self)
+    func list(_ texts: [String]) -> String { "[\(texts.map(GoValue.json).joined(separator: ","))]" }
+    var text = #"{"id":\#(id),"peerURLs":\#(list(peerURLs ?? []))"#
+    if isLearner == true { text += #","isLearner":true"# }
+    if let name { text += #","name":\#(GoValue.json(name))"# }
+    if let clientURLs { text += #","clientURLs":\#(list(clientURLs))"# }
+    return Data((text + "}").utf8)
   }
 
   // A promotion is a member with a mark.

@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import EtcdState
+import ProtobufWire
 
 /// Membership changes that a node writes into its log before it starts.
 extension RecoveredState {
@@ -49,6 +50,11 @@ extension RaftEntry {
     type = .entryConfChange
     self.index = index
     self.term = term
-    data = Data(serialized(change))
+    // etcd also writes the numbers that are 0. Each member of a new cluster creates these entries by itself.
+    var fields: [ProtobufFields.Value] = [
+      .number(change.id), .number(UInt64(change.type.rawValue)), .number(change.nodeID),
+    ]
+    if !change.context.isEmpty { fields.append(.bytes(ArraySlice(change.context))) }
+    data = Data(zip(fields, 1...).flatMap { value, number in value.field(number) })
   }
 }
