@@ -53,8 +53,8 @@ public final class Listener: Sendable {
       }
       .childChannelInitializer { channel in
         connections.add(channel)
-        openConnections.add(channel)
-        return channel.eventLoop.makeCompletedFuture { try setUp(channel, service, tls, takesPlainText) }
+        let peer = openConnections.add(channel)
+        return channel.eventLoop.makeCompletedFuture { try setUp(channel, peer, service, tls, takesPlainText) }
       }
     if sharesPort, case .host = address {
       bootstrap = bootstrap.serverChannelOption(.socketOption(.init(rawValue: SO_REUSEPORT)), value: 1)
@@ -68,10 +68,11 @@ public final class Listener: Sendable {
   }
 
   private static func setUp(
-    _ channel: any Channel, _ service: Service, _ tls: ServerTLS?, _ takesPlainText: Bool
+    _ channel: any Channel, _ peer: Peer, _ service: Service, _ tls: ServerTLS?, _ takesPlainText: Bool
   ) throws {
     let pipeline = channel.pipeline.syncOperations
-    let peer = Peer(address: channel.remoteAddress, isSecure: tls != nil && !takesPlainText)
+    var peer = peer
+    peer.isSecure = tls != nil && !takesPlainText
     if let tls, !takesPlainText {
       do {
         try pipeline.addHandlers(tls.makeSide().serverHandlers())

@@ -7,6 +7,9 @@ public struct Peer: Sendable {
   public var isSecure: Bool
   /// The client's certificate, if it sent one that was verified.
   public var certificate: Certificate?
+  /// Identifies the connection among the ``OpenConnections``. The clients of a Unix socket have no address to tell them
+  /// apart.
+  public internal(set) var connectionID = 0
 
   public init(address: SocketAddress? = nil, isSecure: Bool = false, certificate: Certificate? = nil) {
     self.address = address

@@ -16,6 +16,7 @@ public final class ServerCall {
   public private(set) var isWritable = true
   /// Observes the call's messages and end. Calls can share an observer.
   public var observer: (any CallObserver)?
+  public var inspector: (any CallInspector)?
 
   /// Whether to pass messages to the receiver. While false, they are queued, and the client has to wait if there are
   /// many.
@@ -59,6 +60,7 @@ public final class ServerCall {
   public func send(_ message: UnsafeRawBufferPointer) {
     guard let transport else { return }
     observer?.sent(message.count)
+    inspector?.sent(message)
     if !transport.send(message) { isWritable = false }
   }
 
@@ -66,6 +68,7 @@ public final class ServerCall {
   public func send(keeping message: [UInt8]) {
     guard let transport else { return }
     observer?.sent(message.count)
+    if let inspector { message.withUnsafeBytes(inspector.sent) }
     if !transport.send(keeping: message) { isWritable = false }
   }
 
@@ -87,6 +90,10 @@ public final class ServerCall {
   @discardableResult
   fileprivate func detach(_ status: GRPCStatus) -> (any CallReceiver)? {
     observer?.ended(status.code)
+    if let inspector {
+      self.inspector = nil
+      inspector.ended(status)
+    }
     if !waiting.isEmpty { waiting = [] }
     defer { (transport, receiver, observer) = (nil, nil, nil) }
     return receiver
@@ -104,6 +111,7 @@ extension ServerCall {
 
   public func received(_ message: ByteBuffer) {
     observer?.received(message.readableBytes)
+    inspector?.received(message)
     take(message)
   }
 

@@ -1,0 +1,24 @@
+/// The reason why a node in this process can no longer store data.
+public struct StorageFailure: Sendable, Equatable {
+  public var endpoint: String
+  public var error: EtcdError
+  /// False if the node accepts writes again as soon as the cause is removed.
+  public var needsRestart: Bool
+
+  public init(endpoint: String, error: EtcdError, needsRestart: Bool) {
+    self.endpoint = endpoint
+    self.error = error
+    self.needsRestart = needsRestart
+  }
+
+  /// The error and its cause, on one line.
+  public var text: String {
+    let message = error.plainMessage ?? error.message
+    return error.cause.map { "\(message): \($0)" } ?? message
+  }
+}
+
+/// An embedded node or cluster. A server exits when its storage fails, but an embedded node has to report the failure.
+public protocol StorageFailureSource: Sendable {
+  var storageFailures: [StorageFailure] { get }
+}
