@@ -15,6 +15,7 @@ package struct Finding: Sendable, Equatable {
     case twoLeaders = "two-leaders"
     case corruptAlarm = "corrupt-alarm"
     case dataDiffers = "data-differs"
+    case storageFailed = "storage-failed"
     case hungDisk = "hung-disk"
     case defragmenting
     case noQuorum = "no-quorum"

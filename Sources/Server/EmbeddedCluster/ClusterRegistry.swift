@@ -17,6 +17,8 @@ final class ClusterRegistry: Sendable {
     var memberID: UInt64?
     var process: NodeProcess?
     var isPaused = false
+    /// Why the node has stopped by itself, until it is started again.
+    var failure: StorageFailure?
 
     /// The node, if it is running.
     var active: NodeProcess? { isPaused ? nil : process }

@@ -102,12 +102,17 @@ extension EmbeddedCluster: Lab {
       let current = board.read { $0[name]?.memberID }
       // A new member may have the name by now.
       if id != nil, current != id { return }
-      board.takeNode(name)?.kill(because: error)
       if error.is(.memberRemoved) {
-        board.remove(name, member: current)
-      } else {
-        board.note(.failed(name, reason: error.message))
+        board.takeNode(name)?.kill(because: error)
+        return board.remove(name, member: current)
       }
+      let failure = StorageFailure(
+        endpoint: name, error: error.explained(remedy: error.remedy, run: ["lab start \(name)"]), needsRestart: true)
+      board.change { state in
+        if let index = state.slots.firstIndex(where: { $0.name == name }) { state.slots[index].failure = failure }
+      }
+      board.takeNode(name)?.kill(because: error)
+      board.note(.failed(name, reason: error.message))
     }
   }
 

@@ -94,10 +94,12 @@ public final class EmbeddedCluster: Sendable {
   /// Starts the node in a slot.
   func launch(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {
     guard let number = board.read({ $0[name]?.number }) else { return }
-    var node = NodeConfiguration(.folder("\(folder.path)/\(name)"))
+    let urls = try configuration.listenURLs(number)
+    var node = NodeConfiguration.embedded(in: "\(folder.path)/\(name)", clientURLs: urls)
     node.name = name
     node.peerURLs = peerURLs ?? InitialMember(named: name).peerURLs
-    node.clientURLs = try configuration.listenURLs(number)
+    // Unlike a single node, a member without ports must not advertise etcd's default URL to the others.
+    node.clientURLs = urls
     node.publishesAttributes = true
     node.bootstrap = bootstrap
     let process = try await NodeProcess(
@@ -110,6 +112,7 @@ public final class EmbeddedCluster: Sendable {
       state.slots[index].process = process
       state.slots[index].memberID = process.node.memberID
       state.slots[index].isPaused = false
+      state.slots[index].failure = nil
     }
     board.look()
   }
@@ -128,6 +131,12 @@ public final class EmbeddedCluster: Sendable {
         }
       }
     }
+  }
+}
+
+extension EmbeddedCluster: StorageFailureSource {
+  public var storageFailures: [StorageFailure] {
+    board.read(\.slots).compactMap { $0.process?.node.storageFailure(at: $0.name) ?? $0.failure }
   }
 }
 

@@ -28,19 +28,23 @@ public struct ClientPorts: Sendable {
   static func startEventLoops() { _ = loops }
 
   /// Opens all ports that the flags name, or none. Clients that connect before the node can serve them wait.
-  /// - Parameter connections: lists the connections of all ports.
+  /// - Parameters:
+  ///   - connections: lists the connections of all ports.
+  ///   - monitor: receives the calls.
   static func open(
-    _ settings: ServerSettings, for node: EtcdNode, connections: OpenConnections = OpenConnections(), _ logger: Logger
+    _ settings: ServerSettings, for node: EtcdNode, connections: OpenConnections = OpenConnections(),
+    monitor: CallMonitor?, _ logger: Logger
   ) async throws -> ClientPorts {
     ProcessMetrics.register(in: node.metrics.registry)
     FeatureGates.register(settings.values, in: node.metrics.registry)
     let services = ServiceRouter(
       node, certificatesNameUsers: settings.clients.requiresCertificate,
       slowCalls: SlowCallLog(logger, limit: settings.slowCallDuration))
-    let calls = AdmissionRouter(
+    var calls: any CallRouter = AdmissionRouter(
       MetricsRouter(
         services, metrics: node.metrics.registry, measuresTime: settings.metrics == "extensive"),
       node: node)
+    if let monitor { calls = MonitorRouter(calls, monitor: monitor, nodeName: node.name, connections: connections) }
     let http = ClientHTTP(node, calls: calls, configuration: settings.http)
     var ports = ClientPorts()
     let tls = try settings.reloadingClientTLS(logger)
@@ -87,68 +91,6 @@ public struct ClientPorts: Sendable {
     }
     node.whenOpenToClients { [entrance = ports.entrance] in entrance.open() }
     return ports
-  }
-
-  /// Opens ports for the shell's own node, with etcd's default settings.
-  ///
-  /// - Parameter urls: in the form of `--listen-client-urls`, without TLS.
-  public static func open(at urls: [String], for node: EtcdNode) async throws(EtcdError) -> ClientPorts {
-    let settings = try settings(urls)
-    do {
-      return try await open(settings, for: node, Logger(label: "etch") { _ in SwiftLogNoOpLogHandler() })
-    } catch let error as EtcdError {
-      throw error
-    } catch {
-      throw EtcdError(.unavailable, "cannot listen on \(urls.joined(separator: ", "))", cause: "\(error)")
-    }
-  }
-
-  /// The client URLs that the shell's own node would advertise when it listens on these.
-  public static func check(_ urls: [String]) throws(EtcdError) -> [String] {
-    try settings(urls).advertiseClientURLs.map(\.text)
-  }
-
-  /// The URL on which one node of the shell's cluster listens. With a single URL for the whole cluster, the nodes use
-  /// consecutive ports from there.
-  ///
-  /// - Parameter number: the node's number, from 0.
-  public static func urls(_ urls: [String], ofNode number: Int) throws(EtcdError) -> [String] {
-    guard let first = urls.first else { return [] }
-    if urls.count > 1 {
-      guard number < urls.count else {
-        throw EtcdError(
-          .invalidArgument, "--listen has no address for node \(number + 1)",
-          remedy: "specify an address for each node, or a single address to put the nodes on consecutive ports")
-      }
-      return [urls[number]]
-    }
-    guard number > 0 else { return [first] }
-    guard let url = try? EtcdURL(first), let next = url.atPort(after: number) else {
-      throw EtcdError(
-        .invalidArgument, "there is no port for node \(number + 1) after \(first)",
-        plainly: "cannot derive a port for node \(number + 1) from the address \(first)",
-        remedy: "specify an address for each node, separated by commas")
-    }
-    return [next]
-  }
-
-  private static func settings(_ urls: [String]) throws(EtcdError) -> ServerSettings {
-    let text = urls.joined(separator: ",")
-    var values = FlagValues()
-    for flag in [FlagTable.listenClientURLs, FlagTable.advertiseClientURLs] {
-      if let problem = flag.problem(with: text) {
-        throw EtcdError(.invalidArgument, problem, remedy: "use an address such as http://127.0.0.1:2379")
-      }
-      values.set(flag, to: text, from: .commandLine)
-    }
-    let settings = try ServerSettings(values)
-    if let url = settings.listenClientURLs.first(where: \.scheme.isTLS) {
-      throw EtcdError(
-        .invalidArgument, "\(url.text): the shell's own node doesn't support TLS",
-        plainly: "\(url.text): the embedded node doesn't support TLS",
-        remedy: "use an http URL, or run `etch serve` with --cert-file and --key-file")
-    }
-    return settings
   }
 
   /// Stops reading from clients, as a stopped process does, or resumes.

@@ -34,19 +34,31 @@ extension EtcdURL {
     return text.dropLast("\(port)".count) + "\(later)"
   }
 
-  /// Listens on this URL. Errors have the words of Go's net package, as in etcd.
+  /// Nil unless the URL has port 0.
+  func reserveFreePort() throws -> PortReservation? {
+    guard case .host(let host, port: 0) = listenerAddress else { return nil }
+    do {
+      return try PortReservation(on: host)
+    } catch let error as IOError {
+      throw refusal(error)
+    }
+  }
+
+  /// Listens on this URL.
   func bind<Result>(_ body: (NetworkAddress) async throws -> Result) async throws -> Result {
     do {
       return try await body(listenerAddress)
     } catch let error as IOError {
-      let reason = String(cString: strerror(error.errnoCode))
-      throw EtcdError.refusal(
-        """
-        listen \(port == nil ? "unix" : "tcp") \(address): bind: \
-        \(reason.prefix(1).lowercased())\(reason.dropFirst())
-        """,
-        remedy: remedy(error.errnoCode))
+      throw refusal(error)
     }
+  }
+
+  /// Uses the words of Go's net package, as etcd does.
+  private func refusal(_ error: IOError) -> EtcdError {
+    let reason = String(cString: strerror(error.errnoCode))
+    return .refusal(
+      "listen \(port == nil ? "unix" : "tcp") \(address): bind: \(reason.prefix(1).lowercased())\(reason.dropFirst())",
+      remedy: remedy(error.errnoCode))
   }
 
   private func remedy(_ number: Int32) -> String? {

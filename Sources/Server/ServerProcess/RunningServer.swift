@@ -120,7 +120,8 @@ struct RunningServer {
     logger.info("kvstore restored", metadata: ["current-rev": .stringConvertible(node.revision)])
     node.metrics.registry.include(peers.metrics)
     do {
-      let ports = try await ClientPorts.open(settings, for: node, connections: connections, logger)
+      let ports = try await ClientPorts.open(
+        settings, for: node, connections: connections, monitor: .debugLog(logger), logger)
       do {
         // A new member has no data yet that could differ.
         if !isNew, settings.checksDataAtStart { try await node.checkAgainstPeers() }
@@ -139,21 +140,24 @@ struct RunningServer {
 
   /// Calls `then` once the member has caught up with a working cluster, after logging that.
   func whenReady(_ then: @escaping @Sendable () -> Void) {
-    node.whenReady { [settings, logger] in
-      Self.logReadiness(settings, logger)
+    node.whenReady { [settings, ports, logger] in
+      Self.logReadiness(settings, ports, logger)
       then()
     }
   }
 
-  private static func logReadiness(_ settings: ServerSettings, _ logger: Logger) {
+  private static func logReadiness(_ settings: ServerSettings, _ ports: ClientPorts, _ logger: Logger) {
     logger.info("ready to serve client requests")
-    for url in settings.listenClientURLs + settings.listenClientHTTPURLs {
+    // Unlike the settings, these have the ports that the system chose. The URLs for metrics come last.
+    let urls = ports.urls.compactMap { try? EtcdURL($0) }
+    let metricsCount = settings.listenMetricsURLs.count
+    for url in urls.dropLast(metricsCount) {
       let message: Logger.Message =
         url.scheme.isTLS
         ? "serving client traffic securely" : "serving client traffic insecurely; this is strongly discouraged!"
       logger.info(message, metadata: ["address": "\(url.address)"])
     }
-    for url in settings.listenMetricsURLs { logger.info("serving metrics", metadata: ["address": "\(url.address)"]) }
+    for url in urls.suffix(metricsCount) { logger.info("serving metrics", metadata: ["address": "\(url.address)"]) }
   }
 
   /// Accepts no more clients, waits for running calls to end, and syncs the data.

@@ -177,6 +177,7 @@ package struct Examiner: Sendable {
     if depth != .preliminary, hasTimeLeft { await compareRevisions(in: &observation) }
     observation.alarms = await alarms(of: observation, depth)
     observation.labQuorum = lab?.quorum
+    observation.storageFailures = etcd.embeddedStorageFailures
     return observation
   }
 

@@ -13,6 +13,8 @@ package struct Observation: Sendable {
   package var alarms: [AlarmMember]?
   /// Set only for an embedded cluster, whose members still report a leader for a moment after losing quorum.
   var labQuorum: LabQuorum?
+  /// Known only for embedded nodes.
+  var storageFailures: [StorageFailure] = []
   /// Metrics that a load balancer returned from members that were not reached otherwise.
   var otherMetrics: [MetricsPage] = []
   /// True if a member that was given by a different address also responds at its advertised URL.

@@ -2,6 +2,17 @@ import EtcdAPI
 
 // Rules about disks. A single slow fsync isn't reported, since every machine stalls sometimes.
 extension Rules {
+  static func storageFailures(_ observation: Observation) -> [Finding] {
+    observation.storageFailures.map { failure in
+      let name = observation.probes.first { $0.endpoint == failure.endpoint }?.name ?? failure.endpoint
+      // The other nodes of a cluster carry on without a node that has stopped.
+      let severity: Finding.Severity = observation.isLab && failure.needsRestart ? .degraded : .unhealthy
+      return Finding(
+        .storageFailed, severity, of: name, observation.isLab ? "\(name): \(failure.text)" : failure.text,
+        remedy: failure.error.remedy, run: failure.error.commands)
+    }
+  }
+
   static func hungDisks(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.probesWithMetrics.filter { hasHungDisk($0, observation, window) }.map { probe in
       Finding(

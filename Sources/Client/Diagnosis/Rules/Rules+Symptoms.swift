@@ -7,6 +7,7 @@ extension Rules {
       let text = "there is no quorum, so nothing can be written: \(quorum)"
       return [Finding(.noQuorum, .unhealthy, text, remedy: "see `lab status` for the state of each node")]
     }
+    if causes.contains(where: { $0.code == .storageFailed && $0.severity == .unhealthy }) { return [] }
     let blocked = observation.probes(.leaderless, .stalled)
     guard observation.serving.isEmpty, !blocked.isEmpty else { return [] }
     let lacksLeader = blocked.contains(where: \.lacksLeader)

@@ -34,4 +34,9 @@ extension EtcdWrapper {
 extension Etcd {
   /// The client or node behind all wrappers.
   package var unwrapped: any Etcd { (self as? any EtcdWrapper)?.base.unwrapped ?? self }
+
+  /// Empty for a remote cluster.
+  package var embeddedStorageFailures: [StorageFailure] {
+    (unwrapped as? any StorageFailureSource)?.storageFailures ?? []
+  }
 }

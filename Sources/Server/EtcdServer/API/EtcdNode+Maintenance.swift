@@ -27,6 +27,7 @@ extension EtcdNode {
       response.storageVersion = NodeConfiguration.clusterVersion
       response.dbSizeQuota = quota.limit ?? 0
       if raftStatus.leader == 0 { response.errors.insert(EtcdError.noLeader.message, at: 0) }
+      if let failure = storageFailure() { response.errors.append(failure.text) }
       if let failure = checkpoint?.failure {
         response.errors.append(failure.cause.map { "\(failure.message): \($0)" } ?? failure.message)
       }

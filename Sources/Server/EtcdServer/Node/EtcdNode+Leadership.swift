@@ -11,6 +11,8 @@ struct Duties: Sendable {
   var checkedCompaction: Int64 = 0
   /// Whether this member knows that it was removed. Every other member reports it.
   var isLeaving = false
+  /// Why the replicator has stopped.
+  var failure: EtcdError?
 }
 
 extension EtcdNode {
@@ -33,7 +35,9 @@ extension EtcdNode {
     case .leaseExpiry(let time): scheduleExpiry(at: time)
     case .installedSnapshot: catchUpAgain()
     case .removed: endRemoved()
-    case .failed(let error): ended(error)
+    case .failed(let error):
+      duties.withLock { $0.failure = error }
+      ended(error)
     }
   }
 

@@ -1,3 +1,4 @@
+import DiskIO
 import EtcdAPI
 import EtcdState
 import Logging
@@ -23,6 +24,7 @@ public final class EtcdNode: Sendable {
   /// Nil in memory.
   let replicator: Replicator?
   let runtime: any NodeRuntime
+  let disk: any Disk
   private let connection = Mutex<(any PeerLinks)?>(nil)
   let duties = Mutex(Duties())
   public let clusterID: UInt64
@@ -50,6 +52,7 @@ public final class EtcdNode: Sendable {
     clusterID = identity.clusterID
     memberID = identity.nodeID
     runtime = environment.runtime
+    disk = environment.disk
     ended = environment.ended
     term = Atomic(stateMachine.position.term)
     // As in etcd (pkg/idutil), two bytes tell the members apart, and the next five the runs of one member.
@@ -57,6 +60,7 @@ public final class EtcdNode: Sendable {
     registerMetrics()
   }
 
+  public var name: String { configuration.name }
   var now: Duration { runtime.now }
   var maxRequestBytes: Int { configuration.maxRequestBytes }
   /// etcd's `--max-txn-ops`.
@@ -87,6 +91,7 @@ public final class EtcdNode: Sendable {
       then(result)
     }
     guard let replicator else { return then(carryOutInMemory(command, by: caller)) }
+    if let missingDataDirectory { return then(.failure(missingDataDirectory)) }
     replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
   }
 

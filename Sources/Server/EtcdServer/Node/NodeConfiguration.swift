@@ -25,6 +25,9 @@ public struct NodeConfiguration: Sendable {
   /// Whether to publish the name and client URLs at every start, as etcd does. Otherwise only a new member publishes
   /// them.
   public var publishesAttributes = false
+  /// A directory that must exist for the node to accept writes. A server has none, because the check could block an
+  /// event loop on a hung disk.
+  var requiredDirectory: String?
   /// Whether to remove all other members from the cluster: etcd's `--force-new-cluster`.
   public var forcesNewCluster = false
   /// Whether keys in etcd's v2 store may be lost. Otherwise the node refuses a directory or a cluster that has any.
@@ -110,5 +113,20 @@ extension NodeConfiguration {
     let electionTicks = Int64(electionTimeout / heartbeatInterval)
     let shortest = heartbeatInterval * (3 * electionTicks / 2)
     return shortest.components.seconds + (shortest.components.attoseconds > 0 ? 1 : 0)
+  }
+}
+
+extension NodeConfiguration {
+  /// The settings of every node that runs inside the shell.
+  ///
+  /// - Parameter clientURLs: where the node listens. Clients that follow the member list go there too.
+  public static func embedded(in folder: String?, clientURLs: [String]) -> NodeConfiguration {
+    var configuration = NodeConfiguration(folder.map(Durability.folder) ?? .inMemory)
+    configuration.requiredDirectory = folder.map { "\($0)/member/wal" }
+    if !clientURLs.isEmpty {
+      configuration.clientURLs = clientURLs
+      configuration.publishesAttributes = true
+    }
+    return configuration
   }
 }

@@ -44,7 +44,10 @@ extension Replicator.Deciding {
     if hasStarted { notify(.failed(error)) }
     let (proposals, readers) = replica.abandon()
     metrics.failedProposals.add(proposals.count)
-    for proposal in proposals { proposal.completion(.failure(error)) }
+    // Their entries may have reached the WAL, or another member, before the failure.
+    var uncertain = error
+    uncertain.cause = [error.cause, "this write may still take effect"].compactMap(\.self).joined(separator: "; ")
+    for proposal in proposals { proposal.completion(.failure(uncertain)) }
     for reader in readers { reader(error) }
   }
 

@@ -11,17 +11,17 @@ public protocol LoggableRequest {
 
 extension RangeRequest: LoggableRequest {
   public var summary: String {
-    keysText(key, rangeEnd) + (limit == 0 ? "" : " limit:\(limit)") + (revision == 0 ? "" : " revision:\(revision)")
+    loggedKeys(key, rangeEnd) + (limit == 0 ? "" : " limit:\(limit)") + (revision == 0 ? "" : " revision:\(revision)")
       + (keysOnly ? " keys_only:true" : "") + (countOnly ? " count_only:true" : "")
   }
 }
 
 extension PutRequest: LoggableRequest {
-  public var summary: String { "put:<\(keysText(key)) value_size:\(value.count)>" }
+  public var summary: String { "put:<\(loggedKeys(key)) value_size:\(value.count)>" }
 }
 
 extension DeleteRangeRequest: LoggableRequest {
-  public var summary: String { "delete_range:<\(keysText(key, rangeEnd))>" }
+  public var summary: String { "delete_range:<\(loggedKeys(key, rangeEnd))>" }
 }
 
 extension TxnRequest: LoggableRequest {
@@ -52,7 +52,8 @@ extension LogCommand: LoggableRequest {
   }
 }
 
-private func keysText(_ key: Data, _ end: Data = Data()) -> String {
+/// A key or a range, as etcd writes it in its log.
+public func loggedKeys(_ key: Data, _ end: Data = Data()) -> String {
   // A key can have a megabyte.
   func quoted(_ key: Data) -> String { GoValue.quoted(String(decoding: key.prefix(256), as: UTF8.self)) }
   return "key:\(quoted(key))" + (end.isEmpty ? "" : " range_end:\(quoted(end))")

@@ -29,10 +29,12 @@ final class WatchCall: CallReceiver {
   private var isSending = false
   private let turns: WatchTurns
   private var isAwaitingTurn = false
+  private let monitored: MonitoredWatchStream?
 
   init(_ router: ServiceRouter, _ call: ServerCall) {
     self.router = router
     self.call = call
+    monitored = call.inspector as? MonitoredWatchStream
     turns = .of(call.eventLoop)
     router.node.metrics.watchStreams.add(1)
     call.respond()
@@ -89,7 +91,9 @@ final class WatchCall: CallReceiver {
         request, id: try chooseID(request.watchID), by: caller, joinsRevisions: true)
       watches[watch.watchID] = watch
       ready.append(StreamWatch(watch, of: self, awoken))
+      monitored?.answered(request, with: .success(watch.watchID))
     } catch {
+      monitored?.answered(request, with: .failure(error))
       var response = WatchResponse()
       response.header = router.node.header(revision: router.node.revision)
       // The ID of no watch, as in etcd since 3.5.6. Earlier releases returned the requested ID.
@@ -116,6 +120,7 @@ final class WatchCall: CallReceiver {
   private func cancel(_ id: Int64) {
     guard let watch = watches.removeValue(forKey: id) else { return }
     watch.cancel()
+    monitored?.canceled(id)
     ready.removeAll { $0.watch === watch }
     var response = WatchResponse()
     response.header = router.node.header(revision: router.node.revision)
@@ -188,7 +193,13 @@ final class WatchCall: CallReceiver {
       func send() { message.withEncodedBytes { call.send($0) } }
       let count = message.eventCount
       if count == 0 { timeControl(send) } else { send() }
-      if message.isLast { watches[watch.watchID] = nil } else { watch.wake(next.awaken) }
+      monitored?.sent(eventCount: count, to: watch.watchID)
+      if message.isLast {
+        watches[watch.watchID] = nil
+        monitored?.canceled(watch.watchID, because: .compacted)
+      } else {
+        watch.wake(next.awaken)
+      }
       return count
     case .nothing: watch.wake(next.awaken)
     case .behind: watch.replay(then: next.awaken)

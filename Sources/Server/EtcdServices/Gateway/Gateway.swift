@@ -33,11 +33,13 @@ struct Gateway: Sendable {
     }
     do throws(GRPCStatus) {
       let messages = try messages(in: request, for: method)
+      // The client's certificate doesn't identify a user here.
+      var peer = request.peer
+      peer.certificate = nil
       gatewayCall.run(
         ServerCall(
           path: method.path, metadata: Self.metadata(request), deadline: timeout.map { .now() + .nanoseconds($0) },
-          // The client's certificate doesn't identify a user here.
-          peer: Peer(address: request.peer.address, isSecure: request.peer.isSecure),
+          peer: peer,
           eventLoop: answer.exchange.eventLoop, transport: gatewayCall),
         with: messages, router: calls)
     } catch {

@@ -69,6 +69,7 @@ struct HealthChecks: Sendable {
     if let alarm = node.alarms.map(\.alarm.name).first(where: { !excluded.contains($0) }) {
       return finish(failure: "ALARM \(alarm)", answer)
     }
+    if let failure = node.storageFailure() { return finish(failure: failure.text, answer) }
     let isSerializable = url.values("serializable").first == "true"
     if !isSerializable, node.raftStatus.leader == 0 { return finish(failure: "RAFT NO LEADER", answer) }
     read(serializable: isSerializable, answer) { error, answer in
@@ -117,7 +118,10 @@ struct HealthChecks: Sendable {
     switch check {
     case .dataCorruption:
       then(node.alarms.contains { $0.alarm == .corrupt } ? "alarm activated: CORRUPT" : nil, answer)
-    case .linearizableRead: read(serializable: false, answer, then: then)
+    case .linearizableRead:
+      // A sole member answers reads without its storage.
+      if let failure = node.storageFailure() { return then(failure.text, answer) }
+      read(serializable: false, answer, then: then)
     case .serializableRead: read(serializable: true, answer, then: then)
     case .nonLearner: then(node.raftStatus.isLearner ? "not supported for learner" : nil, answer)
     }

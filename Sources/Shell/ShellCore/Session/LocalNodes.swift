@@ -14,6 +14,14 @@ public struct LocalNodes: Sendable {
     case copy(of: BackupSource, folder: String?)
     /// A cluster with this many nodes, and the data in the directory. Kept in memory if there is no directory.
     case cluster(nodeCount: Int, folder: String?)
+
+    package var folder: String? {
+      switch self {
+      case .empty: nil
+      case .folder(let folder): folder
+      case .copy(_, let folder), .cluster(_, let folder): folder
+      }
+    }
   }
 
   /// A running embedded node or cluster.
@@ -21,6 +29,8 @@ public struct LocalNodes: Sendable {
     package var etcd: any Etcd
     /// Controls an embedded cluster.
     public var lab: (any Lab)?
+    /// Reports the calls of other clients; nil if the node accepts none.
+    public var monitor: CallMonitor?
     /// A message about the start, for the user.
     public var notice: String?
     /// The addresses for other clients, if any.

@@ -1,0 +1,55 @@
+import Essentials
+import EtcdAPI
+import GRPCWire
+import NIOCore
+
+/// Summarises a call for a `CallMonitor`.
+final class MonitoredCall: CallInspector {
+  private var summary: ClientCall
+  private let monitor: CallMonitor
+  private let reportsEachResponse: Bool
+  /// When the oldest unanswered request arrived.
+  private var waitingSince: NIODeadline? = .now()
+  private var unansweredCount = 0
+
+  /// - Parameter reportsEachResponse: true for a stream that stays open. Other calls are reported once, at their end.
+  init(_ summary: ClientCall, _ monitor: CallMonitor, reportsEachResponse: Bool) {
+    self.summary = summary
+    self.monitor = monitor
+    self.reportsEachResponse = reportsEachResponse
+  }
+
+  func received(_ message: ByteBuffer) {
+    unansweredCount += 1
+    guard unansweredCount == 1 else { return }
+    waitingSince = .now()
+    // The service rejects a malformed request, and that error is reported.
+    try? summary.describe(request: message)
+  }
+
+  func sent(_ message: UnsafeRawBufferPointer) {
+    if monitor.isActive { summary.describe(response: ResponseNumbers(message)) }
+    guard reportsEachResponse else { return }
+    publish()
+    unansweredCount = max(0, unansweredCount - 1)
+    if unansweredCount == 0 { waitingSince = nil }
+  }
+
+  func ended(_ status: GRPCStatus) {
+    if reportsEachResponse, status.isNormalEndOfStream { return }
+    if status.code != .ok { summary.describe(failure: status) }
+    publish()
+  }
+
+  private func publish() {
+    guard monitor.isActive else { return }
+    summary.time = .now
+    summary.duration = waitingSince.map { Duration(.now() - $0) }
+    monitor.publish(summary)
+  }
+}
+
+extension GRPCStatus {
+  /// Clients usually end a stream by cancelling it.
+  var isNormalEndOfStream: Bool { code == .ok || code == .cancelled }
+}

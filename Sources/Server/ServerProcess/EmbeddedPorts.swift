@@ -1,0 +1,121 @@
+import EtcdAPI
+import EtcdServer
+import Logging
+import Synchronization
+
+/// The client ports of the shell's embedded nodes, from the addresses of `--listen`.
+///
+/// Port 0 is replaced by a reserved port before a node starts. The node can then advertise its real address, and keeps
+/// that address after a restart.
+public final class EmbeddedPorts: Sendable {
+  private struct State {
+    /// By the node's number.
+    var urls: [Int: [String]] = [:]
+    /// By URL.
+    var reservations: [String: PortReservation] = [:]
+  }
+
+  /// Receives the calls at all of these ports.
+  public let monitor = CallMonitor()
+  private let requestedURLs: [String]
+  private let state = Mutex(State())
+
+  /// - Parameter addresses: URLs without TLS, `HOST:PORT`, `:PORT` or `PORT`. The default host is 127.0.0.1.
+  public init(_ addresses: [String]) { requestedURLs = addresses.map(Self.url(from:)) }
+
+  /// A single node listens on all addresses.
+  public func urlsOfSingleNode() throws(EtcdError) -> [String] { try reserve(requestedURLs, forNode: 0) }
+
+  /// The URL of one node of a cluster. With a single address for the cluster, the nodes use consecutive ports.
+  ///
+  /// - Parameter number: the node's number, from 0.
+  public func urls(ofNode number: Int) throws(EtcdError) -> [String] {
+    try reserve(try Self.urls(requestedURLs, ofNode: number), forNode: number)
+  }
+
+  /// Opens a node's ports, with etcd's default settings.
+  public func open(at urls: [String], for node: EtcdNode) async throws(EtcdError) -> ClientPorts {
+    let settings = try Self.settings(urls)
+    if !PortReservation.admitsListener { state.withLock { for url in urls { $0.reservations[url] = nil } } }
+    // The reservations must last until the ports are open.
+    defer { withExtendedLifetime(self) {} }
+    do {
+      let ports = try await ClientPorts.open(settings, for: node, monitor: monitor, NodeConfiguration.silentLogger)
+      node.recordClientURLs()
+      return ports
+    } catch {
+      throw Self.listenFailure(error, at: urls)
+    }
+  }
+
+  private func reserve(_ urls: [String], forNode number: Int) throws(EtcdError) -> [String] {
+    if urls.isEmpty { return [] }
+    _ = try Self.settings(urls)
+    do {
+      return try state.withLock { state in
+        if let known = state.urls[number] { return known }
+        let reserved = try urls.map { text in
+          let url = try EtcdURL(text)
+          guard let reservation = try url.reserveFreePort() else { return url.text }
+          state.reservations[url.withPort(reservation.port)] = reservation
+          return url.withPort(reservation.port)
+        }
+        let advertised = Set(reserved).sorted()
+        state.urls[number] = advertised
+        return advertised
+      }
+    } catch {
+      throw Self.listenFailure(error, at: urls)
+    }
+  }
+
+  private static func listenFailure(_ error: any Error, at urls: [String]) -> EtcdError {
+    error as? EtcdError
+      ?? EtcdError(.unavailable, "cannot listen on \(urls.joined(separator: ", "))", cause: "\(error)")
+  }
+
+  private static func url(from address: String) -> String {
+    if address.contains("/") { return address }
+    if address.allSatisfy(\.isNumber) { return "http://127.0.0.1:\(address)" }
+    return address.hasPrefix(":") ? "http://127.0.0.1\(address)" : "http://\(address)"
+  }
+
+  private static func urls(_ urls: [String], ofNode number: Int) throws(EtcdError) -> [String] {
+    guard let first = urls.first else { return [] }
+    if urls.count > 1 {
+      guard number < urls.count else {
+        throw EtcdError(
+          .invalidArgument, "--listen has no address for node \(number + 1)",
+          remedy: "specify an address for each node, or a single address to put the nodes on consecutive ports")
+      }
+      return [urls[number]]
+    }
+    guard number > 0 else { return [first] }
+    guard let url = try? EtcdURL(first), let next = url.atPort(after: number) else {
+      throw EtcdError(
+        .invalidArgument, "there is no port for node \(number + 1) after \(first)",
+        plainly: "cannot derive a port for node \(number + 1) from the address \(first)",
+        remedy: "specify an address for each node, separated by commas")
+    }
+    return [next]
+  }
+
+  private static func settings(_ urls: [String]) throws(EtcdError) -> ServerSettings {
+    let text = urls.joined(separator: ",")
+    var values = FlagValues()
+    for flag in [FlagTable.listenClientURLs, FlagTable.advertiseClientURLs] {
+      if let problem = flag.problem(with: text) {
+        throw EtcdError(.invalidArgument, problem, remedy: "use an address such as http://127.0.0.1:2379")
+      }
+      values.set(flag, to: text, from: .commandLine)
+    }
+    let settings = try ServerSettings(values)
+    if let url = settings.listenClientURLs.first(where: \.scheme.isTLS) {
+      throw EtcdError(
+        .invalidArgument, "\(url.text): the shell's own node doesn't support TLS",
+        plainly: "\(url.text): the embedded node doesn't support TLS",
+        remedy: "use an http URL, or run `etch serve` with --cert-file and --key-file")
+    }
+    return settings
+  }
+}

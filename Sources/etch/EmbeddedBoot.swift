@@ -1,0 +1,126 @@
+import DiskIO
+import EmbeddedCluster
+import EtcdAPI
+import EtcdServer
+import ServerProcess
+import ShellCore
+
+/// Starts the nodes of a session. All of them get their addresses from ``EmbeddedPorts``, and their settings from
+/// `NodeConfiguration.embedded`.
+struct EmbeddedBoot {
+  private let ports: EmbeddedPorts
+
+  init(listeningAt addresses: [String]) { ports = EmbeddedPorts(addresses) }
+
+  func start(_ start: LocalNodes.Start) async throws -> LocalNodes.Node {
+    do {
+      var node = try await boot(start)
+      node.monitor = node.urls.isEmpty ? nil : ports.monitor
+      return node
+    } catch let error as EtcdError where error.code == .failedPrecondition {
+      if case .copy = start { throw error }
+      throw start.folder.map(error.explainingUse) ?? error
+    }
+  }
+
+  private func boot(_ start: LocalNodes.Start) async throws -> LocalNodes.Node {
+    switch start {
+    case .cluster(let count, let folder): return try await cluster(of: count, in: folder)
+    case .folder(let folder) where try EmbeddedCluster.isCluster(at: folder):
+      return try await cluster(of: nil, in: folder)
+    case .folder(let folder):
+      try Self.checkDepth(of: folder)
+      return try await single(in: folder)
+    case .empty: return try await single(in: nil)
+    case .copy(let source, let folder):
+      let backup: Backup
+      do throws(EtcdError) {
+        backup = try Backup(source.path, on: source.disk, salvages: source.salvages)
+      } catch {
+        throw source.explained(error)
+      }
+      var node = try await single(in: folder, copying: backup)
+      if !backup.notes.isEmpty { node.notice = backup.notes.joined(separator: "\n") }
+      return node
+    }
+  }
+
+  private func single(in folder: String?, copying backup: Backup? = nil) async throws -> LocalNodes.Node {
+    let urls = try ports.urlsOfSingleNode()
+    let configuration = NodeConfiguration.embedded(in: folder, clientURLs: urls)
+    let booted: EtcdNode
+    if let folder {
+      try backup?.restore(into: folder, on: PosixDisk(keepingOwnerOf: folder))
+      booted = try EtcdNode.boot(configuration, in: NodeEnvironment(disk: PosixDisk(keepingOwnerOf: folder)))
+    } else if let backup {
+      booted = try EtcdNode.boot(configuration, copying: backup)
+    } else {
+      booted = try EtcdNode.boot(configuration)
+      // It lasts as long as the process, whose end needn't wait for each key to be freed.
+      _ = Unmanaged.passRetained(booted)
+    }
+    var node = try await opened(booted, at: urls)
+    node.notice = booted.brokenLogCopy.map {
+      "removed an incomplete write from the end of the WAL; the original file is saved as \($0)"
+    }
+    return node
+  }
+
+  /// Opens ports for other clients, and closes the node if that fails.
+  private func opened(_ node: EtcdNode, at urls: [String]) async throws -> LocalNodes.Node {
+    if urls.isEmpty { return LocalNodes.Node(node) }
+    do {
+      let open = try await ports.open(at: urls, for: node)
+      return LocalNodes.Node(node, urls: open.urls) { await open.close(within: .seconds(1)) }
+    } catch {
+      await node.close()
+      throw error
+    }
+  }
+
+  /// - Parameter count: the size of a new cluster; nil if the directory already contains one.
+  private func cluster(of count: Int?, in folder: String?) async throws -> LocalNodes.Node {
+    var configuration = EmbeddedCluster.Configuration(nodeCount: count ?? 1, folder: folder)
+    configuration.listenURLs = ports.urls(ofNode:)
+    configuration.openPorts = { node, urls throws(EtcdError) in
+      let open = try await ports.open(at: urls, for: node)
+      return ClusterPorts(urls: open.urls, setReading: open.setReading) { await open.close(within: $0) }
+    }
+    let cluster = try await EmbeddedCluster.boot(configuration)
+    var node = LocalNodes.Node(cluster, urls: cluster.urls)
+    node.lab = cluster
+    if let count, let folder, count != cluster.nodeCount {
+      node.notice = "\(folder) already contains a cluster of \(cluster.nodeCount) nodes; --nodes \(count) is ignored"
+    }
+    return node
+  }
+
+  /// Refuses the directory `member` of a data directory. A new node in it would make the keys seem lost.
+  private static func checkDepth(of folder: String) throws(EtcdError) {
+    let names = (try? PosixDisk().list(folder)) ?? []
+    guard names.contains("snap"), names.contains("wal"), !names.contains("member") else { return }
+    let parent = PosixDisk.folder(of: folder.hasSuffix("/") ? String(folder.dropLast()) : folder)
+    guard try FolderStorage.isInitialized(parent) else { return }
+    throw EtcdError(
+      .invalidArgument, "\(folder) is a subdirectory of a data directory", remedy: "use --data-dir \(parent)")
+  }
+}
+
+extension EtcdError {
+  /// Says how to reach the keys, if another process is using the data directory.
+  fileprivate func explainingUse(of folder: String) -> EtcdError {
+    // The nodes of a cluster have a subdirectory each.
+    let candidates = [folder] + ((try? PosixDisk().list(folder)) ?? []).map { "\(folder)/\($0)" }
+    let used = candidates.compactMap { path in DataDirectoryUser(of: path).map { (path: path, urls: $0.clientURLs) } }
+    guard let path = used.first?.path else { return self }
+    let endpoints = used.flatMap(\.urls).joined(separator: ",")
+    if endpoints.isEmpty {
+      return explained(
+        remedy: "if that process accepts clients, connect to it with --endpoints; otherwise open a copy of its keys",
+        run: [.system("etch --from-snapshot \(path)")])
+    }
+    return explained(
+      remedy: "open a copy with `--from-snapshot \(path)`, or connect to that process",
+      run: [.system("etch --endpoints \(endpoints)")])
+  }
+}
