@@ -189,6 +189,7 @@ extension EditLoop {
     // continue after a short pause, whether the process was stopped or not.
     var pause = timespec(tv_sec: 0, tv_nsec: 50_000_000)
     nanosleep(&pause, nil)
+    waitForForeground()
     editline_set_edit_mode(line, 1)
     SystemCalls.write("\u{1b}[?2004h", to: output)
     measure()

@@ -154,7 +154,9 @@ final class EditLoop {
     case .readSecret(let request): request.answer(answer(request, with: readSecret))
     case .close(let done): closed = done
     case .cancel(let id): cancelledRequests.insert(id)
-    case .continued: TerminalGuard.stopFlowControl(input)
+    case .continued:
+      waitForForeground()
+      TerminalGuard.stopFlowControl(input)
     case .suggest(let line): nextSuggestion = line
     case .completed, .previewed, .resized, .redraw: break
     }
@@ -171,6 +173,7 @@ final class EditLoop {
     ending = nil
     prompt = request.prompt
     start = request.start
+    waitForForeground()
     TerminalGuard.beginLine()
     SystemCalls.write("\u{1b}[?2004h", to: output)
     defer {
@@ -197,6 +200,7 @@ final class EditLoop {
       case .completed, .previewed, .redraw: break
       case .resized: resize()
       case .continued:
+        waitForForeground()
         // The terminal's modes may have changed while the process was stopped, unknown to libedit.
         TerminalGuard.stopFlowControl(input)
         editline_set_edit_mode(line, 0)
@@ -353,7 +357,10 @@ final class EditLoop {
     // Frequent messages must not keep extending the timeout for a single ESC.
     let expiry = decoder.timeout.map { lastInput + .milliseconds($0) }
     let ready = poll(forInput: true, milliseconds: expiry.map(Self.milliseconds(until:)) ?? -1)
-    if ready.input {
+    if JobControl.isInBackground(of: input) {
+      // A read would fail, as if the terminal were closed.
+      waitForForeground()
+    } else if ready.input {
       if let bytes = SystemCalls.read(from: input) {
         if bytes.isEmpty { return false }
         decoder.feed(bytes)
@@ -365,6 +372,8 @@ final class EditLoop {
     if ready.messages { handleWhileReading() }
     return true
   }
+
+  func waitForForeground() { mailbox.waitForForeground(of: input, printingTo: output) }
 
   private static func milliseconds(until time: ContinuousClock.Instant) -> Int32 {
     let rest = max(time - .now, .zero)

@@ -100,6 +100,15 @@ public final class FullScreen: Sendable {
   private func readKeys() {
     var decoder = KeyDecoder()
     while true {
+      if JobControl.isInBackground(of: input) {
+        _ = poll(nil, 0, JobControl.pollMilliseconds)
+        if messages.read().contains(Message.end.rawValue) { return }
+        continue
+      }
+      if !state.withLock({ $0.isActive }) {
+        enter()
+        report(.cleared)
+      }
       var descriptors = [
         pollfd(fd: messages.readEnd, events: Int16(POLLIN), revents: 0),
         pollfd(fd: input, events: Int16(POLLIN), revents: 0),
@@ -117,7 +126,7 @@ public final class FullScreen: Sendable {
           report(.cleared)
         }
       }
-      if descriptors[1].revents != 0, let bytes = SystemCalls.read(from: input) {
+      if descriptors[1].revents != 0, !JobControl.isInBackground(of: input), let bytes = SystemCalls.read(from: input) {
         if bytes.isEmpty {
           report(.closed)
           // Waits for the end only, because the terminal stays readable.
@@ -146,12 +155,14 @@ public final class FullScreen: Sendable {
     // Without a shell in the process group, the signal has no effect. Another thread may receive it first.
     var pause = timespec(tv_sec: 0, tv_nsec: 50_000_000)
     nanosleep(&pause, nil)
-    enter()
-    report(.cleared)
   }
 
   private func enter() {
     state.withLock { state in
+      if JobControl.isInBackground(of: input) {
+        state.isActive = false
+        return
+      }
       if !state.isActive { tcgetattr(input, &state.usualModes) }
       var modes = state.usualModes
       modes.c_lflag &= ~tcflag_t(ECHO | ICANON | ISIG | IEXTEN)
@@ -177,6 +188,7 @@ public final class FullScreen: Sendable {
 
   private func leave() {
     state.withLock { state in
+      guard state.isActive else { return }
       state.isActive = false
       SystemCalls.write("\(Self.leaving)", to: output)
       tcsetattr(input, TCSANOW, &state.usualModes)

@@ -33,8 +33,26 @@ public final class LineEditor: Sendable {
     signals = [(SIGWINCH, Mailbox.Message.resized), (SIGCONT, .continued)].map { number, message in
       SignalWatch(number) { mailbox.post(message) }
     }
-    let loop = try EditLoop(configuration: configuration, input: input, output: output, mailbox: mailbox)
-    startThread { loop.run() }
+    if JobControl.isInBackground(of: input) {
+      startThread { Self.runOnceInForeground(configuration, input: input, output: output, mailbox: mailbox) }
+    } else {
+      let loop = try EditLoop(configuration: configuration, input: input, output: output, mailbox: mailbox)
+      startThread { loop.run() }
+    }
+  }
+
+  /// libedit saves and changes the terminal's modes when it starts, and in the background they are another program's.
+  private static func runOnceInForeground(
+    _ configuration: Configuration, input: Int32, output: Int32, mailbox: Mailbox
+  ) {
+    mailbox.waitForForeground(of: input, printingTo: output)
+    if JobControl.isInBackground(of: input) { return mailbox.declineRequests(printingTo: output) }
+    do {
+      try EditLoop(configuration: configuration, input: input, output: output, mailbox: mailbox).run()
+    } catch {
+      SystemCalls.write("\(error.message)\n", to: output)
+      mailbox.declineRequests(printingTo: output)
+    }
   }
 
   deinit {

@@ -85,6 +85,7 @@ enum TerminalGuard {
     guard saved.pointee.isArmed.exchange(false, ordering: .acquiringAndReleasing) else { return }
     let errorNumber = errno
     defer { errno = errorNumber }
+    if JobControl.isInBackground(of: saved.pointee.descriptor) { return }
     tcsetattr(saved.pointee.descriptor, TCSANOW, &saved.pointee.modes)
     let leave: StaticString
     if saved.pointee.isInFullScreen.load(ordering: .acquiring) {

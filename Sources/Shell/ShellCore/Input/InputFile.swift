@@ -88,13 +88,20 @@ package final class InputFile: Sendable {
     }
   }
 
+  /// Returns false if the failure of the last read is final. A terminal refuses reads until the user types `fg`.
+  private func waitToRetry() -> Bool {
+    guard errno == EIO, JobControl.isInBackground(of: descriptor) else { return errno == EINTR }
+    JobControl.waitForForeground(of: descriptor)
+    return true
+  }
+
   private func readAll() {
     while true {
       room.wait()
       var failure: ShellError?
       let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceSize) { buffer, count in
         var got = 0
-        repeat { got = read(descriptor, buffer.baseAddress!, buffer.count) } while got < 0 && errno == EINTR
+        repeat { got = read(descriptor, buffer.baseAddress!, buffer.count) } while got < 0 && waitToRetry()
         if got < 0 {
           failure = ShellError("cannot read \(name): \(String(cString: strerror(errno)))", status: ExitStatus.io)
         }
