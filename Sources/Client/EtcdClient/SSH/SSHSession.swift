@@ -102,12 +102,9 @@ struct SSHSession {
   }
 
   private static func makePrivateDirectory() throws(SSHFailure) -> String {
-    var parent = getenv("TMPDIR").map { String(cString: $0) } ?? ""
-    // A socket's path has at most 104 bytes, of which ssh needs 17. ssh also expands % and $ in it.
-    if !parent.hasPrefix("/") || parent.utf8.count > 60 || parent.contains(where: "%$".contains) { parent = "/tmp" }
-    var template = "\(parent)/etch-ssh-XXXXXX".utf8CString
-    let path = template.withUnsafeMutableBufferPointer { mkdtemp($0.baseAddress!).map { String(cString: $0) } }
-    guard let path else { throw .notStarted(reason: "\(parent): \(SystemCalls.errorText())") }
+    guard let path = UnixSocket.makePrivateDirectory(prefix: "etch-ssh") else {
+      throw .notStarted(reason: "\(UnixSocket.temporaryDirectory): \(SystemCalls.errorText())")
+    }
     return path
   }
 

@@ -13,7 +13,10 @@ extension Launch {
     let rest = try readLeadingFlags(words, known, table, into: &flags)
     guard let first = rest.first else { return flags }
     let path = first.text
-    guard path.hasPrefix("./") || path.hasPrefix("../") || path.contains("/") && access(path, F_OK) == 0 else {
+    guard isScriptPath(path) else {
+      if flags[GlobalFlags.stay] {
+        throw .badArguments("--stay cannot be combined with a command", remedy: "use -c 'COMMAND' or -f FILE")
+      }
       return nil
     }
     // `etch --local FILE` must not run a configuration file as a script.
@@ -27,6 +30,10 @@ extension Launch {
     throw .badArguments(
       "unexpected argument \"\(extra.shown)\" after the script's path",
       remedy: "pass parameters to a script with -v NAME=VALUE")
+  }
+
+  static func isScriptPath(_ path: String) -> Bool {
+    path.hasPrefix("./") || path.hasPrefix("../") || path.contains("/") && access(path, F_OK) == 0
   }
 
   private static func isMarkedAsScript(_ path: String) -> Bool {
@@ -64,28 +71,34 @@ extension Launch {
         "cannot restore a snapshot to \(folder) during a dry run",
         remedy: "omit --data-dir to load the snapshot into memory")
     }
-    let isScript = if case .script = mode { true } else { false }
     if case .prompt = mode, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {
       throw .badArguments("--\(flag.name) requires a script", remedy: "specify one with -f FILE or -c LINE")
     }
-    guard node == .memory, listenURLs.isEmpty else { return }
-    // Environment variables count only for a script. A prompt's banner names its node, and they may be for `connect`.
+    if node == .memory, listenURLs.isEmpty { unmeantNode = missingCluster(flags, inherited, environment) }
+  }
+
+  /// Returns the problem if the settings are meant for a cluster, but select none. It is reported only when a command
+  /// uses the node, because the settings may be for `connect`.
+  private func missingCluster(
+    _ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String]
+  ) -> LintWarning? {
+    var remedy = "pass --endpoints, --local or --context, or `--nodes 1` for an in-memory node"
+    if case .prompt = mode { remedy = "use `connect ENDPOINTS` or `connect --local`" }
+    if let flag = GlobalFlags.security.first(where: flags.isGiven) {
+      return LintWarning("--\(flag.name) was passed, but no cluster was specified", remedy: remedy, refusal: .always)
+    }
     let endpoints = GlobalFlags.endpoints.flag.variable
     let evidence: String
-    if let flag = GlobalFlags.identity.first(where: flags.isGiven) {
-      evidence = "--\(flag.name) was passed"
-    } else if isScript, let flag = GlobalFlags.identity.first(where: inherited.isGiven) {
+    if let flag = GlobalFlags.identity.first(where: inherited.isGiven) {
       evidence = "\(flag.variable) is set"
-    } else if isScript, environment[endpoints] != nil {
+    } else if !opensPrompt, environment[endpoints] != nil {
       evidence = "\(endpoints) is empty"
     } else {
-      return
+      return nil
     }
-    unmeantNode = LintWarning(
-      "\(evidence), but no cluster was specified, so etch is using a new, empty in-memory node",
-      remedy: isScript
-        ? "pass --endpoints or --context"
-        : "use `connect ENDPOINTS`, or repeat the command to run it on the in-memory node")
+    return LintWarning(
+      "\(evidence), but no cluster was specified, so etch is using a new, empty in-memory node", remedy: remedy,
+      refusal: opensPrompt ? .never : .strict)
   }
 
   /// Reads `NAME=VALUE` or `NAME`.

@@ -23,7 +23,11 @@ struct Launch: Sendable {
   }
 
   var mode = Mode.prompt
+  /// Nil if etch exits after the script.
+  var followUp: FollowUp?
   var node = Node.memory
+  /// The path through which `lab` commands reach the cluster of `etch -- PROGRAM`.
+  var labSocket: String?
   /// The addresses at which other clients can reach an embedded node.
   var listenURLs: [String] = []
   /// Whether the snapshot may be damaged.
@@ -65,9 +69,8 @@ struct Launch: Sendable {
     self.isInteractive = isInteractive
     startupFile = environment["HOME"].map { "\($0)/.etchrc" }
     // The calling shell has already interpreted unquoted semicolons, so any `;` left is literal.
-    let words = arguments.dropFirst().map { Word($0, endsBare: false) }
-    let variables = try readEnvironment(environment, isVersion2: isVersion2)
-    credentials.takeCredentials(from: variables)
+    var words = arguments.dropFirst().map { Word($0, endsBare: false) }
+    let externalProgram = program == .etch ? try Self.takeProgram(from: &words, table) : nil
 
     // Flags before the command. Those after it are parsed with the command below.
     var flags = FlagValues()
@@ -80,10 +83,11 @@ struct Launch: Sendable {
       flags = script
       rest = []
     } else {
-      let known = program == .etch ? GlobalFlags.launch + GlobalFlags.all : GlobalFlags.all
+      var known = GlobalFlags.all
+      if program == .etch { known = GlobalFlags.launch + GlobalFlags.alsoForSingleCommands + known }
       rest = try Self.readLeadingFlags(words, known, table, into: &flags)
     }
-    if !rest.isEmpty, !isVersion2 { try Self.extractConnectionFlags(&rest, self.table, &flags) }
+    if !rest.isEmpty, !isVersion2 { try Self.extractSessionFlags(&rest, self.table, &flags) }
 
     try Connection.rejectDetachedFile(rest.first, after: flags)
 
@@ -95,6 +99,13 @@ struct Launch: Sendable {
       try flags.set(GlobalFlags.endpoints.flag, to: endpoints.bytes, word: endpoints)
     }
     try Self.addWatchedKey(&rest, environment, self.table)
+
+    // An exported ETCDCTL_ENDPOINTS must not send a seed script to a real cluster.
+    let isSeeded = externalProgram != nil || flags[GlobalFlags.stay]
+    let isIsolated = isSeeded && !GlobalFlags.remote.contains(where: flags.isGiven)
+    let variables = try readEnvironment(
+      isIsolated ? environment.filter { !Self.isConnectionVariable($0.key) } : environment, isVersion2: isVersion2)
+    credentials.takeCredentials(from: variables)
 
     // Flags take precedence over variables. A context named by a flag replaces them; one named by a variable only fills
     // gaps.
@@ -111,11 +122,15 @@ struct Launch: Sendable {
     try apply(variables)
     try apply(flags)
     try chooseMode(flags, rest)
+    try chooseFollowUp(flags, program: externalProgram)
+    labSocket = inheritedLabSocket(environment)
     try chooseNode(flags)
     try applyScriptFlags(flags, variables, environment)
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
-    if case .prompt = mode {} else { connection.reportsProblems = true }
+    if !opensPrompt { connection.reportsProblems = true }
   }
+
+  var opensPrompt: Bool { if case .prompt = mode { true } else { followUp == .prompt } }
 
   /// Reads the flags before the first other word.
   ///
@@ -194,8 +209,7 @@ struct Launch: Sendable {
   private mutating func chooseNode(_ flags: FlagValues) throws(ShellError) {
     let embedded = Flag.list(
       GlobalFlags.dataDirectory, GlobalFlags.snapshot, GlobalFlags.listen, GlobalFlags.nodeCount)
-    let remote = Flag.list(GlobalFlags.endpoints, GlobalFlags.context, GlobalFlags.discoveryDomain) + GlobalFlags.host
-    if let one = embedded.first(where: flags.isGiven), let other = remote.first(where: flags.isGiven) {
+    if let one = embedded.first(where: flags.isGiven), let other = GlobalFlags.remote.first(where: flags.isGiven) {
       throw .badArguments(
         "--\(one.name) and --\(other.name) cannot be combined",
         cause: "--\(one.name) starts an embedded node, but --\(other.name) connects to an existing cluster")
@@ -243,9 +257,9 @@ struct Launch: Sendable {
     }
   }
 
-  /// Moves connection flags out of the command's words. etcdctl accepts them anywhere on the line, but the command
-  /// doesn't know them.
-  private static func extractConnectionFlags(
+  /// Moves connection flags, `--strict` and `--atomic` out of the command's words. They are accepted anywhere on the
+  /// line, but the command doesn't know them.
+  private static func extractSessionFlags(
     _ words: inout [Word], _ table: CommandTable, _ flags: inout FlagValues
   ) throws(ShellError) {
     let first = words[0].text
@@ -253,7 +267,7 @@ struct Launch: Sendable {
     let command = table[isFamily && words.count > 1 ? "\(first) \(words[1].text)" : first] ?? table[first]
     // Such a command takes its words unchanged.
     if command?.readsFlags == false { return }
-    let taken = GlobalFlags.connection
+    let taken = GlobalFlags.connection + (table.program == .etch ? GlobalFlags.alsoForSingleCommands : [])
     let others = (command?.flags ?? []) + table.commonFlags
     var kept: [Word] = []
     var position = words.startIndex

@@ -7,10 +7,12 @@ import ShellTerminal
 import Synchronization
 
 extension Shell {
+  /// - Parameter script: runs before ~/.etchrc, which may connect to another cluster. If it fails, no prompt opens.
   func runPrompt(
-    _ node: Session.Node, _ launch: Launch, _ plain: Console, _ environment: [String: String]
+    _ node: Session.Node, _ launch: Launch, _ plain: Console, _ environment: [String: String],
+    after script: [ScriptReader]
   ) async -> Int32 {
-    guard LineEditor.isPossible() else { return await runPlainPrompt(node, launch, plain, environment) }
+    guard LineEditor.isPossible() else { return await runPlainPrompt(node, launch, plain, environment, after: script) }
     let interrupts = InterruptSource()
     // The completer needs the session, whose console needs the editor, which needs the completer.
     let completing = Mutex<Completer?>(nil)
@@ -59,7 +61,7 @@ extension Shell {
       editor = try LineEditor(configuration)
     } catch {
       plain.writeErrorLine("warning: \(error.message)")
-      return await runPlainPrompt(node, launch, plain, environment)
+      return await runPlainPrompt(node, launch, plain, environment, after: script)
     }
     let sink = PromptSink(editor: editor)
     let console = Console(sink: sink, isTerminal: true, isColored: plain.isColored)
@@ -68,7 +70,13 @@ extension Shell {
     let completer = Completer(session: session)
     completing.withLock { $0 = completer }
 
-    await Banner.show(node, launch, on: console)
+    let scriptStatus = await Script(in: session).runBeforePrompt(script, interrupts: interrupts)
+    guard scriptStatus == ExitStatus.success else {
+      await editor.close()
+      await session.end()
+      return scriptStatus
+    }
+    await Banner.show(session.node, launch, on: console)
     let style = TerminalStyle(color: plain.isColored)
     node.lab?.observe { event in
       if let notice = event.kind.notice { sink.announce(style.paint(notice, TerminalStyle.dim)) }
@@ -103,7 +111,8 @@ extension Shell {
 
   /// Runs a prompt on a terminal that cannot move its cursor, which edits lines itself.
   private func runPlainPrompt(
-    _ node: Session.Node, _ launch: Launch, _ console: Console, _ environment: [String: String]
+    _ node: Session.Node, _ launch: Launch, _ console: Console, _ environment: [String: String],
+    after script: [ScriptReader]
   ) async -> Int32 {
     let interrupts = InterruptSource()
     let file = InputFile(descriptor: STDIN_FILENO, name: "standard input")
@@ -120,8 +129,13 @@ extension Shell {
     }
     let session = session(node, launch, console, .prompt, reader)
     prompted.withLock { $0 = session }
+    let scriptStatus = await Script(in: session).runBeforePrompt(script, interrupts: interrupts)
+    guard scriptStatus == ExitStatus.success else {
+      await session.end()
+      return scriptStatus
+    }
     session.change { $0.keepsGoing = true }
-    await Banner.show(node, launch, on: console)
+    await Banner.show(session.node, launch, on: console)
     // Notices would end up within the line being typed.
     let monitoring = await start(ClusterMonitor(session: session) { _ in })
     defer { monitoring.cancel() }

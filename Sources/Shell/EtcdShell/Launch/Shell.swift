@@ -53,6 +53,7 @@ public struct Shell: Sendable {
     _ launch: Launch, _ console: Console, _ environment: [String: String]
   ) async throws -> Int32 {
     var launch = launch
+    if launch.runsProgram { Self.removeConnectionVariables(in: environment) }
     launch.connection.localRoot = environment["ETCH_LOCAL_ROOT"] ?? ""
     // All files are opened first: one that is missing must not leave half of the work done.
     let readers =
@@ -67,17 +68,20 @@ public struct Shell: Sendable {
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withHostAccess(reportingTo: console)
         .withPassword(isInputTaken: launch.readsStandardInput).withDiscoveredEndpoints()
-      if case .prompt = launch.mode { launch.connection = launch.connection.followingMembers() }
+      if launch.opensPrompt { launch.connection = launch.connection.followingMembers() }
     }
     var node = try await open(launch, console)
     node.launchArguments = launchArguments
+    node.isDefaultForPrograms = launch.runsProgram
+    // A fault cannot be held back like a write.
+    if !node.isEmbedded, !launch.settings.writes.isHeldBack { node.labSocket = launch.labSocket }
     return await withTaskExecutorPreference(node.executor) { [launch, node] in
       switch launch.mode {
       case .usage, .manual: preconditionFailure("needs no node")
       case .oneShot(let words):
         await runOneShot(words, session(node, launch, console, .oneShot, Self.standardInput(console)))
-      case .prompt: await runPrompt(node, launch, console, environment)
-      case .script: await runScript(readers, node, launch, console)
+      case .script where !launch.opensPrompt: await runScript(readers, node, launch, console)
+      case .prompt, .script: await runPrompt(node, launch, console, environment, after: readers)
       }
     }
   }
@@ -85,13 +89,19 @@ public struct Shell: Sendable {
   private func runScript(
     _ readers: [ScriptReader], _ node: Session.Node, _ launch: Launch, _ console: Console
   ) async -> Int32 {
-    let session = session(node, launch, console, .script, readers[0])
+    let session = session(node, launch, console, .script, readers.first ?? ScriptReader(name: "-c", text: []))
     session.noteBypass(of: (try? session.contexts().known) ?? [:])
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
+    let followUp: Script.FollowUp?
+    switch launch.followUp {
+    case .program(let words): followUp = { try await runProgram(words, in: session) }
+    case .serve: followUp = { try await Self.serve(session) }
+    case .prompt, nil: followUp = nil
+    }
     return await session.haltingAtSignals {
       let isNodeUnasked = launch.node == .memory && launch.listenURLs.isEmpty
       let status = await Script(in: session, piped: piped, isNodeUnasked: isNodeUnasked).run(
-        readers, showing: session.show)
+        readers, showing: session.show, then: followUp)
       await session.end()
       return status
     }
@@ -118,19 +128,8 @@ public struct Shell: Sendable {
   }
 
   private func runOneShot(_ words: [Word], _ session: Session) async -> Int32 {
-    var status = ExitStatus.success
     session.noteBypass(of: (try? session.contexts().known) ?? [:])
-    do {
-      try await session.run(Statement(words: words))
-    } catch let request as ExitRequest {
-      status = request.status ?? status
-    } catch let failure as ExitAfterReport {
-      status = failure.status
-    } catch {
-      let failure = ShellError(any: error)
-      session.console.writeErrorLine("Error: \(session.describe(failure))")
-      status = failure.status
-    }
+    let status = await session.runSingleCommand(words, showing: session.show)
     await session.end()
     return status
   }

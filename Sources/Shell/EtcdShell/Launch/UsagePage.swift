@@ -17,6 +17,7 @@ struct UsagePage {
     ("etch COMMAND [flags]", "run a single command, like etcdctl"),
     ("etch -f FILE, etch ./FILE", "run a script (or pipe it to standard input)"),
     ("etch -c 'LINE' -c 'LINE'", "run the specified lines as a script"),
+    ("etch [-f FILE] -- PROGRAM", "run a program against a new embedded node"),
     ("etch serve [flags]", "run an etcd server (see `etch serve --help`)"),
     ("etch completion SHELL", "print completions for \(shells)"),
     ("etch manual", "print the man page (pipe it to `man -l -`)"),

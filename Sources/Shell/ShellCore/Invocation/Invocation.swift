@@ -63,6 +63,7 @@ package struct Invocation: Sendable {
 
   package func run() async throws {
     try checkFormat()
+    if command.place == .lab, let path = session.node.labSocket { return try await run(throughLabSocket: path) }
     do {
       if needsDocument { try await runInDocument() } else { try await command.run(self) }
     } catch let error as EtcdError {

@@ -6,7 +6,7 @@ import ShellLanguage
 /// the line, because it may rely on the result.
 package struct LintWarning: Sendable {
   /// When the warning becomes an error.
-  package enum Refusal: Sendable { case strictOrTyped, strict, never }
+  package enum Refusal: Sendable { case always, strictOrTyped, strict, never }
 
   var message: String
   var remedy: String?
@@ -33,6 +33,7 @@ extension Session {
 
   private func isFatal(_ warning: LintWarning) -> Bool {
     switch warning.refusal {
+    case .always: true
     case .strictOrTyped: settings.isStrict || isAttended
     case .strict: settings.isStrict
     case .never: false

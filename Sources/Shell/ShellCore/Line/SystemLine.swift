@@ -98,11 +98,13 @@ extension Invocation {
 }
 
 extension Session {
-  /// The environment variable that gives programs an embedded node's client URLs. It is not ETCDCTL_ENDPOINTS, because
-  /// etcdctl rejects that together with `--endpoints`.
+  /// The environment variables that give programs an embedded node's client URLs. Only `etch -- PROGRAM` sets
+  /// ETCDCTL_ENDPOINTS, because etcdctl rejects that together with `--endpoints`.
   package var endpointVariables: [(String, String)] {
     let urls = node.urls
-    return urls.isEmpty ? [] : [("ETCH_ENDPOINTS", urls.joined(separator: ","))]
+    if urls.isEmpty { return [] }
+    let names = ["ETCH_ENDPOINTS"] + (node.isDefaultForPrograms ? [GlobalFlags.endpoints.flag.variable] : [])
+    return names.map { ($0, urls.joined(separator: ",")) }
   }
 
   /// - Parameter output: receives what the program prints; nil for the process's own output.

@@ -1,9 +1,13 @@
 import EtcdAPI
 import Keyspace
+import LineEditing
 import ShellLanguage
 
 /// Runs files in order as one script, and waits for what it has started.
 package struct Script: Sendable {
+  /// Uses the node after the script, and returns the exit status.
+  package typealias FollowUp = @Sendable () async throws -> Int32
+
   private let session: Session
 
   /// - Parameters:
@@ -15,14 +19,20 @@ package struct Script: Sendable {
     session.script[\.isNodeUnasked] = isNodeUnasked
   }
 
-  /// - Parameter show: prints the differences at the end of a dry run.
+  /// - Parameters:
+  ///   - show: prints the differences at the end of a dry run.
+  ///   - followUp: runs if the script succeeds, while the script's background jobs continue.
   /// - Returns: the exit status.
-  package func run(_ readers: [ScriptReader], showing show: @escaping HeldWrites.ShowDifferences) async -> Int32 {
+  package func run(
+    _ readers: [ScriptReader], showing show: @escaping HeldWrites.ShowDifferences, then followUp: FollowUp? = nil
+  ) async -> Int32 {
     session.holdWritesBack()
     let body: @Sendable () async -> Int32 = {
       let statusOfLines = await run(inOrder: readers)
-      let status = await finish(after: statusOfLines)
-      return await HeldWrites(session: session).settle(after: status, show)
+      let statusOfJobs = await finish(after: statusOfLines, waitsForPrograms: followUp == nil)
+      let status = await HeldWrites(session: session).settle(after: statusOfJobs, show)
+      guard let followUp, status == ExitStatus.success else { return status }
+      return await finish(after: run(followUp), waitsForPrograms: false)
     }
     let task = session.script.canceller.start {
       // Even a preference of nil would make each `await` take a lock.
@@ -32,6 +42,30 @@ package struct Script: Sendable {
       await task.value
     } onCancel: {
       task.cancel()
+    }
+  }
+
+  /// Runs the script in the session of a prompt, which keeps its variables, directory and background jobs.
+  package func runBeforePrompt(_ readers: [ScriptReader], interrupts: InterruptSource) async -> Int32 {
+    if readers.isEmpty { return ExitStatus.success }
+    let canceller = TaskCanceller<Int32, Never>()
+    session.script[\.isBeforePrompt] = true
+    let status = await interrupts.handling(canceller.cancel) {
+      await canceller.start { Task(executorPreference: session.node.executor) { await run(inOrder: readers) } }.value
+    }
+    session.script[\.isBeforePrompt] = false
+    session.change { settings in
+      settings.echoes = false
+      settings.writes = .direct
+    }
+    return status
+  }
+
+  private func run(_ followUp: FollowUp) async -> Int32 {
+    do {
+      return try await followUp()
+    } catch {
+      return session.report(error)
     }
   }
 
@@ -51,12 +85,12 @@ package struct Script: Sendable {
   }
 
   /// - Parameter status: that of the script's lines.
-  private func finish(after status: Int32) async -> Int32 {
+  private func finish(after status: Int32, waitsForPrograms: Bool) async -> Int32 {
     let isDone = status == ExitStatus.success
     let jobs = session.jobs
     let script = session.script
     do {
-      if isDone { await jobs.waitForPrograms() }
+      if isDone, waitsForPrograms { await jobs.waitForPrograms() }
       if script.haltReason == nil { try await jobs.catchUp(with: session.etcd) }
       guard isDone else { return status }
       try await jobs.checkLocks(on: session.etcd)
@@ -76,6 +110,13 @@ extension Session {
     ScriptInput(reader: reader, piped: script[\.piped]) { [self] in
       table.beginsCommand($0) || settings.aliases[$0] != nil
     }
+  }
+
+  /// Records that keys, users or roles have changed. Without an endpoint, as under cron, a script would otherwise seem
+  /// to have changed a cluster.
+  func noteWrite() {
+    guard script.noteWrite(), script[\.isNodeUnasked], node.isInMemory else { return }
+    console.writeErrorLine("note: no cluster was specified, so writes go to a temporary in-memory node")
   }
 
   var continuesAfterError: Bool { settings.keepsGoing && !settings.writes.isAtomic && script.haltReason == nil }

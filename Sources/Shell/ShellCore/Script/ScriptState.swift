@@ -16,6 +16,8 @@ package final class ScriptState: Sendable {
     var bypassedContext: String?
     /// True if the script runs on a node in memory only because it names no other.
     var isNodeUnasked = false
+    /// True while the script of `--stay` runs, which must not wait in a pager.
+    var isBeforePrompt = false
     fileprivate var haltReason: ShellError?
   }
 
@@ -33,7 +35,8 @@ package final class ScriptState: Sendable {
 
   func reach(line: Int, of name: String) { state.withLock { $0.place = (name, line) } }
 
-  func noteWrite() { written.store(true, ordering: .relaxed) }
+  /// - Returns: true for the first write.
+  func noteWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
 
   package var leftOut: SkippedSteps {
     get { self[\.leftOut] }

@@ -36,9 +36,8 @@ package struct Guards {
     try checkForm(of: parsed, effects, isKept: isKept)
     if parsed.command.place != .anywhere { try checkPlace(of: parsed.command) }
     if parsed.command.needsNode, let warning = session.script.unmeantNode {
-      // A person who repeats the line means it.
-      if !settings.isStrict || session.isAttended { session.script.unmeantNode = nil }
       if session.node.isEmbedded { try session.warnOrThrow(warning) }
+      session.script.unmeantNode = nil
     }
     if effects.writes, !settings.writes.isDryRun { session.warnOfBypass() }
     if effects.writes || parsed.flags[DryRun.flag] { try checkRange(of: parsed) }
@@ -98,7 +97,7 @@ package struct Guards {
         plainly: "\(command.name) needs a remote cluster, but this session uses an embedded node",
         remedy: "connect to a cluster with `connect ENDPOINTS`",
         status: ExitStatus.badFeature)
-    case .lab where node.lab == nil:
+    case .lab where node.lab == nil && node.labSocket == nil:
       throw ShellError(
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)",
         remedy: "start an embedded cluster", run: [.system("\(session.executablePath) --nodes 5")],

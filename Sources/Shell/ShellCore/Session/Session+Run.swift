@@ -67,6 +67,7 @@ extension Session {
     let console = other ?? console
     let isPaged =
       conventions.pagesOutput && settings.isPaging && console.isTerminal && !parsed.isBackground && other == nil
+      && !script[\.isBeforePrompt]
     let page = isPaged ? Page(on: console) : nil
     // The requests of a transaction aren't known before it has read them.
     let mayWrite =
@@ -105,7 +106,7 @@ extension Session {
       record(write)
       // Locks, leases and upkeep leave nothing to back up.
       let hasKeys = !write.commits.isEmpty && effects.isDisjoint(with: [.keepsRunning, .runsPrograms])
-      if hasKeys || parsed.command.group == .auth { script.noteWrite() }
+      if hasKeys || parsed.command.group == .auth { noteWrite() }
     }
     // The user may stay in the pager until after the next compaction.
     let undoWarning = isAttended ? await savePreviousValues() : nil

@@ -27,6 +27,8 @@ package final class Session: Sendable {
     package var isInMemory = false
     /// Controls an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
+    /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
+    package var labSocket: String?
     /// How long a command may wait for an embedded cluster. A single node never waits, and a remote client has its own
     /// limit.
     package var commandTimeout: Duration?
@@ -34,6 +36,8 @@ package final class Session: Sendable {
     package var executor: (any TaskExecutor)?
     /// The addresses at which other clients can reach an embedded node.
     package var urls: [String] = []
+    /// True if the programs that the session starts also get these addresses in ETCDCTL_ENDPOINTS.
+    package var isDefaultForPrograms = false
     /// The flags with which another process reaches this node; nil if the session's connection has them.
     package var launchArguments: [String]?
     package var closePorts: @Sendable () async -> Void = {}

@@ -74,9 +74,13 @@ package enum GlobalFlags {
 
   /// The flags that say who the client or the server is, and so mean nothing without a cluster.
   package static let identity = Flag.list(caFile, certificateFile, keyFile, serverName, user, password, token)
+  package static let security = identity + [skipsVerification.flag]
 
   /// The flags that select a cluster by its machine.
   package static let host = Flag.list(local, ssh)
+
+  /// The flags that select an existing cluster.
+  package static let remote = Flag.list(endpoints, context, discoveryDomain) + host
 
   package static let all = everywhere + connection
 
@@ -106,25 +110,28 @@ package enum GlobalFlags {
   package static let launch = Flag.list(
     file, line, keepGoing, readOnly, dataDirectory, snapshot, salvage, version, nodeCount, listen)
 
-  // MARK: Only without a command, which may have flags of the same names
+  // MARK: For scripts. A single command may have flags of the same names.
 
   package static let variable = Flag.bytes(
     "variable", short: "v", "set a script variable; without =VALUE, copy the environment variable NAME; may be repeated"
   ).withPlaceholder("NAME=VALUE")
   package static let strict = Flag.bool(
-    "strict", "treat script warnings as errors, and also expand variables in JSON strings and here-documents")
+    "strict", "treat warnings as errors; in a script, also expand variables in JSON strings and here-documents")
   package static let echo = Flag.bool("echo", "print each line of a script on standard error before it runs")
   package static let check = Flag.bool(
     "check", "check a script for errors without running it or connecting to a cluster")
   package static let dryRun = DryRun.described("show the changes that a script would make, without making them")
   package static let runsKeptPrograms = Flag.bool(
     "run-let", "with --dry-run, still run external programs whose output is assigned by `let`")
-  package static let atomic = Flag.bool("atomic", "apply all of a script's writes in a single transaction")
+  package static let atomic = Flag.bool("atomic", "apply all writes of a script or command in a single transaction")
   package static let batch = Flag.bool(
     "batch", "speed up a script by sending consecutive `put` and `del` commands in batches")
+  package static let stay = Flag.bool(
+    "stay", "after the script, open a prompt; without a terminal, serve --listen until a signal arrives")
 
+  package static let alsoForSingleCommands = Flag.list(strict, atomic)
   package static let onlyForScripts = Flag.list(echo, check, dryRun, runsKeptPrograms, atomic, batch)
-  package static let script = Flag.list(variable, strict) + onlyForScripts
+  package static let script = Flag.list(variable, strict, stay) + onlyForScripts
 
   package static let program = launch + script
 

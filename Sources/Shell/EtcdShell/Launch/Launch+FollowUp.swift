@@ -1,0 +1,122 @@
+import Platform
+import ShellCore
+import ShellLanguage
+
+// The parts of the command line that keep etch running after its script: `-- PROGRAM` and `--stay`.
+extension Launch {
+  /// What etch does after the script has succeeded.
+  enum FollowUp: Sendable, Equatable {
+    case program([String])
+    case prompt
+    /// Serves other clients until a signal arrives.
+    case serve
+  }
+
+  var runsProgram: Bool { if case .program? = followUp { true } else { false } }
+
+  /// Removes `-- PROGRAM…` from the words, and returns the program. A `--` after a command belongs to that command.
+  static func takeProgram(from words: inout [Word], _ table: CommandTable) throws(ShellError) -> [String]? {
+    guard words.contains(where: { $0.text == "--" }) else { return nil }
+    var position = words.startIndex
+    var flags = FlagValues()
+    var commandFlags: [Word] = []
+    while position < words.endIndex, words[position].text != "--" {
+      if words[position].looksLikeFlag {
+        try table.readEarlyFlag(
+          words[...], &position, GlobalFlags.program + GlobalFlags.all, into: &flags, others: &commandFlags)
+      } else if isScriptPath(words[position].text) {
+        position += 1
+      } else {
+        return nil
+      }
+    }
+    guard position < words.endIndex else { return nil }
+    let program = words[(position + 1)...]
+    if program.isEmpty {
+      throw .badArguments("-- must be followed by a program", remedy: "specify one, as in `etch -- go test ./...`")
+    }
+    if let word = program.first(where: { !$0.text.utf8.elementsEqual($0.bytes) }) {
+      throw .badArguments(
+        "the program's argument \(word.shown) is not valid UTF-8", remedy: "run the program from a shell script")
+    }
+    words.removeSubrange(position...)
+    return program.map(\.text)
+  }
+
+  /// True for an environment variable that tells a client how to reach a cluster.
+  static func isConnectionVariable(_ name: String) -> Bool {
+    if name == LabSocket.variable { return true }
+    guard name.hasPrefix("ETCDCTL_") else { return false }
+    let currentName = V2GlobalFlags.successor(ofVariable: name)?.variable ?? name
+    return GlobalFlags.connection.contains { $0.variable == currentName }
+  }
+
+  /// - Parameter program: the words after `--`.
+  mutating func chooseFollowUp(_ flags: FlagValues, program: [String]?) throws(ShellError) {
+    switch mode {
+    case .usage, .manual, .oneShot: return
+    case .prompt, .script: break
+    }
+    let sources = ScriptSource.all(in: flags)
+    if let program {
+      try Self.reject(
+        GlobalFlags.remote + GlobalFlags.security, in: flags, with: "-- PROGRAM",
+        cause: "the program always runs against an embedded node",
+        remedy: "to run an etch command on an existing cluster, omit --")
+      try Self.reject(
+        Flag.list(GlobalFlags.stay), in: flags, with: "-- PROGRAM", cause: "etch exits when the program exits",
+        remedy: "use --stay with --listen, and run the program from the prompt with !")
+      try Self.reject(
+        Flag.list(GlobalFlags.dryRun, GlobalFlags.check), in: flags, with: "-- PROGRAM",
+        cause: "the program needs the script's writes", remedy: "omit the program to try out the script")
+      followUp = .program(program)
+      // Standard input belongs to the program.
+      mode = .script(sources)
+      if listenURLs.isEmpty { listenURLs = ["http://127.0.0.1:0"] }
+    } else if flags[GlobalFlags.stay] {
+      try Self.reject(
+        Flag.list(GlobalFlags.dryRun, GlobalFlags.check, GlobalFlags.atomic), in: flags, with: "--stay",
+        cause: "the flag applies to a whole session", remedy: "omit one of the two flags")
+      try stay(after: sources)
+    } else if sources.isEmpty, !listenURLs.isEmpty, hasNoInput {
+      warnings.append("warning: there are no commands to read, so etch exits; add --stay to keep serving")
+    }
+  }
+
+  private mutating func stay(after sources: [ScriptSource]) throws(ShellError) {
+    if isInteractive {
+      if !sources.isEmpty { followUp = .prompt }
+      return
+    }
+    guard !listenURLs.isEmpty else {
+      throw .badArguments(
+        "--stay requires a terminal or --listen", cause: "standard input is not a terminal, so there can be no prompt",
+        remedy: "add `--listen 127.0.0.1:2379` to serve other clients")
+    }
+    followUp = .serve
+    if hasNoInput { mode = .script(sources) }
+  }
+
+  /// True if standard input is /dev/null, as it is under `nohup` and after `&` in a shell script.
+  private var hasNoInput: Bool {
+    var input = stat()
+    return !isInteractive && fstat(STDIN_FILENO, &input) == 0 && input.st_mode & S_IFMT == S_IFCHR
+  }
+
+  private static func reject(
+    _ rejected: [Flag], in flags: FlagValues, with other: String, cause: String, remedy: String
+  ) throws(ShellError) {
+    guard let flag = rejected.first(where: flags.isGiven) else { return }
+    throw .badArguments("--\(flag.name) and \(other) cannot be combined", cause: cause, remedy: remedy)
+  }
+
+  /// The lab socket of the etch process that has started this one, unless the user has selected another cluster.
+  func inheritedLabSocket(_ environment: [String: String]) -> String? {
+    guard let path = environment[LabSocket.variable] else { return nil }
+    let cluster = Connection.endpoints(in: environment["ETCH_ENDPOINTS"] ?? "")
+    let usesCluster =
+      !connection.endpoints.isEmpty && connection.sshDestination == nil
+      && connection.endpoints.allSatisfy { cluster.contains($0) || cluster.contains("http://\($0)") }
+    return usesCluster || !connection.namesNodes ? path : nil
+  }
+}

@@ -1,0 +1,71 @@
+import Platform
+import ShellCore
+import ShellLanguage
+import ShellTerminal
+
+// `-- PROGRAM` and `--stay`.
+extension Shell {
+  /// Keeps every program that etch starts, including those of the script, away from other clusters. Call this before
+  /// the node starts, because changing the environment is not thread-safe.
+  static func removeConnectionVariables(in environment: [String: String]) {
+    for name in environment.keys where Launch.isConnectionVariable(name) { unsetenv(name) }
+  }
+
+  /// Runs the program of `etch -- PROGRAM`, and returns its exit status.
+  func runProgram(_ words: [String], in session: Session) async throws(ShellError) -> Int32 {
+    let node = try Self.listeningNode(of: session)
+    let socket = node.lab == nil ? nil : try LabSocket(serving: labSession(beside: session))
+    defer { socket?.remove() }
+    var variables = session.endpointVariables
+    if let socket { variables.append((LabSocket.variable, socket.path)) }
+    session.console.flush()
+    do {
+      return try await ChildProcess.run(words, adding: variables)
+    } catch {
+      throw Self.startFailure(error, of: words[0], session.table)
+    }
+  }
+
+  /// Serves other clients until the task is cancelled.
+  static func serve(_ session: Session) async throws(ShellError) -> Int32 {
+    let urls = try listeningNode(of: session).urls
+    session.console.writeErrorLine("serving at \(urls.joined(separator: ","))")
+    while !Task.isCancelled { try? await Task.sleep(for: .seconds(3600)) }
+    return ExitStatus.interrupted
+  }
+
+  private static func listeningNode(of session: Session) throws(ShellError) -> Session.Node {
+    guard session.node.isEmbedded else {
+      throw ShellError(
+        "the embedded node is no longer running", cause: "the script connected to \(session.node.name)",
+        remedy: "remove `connect` or `use` from the script")
+    }
+    return session.node
+  }
+
+  /// A session without the script's settings, in which each request brings its own timeout.
+  private func labSession(beside session: Session) -> Session {
+    var node = session.node
+    node.commandTimeout = nil
+    return Session(
+      node: node, console: session.console, input: session.input, mode: .oneShot, table: session.table
+    ) { connection in try connection.open(session.console) }
+  }
+
+  /// Uses the exit statuses of the Unix shell and of `env`.
+  private static func startFailure(_ error: ShellError, of program: String, _ table: CommandTable) -> ShellError {
+    var error = error
+    let exists = program.contains("/") && access(program, F_OK) == 0
+    error.status = exists ? 126 : 127
+    if exists {
+      error.remedy = "check that the file is executable, and that a script begins with a valid #! line"
+    } else if table.beginsCommand(program) {
+      error.remedy = "to run etch's own \(program) command, omit --"
+    } else if program.contains(where: " =".contains) {
+      error.remedy = "to run a shell command line, use `etch -- sh -c 'LINE'`"
+    } else {
+      error.remedy = "check the program's name, and PATH"
+    }
+    return error
+  }
+}

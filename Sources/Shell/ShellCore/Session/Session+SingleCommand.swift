@@ -1,0 +1,26 @@
+import ShellLanguage
+
+extension Session {
+  /// Runs the command on etch's command line, commits its writes if it is atomic, and returns the exit status.
+  package func runSingleCommand(_ words: [Word], showing show: HeldWrites.ShowDifferences) async -> Int32 {
+    holdWritesBack()
+    var status = ExitStatus.success
+    do {
+      try await run(Statement(words: words))
+    } catch let request as ExitRequest {
+      status = request.status ?? status
+    } catch let failure as ExitAfterReport {
+      status = failure.status
+    } catch {
+      status = report(error)
+    }
+    return await HeldWrites(session: self).settle(after: status, show)
+  }
+
+  /// Prints an error that belongs to no line of a script, and returns its exit status.
+  func report(_ error: any Error) -> Int32 {
+    let error = ShellError(any: error)
+    console.writeErrorLine("Error: \(describe(error))")
+    return error.status
+  }
+}
