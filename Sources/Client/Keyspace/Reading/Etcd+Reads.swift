@@ -67,8 +67,11 @@ extension Etcd {
 
   /// Ranges that contain these keys, as far as they exist. If the keys ascend, the ranges may also contain other keys,
   /// but no more than were asked for.
+  ///
+  /// - Parameter splitsLeft: how often the keys may still be divided to find ranges that the user may read. The limit
+  ///   saves round trips for a user who was granted each key separately.
   private func runs(
-    of keys: [Data], at revision: Int64
+    of keys: [Data], at revision: Int64, splitsLeft: Int = 4
   ) async throws(EtcdError) -> (ranges: [KeyRange], mayHaveOthers: Bool) {
     var singles: [KeyRange] { keys.map { KeyRange(key: $0) } }
     // etcd counts all keys in a range. For keys in no order, that would be most of the store each time.
@@ -90,13 +93,29 @@ extension Etcd {
     } catch {
       // A user may be allowed to read these keys, but not those between them.
       guard error.code == .permissionDenied else { throw error }
-      return (singles, false)
+      guard splitsLeft > 0, keys.count > 16 else { return (singles, false) }
+      let boundary = Self.likelyPermissionBoundary(in: keys)
+      let parts = [Array(keys[..<boundary]), Array(keys[boundary...])]
+      let ranges = try await askAll(orFail: parts) { part async throws(EtcdError) in
+        try await self.runs(of: part, at: revision, splitsLeft: splitsLeft - 1).ranges
+      }
+      return (Array(ranges.joined()), true)
     }
     let wanted = Set(keys)
     let found = span.kvs.map(\.key)
     let runs = found.split { !wanted.contains($0) }.map { KeyRange(key: $0.first!, end: $0.last! + [0]) }
     guard span.more, let last = found.last else { return (runs, true) }
     return (runs + keys.filter { last.lexicographicallyPrecedes($0) }.map { KeyRange(key: $0) }, true)
+  }
+
+  /// The index of an ascending key that has the least in common with its predecessor; the middle one, if there are
+  /// several. Permissions are usually granted on prefixes.
+  private static func likelyPermissionBoundary(in keys: [Data]) -> Int {
+    let commonLength = zip(keys[0], keys[keys.count - 1]).prefix { $0 == $1 }.count
+    let boundaries = keys.indices.dropFirst().filter {
+      keys[$0 - 1].prefix(commonLength + 1) != keys[$0].prefix(commonLength + 1)
+    }
+    return boundaries[boundaries.count / 2]
   }
 
   /// The newest revision of the store.

@@ -23,6 +23,7 @@ package struct KeyLookup {
   private var found: [Data: KeyValue] = [:]
   /// The keys of the group up to this one are in `found`, or don't exist.
   private var lastKnown = Data()
+  private var wasScanDenied = false
 
   /// - Parameters:
   ///   - revision: 0 for the newest.
@@ -45,13 +46,17 @@ package struct KeyLookup {
     } catch {
       // A user may be allowed to read these keys, but not those between them.
       guard error.code == .permissionDenied || error.is(.compacted) else { throw error }
+      wasScanDenied = error.code == .permissionDenied
       scannedRevision = revision
     }
   }
 
   /// Returns the pairs that exist among some keys of the group.
   package func pairs(of keys: [Data]) async throws(EtcdError) -> [Data: KeyValue] {
-    var pairs = try await etcd.pairs(of: keys.filter { lastKnown.lexicographicallyPrecedes($0) }, at: revision)
+    var unknown = keys.filter { lastKnown.lexicographicallyPrecedes($0) }
+    // Only ascending keys are read as ranges.
+    if wasScanDenied { unknown = Set(unknown).sorted { $0.lexicographicallyPrecedes($1) } }
+    var pairs = try await etcd.pairs(of: unknown, at: revision)
     if found.isEmpty { return pairs }
     for key in keys { if let kv = found[key] { pairs[key] = kv } }
     return pairs

@@ -39,6 +39,25 @@ package struct KeySelection: Sendable {
   /// Ascending ranges that contain all selected keys.
   package var ranges: [KeyRange] { prefixes.map { KeyRange(prefix: $0) } }
 
+  /// Like ``ranges``, but with the key `/app` and the prefix `/app/` in place of the prefix `/app`. Reading these takes
+  /// more requests, but fewer permissions. Empty if there are no names.
+  package var narrowestRanges: [KeyRange] {
+    var keys: Set<Data> = []
+    var heads: Set<Data> = []
+    for pattern in patterns {
+      if pattern.hasWildcards || pattern.head.last == DirectoryPath.separator {
+        heads.insert(pattern.head)
+      } else {
+        keys.insert(pattern.head)
+        heads.insert(DirectoryPath.prefix(of: pattern.head))
+      }
+    }
+    let outerHeads = heads.filter { head in !heads.contains { $0 != head && head.starts(with: $0) } }
+    let outerKeys = keys.filter { key in !heads.contains { key.starts(with: $0) } }
+    let ranges = outerKeys.map { KeyRange(key: $0) } + outerHeads.map { KeyRange(prefix: $0) }
+    return ranges.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+  }
+
   package func keys(in page: [KeyValue]) -> [KeyValue] {
     // Most pages are selected whole, and need no copy.
     page.indices.allSatisfy { contains(page[$0].key) } ? page : page.filter { contains($0.key) }
