@@ -4,7 +4,7 @@ import Platform
 public struct DiskError: Error, Sendable, Equatable {
   public enum Operation: String, Sendable {
     case open, create, read, write, resize, reserve = "reserve space in", sync, lock, close
-    case createDirectory = "create the folder", list, rename, remove
+    case createDirectory = "create the folder", list, rename, remove, replace
   }
 
   /// The cause, as far as the remedy depends on it.
@@ -23,6 +23,10 @@ public struct DiskError: Error, Sendable, Equatable {
     case tooManyFiles
     /// The file is too large to be read into memory.
     case tooLarge
+    /// The path is empty or names a directory.
+    case notAFileName
+    /// The file is mounted on its own, so no other file can take its place.
+    case mountPoint
     /// Any other error.
     case other
   }
@@ -51,6 +55,7 @@ public struct DiskError: Error, Sendable, Equatable {
       case ENOENT: .missing
       case EIO: .deviceFailed
       case EMFILE, ENFILE: .tooManyFiles
+      case EBUSY where operation == .replace: .mountPoint
       default: .other
       }
     self.init(operation, path, reason, systemText: String(cString: strerror(number)))
@@ -71,6 +76,8 @@ public struct DiskError: Error, Sendable, Equatable {
     case .deviceFailed: "check the kernel log; the disk may be failing"
     case .tooManyFiles: "raise the limit on open files (ulimit -n)"
     case .tooLarge: "check that this is the right file"
+    case .notAFileName: "specify the name of a file"
+    case .mountPoint: "a mounted file can't be replaced atomically; mount its directory instead, or choose another file"
     case .other: nil
     }
   }

@@ -65,19 +65,31 @@ public struct PosixDisk: Disk {
   }
 
   public func list(_ path: String) throws(DiskError) -> [String] {
+    try entries(in: path).map(\.name)
+  }
+
+  /// The sorted names in a directory. `isKnownFile` is true for regular files, if the file system reports types.
+  public func entries(in path: String) throws(DiskError) -> [(name: String, isKnownFile: Bool)] {
     guard let folder = opendir(path) else { throw DiskError(.list, path, errno: errno) }
     defer { closedir(folder) }
-    var names: [String] = []
+    var entries: [(name: String, isKnownFile: Bool)] = []
     while true {
       errno = 0
       guard let entry = readdir(folder) else { break }
       let name = withUnsafePointer(to: &entry.pointee.d_name) {
         $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
       }
-      if name != "." && name != ".." { names.append(name) }
+      if name != "." && name != ".." { entries.append((name, Int(entry.pointee.d_type) == Int(DT_REG))) }
     }
     guard errno == 0 else { throw DiskError(.list, path, errno: errno) }
-    return names.sorted()
+    return entries.sorted { $0.name < $1.name }
+  }
+
+  /// The path with its symbolic links resolved; the path itself if nothing exists there.
+  public static func withoutLinks(_ path: String) -> String {
+    guard let resolved = realpath(path, nil) else { return path }
+    defer { free(resolved) }
+    return String(cString: resolved)
   }
 
   public func exists(_ path: String) throws(DiskError) -> Bool {
@@ -116,7 +128,7 @@ public struct PosixDisk: Disk {
     if let owner { _ = fchown(descriptor, owner.user, owner.group) }
   }
 
-  private func isDirectory(_ path: String) -> Bool {
+  func isDirectory(_ path: String) -> Bool {
     var information = stat()
     return stat(path, &information) == 0 && information.st_mode & S_IFMT == S_IFDIR
   }

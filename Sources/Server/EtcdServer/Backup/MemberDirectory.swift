@@ -31,7 +31,10 @@ struct MemberDirectory {
     if hasLog { return }
     if try Self.names(in: "\(member)/snap", on: disk).contains("db") { return }
     let inner = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
-    let meant = names.contains("db") || names.contains { $0.hasSuffix(".wal") } ? ["\(base)/.."] : inner
+    let parent = base == "." ? ".." : PosixDisk.folder(of: base)
+    let isSnapshotDirectory = names.contains("db") && (try? disk.exists("\(parent)/snap/db")) == true
+    let isWALDirectory = names.contains { $0.hasSuffix(".wal") } && (try? disk.exists("\(parent)/wal")) == true
+    let meant = isSnapshotDirectory || isWALDirectory ? [parent] : inner
     throw EtcdError(
       .invalidArgument, "\(path) is not the data folder of a member", plainly: "\(path) is not an etcd data directory",
       cause: "the directory contains neither member/snap/db nor member/wal",

@@ -11,7 +11,7 @@ extension EtcdError {
       case .full, .tooManyFiles, .tooLarge: .resourceExhausted
       case .notPermitted: .permissionDenied
       case .locked: .failedPrecondition
-      case .missing, .deviceFailed, .other: .unavailable
+      case .missing, .notAFileName, .mountPoint, .deviceFailed, .other: .unavailable
       }
     self.init(code, message, plainly: plainMessage, cause: "\(error)", remedy: error.remedy)
   }

@@ -27,6 +27,14 @@ extension SnapshotRestore {
     let message = "cannot restore \(snapshot) into \(folder)"
     do {
       try checkRoom(on: disk)
+      let lock = try lockEmptyDirectory(on: disk)
+      var isComplete = false
+      defer {
+        if !isComplete { removePartialFiles(on: disk) }
+        try? disk.remove(lock.path)
+        lock.close()
+        if !isComplete { try? disk.remove(memberDirectory) }
+      }
       let members = members
       guard let own = members.first(where: { $0.name == name }) else {
         preconditionFailure("\(name) is not among the initial members")
@@ -45,6 +53,7 @@ extension SnapshotRestore {
       // Written last: a directory without it is refused, so an interrupted restore isn't mistaken for a complete one.
       try disk.rename(path + ".tmp", to: path)
       try disk.syncDirectory(FolderStorage.snapshotDirectory(folder))
+      isComplete = true
       return Identity(memberID: own.id, clusterID: clusterID)
     } catch let error as DiskError {
       throw EtcdError(message, error)
@@ -59,12 +68,40 @@ extension SnapshotRestore {
     }
   }
 
-  private func checkRoom(on disk: any Disk) throws {
-    if try disk.exists(folder) {
-      guard isEmpty(folder, on: disk) else {
-        throw EtcdError(.failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read")
-      }
+  private var memberDirectory: String { "\(folder)/member" }
+
+  private var notEmptyError: EtcdError {
+    EtcdError(.failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read")
+  }
+
+  /// Keeps out other restores, and nodes, which may also have found the directory empty.
+  private func lockEmptyDirectory(on disk: any Disk) throws -> any DiskFile {
+    try disk.createDirectory(memberDirectory)
+    let lock = try disk.open(FolderStorage.lockPath(folder), .openOrCreate)
+    try lock.lock()
+    guard try disk.list(memberDirectory).count == 1 else {
+      lock.close()
+      throw notEmptyError
     }
+    return lock
+  }
+
+  /// Empties the directories again, so that the restore can be repeated. If that fails, the first error matters more.
+  private func removePartialFiles(on disk: any Disk) {
+    for directory in [FolderStorage.snapshotDirectory(folder), walDirectory] {
+      for name in (try? disk.list(directory)) ?? [] where name != "lost+found" {
+        try? disk.remove("\(directory)/\(name)")
+      }
+      if directory.hasPrefix("\(folder)/") { try? disk.remove(directory) }
+    }
+  }
+
+  private func checkCancellation() throws(EtcdError) {
+    if Task.isCancelled { throw EtcdError(.cancelled, "the restore was interrupted") }
+  }
+
+  private func checkRoom(on disk: any Disk) throws {
+    if try disk.exists(folder), !isEmpty(folder, on: disk) { throw notEmptyError }
     if try disk.exists(walDirectory), !isEmpty(walDirectory, on: disk) {
       throw EtcdError(.failedPrecondition, "wal-dir \"\(walDirectory)\" exists")
     }
@@ -107,7 +144,11 @@ extension SnapshotRestore {
         }
       case Checkpoint.Bucket.key.rawValue where revisionBump > 0:
         bumped = try copyKeys(from: reader, to: &writer)
-      default: try reader.forEach(in: name) { key, value in try writer.add(key, value) }
+      default:
+        try reader.forEach(in: name) { key, value in
+          try checkCancellation()
+          try writer.add(key, value)
+        }
       }
     }
     _ = try writer.finish()
@@ -117,6 +158,7 @@ extension SnapshotRestore {
   private func copyKeys(from reader: BoltReader, to writer: inout BoltWriter) throws -> Revision {
     var last: [UInt8] = []
     try reader.forEach(in: Checkpoint.Bucket.key.rawValue) { key, value in
+      try checkCancellation()
       try writer.add(key, value)
       last = Array(key)
     }

@@ -46,7 +46,8 @@ extension Command {
           "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.\n")
       }
       do {
-        let (before, after) = try await OfflineBackend(folder: folder, until: invocation.lockDeadline).rewrite()
+        let backend = try await OfflineBackend(folder: folder, until: invocation.lockDeadline)
+        let (before, after) = try await invocation.accountingForSignals { try backend.rewrite() }
         invocation.reportRow(["folder": .text(folder), "size_before": .count(before), "size": .count(after)]) {}
         return invocation.console.writeErrorLine(
           "finished defragmenting directory \(folder) from \(sizeText(Int64(before))) to \(sizeText(Int64(after)))")

@@ -29,7 +29,7 @@ extension Command {
       let backend = try await OfflineBackend(folder: invocation[folder], until: invocation.lockDeadline)
       let migration = StorageMigration(meta: try backend.meta())
       let meta = try migration.meta(of: target, isForced: invocation[isForced])
-      if let meta { try backend.rewrite(newMeta: meta) }
+      if let meta { _ = try await invocation.accountingForSignals { try backend.rewrite(newMeta: meta) } }
       invocation.report(["folder": .text(invocation[folder]), "version": .text(typed), "changed": .flag(meta != nil)]) {
       }
       invocation.console.writeErrorLine(

@@ -2,16 +2,15 @@ import BoltFile
 import DiskIO
 
 /// The backend file of a data directory. As long as this object lives, no node can open the directory.
-final class OfflineBackend {
+final class OfflineBackend: Sendable {
   private let path: String
-  private let disk: any Disk
+  private let disk = PosixDisk()
   /// etch's nodes lock a file of their own while they have the directory open.
   private let directoryLock: (any DiskFile)?
   private let fileLock: BackendLock
 
   /// - Parameter deadline: when to stop waiting for a running etcd; nil for never.
   init(folder: String, until deadline: ContinuousClock.Instant?) async throws {
-    disk = PosixDisk(keepingOwnerOf: folder)
     path = "\(folder)/member/snap/db"
     let lockPath = "\(folder)/member/lock"
     directoryLock = try disk.exists(lockPath) ? disk.open(lockPath, .update) : nil
@@ -40,28 +39,18 @@ final class OfflineBackend {
   ///
   /// - Parameter newMeta: the pairs of the `meta` bucket; nil to keep them.
   /// - Returns: the size before and after.
-  @discardableResult
   func rewrite(newMeta: [String: [UInt8]]? = nil) throws -> (before: Int, after: Int) {
     let source = try disk.open(path, .read)
     defer { source.close() }
     let before = try source.size()
-    let part = path + ".tmp"
-    let after: Int
-    do {
-      after = try copy(source, to: part, newMeta)
-    } catch {
-      try? disk.remove(part)
-      throw error
-    }
-    try disk.rename(part, to: path)
-    try disk.syncDirectory(PosixDisk.folder(of: path))
+    let file = try AtomicFile(path)
+    let after = try copy(source, to: file.contents, newMeta)
+    try file.commit()
     return (before, after)
   }
 
-  private func copy(_ source: any DiskFile, to part: String, _ newMeta: [String: [UInt8]]?) throws -> Int {
+  private func copy(_ source: any DiskFile, to file: any DiskFile, _ newMeta: [String: [UInt8]]?) throws -> Int {
     let reader = try BoltReader(source)
-    let file = try disk.open(part, .create)
-    defer { file.close() }
     var writer = BoltWriter(file)
     for bucket in reader.buckets {
       try writer.beginBucket(bucket)
@@ -69,7 +58,10 @@ final class OfflineBackend {
         let pairs = newMeta.map { (Array($0.key.utf8), $0.value) }
         for (key, value) in pairs.sorted(by: { $0.0.lexicographicallyPrecedes($1.0) }) { try writer.add(key, value) }
       } else {
-        try reader.forEach(in: bucket) { key, value in try writer.add(key, value) }
+        try reader.forEach(in: bucket) { key, value in
+          try Task.checkCancellation()
+          try writer.add(key, value)
+        }
       }
     }
     return try writer.finish()

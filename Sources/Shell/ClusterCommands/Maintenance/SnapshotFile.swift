@@ -18,31 +18,19 @@ struct SnapshotFile {
   private static let tombstoneKeySize = 18
 
   let path: String
-  var disk: any Disk = PosixDisk()
+  let disk = PosixDisk()
 
-  /// Writes the stream to a temporary file, checks it, and renames it. Links keep pointing to the file.
+  /// Replaces the file once the whole stream has arrived and was verified.
   ///
   /// - Returns: the version of the server; empty before etcd 3.6.
   func write(_ stream: ResponseStream<SnapshotResponse>) async throws -> String {
-    let path = withoutLinks(path)
-    let part = path + ".part"
     do {
-      let file = try disk.open(part, .create)
-      defer { file.close() }
-      var size = 0
-      let version = try await Self.receive(stream) { blob in
-        try file.write(blob, at: size)
-        size += blob.count
-      }
-      try file.sync()
-      try disk.rename(part, to: path)
-      try disk.syncDirectory(PosixDisk.folder(of: path))
+      let file = try AtomicFile(path)
+      let version = try await Self.receive(stream) { try file.append($0) }
+      try file.commit()
       return version
-    } catch {
-      // Removes the incomplete file. If that fails, the first error matters more.
-      try? disk.remove(part)
-      if let error = error as? DiskError { throw ShellError(error) }
-      throw error
+    } catch let error as DiskError {
+      throw ShellError(error)
     }
   }
 
@@ -57,7 +45,7 @@ struct SnapshotFile {
     var size = 0
     // The last bytes received, which are the digest once the stream ends.
     var tail: [UInt8] = []
-    while let response = try await stream.next() {
+    while let response = try await nextResponse(of: stream) {
       if !response.version.isEmpty { version = response.version }
       let blob = [UInt8](response.blob)
       try await write(blob)
@@ -83,6 +71,14 @@ struct SnapshotFile {
     }
     return version
   }
+
+  private static func nextResponse(of stream: ResponseStream<SnapshotResponse>) async throws -> SnapshotResponse? {
+    try await withTaskCancellationHandler {
+      try await stream.next()
+    } onCancel: {
+      stream.cancel()
+    }
+  }
 }
 
 extension SnapshotFile {
@@ -91,8 +87,15 @@ extension SnapshotFile {
     let file = try disk.open(path, .read)
     defer { file.close() }
     try checkKind(of: file)
-    _ = try hasDigest(file)
+    let isVerified = try hasDigest(file)
     let reader = try BoltReader(file)
+    let size = try file.size()
+    guard isVerified || size.isMultiple(of: Self.sectorSize) else {
+      throw ShellError(
+        "\(path) is truncated or has extra data at the end",
+        cause: "a snapshot consists of whole database pages and a checksum, which can't add up to \(size) bytes",
+        remedy: "copy the file again, or save a new snapshot under another name")
+    }
     let version = try Self.storageVersion(of: reader)
     var status = SnapshotStatus(
       hash: 0, revision: 0, totalKeys: 0, totalSize: Int64(reader.size), storageVersion: version)

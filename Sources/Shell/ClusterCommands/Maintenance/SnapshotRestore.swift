@@ -20,7 +20,10 @@ extension Command {
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
     effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
-    checkForm: { _ = try restoration(from: $0) }, run: restoreSnapshot)
+    checkForm: { _ = try restoration(from: $0) }
+  ) { invocation in
+    try await invocation.accountingForSignals { try restoreSnapshot(invocation) }
+  }
 }
 
 private enum RestoreFlags {

@@ -9,8 +9,11 @@ extension Command {
     "snapshot save", group: .maintenance, summary: "Saves a backup of a member's data to a file",
     parameters: [Parameter("file", .file)],
     details: """
-      Downloads a snapshot to FILE.part, verifies its SHA-256 checksum, and then renames it to FILE. A failed download
-      therefore never leaves an incomplete FILE.
+      Downloads a snapshot, verifies its SHA-256 checksum, and only then creates or replaces FILE. A failed download
+      therefore never leaves an incomplete FILE. A replaced file keeps its owner and permissions.
+
+      If you specify several endpoints, etch takes the snapshot from the leader, or else from the most up-to-date
+      member that responds.
 
       Use - as the file name to write to standard output. When the destination is standard output, a pipe or a device,
       the data is written before it can be verified, so check the exit status.
@@ -44,14 +47,12 @@ extension Command {
     var endpoints = invocation.etcd.endpoints
     // An embedded cluster has one set of data, so any node will do.
     if let lab = invocation.session.node.lab { endpoints = [lab.quorum.leader ?? endpoints[0]] }
-    // As in etcdctl, a single command must specify one endpoint. A session can't do that, so etch chooses one.
     if endpoints.count > 1, invocation.session.conventions.choosesEndpoint {
       endpoints = [await invocation.etcd.mostRecentEndpoint() ?? endpoints[0]]
     }
     guard endpoints.count == 1 else {
-      let best = invocation.session.conventions.helpsWithMembers ? await invocation.etcd.mostRecentEndpoint() : nil
       var retry: SuggestedCommand = "snapshot save \(operands: [path.utf8])"
-      retry.endpoints = [best ?? endpoints[0]]
+      retry.endpoints = [endpoints[0]]
       throw ShellError(
         "snapshot must be requested to one selected node, not multiple [\(endpoints.joined(separator: " "))]",
         remedy: "a snapshot is taken from one member, so specify a single endpoint", run: [retry],
@@ -61,16 +62,16 @@ extension Command {
     var saved: SnapshotFile?
     do {
       let stream = try await invocation.etcd.snapshot(SnapshotRequest(), at: endpoints[0])
-      version = try await withTaskCancellationHandler {
-        if isStandardOutput { return try await SnapshotFile.receive(stream) { invocation.console.write($0) } }
-        if let device = try await OutputDevice(path) {
-          defer { device.close() }
-          return try await SnapshotFile.receive(stream, device.write)
-        }
-        saved = SnapshotFile(path: path)
-        return try await SnapshotFile(path: path).write(stream)
-      } onCancel: {
-        stream.cancel()
+      defer { stream.cancel() }
+      if isStandardOutput {
+        version = try await SnapshotFile.receive(stream) { invocation.console.write($0) }
+      } else if let device = try await OutputDevice(path) {
+        defer { device.close() }
+        version = try await SnapshotFile.receive(stream, device.write)
+      } else {
+        let file = SnapshotFile(path: path)
+        version = try await invocation.accountingForSignals { try await file.write(stream) }
+        saved = file
       }
     } catch {
       var failure = ShellError(any: error)

@@ -79,6 +79,13 @@ struct ExportForm {
         cause: "names in a .env file may contain only letters, digits and the characters _ . / -",
         remedy: "export with --format yaml")
     }
+    if let kv = keys.first(where: { $0.value.contains(UInt8(ascii: "\r")) }) {
+      warn(
+        """
+        the value of \(Quoting.quoted(kv.key)) contains a carriage return, which is written as \\r; `import` restores \
+        it, but a shell does not
+        """)
+    }
     if let kv = keys.first(where: { !EnvFile.isVariable($0.key) }) {
       let advice = kv.key.first == DirectoryPath.separator ? "; use --strip to remove the directory from the names" : ""
       warn("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")

@@ -18,7 +18,8 @@ enum KeyFileFlags {
   static let prunes = Flag.bool(
     "prune", "delete keys that are not in the source; limited to the --into directory or the keys that you name")
   static let allowsEmpty = Flag.bool(
-    "allow-empty", "allow --prune even if the source is empty or has no key in common with the target")
+    "allow-empty",
+    "allow --prune even if the source is empty, lacks a Git submodule or has no key in common with the target")
   static let allowsIncomplete = Flag.bool(
     "allow-incomplete",
     "do not fail if the file has no keys or, in strict mode, if it is incomplete or lacks a requested key")
@@ -26,14 +27,16 @@ enum KeyFileFlags {
 
   static let ofMaps = Flag.list(depth, spreadsLists)
   static let all =
-    Flag.list(into, strip, prunes, format) + ofMaps + Flag.list(allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
+    Flag.list(into, strip, prunes, DeletionLimit.flag, format) + ofMaps
+    + Flag.list(allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
 
   /// The same flags, described for `diff`, which changes nothing.
   static let ofDiff =
     Flag.list(
       Flag.key("into", "compare the keys of the --with source as if they were imported under this directory"),
       Flag.key("strip", "remove this directory from the start of each key name in the --with source"),
-      Flag.bool("prune", "also show the keys that `import --prune` would delete; nothing is deleted"), format)
+      Flag.bool("prune", "also show the keys that `import --prune` would delete; nothing is deleted"),
+      DeletionLimit.flag, format)
     + ofMaps
     + Flag.list(
       allowsEmpty,
@@ -69,6 +72,15 @@ extension Invocation {
 
   func warn(_ message: String) { console.writeErrorLine("warning: \(message)") }
 
+  /// Lists a file in the dry run of an export.
+  func preview(_ change: KeyChange.Kind, ofFile path: String) {
+    reportRow(["change": .text(change.rawValue), "file": .text(path)]) {
+      console.writeLine(change.sign + Quoting.quoted(path.utf8))
+    }
+  }
+
+  func previewWrite(ofFile path: String) { preview(PeekedFile.exists(path) ? .overwrite : .create, ofFile: path) }
+
   func keyFile(_ input: any LineInput, named name: String, isSilent: Bool = false) throws(ShellError) -> KeyFile {
     let remedy =
       self[KeyFileFlags.prunes]
@@ -76,7 +88,10 @@ extension Invocation {
     let text = KeyFileText(input, named: name, remedyForGaps: refusesIncomplete ? remedy : nil) {
       if !isSilent { warn($0) }
     }
-    return KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)
+    var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)
+    file.isForPruning = self[KeyFileFlags.prunes]
+    file.warnsOfRelativeNames = !session.isAttended && !isGiven(KeyFileFlags.strip)
+    return file
   }
 
   /// A regular file is read through first, so that an error in its last line is found before anything is written.

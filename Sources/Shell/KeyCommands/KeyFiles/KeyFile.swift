@@ -24,6 +24,11 @@ struct KeyFile: KeyPages {
 
   var isAscending = false
   private(set) var content = SourceContent.nothing
+  private(set) var isExplicitlyEmpty = false
+  /// True if keys that are missing from the file will be deleted.
+  var isForPruning = false
+  /// Scripts written for etch 0.2.0 expect `cd` to have no effect on the names in a file.
+  var warnsOfRelativeNames = false
 
   var leaseTTLs: [Int64: Int64] { records.leaseTTLs }
 
@@ -104,12 +109,20 @@ struct KeyFile: KeyPages {
   }
 
   /// A name that begins with the directory is a whole key, as `export` wrote it there.
-  private func inDirectory(_ keys: [KeyValue]) -> [KeyValue] {
+  private mutating func inDirectory(_ keys: [KeyValue]) -> [KeyValue] {
     if directory.isEmpty { return keys }
-    return keys.map { kv in
-      kv.key.first == DirectoryPath.separator || kv.key.starts(with: directory)
-        ? kv : KeyValue(directory + kv.key, kv.value)
+    let directory = directory
+    func isRelative(_ kv: KeyValue) -> Bool {
+      kv.key.first != DirectoryPath.separator && !kv.key.starts(with: directory)
     }
+    if warnsOfRelativeNames, let name = keys.first(where: isRelative)?.key {
+      text.warnOfWhole(
+        """
+        \(Quoting.quoted(name)) in \(text.name) becomes \(Quoting.quoted(directory + name)) because of `cd`; add \
+        `--into .` if you intend this
+        """, kind: "cd")
+    }
+    return keys.map { isRelative($0) ? KeyValue(directory + $0.key, $0.value) : $0 }
   }
 
   /// Reads the first record, or all of a file in another format.
@@ -119,10 +132,17 @@ struct KeyFile: KeyPages {
     content = ["{}", "[]"].contains(head.joined()) ? .empty : .text
     if let format = UnreadFormat(firstLine: head.first { !$0.isEmpty } ?? "") { throw text.error(format) }
     let keys: [KeyValue]?
+    let format = requested ?? KeyFileFormat(name: text.name, head: head)
     do {
-      keys = try await self.keys(as: requested ?? KeyFileFormat(name: text.name, head: head))
+      keys = try await self.keys(as: format)
     } catch let error as ShellError where error.status == ExitStatus.invalidInput && requested == nil {
       throw UnreadFormat(ending: KeyFileFormat.ending(of: text.name), head: head).map(text.error) ?? error
+    }
+    let isJSON = format == .json || format == .ndjson
+    if content == .empty || keys?.isEmpty == true && (isMap || !isJSON) { isExplicitlyEmpty = true }
+    // Truncated JSON fails to parse.
+    if isForPruning, !isJSON, text.endsWithoutNewline {
+      text.warnOfWhole("\(text.name) does not end with a newline, so it may be truncated", kind: "newline")
     }
     if !isMap, content == .text, layout != MapLayout() {
       throw text.error(
@@ -163,6 +183,8 @@ struct KeyFile: KeyPages {
             "is read as one key-value pair; to read two keys named 'key' and 'value', pass --format json",
             kind: "record")
         }
+        // This is what `etcdctl get -w json` prints if no key matches.
+        isExplicitlyEmpty = first.members?.map(\.name) == ["header"]
         return try records.keys(in: first, &text)
       }
       if try await text.nextJSON() != nil {
@@ -213,10 +235,14 @@ struct KeyFile: KeyPages {
       bytes.starts(with: "---".utf8)
       && documents.allSatisfy { $0.members?.count == 1 && $0.members?[0].value.bytes != nil }
     if documents.count > 1, !isOfGet {
-      try text.reportGap(
-        "begins a second document, whose keys are mixed with the first's",
-        plainly: "starts a second document; the keys of all YAML documents are merged", line: documents[1].place?.line,
-        remedy: "remove the line with ---, or put each document in a separate file")
+      let problem = "starts a second document; the keys of all YAML documents are merged"
+      let line = documents[1].place?.line
+      if isForPruning {
+        throw text.flaw(
+          "begins a second document, whose keys are mixed with the first's", plainly: problem,
+          remedy: "remove the line with ---, or put each document in a separate file", line: line)
+      }
+      text.warn(problem, kind: "documents", line: line)
     }
     return keys
   }

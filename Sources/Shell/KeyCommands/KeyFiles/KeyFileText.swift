@@ -27,6 +27,8 @@ struct KeyFileText {
     self.warn = warn
   }
 
+  var endsWithoutNewline: Bool { input.endsWithoutNewline }
+
   /// Looks at the first lines, trimmed; nil if there are none. A pipe of JSON isn't waited for.
   mutating func head() async throws -> [String]? {
     var head: [String] = []
@@ -168,10 +170,8 @@ struct KeyFileText {
   }
 
   /// Warns that something is missing from the file, or can't be imported. Strict mode and `--prune` refuse that.
-  mutating func reportGap(_ what: String, plainly plainText: String? = nil, line: Int?, remedy: String? = nil)
-    throws(ShellError)
-  {
-    if let remedyForGaps { throw flaw(what, plainly: plainText, remedy: remedy ?? remedyForGaps, line: line) }
+  mutating func reportGap(_ what: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
+    if let remedyForGaps { throw flaw(what, plainly: plainText, remedy: remedyForGaps, line: line) }
     warn(plainText ?? what, kind: what, line: line)
   }
 }

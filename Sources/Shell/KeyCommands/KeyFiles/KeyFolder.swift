@@ -13,7 +13,7 @@ import ShellLanguage
 ///
 /// Editors end files with a newline, so export adds one to a single-line value, and import removes it.
 struct KeyFolder {
-  private let path: String
+  let path: String
   private let disk = PosixDisk()
 
   private static let slash = DirectoryPath.separator
@@ -23,6 +23,8 @@ struct KeyFolder {
   private static let unfinishedMark = ".etch.unfinished"
   /// Linux's and macOS's `NAME_MAX`.
   private static let nameSizeMax = 255
+  private static let leftoverSuffixes = ["~", ".orig", ".bak", "Thumbs.db", "desktop.ini"]
+  private static let conflictMarker = Array("<<<<<<< ".utf8)
 
   init(_ path: String) { self.path = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path }
 
@@ -59,15 +61,19 @@ struct KeyFolder {
   /// - Parameter followsLinks: true to follow links that stay within the folder, as in a volume of Kubernetes.
   private func listing(followsLinks: Bool) throws -> Listing {
     var listing = Listing()
-    let root = withoutLinks(path)
+    let root = PosixDisk.withoutLinks(path)
     func add(_ directory: String, within parents: [String]) throws {
       try Task.checkCancellation()
-      let entries = try disk.list("\(path)/\(directory)")
+      let entries = try disk.entries(in: "\(path)/\(directory)")
       if entries.isEmpty, !directory.isEmpty { listing.empty.append(directory) }
-      for entry in entries {
+      for (entry, isKnownFile) in entries {
         let name = directory + entry
         if entry.utf8.first == UInt8(ascii: ".") {
           listing.hidden.append(name)
+          continue
+        }
+        if isKnownFile {
+          listing.files.append(name)
           continue
         }
         var status = stat()
@@ -77,7 +83,7 @@ struct KeyFolder {
           guard followsLinks else {
             throw refusal(name, "is a link", remedy: "remove the symbolic link, or export to another directory")
           }
-          real = withoutLinks(real)
+          real = PosixDisk.withoutLinks(real)
           guard stat(real, &status) == 0, real.utf8.starts(with: "\(root)/".utf8), !parents.contains(real) else {
             throw refusal(
               name, "is a link that is broken, or leads out of the folder or in a circle",
@@ -110,26 +116,31 @@ struct KeyFolder {
           mark, "shows that an export has not finished", plainly: "was left behind by an unfinished export",
           remedy: "run the export again, because files may be missing or out of date")
       }
-      if let name = listing.files.first(where: { $0.contains(/(~|\.orig|\.bak|Thumbs\.db|desktop\.ini)$/) }) {
+      if let name = listing.files.first(where: { name in Self.leftoverSuffixes.contains { name.hasSuffix($0) } }) {
         warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a leftover file, but is treated as a key")
       }
       // git keeps no empty folder, except for a submodule that is not checked out.
       if let name = listing.empty.first { warn("the subdirectory \(Quoting.quoted(name.utf8)) in \(path) is empty") }
       var hidden = ChangeSet.Sample()
-      for name in listing.hidden where !name.contains(/(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/) {
+      let expectedName = /(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/
+      for name in listing.hidden where name != FolderLock.fileName && !name.contains(expectedName) {
         hidden.add(Data(name.utf8))
       }
       if hidden.count > 0 { warn("hidden files in \(path) are ignored: \(hidden.listed)") }
       var marked = ChangeSet.Sample()
+      var padded = ChangeSet.Sample()
       var meter = InputMeter(path, limit: .database)
+      let prefix = Array(directory)
       let keys = try listing.files.map { name in
         try Task.checkCancellation()
-        let kv = KeyValue(directory + name.utf8, try value(in: name))
-        try meter.addItem(bytes: kv.value.count)
-        if kv.value.split(separator: 0x0a).contains(where: { $0.starts(with: "<<<<<<< ".utf8) }) {
+        let value = try value(in: name)
+        let kv = KeyValue(Data(prefix + name.utf8), Data(value))
+        try meter.addItem(bytes: value.count)
+        if value.split(separator: 0x0a).contains(where: { $0.starts(with: Self.conflictMarker) }) {
           warn("\(Quoting.quoted(name.utf8)) in \(path) contains git conflict markers")
         }
-        if Self.hasBOMOrCRLF(kv.value) { marked.add(kv.key) }
+        if Self.hasBOMOrCRLF(value) { marked.add(kv.key) }
+        if value.last == 0x0a, Self.isOneLine(value) { padded.add(kv.key) }
         if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { warn(warning) }
         return kv
       }
@@ -141,18 +152,24 @@ struct KeyFolder {
           """
         )
       }
-      return KeptKeys(keys, skipped: listing.hidden.map { directory + "\($0)/".utf8 })
+      if padded.count > 0 {
+        warn("files in \(path) end in a blank line, so their values end in a newline: \(padded.listed)")
+      }
+      let submodules = listing.empty.filter { GitSubmodule.isDeclared(at: "\(path)/\($0)") }
+      return KeptKeys(
+        keys, skipped: listing.hidden.map { directory + "\($0)/".utf8 },
+        missingSubmodules: submodules.map { directory + $0.utf8 })
     } catch let error as DiskError {
       throw ShellError(error.description, status: ExitStatus.io)
     }
   }
 
-  private static func hasBOMOrCRLF(_ value: Data) -> Bool {
+  private static func hasBOMOrCRLF(_ value: [UInt8]) -> Bool {
     value.starts(with: [0xef, 0xbb, 0xbf]) || value.starts(with: [0xff, 0xfe]) || value.starts(with: [0xfe, 0xff])
       || value.firstIndex(of: 0x0a).map { value[..<$0].last == 0x0d } == true && !value.contains(0)
   }
 
-  private func value(in name: String) throws -> Data {
+  private func value(in name: String) throws -> [UInt8] {
     let file = try disk.open("\(path)/\(name)", .read)
     defer { file.close() }
     let size = try file.size()
@@ -168,7 +185,12 @@ struct KeyFolder {
         remedy: "move the file out of the directory")
     }
     if bytes.last == 0x0a, Self.isOneLine(bytes) { bytes.removeLast(bytes.suffix(2) == [0x0d, 0x0a] ? 2 : 1) }
-    return Data(bytes)
+    return bytes
+  }
+
+  /// True if the key's file already has the key's value.
+  func contains(_ kv: KeyValue) -> Bool {
+    (try? value(in: String(decoding: kv.key, as: UTF8.self))) == Array(kv.value)
   }
 
   // MARK: Writing
@@ -177,35 +199,38 @@ struct KeyFolder {
   struct Files {
     /// The files that match no exported key, but that an import would read as keys.
     var others: [String]
-    var hasKeys: Bool
+    /// The files that correspond to an exported key.
+    var matching: [String]
 
     var sample: ChangeSet.Sample { others.reduce(into: ChangeSet.Sample()) { $0.add(Data($1.utf8)) } }
   }
 
-  /// Makes sure that each key can be a file, and finds the files that are there already.
+  /// Throws unless each key can be a file.
+  static func checkNames(of keys: [KeyValue]) throws(ShellError) {
+    let names = Set(keys.map { Array($0.key) })
+    for kv in keys { try checkName(Array(kv.key), among: names) }
+  }
+
+  /// Finds the files that are there already.
   ///
   /// - Parameter prefix: the prefix of all exported names. Other files are ignored.
   func files(beside keys: [KeyValue], within prefix: Data) throws -> Files {
     let names = Set(keys.map { Array($0.key) })
-    for kv in keys { try Self.checkName(Array(kv.key), among: names) }
-    do {
-      let present =
-        try disk.exists(path) ? try listing(followsLinks: false).files.filter { $0.utf8.starts(with: prefix) } : []
-      let others = present.filter { !names.contains(Array($0.utf8)) }
-      return Files(others: others, hasKeys: others.count < present.count)
-    } catch let error as DiskError {
-      throw ShellError(error)
-    }
+    let present =
+      try disk.exists(path) ? try listing(followsLinks: false).files.filter { $0.utf8.starts(with: prefix) } : []
+    return Files(
+      others: present.filter { !names.contains(Array($0.utf8)) },
+      matching: present.filter { names.contains(Array($0.utf8)) })
   }
 
-  /// Makes the folder's files equal to the keys, after ``files(beside:within:)``. Leaves equal files untouched.
-  func write(_ keys: [KeyValue], removing others: [String]) throws {
+  /// Makes the folder's files equal to the keys, after ``checkNames(of:)``. Leaves equal files untouched.
+  func write(_ keys: [KeyValue], over files: Files) throws {
     do {
-      try disk.createDirectory(path)
+      let rights = commonRights(of: files.matching)
       let mark = "\(path)/\(Self.unfinishedMark)"
       try createAnew(mark).close()
-      for name in others { try remove(name) }
-      for kv in keys { try write(kv) }
+      for name in files.others { try remove(name) }
+      for kv in keys { try write(kv, rightsIfNew: rights) }
       // Some file systems ignore case, or change the spelling of accents.
       let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
       if let lost = Set(keys.map { Array($0.key) }).subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
@@ -220,21 +245,34 @@ struct KeyFolder {
     }
   }
 
-  private func write(_ kv: KeyValue) throws {
+  /// A service that can read all the existing keys must be able to read a new one. Nil if the files differ, because
+  /// some keys are then secret.
+  private func commonRights(of names: [String]) -> AccessRights? {
+    let distinct = Set(
+      names.compactMap { name in
+        var rights = AccessRights(of: "\(path)/\(name)")
+        rights?.mode &= 0o666
+        return rights
+      })
+    return distinct.count == 1 ? distinct.first : nil
+  }
+
+  private func write(_ kv: KeyValue, rightsIfNew rights: AccessRights?) throws {
     try Task.checkCancellation()
-    let name = String(decoding: kv.key, as: UTF8.self)
-    if (try? value(in: name)) == kv.value { return }
-    let target = "\(path)/\(name)"
-    let folder = PosixDisk.folder(of: target)
-    try disk.createDirectory(folder)
+    if contains(kv) { return }
+    let target = "\(path)/\(String(decoding: kv.key, as: UTF8.self))"
+    try createDirectory(PosixDisk.folder(of: target), forFilesWith: rights)
     if PeekedFile.isFolder(target) { try disk.remove(target) }
-    // A reader never sees half a file.
-    let part = "\(folder)/.etch.part"
-    let file = try createAnew(part)
-    defer { file.close() }
-    try file.write(Array(kv.value) + (Self.isOneLine(kv.value) ? [0x0a] : []), at: 0)
-    copyAccessRights(from: target, to: part)
-    try disk.rename(part, to: target)
+    let file = try AtomicFile(target, rightsIfNew: rights)
+    try file.append(Array(kv.value) + (Self.isOneLine(kv.value) ? [0x0a] : []))
+    try file.commit(isDurable: false)
+  }
+
+  private func createDirectory(_ directory: String, forFilesWith rights: AccessRights?) throws(DiskError) {
+    if directory == path || PeekedFile.isFolder(directory) { return }
+    try createDirectory(PosixDisk.folder(of: directory), forFilesWith: rights)
+    try disk.createDirectory(directory)
+    rights?.apply(toDirectory: directory)
   }
 
   /// Removes the name first, so that a link is not followed.

@@ -80,6 +80,11 @@ enum PropertiesFile {
         text.warn(
           "has a backslash that will be dropped; write two backslashes to keep it", kind: "\\", line: line)
       }
+      if escaped != nil {
+        text.warn(
+          #"has \t, \n, \r or \f, which is read as a control character; write two backslashes to prevent this"#,
+          kind: "escape", line: line)
+      }
       units.append(escaped ?? next)
     }
     guard let result = String(validating: units, as: UTF16.self) else {

@@ -25,6 +25,9 @@ extension Command {
       format, KeyFileFlags.strip, nests,
       Flag.integer("depth", "nest key names at most this many levels deep, and expand JSON values at the last level"),
       Flag.bool("spread-lists", "write the keys NAME/0, NAME/1 and so on as a JSON or YAML list"), prunes, allowsEmpty,
+      DeletionLimit.flag,
+      DryRun.described(
+        "list the files that would be created (+), overwritten (~) or deleted (-), without changing them"),
       Confirmation.yes),
     details: """
       Saves the keys, all read at the same revision, in a form that `import` can read. If the file is omitted or is -,
@@ -34,7 +37,7 @@ extension Command {
       Use --format json or --format yaml to write a map that is easy to edit. YAML can hold binary values, but JSON
       cannot. Use --format folder to write one file per key:
 
-        export /app/ config --format folder --strip /app --prune
+        export /app/ config --format folder --strip /app --prune --max-delete 10
 
       To restore exported keys, run `import` with the same --depth and --spread-lists flags. If you exported with
       `--strip /app`, import with `--into /app`. The values are restored exactly, apart from spacing and escapes
@@ -42,15 +45,21 @@ extension Command {
 
       A file is replaced only when the export is complete, and keeps its owner and permissions. A new file is readable
       only by its owner. If the destination is a pipe or a device, etch writes each key as soon as it is read. An
-      export that finds no keys does not overwrite a file that has content. See `help files`.
+      export that finds no keys discards the contents of a file only with --allow-empty. See `help files`.
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
     effects: [.readsKeys, .backsUp, .writesFiles],
-    except: { .writesFiles.when($0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text)) },
+    except: {
+      .writesFiles.when($0.flags[DryRun.flag] || $0.words.count < 2 || ["-", "/dev/stdout"].contains($0.words[1].text))
+    },
     checkForm: { _ = try form(of: $0) }
   ) { invocation in
-    // A signal must not leave a partial export that looks complete.
-    try await invocation.accountingForSignals { try await runExport(invocation) }
+    do {
+      // A signal must not leave a partial export that looks complete.
+      try await invocation.accountingForSignals { try await runExport(invocation) }
+    } catch let error as DiskError {
+      throw ShellError(error)
+    }
   }
 
   private static func runExport(_ invocation: Invocation) async throws {
@@ -59,105 +68,79 @@ extension Command {
       of: Data(invocation.words[0].bytes), on: invocation.etcd, at: invocation.viewpoint.revision,
       as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
-    func refuseEmptying(_ path: String?, unless hasKeys: Bool) throws {
-      guard let path, !hasKeys, !invocation[allowsEmpty], hasContent(path) else { return }
-      throw ShellError(
-        "\(Quoting.shown(Array(path.utf8))) has content, and this export has no keys",
-        plainly: "no keys were found, so \(Quoting.shown(Array(path.utf8))) was not overwritten",
-        remedy: "check the prefix, or add --allow-empty to overwrite the file with an empty export",
-        at: invocation.words[0])
-    }
-    func report(_ count: Int) {
-      invocation.report(
-        "\(keyCount(count)) exported at revision \(pages.revision)",
-        ["keys": .count(count), "revision": .count(pages.revision)])
-    }
-    if form.format == .folder {
-      let keys = try await pages.allKeys()
-      let folder = KeyFolder(name)
-      let files = try folder.files(beside: keys, within: invocation.words[0].data.dropFirst(form.renaming.strip.count))
-      try await confirmDeletion(of: files, invocation)
-      try folder.write(keys, removing: files.others)
-      if !files.others.isEmpty { invocation.console.writeErrorLine("deleted files: \(files.sample.listed)") }
-      return report(keys.count)
-    }
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
-    if name == "-" || name == "/dev/stdout" {
+    let isStandardOutput = name == "-" || name == "/dev/stdout"
+    let isDryRun = invocation[DryRun.flag]
+    var count = 0
+    if form.format == .folder {
+      let export = try FolderExport(invocation)
+      let keys = try await pages.allKeys()
+      try await export.run(keys, within: invocation.words[0].data.dropFirst(form.renaming.strip.count))
+      count = keys.count
+    } else if isStandardOutput, isDryRun {
+      while let page = try await pages.next() { count += page.count }
+    } else if isStandardOutput {
+      var replacedFile = invocation.console.replacedFile
       return try await pages.stream(marksTruncation: invocation.audience != .person) { lines, total in
-        try refuseEmptying(invocation.console.replacedFile, unless: total > 0)
+        if total == 0, let path = replacedFile.take() {
+          try await EmptyExport(invocation: invocation, path: path).protectFile()
+        }
         invocation.console.write(lines)
       }
-    }
-    if let device = try await OutputDevice(name) {
+    } else if !isDryRun, let device = try await OutputDevice(name) {
       defer { device.close() }
       return try await pages.stream(marksTruncation: true) { lines, _ in try await device.write(lines) }
+    } else {
+      count = try await write(&pages, toFile: invocation.words[1], invocation)
     }
-    if PeekedFile.isFolder(name) {
-      throw ShellError(
-        "\(invocation.words[1].shown) is a folder", plainly: "\(invocation.words[1].shown) is a directory",
-        remedy: "specify a file, or add --format folder to write one file per key into the directory",
-        status: ExitStatus.io, at: invocation.words[1])
-    }
-    let path = withoutLinks(name)
-    let disk = PosixDisk()
-    var bar: ProgressBar?
-    defer { bar?.end() }
-    do {
-      let file = try disk.open(path + ".part", .create)
-      defer { file.close() }
-      var size = 0
-      var count = 0
-      while let page = try await pages.next() {
-        try refuseEmptying(path, unless: pages.total > 0)
-        try file.write(page.lines, at: size)
-        size += page.lines.count
-        count += page.count
-        if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.total) }
-        bar?.advance(by: page.count)
-      }
-      try file.sync()
-      copyAccessRights(from: path, to: path + ".part")
-      try disk.rename(path + ".part", to: path)
-      try disk.syncDirectory(PosixDisk.folder(of: path))
-      report(count)
-      if !invocation.isGiven(format),
-        let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
-      {
-        invocation.warn(
-          """
-          the file was written as lines of JSON; use --format \(meant) to write \
-          \(meant == "env" ? "NAME=VALUE" : "YAML")
-          """
-        )
-      }
-    } catch {
-      // Removes the incomplete file. If that fails, the first error matters more.
-      try? disk.remove(path + ".part")
-      if let error = error as? DiskError { throw ShellError(error) }
-      throw error
+    let fields: Record = ["keys": .count(count), "revision": .count(pages.revision)]
+    if isDryRun {
+      invocation.report(fields + ["dry run": .flag(true)]) {}
+      invocation.console.writeErrorLine("this would export \(keyCount(count)) at revision \(pages.revision)")
+    } else {
+      invocation.report("\(keyCount(count)) exported at revision \(pages.revision)", fields)
+      warnOfMisleadingExtension(of: name, invocation)
     }
   }
 
-  /// Decides on the files of a folder that are not among the keys. `undo` can't bring them back.
-  private static func confirmDeletion(of files: KeyFolder.Files, _ invocation: Invocation) async throws {
-    if files.others.isEmpty { return }
-    let folder = invocation.words[1]
-    let names = files.sample.listed
-    guard invocation[prunes] else {
+  /// - Returns: the number of keys.
+  private static func write(_ pages: inout ExportedPages, toFile name: Word, _ invocation: Invocation) async throws
+    -> Int
+  {
+    let path = name.text
+    if PeekedFile.isFolder(path) || path.hasSuffix("/") {
       throw ShellError(
-        "\(folder.shown) has files that are not among the keys: \(names)",
-        plainly: "\(folder.shown) contains files that do not correspond to an exported key: \(names)",
-        cause: "a later import would treat these files as keys, so nothing was written",
-        remedy: "choose an empty directory, or add --prune to delete these files", at: folder)
+        "\(name.shown) is a folder", plainly: "\(name.shown) names a directory",
+        remedy: "specify a file, or add --format folder to write one file per key into the directory",
+        status: ExitStatus.io, at: name)
     }
-    guard files.hasKeys || invocation[allowsEmpty] else {
-      throw ShellError(
-        "\(folder.shown) has none of the keys, so --prune would delete every file: \(names)",
-        plainly:
-          "no file in \(folder.shown) corresponds to an exported key, so --prune would delete every file: \(names)",
-        remedy: "check the local directory and the prefix, or add --allow-empty to delete the files anyway", at: folder)
+    let file = invocation[DryRun.flag] ? nil : try AtomicFile(path)
+    var bar: ProgressBar?
+    defer { bar?.end() }
+    var count = 0
+    while let page = try await pages.next() {
+      try file?.append(page.lines)
+      count += page.count
+      if bar == nil { bar = ProgressBar(on: invocation.console, total: pages.total) }
+      bar?.advance(by: page.count)
     }
-    try await invocation.confirm("delete the files \(names) in \(folder.shown)?")
+    bar.take()?.end()
+    if count == 0 { try await EmptyExport(invocation: invocation, path: PosixDisk.withoutLinks(path)).protectFile() }
+    if let file {
+      try file.commit()
+    } else {
+      try AtomicFile.checkDestination(path)
+      invocation.previewWrite(ofFile: path)
+    }
+    return count
+  }
+
+  private static func warnOfMisleadingExtension(of name: String, _ invocation: Invocation) {
+    guard !invocation.isGiven(format),
+      let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
+    else { return }
+    let description = meant == "env" ? "NAME=VALUE" : "YAML"
+    invocation.warn("the file was written as lines of JSON; use --format \(meant) to write \(description)")
   }
 
   private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {
@@ -175,6 +158,7 @@ extension Command {
     if chosen == .folder, invocation.words.count < 2 || ["", "-"].contains(invocation.words[1].text) {
       throw .badArguments("--format folder needs the path of a local directory", at: invocation.word(of: format))
     }
+    _ = try DeletionLimit(invocation)
     return ExportForm(
       format: chosen, nesting: isNested ? layout : nil,
       renaming: Renaming(strip: invocation[KeyFileFlags.strip], into: Data()))

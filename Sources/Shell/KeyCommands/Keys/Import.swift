@@ -16,9 +16,9 @@ extension Command {
       in the file.
 
       Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
-      deletes a key that has a lease.
+      deletes a key that has a lease. With --max-delete, an import that would delete more keys changes nothing.
 
-        import config --into /app --prune
+        import config --into /app --prune --max-delete 20%
 
       The format is detected from the file's name and first lines. See `help files`.
 

@@ -73,6 +73,8 @@ struct ImportScope {
     var isAscending: Bool { base.isAscending && scope.renaming.keepsOrder }
     var content: SourceContent { base.content }
     var skipped: [Data] { base.skipped.compactMap(scope.renaming.newName) }
+    var missingSubmodules: [Data] { base.missingSubmodules.compactMap(scope.renaming.newName) }
+    var isExplicitlyEmpty: Bool { base.isExplicitlyEmpty }
 
     mutating func next() async throws -> [KeyValue]? {
       while let page = try await base.next() {

@@ -18,6 +18,7 @@ struct Importer {
   private let renaming: Renaming
   private let layout: MapLayout
   let prunes: Bool
+  private let limit: DeletionLimit
 
   /// - Parameter isPrefix: true if the only name stands for all keys that begin with it.
   init(_ invocation: Invocation, from source: Word, names: ArraySlice<Word>, isPrefix: Bool = false) throws(ShellError)
@@ -32,7 +33,16 @@ struct Importer {
       strip: strip, into: into.isEmpty && !strip.isEmpty ? Data(invocation.viewpoint.directory) : into)
     layout = try invocation.mapLayout
     prunes = invocation[KeyFileFlags.prunes]
+    limit = try DeletionLimit(invocation)
     if prunes { try checkTarget() }
+    // In a script, `Guards` can tell an empty variable from a deliberate ''. A system shell hides the difference.
+    let session = invocation.session
+    let refusesEmptyTarget = session.isAttended || session.settings.isStrict && session.mode == .oneShot
+    if refusesEmptyTarget, renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
+      throw .badArguments(
+        "--into is empty", cause: "the keys would keep their original names, and could overwrite existing keys",
+        remedy: "specify a directory, or omit --into to keep the names", at: word)
+    }
   }
 
   /// Makes sure that the line says where keys may be deleted.
@@ -113,7 +123,7 @@ struct Importer {
           try await lookup.expect(group.pages.flatMap { $0.keys.map(\.key) })
           for (page, leaseTTLs) in group.pages {
             let stored = try await lookup.pairs(of: page.map(\.key))
-            for kv in page {
+            for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
               try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
             }
           }
@@ -127,6 +137,34 @@ struct Importer {
         }
       }
     }
+  }
+
+  /// A transaction can write a key only once. Writing all first values, then all second values and so on needs the
+  /// fewest transactions, and keeps the history of each key.
+  private static func withRepetitionsLast(_ page: [KeyValue]) -> [KeyValue] {
+    var counts = [Int: Int](minimumCapacity: page.count)
+    let rounds = page.map { kv in
+      let fingerprint = kv.key.fingerprint()
+      let round = counts[fingerprint] ?? 0
+      counts[fingerprint] = round + 1
+      return round
+    }
+    if counts.count == page.count { return page }
+    return page.indices.sorted { rounds[$0] < rounds[$1] }.map { page[$0] }
+  }
+
+  /// - Parameter keptCount: the number of stored keys that are also in the source.
+  private func checkDeletions(_ deletions: [KeyChange], keptCount: Int, missingSubmodules: [Data]) throws(ShellError) {
+    let submodule = missingSubmodules.first { directory in deletions.contains { $0.key.starts(with: directory) } }
+    if let submodule, !invocation[KeyFileFlags.allowsEmpty] {
+      throw ShellError(
+        "--prune would delete the keys under \(Quoting.quoted(submodule))",
+        cause: "their directory in \(sourceName) is a Git submodule that is not checked out",
+        remedy: "run `git submodule update --init`, or add --allow-empty to delete the keys",
+        status: ExitStatus.invalidInput)
+    }
+    let sample = deletions.reduce(into: ChangeSet.Sample()) { $0.add($1.key) }
+    try limit.check(sample, of: keptCount + deletions.count, noun: "key")
   }
 
   /// Passes on no step before the whole source has been read and checked.
@@ -178,6 +216,13 @@ struct Importer {
         cause: "keys with a lease usually belong to running programs, so --prune never changes them",
         remedy: "remove these keys from the source, or import without --prune to overwrite them",
         status: ExitStatus.invalidInput)
+    } else {
+      do throws(ShellError) {
+        let keptCount = sameCount + changes.count { $0.kind != .create }
+        try checkDeletions(deletions, keptCount: keptCount, missingSubmodules: keys.missingSubmodules)
+      } catch {
+        refusal = error
+      }
     }
     // A diff shows the differences first.
     if let refusal, invocation.command.effects.contains(.writesKeys) { throw refusal }
@@ -290,6 +335,8 @@ struct Importer {
       } else {
         "\(sourceName) is empty"
       }
+    let needsKeys = prunes || isStripped || invocation.flags[Command.setsStatus]
+    if keys.isExplicitlyEmpty, !needsKeys { return invocation.warn(message) }
     guard !isAllowed, isStripped || keys.content == .text || invocation.refusesIncomplete else {
       return invocation.warn(message)
     }

@@ -23,6 +23,10 @@ protocol KeyPages {
   /// The names that the source has but leaves out, each as a directory. It says nothing about the keys at or below
   /// them.
   var skipped: [Data] { get }
+  /// The directories of Git submodules that are not checked out.
+  var missingSubmodules: [Data] { get }
+  /// True for a valid file without entries, such as `{}` or only comments. A failed program doesn't leave such a file.
+  var isExplicitlyEmpty: Bool { get }
 
   /// Returns the next keys; nil at the end.
   mutating func next() async throws -> [KeyValue]?
@@ -31,6 +35,8 @@ protocol KeyPages {
 extension KeyPages {
   var content: SourceContent { .empty }
   var skipped: [Data] { [] }
+  var missingSubmodules: [Data] { [] }
+  var isExplicitlyEmpty: Bool { false }
 
   /// Reads to the end, and passes on in order each key that differs from the stored ones, which are the old side.
   ///
@@ -71,8 +77,10 @@ struct KeptKeys: KeyPages {
   let leaseTTLs: [Int64: Int64] = [:]
   let isAscending = true
   let skipped: [Data]
+  let missingSubmodules: [Data]
 
-  init(_ keys: [KeyValue], skipped: [Data] = []) {
+  init(_ keys: [KeyValue], skipped: [Data] = [], missingSubmodules: [Data] = []) {
+    self.missingSubmodules = missingSubmodules
     self.skipped = skipped
     if keys.indices.dropFirst().allSatisfy({ keys[$0 - 1].key.lexicographicallyPrecedes(keys[$0].key) }) {
       rest = keys[...]
@@ -99,6 +107,8 @@ struct StoredKeys: KeyPages {
   private let isIncluded: ((Data) -> Bool)?
   private var ranges: ArraySlice<KeyRange>
   private var scan: KeyScan?
+  /// The range of `scan`, until its first page has been read.
+  private var unreadRange: KeyRange?
   private var leases: Set<Int64> = [0]
   private(set) var leaseTTLs: [Int64: Int64] = [:]
   let isAscending = true
@@ -129,16 +139,34 @@ struct StoredKeys: KeyPages {
 
   private mutating func read() async throws(EtcdError) -> [KeyValue]? {
     while true {
-      let page = try await scan?.next()
+      let page = try await nextPermittedPage()
       revision = scan?.revision ?? revision
       guard var selected = page.map(selection.keys) else {
         guard let range = ranges.popFirst() else { return nil }
         scan = KeyScan(range, on: etcd, at: revision)
+        unreadRange = range
         continue
       }
       if let isIncluded { selected.removeAll { !isIncluded($0.key) } }
       if name != nil { try await noteLeases(of: selected) }
       if !selected.isEmpty { return selected }
+    }
+  }
+
+  /// A user who was granted `/app/` can read neither the prefix `/app` nor the key `/app`, but can still use that name
+  /// for the directory.
+  private mutating func nextPermittedPage() async throws(EtcdError) -> [KeyValue]? {
+    let range = unreadRange.take()
+    do throws(EtcdError) {
+      return try await scan?.next()
+    } catch {
+      guard error.code == .permissionDenied, let range else { throw error }
+      scan = nil
+      if range == KeyRange(key: range.key) { return nil }
+      let narrower = selection.narrowestRanges.filter { range.contains($0.key) }
+      if narrower.isEmpty || narrower == [range] { throw error }
+      ranges = (narrower + Array(ranges))[...]
+      return nil
     }
   }
 

@@ -68,6 +68,11 @@ extension Command {
 
   /// - Returns: true if there are any.
   private static func showDifferences(_ invocation: Invocation) async throws -> Bool {
+    if Set(invocation.flags.all(source)).count > 1 {
+      throw ShellError.badArguments(
+        "--with can be given only once", remedy: "run a separate `diff` for each source",
+        at: invocation.word(of: source))
+    }
     if let path = invocation.given(source) {
       return try await Comparer(invocation: invocation).showDifferences(
         from: Word(path), isPrefix: invocation[Scope.prefix], keysOnly: invocation[keysOnly])
@@ -76,8 +81,8 @@ extension Command {
       throw ShellError.badArguments(
         "diff needs a key, or --with", remedy: "use the form `diff KEY` or `diff --with SOURCE`")
     }
-    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes) + KeyFileFlags.ofMaps where invocation.isGiven(flag)
-    {
+    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes, DeletionLimit.flag) + KeyFileFlags.ofMaps
+    where invocation.isGiven(flag) {
       throw ShellError.badArguments("--\(flag.name) needs --with", at: invocation.word(of: flag))
     }
     let comparer = Comparer(invocation: invocation)

@@ -55,13 +55,6 @@ private func systemWrite(_ descriptor: Int32, _ bytes: UnsafeRawPointer, _ count
   write(descriptor, bytes, count)
 }
 
-/// The path with its symbolic links resolved; the path itself if nothing exists there.
-package func withoutLinks(_ path: String) -> String {
-  guard let resolved = realpath(path, nil) else { return path }
-  defer { free(resolved) }
-  return String(cString: resolved)
-}
-
 /// True if a file has more than an export of no keys, which is `{}` and a line feed.
 package func hasContent(_ path: String) -> Bool {
   var facts = stat()

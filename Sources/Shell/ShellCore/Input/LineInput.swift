@@ -13,6 +13,8 @@ package protocol LineInput: Sendable {
   var person: (any LineInput)? { get }
   /// The number of the last line from ``nextLine(prompt:)``, counted from 1.
   var lineNumber: Int { get }
+  /// True once the last line has been read, if no newline followed it.
+  var endsWithoutNewline: Bool { get }
   /// Reads a line without showing or keeping it; nil if no person is there.
   func nextSecret(prompt: String) async throws -> String?
   /// Returns the rest of the input, for a value from standard input. Nil if standard input is the script itself, or a
@@ -30,6 +32,8 @@ extension LineInput {
   package func nextAnswer(to question: String) async throws -> [UInt8]? { try await nextLine(prompt: question) }
 
   package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {}
+
+  package var endsWithoutNewline: Bool { false }
 
   package var isTyped: Bool { false }
 

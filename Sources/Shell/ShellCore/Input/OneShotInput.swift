@@ -31,6 +31,8 @@ package final class OneShotInput: LineInput {
 
   package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) { reader.takeLinesAtHand(take) }
 
+  package var endsWithoutNewline: Bool { reader.endsWithoutNewline }
+
   package var lineNumber: Int { reader.lineNumber }
 
   package func nextSecret(prompt: String) async throws -> String? { try Secret.read(prompt) }

@@ -13,6 +13,7 @@ package final class ScriptReader: LineInput {
     var isAtEnd = false
     var file: TextFileReader
     var lineNumber = 0
+    var endsWithoutNewline = false
   }
 
   /// The source for error messages: a file's name, `stdin`, `-c`.
@@ -130,6 +131,8 @@ package final class ScriptReader: LineInput {
 
   package var lineNumber: Int { state.withLock { $0.lineNumber } }
 
+  package var endsWithoutNewline: Bool { state.withLock { $0.endsWithoutNewline } }
+
   var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
 
   /// The first line of a file that is not in UTF-8; nil if none has been read.
@@ -206,6 +209,7 @@ package final class ScriptReader: LineInput {
         state.searchedEnd = state.input.count
         guard state.isAtEnd else { return (nil, false) }
         state.position = state.input.count
+        if !rest.isEmpty { state.endsWithoutNewline = true }
         return (rest.isEmpty ? nil : Array(rest), true)
       }
       if line != nil || isDone { return line }

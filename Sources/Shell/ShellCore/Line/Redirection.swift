@@ -129,6 +129,7 @@ private final class FileInput: LineInput {
 
   var person: (any LineInput)? { outer.person }
   var lineNumber: Int { file.lineNumber }
+  var endsWithoutNewline: Bool { file.endsWithoutNewline }
 
   func nextLine(prompt: String) async throws -> [UInt8]? { try await file.nextLine(prompt: prompt) }
   func nextSecret(prompt: String) async throws -> String? { try await outer.nextSecret(prompt: prompt) }

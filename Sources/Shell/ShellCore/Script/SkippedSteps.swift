@@ -1,4 +1,5 @@
 import Platform
+import DiskIO
 import ShellLanguage
 
 /// The steps that a dry run or `--check` has skipped. The files that they would have written are not to be trusted.
@@ -37,9 +38,9 @@ package struct SkippedSteps: Sendable {
 
   /// One name for all spellings, also of a file that doesn't exist.
   private static func path(of file: String) -> String {
-    let file = withoutLinks(file)
-    guard let slash = file.lastIndex(of: "/") else { return withoutLinks(".") + "/" + file }
-    return withoutLinks(String(file[..<slash]) + "/") + file[slash...]
+    let file = PosixDisk.withoutLinks(file)
+    guard let slash = file.lastIndex(of: "/") else { return PosixDisk.withoutLinks(".") + "/" + file }
+    return PosixDisk.withoutLinks(String(file[..<slash]) + "/") + file[slash...]
   }
 }
 

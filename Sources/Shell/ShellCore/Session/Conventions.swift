@@ -48,5 +48,6 @@ package struct Conventions: Sendable {
   /// A script stays with the endpoints that its author has named.
   var followsMembers: Bool { mode == .prompt }
   var keepsJournal: Bool { mode != .oneShot }
-  package var choosesEndpoint: Bool { mode != .oneShot }
+  /// etcdctl refuses to save a snapshot if it is given several endpoints.
+  package var choosesEndpoint: Bool { program == .etch || mode != .oneShot }
 }
