@@ -54,6 +54,12 @@ package struct Diagnosis: Sendable {
   package let omissions: [Omission]
 
   package init(_ observation: Observation) {
+    if observation.isKine {
+      self.observation = observation
+      self.findings = [Kine.finding]
+      self.omissions = []
+      return
+    }
     var all = Self.stateRules.flatMap { $0(observation) }
     var omissions = Rules.omissions(observation)
     if let window = observation.window {

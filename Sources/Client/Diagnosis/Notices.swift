@@ -36,6 +36,7 @@ package struct Notices {
   private var previousSubjects: Set<Subject> = []
   private var announced: [Subject] = []
   private var newConnectionFailure: String?
+  private var hasAnnouncedKine = false
   /// Why writes are failing, short enough to fit into the prompt; nil if writes work.
   package private(set) var outage: String?
 
@@ -46,6 +47,10 @@ package struct Notices {
   package mutating func sentences(after diagnosis: Diagnosis) -> [String] {
     let observation = diagnosis.observation
     var sentences: [String] = []
+    if observation.isKine, !hasAnnouncedKine {
+      hasAnnouncedKine = true
+      sentences += [Kine.description, Kine.limits]
+    }
     var hasMemberReturned = false
     for probe in observation.probes {
       let condition = observation.condition(of: probe)

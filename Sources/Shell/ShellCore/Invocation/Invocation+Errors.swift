@@ -15,6 +15,11 @@ extension Invocation {
     {
       return error.explained(cause: ranges.accessText(of: user))
     }
+    if Kine.mayHaveSent(error), let list = try? await etcd.memberList(MemberListRequest()),
+      Kine.isListed(in: list.members)
+    {
+      return error.explained(cause: Kine.description, remedy: Kine.remedy)
+    }
     guard session.conventions.givesAdvice else { return error }
     if error.is(.userEmpty) {
       return error.explained(

@@ -95,7 +95,7 @@ final class RollingOperation: Sendable {
 
   private static func blockingFinding(in cluster: Observation) -> Finding? {
     let findings = Diagnosis(cluster).findings
-    if cluster.members.isEmpty { return findings.first }
+    if cluster.members.isEmpty || cluster.isKine { return findings.first }
     return findings.first { finding in
       let isLockedOut = finding.code == .notPermitted && cluster.serving.isEmpty
       return isLockedOut || finding.code == .twoLeaders
