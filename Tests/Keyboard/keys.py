@@ -75,6 +75,7 @@ class User:
         self.edits.write_text("")
         variables = {
             "HOME": str(folder), "PATH": str(folder / "bin"), "TERM": "xterm", "LC_ALL": "C.UTF-8", "ETCH_HISTORY": "",
+            "ETCH_LOCAL_ROOT": "/dev/null",
             "EDITOR": shlex.join([sys.executable, "-IS", editor.__file__]), "LESSSECURE": "1", "LESSHISTFILE": "-"}
         limits = [f"--{name}-timeout={LIMIT}s" for name in ("dial", "command", "keepalive")]
         self.terminal = Terminal([etch, "--endpoints", store.member.endpoint, *limits], variables, folder)

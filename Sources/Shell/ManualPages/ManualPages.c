@@ -24,6 +24,9 @@ static const struct ManualPageFile files[] = {
   {"recipes", page {
 #embed "../../etch/etch.docc/recipes.md"
     , 0}},
+  {"connecting", page {
+#embed "../../etch/etch.docc/connecting.md"
+    , 0}},
   {"contexts", page {
 #embed "../../etch/etch.docc/contexts.md"
     , 0}},

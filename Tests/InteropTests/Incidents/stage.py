@@ -25,6 +25,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Harness"))
 from servers import free_port, is_ready  # noqa: E402
 
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD", "ETCH_"))}
+ENVIRONMENT["ETCH_LOCAL_ROOT"] = "/dev/null"
 PATIENCE = 90
 # For a process or thread to finish its work, in seconds.
 WORK_TIMEOUT = 300

@@ -23,7 +23,8 @@ struct HelpSearchTests {
       ("delete many keys", "del"),
       ("switch cluster", "use"), ("expire", "put"), ("tls", "access"), ("what changed yesterday", "log"),
       ("troubleshooting", "incidents"), ("rbac", "access"), ("mtls", "access"), ("CA", "access"),
-      ("failover", "contexts"), ("certificate expiry", "access"), ("data directory", "serving"),
+      ("failover", "connecting"), ("kubeadm", "connecting"), ("ssh", "connecting"), ("certificate expiry", "access"),
+      ("data directory", "serving"),
       ("environment variable", "contexts"), ("tutorial", "getting-started"), ("kubern", "kubernetes"),
     ])
   func finds(text: String, answer: String) throws {

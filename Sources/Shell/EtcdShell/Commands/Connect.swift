@@ -44,6 +44,9 @@ extension Command {
     connection.readOnlyContext = nil
     if invocation.isGiven(GlobalFlags.user) { connection.password = nil }
     try connection.apply(invocation.flags)
+    // A new host that is only the way to the endpoints may have no etcd configuration.
+    let changesHost = connection.sshHost != invocation.session.connection.sshHost
+    if changesHost, !endpoints.isEmpty, !invocation.isGiven(GlobalFlags.local) { connection.localSource = nil }
     connection.retarget(to: endpoints)
     connection = try await connection.withHostAccess(reportingTo: invocation.session.console)
     if !invocation.isGiven(GlobalFlags.local) { invocation.protectInheritedCredentials(of: &connection) }

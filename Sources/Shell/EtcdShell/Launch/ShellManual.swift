@@ -23,6 +23,7 @@ struct ShellManual {
     page.section("ENVIRONMENT")
     page.paragraphs(UsagePage.variables)
     page.item("ETCH_HISTORY", "The path of the command history file. Set it to an empty string to save no history.")
+    page.item("ETCH_LOCAL_ROOT", "The directory under which --local looks for configuration files, instead of /.")
     page.section("FILES")
     page.item("~/.etch_history", "The default command history file.")
     page.item("~/.etchrc", "The startup file. Its commands run whenever you open the prompt.")

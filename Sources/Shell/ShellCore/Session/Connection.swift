@@ -35,7 +35,7 @@ package struct Connection: Sendable, Equatable {
   /// Nil until the connection is used, so that the definition of a context doesn't keep ssh running.
   package internal(set) var tunnel: SSHTunnel?
   /// The value of `--local`.
-  package internal(set) var localSource: LocalConfiguration.Source?
+  package var localSource: LocalConfiguration.Source?
   /// Nil until the configuration has been read.
   package internal(set) var localConfiguration: LocalConfiguration?
   /// The directory that stands for `/` in the paths that `--local` reads. Nothing is found until the program sets it.

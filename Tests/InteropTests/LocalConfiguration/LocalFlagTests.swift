@@ -1,0 +1,109 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("--local", .timeLimit(.minutes(5)))
+struct LocalFlagTests {
+  private let machine = StagedMachine()
+  private let unusedURL = "http://127.0.0.1:\(FreePort.pick())"
+
+  private func startSecureServer() async throws -> RealEtcd {
+    let certificates = TestCertificates.shared
+    return try await RealEtcd.start(.etch, .init(server: certificates.server, clientAuthority: certificates.authority))
+  }
+
+  private func expectRefusal(_ arguments: [String] = ["--local", "get", "a"], saying parts: String...) async throws {
+    let output = try await machine.etch(arguments)
+    #expect(output.status == 128 && parts.allSatisfy(output.errorText.contains), "\(output)")
+  }
+
+  @Test("Every distribution's files lead to its server, and etch names the file", .needsOpenSSL)
+  func distributions() async throws {
+    let server = try await startSecureServer()
+    defer { server.kill() }
+    for distribution in Distribution.allCases {
+      let machine = StagedMachine()
+      // People install Debian's package just to get etcdctl.
+      try machine.write("## ETCD_NAME=\"default\"\n", to: "/etc/default/etcd")
+      let file = try distribution.stage(on: machine, url: server.clientURL)
+      // k0s always uses port 2379.
+      let endpoints = distribution == .k0s ? ["--endpoints", server.clientURL] : []
+      let output = try await machine.etch(["put", "--local", "/a", "1"] + endpoints)
+      #expect(output.text == "OK\n" && output.errorText.contains("using \(file) ("), "\(distribution): \(output)")
+    }
+  }
+
+  @Test("Flags win over the configuration, which wins over environment variables", .needsOpenSSL)
+  func precedence() async throws {
+    let server = try await startSecureServer()
+    defer { server.kill() }
+    try Distribution.kubeadm.stage(on: machine, url: server.clientURL)
+    let variables = ["ETCDCTL_ENDPOINTS": unusedURL, "ETCDCTL_CACERT": machine.root.file("missing")]
+    #expect(try await machine.etch(["--local", "-c", "put a 1"], variables: variables).text == "OK\n")
+    #expect(try await machine.etch(["-c", "put a 2"], variables: ["ETCDCTL_LOCAL": "auto"]).text == "OK\n")
+
+    try FileManager.default.removeItem(atPath: machine.root.file("etc/kubernetes/pki/apiserver-etcd-client.key"))
+    try await expectRefusal(saying: "apiserver-etcd-client.key", "does not exist", "--cert and --key")
+    let client = TestCertificates.shared.client
+    let output = try await machine.etch(["--local", "--cert", client.certificate, "--key", client.key, "get", "a"])
+    #expect(output.text == "a\n1\n", "\(output)")
+  }
+
+  @Test("etch doesn't guess between two files, use one that others can write, or run one")
+  func refusals() async throws {
+    try await expectRefusal(saying: "found no etcd configuration", "/etc/etcd.env", "/manifests/etcd.yaml")
+    let first = try machine.write("ETCDCTL_ENDPOINTS=\(unusedURL)", to: "/etc/etcd.env")
+    let second = try machine.write("ETCD_LISTEN_CLIENT_URLS=\(unusedURL)", to: "/etc/default/etcd")
+    try await expectRefusal(saying: "found 2", first, second, "--local=FILE")
+    try await expectRefusal(["--local", first], saying: "--local=\(first)")
+    try await expectRefusal(["--local=", "get", "a"], saying: "names no file")
+    try await expectRefusal(["--local", "--nodes", "1"], saying: "cannot be combined")
+    try await expectRefusal(["--ssh", "", "-c", "echo"], saying: "not a valid SSH destination")
+
+    try machine.write("ETCDCTL_ENDPOINTS=\(unusedURL)", to: "/etc/etcd.env", mode: 0o606)
+    try await expectRefusal(saying: "other users can write")
+    try machine.write("ETCDCTL_ENDPOINTS=$(touch \(machine.root.file("ran")))", to: "/etc/etcd.env")
+    try await expectRefusal(saying: "depends on a command")
+    #expect(!FileManager.default.fileExists(atPath: machine.root.file("ran")))
+  }
+
+  @Test("Without the flag, etch points to it; contexts and pasted commands know it", .needsOpenSSL)
+  func atPrompt() async throws {
+    let server = try await startSecureServer()
+    defer { server.kill() }
+    let status = ["--endpoints", server.clientAddress, "status"]
+    #expect(try await !machine.etch(status).text.contains("--local"))
+    try Distribution.kubeadm.stage(on: machine, url: server.clientURL)
+    let report = try await machine.etch(status).text
+    #expect(report.contains("use --local") && report.contains("health is unknown"), "\(report)")
+
+    try machine.write("context node --local --readonly\n", to: "/.etchrc")
+    let terminal = try machine.prompt()
+    try terminal.wait(for: "type connect --local")
+    try terminal.wait(for: "etch:memory>")
+    let pki = machine.root.file("etc/kubernetes/pki/etcd")
+    let steps = [
+      ("sudo etch --local member list", "run:"),
+      ("connect --local", "appears to match context node"),
+      ("sudo etch --local member list", "node-a"),
+      ("etcdctl --cacert \(pki)/ca.crt --cert \(pki)/server.crt --key \(pki)/server.key member list", "node-a"),
+      ("etch --ssh cp1.invalid --local member list", "connect --ssh cp1.invalid --local"),
+      ("use node", "connected to node"),
+    ]
+    for (line, expected) in steps {
+      terminal.type(line + "\r")
+      try terminal.wait(for: expected)
+      try terminal.wait(for: "> ")
+    }
+  }
+
+  @Test("The file's user logs in, and a suggested command repeats --local instead of what it found")
+  func suggestion() async throws {
+    let server = try await RealEtcd.start(.etch, .init(arguments: ["--bcrypt-cost", "4"]))
+    defer { server.kill() }
+    _ = try await machine.etch(["--endpoints", server.clientURL, "-c", "user add root:hunter2", "-c", "auth enable"])
+    let file = try machine.write("ETCDCTL_ENDPOINTS=\(server.clientURL)\nETCDCTL_USER=root:hunter2", to: "/my.env")
+    let output = try await machine.etch(["--local=\(file)", "member", "restart", "-y", "--", "false"])
+    #expect(output.errorText.contains("etch --local=\(file) --user root member restart"), "\(output)")
+  }
+}
