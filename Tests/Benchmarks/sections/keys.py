@@ -96,3 +96,15 @@ def files(section: Section) -> Iterator[list[Row]]:
     get = client(programs, large, f"etch get --prefix {PREFIX}", VALUE, keys)
     yield [Row(MANY_KEYS, f"`{name}` of an export of {keys:,} keys vs. etch's own `get --prefix`", [SHELL_CPU], trial, get)
            for name, trial in (("import", import_keys), ("diff --with", diff))]
+
+    def import_unchanged(kind: str) -> Trial:
+        path = programs.work / f"unchanged-{kind}"
+        export = once(client(programs, large, f"etch export {PREFIX} {path} --strip {PREFIX} --format {kind}", "exported"))
+
+        def trial() -> Figures:
+            export()
+            return client(programs, large, f"etch import {path} --into {PREFIX}", f" {keys} the same")()
+        return trial
+
+    yield [Row(MANY_KEYS, f"`import` of an unchanged directory of {keys:,} files vs. ndjson", [SHELL_CPU],
+               import_unchanged("folder"), import_unchanged("ndjson"))]

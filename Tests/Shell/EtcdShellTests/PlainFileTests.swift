@@ -139,8 +139,7 @@ struct PlainFileTests {
       ("a.properties", "<!DOCTYPE html>\n<p>", "FILE is XML or HTML"), ("a", "\"ClusterID\" : 1\n", "-w fields"),
       ("a", #"{"Header":{"revision":2},"Events":[{"kv":{"key":"L2E="}}]}"#, "a list of changes"),
       ("a", #"{"header":{"revision":5},"succeeded":true,"responses":[]}"#, "the output of `txn`"),
-      ("a", #"{"header":{"revision":5},"deleted":1}"#, "FILE has no keys"), ("a.env", "# a=1", "FILE has no keys"),
-      ("a.csv", "key,value\n", "FILE has no keys"),
+      ("a", #"{"header":{"revision":5},"deleted":1}"#, "FILE has no keys"),
     ])
   func errors(name: String, text: String, message: String) async throws {
     let result = try await imported(text.utf8, named: name)

@@ -31,6 +31,43 @@ struct FarImportTests {
     #expect(etcd.counts.ranges < 30)
   }
 
+  /// A user who may read `/a/` and `/c/`.
+  private func withTwoGrants(_ node: any Etcd) -> FarEtcd {
+    FarEtcd(node) { request, _ in
+      guard let range = request as? RangeRequest else { return }
+      let isGranted = ["/a", "/c"].contains {
+        range.key.starts(with: "\($0)/".data) && !"\($0)0".data.lexicographicallyPrecedes(range.rangeEnd)
+      }
+      if !isGranted { throw EtcdError.permissionDenied }
+    }
+  }
+
+  @Test("reads separately granted directories as ranges")
+  func separateGrants() async throws {
+    let etcd = withTwoGrants(try EtcdNode.boot())
+    let records = (0..<1000).map { ("/\($0.isMultiple(of: 3) ? "a" : "c")/\($0)", "v") }
+    _ = try await run(of: records, on: etcd)
+    #expect(try await run(of: records, on: etcd) == "1000 keys: 0 new, 0 changed, 1000 the same already\n")
+    #expect(etcd.counts.ranges < 20)
+  }
+
+  @Test("prunes a granted directory by its name, but no other")
+  func grantedDirectory() async throws {
+    let etcd = withTwoGrants(try EtcdNode.boot())
+    _ = try await run(of: [("/a/x", "1"), ("/a/y", "1")], on: etcd)
+    #expect(try await run("/a --prune", of: [("/a/x", "1")], on: etcd).hasSuffix("1 the same already; 1 deleted\n"))
+    await #expect(throws: (any Error).self) { try await run("/b --prune", of: [("/b/x", "1")], on: etcd) }
+  }
+
+  @Test("takes few transactions for repeated keys, and the last value wins")
+  func repeatedKeys() async throws {
+    let node = try EtcdNode.boot()
+    _ = try await run(of: (0..<600).flatMap { [("/\($0)", "first"), ("/\($0)", "last")] }, on: FarEtcd(node))
+    let stored = try await node.range(RangeRequest(KeyRange(prefix: "/".data), at: 0))
+    #expect(stored.kvs.count { $0.value == "last".data && $0.version == 2 } == 600)
+    #expect(stored.header.revision < 30)
+  }
+
   @Test("has 16 transactions under way")
   func underWay() async throws {
     let node = try EtcdNode.boot()

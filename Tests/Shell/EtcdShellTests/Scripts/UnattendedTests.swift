@@ -129,10 +129,12 @@ struct UnattendedTests {
     let filed = try await runInShell(
       """
       \(start)
-      etch export /a/ keys & until [ -e keys.part ] || ! kill -0 $!; do sleep 0.01; done
-      kill -\(signal) $!; wait $! 2>/dev/null; echo $(kill -l $?) keys*
+      etch export /a/ keys &
+      # On Linux, the unfinished file may have no name.
+      until [[ $(ls -lA . /proc/$!/fd 2>&1) =~ \\.part|/#[0-9] ]] || ! kill -0 $!; do sleep 0.01; done
+      kill -\(signal) $!; wait $! 2>/dev/null; echo $(kill -l $?) keys* .*.part
       """)
-    #expect(filed.text.hasSuffix("\(signal) keys*\n"), "\(filed)")
+    #expect(filed.text.hasSuffix("\(signal) keys* .*.part\n"), "\(filed)")
   }
 
   @Test("A script ends only when its watch has printed a long history", .needsEtcd, arguments: RealEtcd.installed)
