@@ -305,7 +305,8 @@ let package = Package(
           "LineEditing", "GoText", "Documents", "TestSupport", protobuf,
         ],
         exclude: [
-          "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Released.txt",
+          "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Launch/LaunchStories.txt",
+          "Released.txt",
           "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt",
         ])
     ),

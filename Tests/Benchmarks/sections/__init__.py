@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, keys, machine, members, node, shell, ssh, streams
+from . import far, fixture, keys, machine, members, node, shell, ssh, streams
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -22,5 +22,6 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "ssh": ssh.rows,
     "health": shell.health,
     "shell": shell.scripts,
+    "fixture": fixture.rows,
     "instructions": shell.instruction_counts,
 }

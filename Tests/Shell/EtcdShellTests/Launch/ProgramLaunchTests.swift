@@ -1,0 +1,77 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+
+@Suite("etch -- PROGRAM", .timeLimit(.minutes(10)))
+struct ProgramLaunchTests {
+  @Test("bash prints what each story of LaunchStories.txt says", arguments: Story.all(in: "Launch/LaunchStories.txt"))
+  func story(story: Story) async throws {
+    let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
+    try story.expect(story.input + output.text.lines().filter { !$0.isEmpty })
+  }
+
+  /// Saves each `etch` and `python` block under the name in its first line, and runs the `sh` blocks.
+  @Test("The examples of \"Developing against etcd\" pass", .needsPython("etcd3gw"))
+  func manual() async throws {
+    var script = ["set -e"]
+    for case .code(let language, let lines) in ManualDocument.named("developing.md").blocks {
+      if language == "sh" { script += lines }
+      if language == "etch" || language == "python" {
+        script += ["cat > \(lines[0].dropFirst(2)) <<'END'"] + lines + ["END"]
+      }
+    }
+    let output = try await runInShell(script.joined(separator: "\n"))
+    #expect(output.status == 0, "\(output)")
+    #expect(output.text.ranges(of: "Ran 1 test").count == 2 && output.text.contains(" killed\n"), "\(output)")
+  }
+
+  @Test("Concurrent runs have their own node and status, and leave nothing behind, even after a signal")
+  func manyRuns() async throws {
+    let count = TestTier.count(everyday: 8, merge: 16, variable: "ETCH_PROGRAM_RUNS")
+    let folder = TemporaryFolder()
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for number in 0..<count {
+        if number >= 8 { try await group.next() }
+        group.addTask { try await run(number, in: folder.path) }
+      }
+      try await group.waitForAll()
+    }
+    #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == [])
+  }
+
+  /// A `sleep` that survives keeps the output pipe open, so that the run times out.
+  private func run(_ number: Int, in folder: String) async throws {
+    let read = #""$ETCH" get /run --print-value-only --command-timeout 60s --dial-timeout 60s"#
+    var seed = ["-c", "put /run \(number)"]
+    var program = "\(read); sleep 600 & "
+    var expectedOutput = "OK\n\(number)\n"
+    let expectedStatus: Int32
+    switch number % 7 {
+    case 0, 1, 2:
+      let signal = [SIGTERM, SIGINT, SIGHUP][number % 7]
+      program += "kill -\(signal) $ETCH_PID; wait"
+      expectedStatus = 128 + signal
+    case 3:
+      seed += ["-c", "!sleep 600 & kill $ETCH_PID; wait"]
+      expectedOutput = "OK\n"
+      expectedStatus = 128 + SIGTERM
+    case 4:
+      // The node must still serve while the program cleans up.
+      program += "trap '\(read); exit 9' TERM; kill $ETCH_PID; wait"
+      expectedOutput += "\(number)\n"
+      expectedStatus = 9
+    default:
+      expectedStatus = Int32(number % 5)
+      program += "exit \(expectedStatus)"
+    }
+    let nodes = number.isMultiple(of: 2) ? ["--nodes", "3", "--command-timeout", "60s"] : []
+    let variables = ["ETCH": Program.etch, "HOME": folder, "TMPDIR": folder]
+    let launcher = ["-c", #"cd; export ETCH_PID=$$; exec "$ETCH" "$@""#, "sh"]
+    let output = try await Program.run(
+      "sh", launcher + nodes + seed + ["--", "sh", "-c", program],
+      environment: Program.environment.merging(variables) { $1 })
+    #expect(output.status == expectedStatus && output.text == expectedOutput, "run \(number): \(output)")
+  }
+}
