@@ -42,7 +42,7 @@ struct EveryCommandCredentialTests {
       // The second has to look for a leader that is out of reach.
       "move-leader": ["move-leader node-c", "move-leader node-a"],
       "user passwd": ["user passwd nobody --interactive=false"],
-      "watch": ["watch /app/port"], "clear": [],
+      "watch": ["watch /app/port"], "clear": [], "monitor": [],
     ]
     let all = CommandTable.standard.commands.filter { $0.place != .offline && $0.place != .lab }
     let chosen = Self.knownVisitors.union(TestTier.sample(all.map(\.name), every: 20))

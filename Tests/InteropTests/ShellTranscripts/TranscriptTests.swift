@@ -24,7 +24,7 @@ import Testing
     "time", "status", "health", "raft",
     "version", "snapshot restore", "backup", "check perf", "check datascale", "bench put", "bench get", "bench txn",
     "bench watch", "hashkv", "migrate", "check v2store", "completion", "options", "downgrade validate",
-    "downgrade enable", "downgrade cancel", "assert", "member replace", "member restart",
+    "downgrade enable", "downgrade cancel", "assert", "member replace", "member restart", "monitor",
   ]
 
   @Test("Every command outside the lab is in a transcript, or listed as an exception")

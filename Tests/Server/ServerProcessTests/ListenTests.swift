@@ -24,7 +24,7 @@ struct ListenTests {
     let taken = SilentListener()
     for (url, message) in [
       ("http://127.0.0.1:\(taken.port)", "listen tcp 127.0.0.1:\(taken.port): bind: address already in use"),
-      ("127.0.0.1:1", "first path segment in URL cannot contain colon"),
+      ("70000", "URL has no port from 0 to 65535"),
       ("https://127.0.0.1:1", "the shell's own node doesn't support TLS"),
       ("http://example.com:1", "expected IP in URL for binding"),
     ] {

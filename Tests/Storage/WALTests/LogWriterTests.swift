@@ -161,6 +161,17 @@ import Testing
     #expect(try open().entries.count == 2)
   }
 
+  @Test("An append succeeds if the disk has room for its records, but not for the zeros after them")
+  func fullAfterRecords() throws {
+    disk.capacity = 2000
+    let log = try create()
+    try log.append([entry(1, size: 1000)], nextIndex: 1)
+    #expect(throws: LogError.self) { try log.append([entry(2, size: 1000)], nextIndex: 2) }
+    disk.killProcess()
+    disk.capacity = .max
+    #expect(try open().entries == [Array(entry(1, size: 1000).payload)])
+  }
+
   @Test("A second process is refused while the log is open")
   func locks() throws {
     let log = try create()

@@ -50,6 +50,9 @@ final class MonitoredCall: CallInspector {
 }
 
 extension GRPCStatus {
-  /// Clients usually end a stream by cancelling it.
-  var isNormalEndOfStream: Bool { code == .ok || code == .cancelled }
+  /// Clients usually end a stream by cancelling it, or by closing the connection.
+  var isNormalEndOfStream: Bool {
+    if case .local(.connectionClosed, _) = origin { return true }
+    return code == .ok || code == .cancelled
+  }
 }

@@ -25,6 +25,7 @@ extension Command {
     try Task.checkCancellation()
     try invocation.show(diagnosis.membersWithFindings, asTable: diagnosis.members(isForProgram: false)) {
       try diagnosis.show(for: invocation)
+      invocation.showClientURLs()
     }
     if diagnosis.verdict != .healthy { throw ExitAfterReport(status: ExitStatus.interrupted) }
   }

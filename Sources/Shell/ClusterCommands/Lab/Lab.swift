@@ -40,6 +40,10 @@ extension Command {
         invocation.writeLine("no quorum: \(quorum)", style: TerminalStyle.bad)
       }
       for fault in lab.faults { invocation.writeLine(fault.text, style: TerminalStyle.warning) }
+      for failure in etcd.embeddedStorageFailures where invocation.audience == .person {
+        invocation.writeLine("\(failure.endpoint): \(failure.text)", style: TerminalStyle.bad)
+      }
+      invocation.showClientURLs()
     }
   }
 

@@ -10,7 +10,7 @@ extension CommandTable {
     .edit, .cp, .mv, .export, .import,
     .browse, .changeDirectory, .printDirectory, .ls, .tree, .find, .keys, .grep, .diskUsage,
     .at, .log, .diff, .revert, .undo,
-    .watch, .watches, .foreground, .unwatch, .awaitChanges,
+    .watch, .watches, .foreground, .unwatch, .awaitChanges, .monitor,
     .leaseGrant, .leaseRevoke, .leaseTimeToLive, .leaseList, .leaseOf, .leaseKeepAlive,
     .lock, .elect, .locks,
     .memberList, .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .memberReplace, .memberRestart,

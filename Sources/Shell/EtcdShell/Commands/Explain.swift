@@ -1,3 +1,4 @@
+import ClusterCommands
 import ShellCore
 import ShellLanguage
 import ShellTerminal
@@ -16,7 +17,7 @@ extension Command {
     let session = invocation.session
     let words = invocation.words
     guard let parsed = invocation.inner, let command = parsed.layers.last?.command else { return }
-    guard command.place != .session, command.name != invocation.command.name else {
+    guard command.place != .session, command !== Command.monitor, command.name != invocation.command.name else {
       throw ShellError("\(command.name) only affects this session, and sends nothing to etcd", at: words[0])
     }
     guard parsed.allEffects.isDisjoint(with: [.readsFiles, .writesFiles, .runsPrograms]) else {

@@ -196,8 +196,7 @@ extension CommandSpelling {
     Self("checkout head|main|master", "at now"),
     Self("cmp|compare", "diff"),
     Self("watch -n", "every"),
-    Self("monitor|follow|psubscribe <key>", "watch --prefix <key>"),
-    Self("monitor <end>", "watch --prefix ''"),
+    Self("follow|psubscribe <key>", "watch --prefix <key>"),
     Self("subscribe|addwatch <key>", "watch <key>"),
     Self("wait", "await"),
   ]

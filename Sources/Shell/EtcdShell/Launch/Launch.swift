@@ -338,7 +338,7 @@ struct Launch: Sendable {
   }
 
   /// The single command; nil if there is none, or if it has a mistake.
-  private var command: CommandTable.Parsed? {
+  var command: CommandTable.Parsed? {
     if case .oneShot(let words) = mode {
       try? Line(Statement(words: words), table, settings).command.get()
     } else {

@@ -75,7 +75,7 @@ public struct Shell: Sendable {
     node.isDefaultForPrograms = launch.runsProgram
     // A fault cannot be held back like a write.
     if !node.isEmbedded, !launch.settings.writes.isHeldBack { node.labSocket = launch.labSocket }
-    return await withTaskExecutorPreference(node.executor) { [launch, node] in
+    let status = await withTaskExecutorPreference(node.executor) { [launch, node] in
       switch launch.mode {
       case .usage, .manual: preconditionFailure("needs no node")
       case .oneShot(let words):
@@ -84,6 +84,7 @@ public struct Shell: Sendable {
       case .prompt, .script: await runPrompt(node, launch, console, environment, after: readers)
       }
     }
+    return node.exitStatus(after: status)
   }
 
   private func runScript(
@@ -160,21 +161,6 @@ public struct Shell: Sendable {
       let source = try await BackupSource(snapshot, salvages: launch.salvages)
       return try await boot(.copy(of: source, folder: folder), folder ?? "copy of \(source.path)", launch, console)
     }
-  }
-
-  private func boot(
-    _ start: LocalNodes.Start, _ name: String, _ launch: Launch, _ console: Console
-  ) async throws -> Session.Node {
-    let local = try await localNodes.boot(start, launch.listenURLs)
-    if let notice = local.notice { console.writeErrorLine(notice) }
-    var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
-    node.lab = local.lab
-    if case .empty = start { node.isInMemory = true }
-    if case .cluster(_, folder: nil) = start { node.isInMemory = true }
-    if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }
-    node.urls = local.urls
-    node.closePorts = local.closePorts
-    return node
   }
 
   /// Standard input as data. Flushes the output before it waits, so that a program that writes the input sees what

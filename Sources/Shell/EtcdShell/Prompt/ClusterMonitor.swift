@@ -25,11 +25,25 @@ struct ClusterMonitor: Sendable {
 
   /// Runs until its task is cancelled.
   func run() async {
+    var failures: [StorageFailure] = []
     while !Task.isCancelled {
       let connection = session.connection
+      failures = announceStorageFailures(besides: failures)
       if session.node.isEmbedded { await noteRevision() } else { await poll(connection) }
       try? await Task.sleep(for: pause)
     }
+  }
+
+  /// - Returns: the current failures of embedded nodes.
+  private func announceStorageFailures(besides known: [StorageFailure]) -> [StorageFailure] {
+    let node = session.node
+    // The lab itself announces a node that has stopped.
+    let failures = node.etcd.embeddedStorageFailures.filter { node.lab == nil || !$0.needsRestart }
+    guard failures != known, node.isEmbedded else { return failures }
+    for failure in failures where !known.contains(failure) { announce("\(failure.text); type status for the remedy") }
+    session.outage = failures.isEmpty ? nil : "storage failed"
+    promptChanged()
+    return failures
   }
 
   /// Notes the revision of embedded nodes.

@@ -27,6 +27,7 @@ struct PromptText {
   }
 
   private var place: String {
+    if node.isEmbedded, let outage { return paint("etch:\(node.shortName) \(outage)", Self.bad) }
     guard let quorum = node.lab?.quorum else {
       if node.isEmbedded { return paint("etch:\(node.shortName)", Self.good) }
       let name = paint(node.shortName, node.style)

@@ -5,7 +5,8 @@ import ShellOutput
 extension Command {
   package static let watches = Command(
     "watches", aliases: ["jobs"], group: .watches, summary: "Lists the background jobs",
-    details: "To start a background job, end a `watch`, `lock`, `elect` or `lease keep-alive` command with &.",
+    details:
+      "To start a background job, end a `watch`, `monitor`, `lock`, `elect` or `lease keep-alive` command with &.",
     examples: ["watch --prefix /app/ &", "watches"], output: .list, place: .session
   ) { invocation in
     let jobs = invocation.session.jobs.all

@@ -49,6 +49,7 @@ extension Session {
     if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) || effects.contains(.readsKeys) && parsed.redirection != nil
     {
       try guards.checkNodeIsIntended(by: parsed)
+      try await guards.checkDataDirectoryIsIntended(by: parsed)
     }
     if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
     if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }

@@ -27,6 +27,9 @@ package final class Session: Sendable {
     package var isInMemory = false
     /// Controls an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
+    /// Reports the calls of an embedded node's other clients; nil if it accepts none.
+    package var monitor: CallMonitor?
+    package var dataDirectory: DataDirectory?
     /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
     package var labSocket: String?
     /// How long a command may wait for an embedded cluster. A single node never waits, and a remote client has its own

@@ -103,8 +103,10 @@ package enum GlobalFlags {
   package static let salvage = Flag.bool("salvage", "read the intact parts of a damaged snapshot or data directory")
   package static let version = Flag.bool("version", "print the version")
   package static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
-  package static let listen = Flag.text("listen", "let other clients connect to the embedded node at this URL")
-    .withPlaceholder("URL")
+  package static let listen = Flag.text(
+    "listen", "let other clients connect to the embedded node at this URL, HOST:PORT or port"
+  )
+  .withPlaceholder("URL")
 
   /// The flags that may stand before a command.
   package static let launch = Flag.list(

@@ -1,0 +1,75 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+/// Prints the lines of `monitor`:
+///
+///     15:24:07.312 127.0.0.1:52344 Range /app/prot -> not found (41 µs)
+struct CallPrinter: Sendable {
+  /// At a terminal. More would keep the user from typing.
+  static let linesPerSecond = 200
+  private static let keysPerLine = 3
+
+  private let invocation: Invocation
+
+  init(_ invocation: Invocation) throws(ShellError) {
+    guard invocation.format == .simple || invocation.printsFields else {
+      throw ShellError(
+        "monitor cannot print calls as \(invocation.format.rawValue)", remedy: "use `-w simple` or `-w ndjson`",
+        status: ExitStatus.badFeature)
+    }
+    self.invocation = invocation
+  }
+
+  private var isForPerson: Bool { invocation.audience == .person }
+
+  var queueCapacity: Int { isForPerson ? Self.linesPerSecond : 10_000 }
+
+  /// Prints calls until the task is cancelled, and then those that still wait.
+  func follow(_ queue: CallQueue) async {
+    for await _ in queue.arrivals {
+      let batch = queue.take()
+      show(batch)
+      if isForPerson { try? await Task.sleep(for: .seconds(batch.calls.count) / Self.linesPerSecond) }
+    }
+    show(queue.take())
+  }
+
+  private func show(_ batch: CallQueue.Batch) {
+    for call in batch.calls {
+      invocation.report(fields(of: call)) { invocation.console.writeLine(line(for: call)) }
+    }
+    if batch.droppedCount > 0 {
+      let lines = batch.droppedCount == 1 ? "1 line" : "\(batch.droppedCount) lines"
+      invocation.report(
+        "dropped \(lines): calls arrive faster than they are printed", ["dropped": .count(batch.droppedCount)])
+    }
+    invocation.console.flush()
+  }
+
+  private func line(for call: ClientCall) -> String {
+    let milliseconds = Int(call.time.timeIntervalSince1970 * 1000)
+    let fraction = String(1000 + milliseconds % 1000).dropFirst()
+    var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(fraction)", call.client]
+    if invocation.session.node.lab != nil { words.append(call.node) }
+    words.append(call.method)
+    words += call.keys.prefix(Self.keysPerLine).map(\.text)
+    if call.keys.count > Self.keysPerLine { words.append("and \(call.keys.count - Self.keysPerLine) more") }
+    words += call.arguments
+    words += ["->", call.hasFailed ? "error: \(call.result)" : call.result]
+    if let duration = call.duration { words.append("(\(Timing.text(duration)))") }
+    return words.joined(separator: " ")
+  }
+
+  private func fields(of call: ClientCall) -> Record {
+    [
+      "time": .text(call.time.formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))),
+      "client": .text(call.client), "node": .text(call.node), "method": .text(call.method),
+      "keys": .records(Records(call.keys)), "arguments": .texts(call.arguments), "ok": .flag(!call.hasFailed),
+      "result": .text(call.result), "microseconds": .number(call.duration.map { UInt64($0 / .microseconds(1)) }),
+    ]
+  }
+}

@@ -1,0 +1,92 @@
+import Essentials
+import EtcdAPI
+import GoText
+import ShellCore
+import ShellLanguage
+import ShellOutput
+
+extension Command {
+  private static let listsClients = Flag.bool("clients", "list the open connections and their watches instead")
+
+  package static let monitor = Command(
+    "monitor", group: .watches, summary: "Shows each call that clients make to the embedded node",
+    parameters: [.prefix(optional: true)], flags: [listsClients],
+    details: """
+      Prints the time, client, method, keys, result and duration of each call until you press Ctrl-C. End the command
+      with & to run it in the background. With a prefix, shows only the calls and watches that include keys under that
+      prefix. Start etch with --listen, so that clients can connect.
+
+      Values, passwords and tokens are never shown, and neither are the commands of this session. If calls arrive faster
+      than they can be printed, etch drops lines and reports how many. A terminal shows about
+      \(CallPrinter.linesPerSecond) lines per second.
+
+      A remote cluster doesn't report its clients' calls. Use `watch` to see their writes.
+      """,
+    examples: ["monitor /app/ &", "monitor --clients"], effects: .keepsRunning,
+    except: { .keepsRunning.when($0.flags[listsClients]) }, output: .records, runsInBackground: true
+  ) { invocation in
+    let prefix = Data(invocation.words.first?.bytes ?? [])
+    if invocation[listsClients] {
+      if invocation.isBackground {
+        throw ShellError.badArguments("monitor --clients cannot run in the background", remedy: "remove the trailing &")
+      }
+      return try invocation.list(try invocation.callMonitor(for: prefix, waits: false).connections, under: prefix)
+    }
+    let printer = try CallPrinter(invocation)
+    let monitor = try invocation.callMonitor(for: prefix, waits: !invocation.isBackground)
+    // Subscribes before the next line of a script can start a client.
+    let queue = CallQueue(capacity: printer.queueCapacity)
+    let subscription = monitor.subscribe { call in
+      if prefix.isEmpty || call.keys.contains(where: { $0.overlaps(prefix: prefix) }) { queue.add(call) }
+    }
+    let follow: @Sendable () async -> Void = {
+      await printer.follow(queue)
+      monitor.unsubscribe(subscription)
+    }
+    let title = prefix.isEmpty ? "monitoring client calls" : "monitoring client calls for \(Quoting.quoted(prefix))"
+    if invocation.isBackground { return invocation.session.jobs.start(title) { _ in await follow() } }
+    if invocation.audience.hasPerson { invocation.console.writeErrorLine("\(title); press Ctrl-C to stop") }
+    try await invocation.untilInterrupted {
+      await follow()
+      try Task.checkCancellation()
+    }
+  }
+}
+
+extension Invocation {
+  /// - Parameter waits: whether the command would wait forever if no client can connect.
+  fileprivate func callMonitor(for prefix: Data, waits: Bool) throws(ShellError) -> CallMonitor {
+    guard session.node.isEmbedded else {
+      throw ShellError(
+        "monitor works only on an embedded node, not on \(etcd.endpoints.joined(separator: ", "))",
+        cause: "etcd's API doesn't report the calls of other clients; a server logs them with --log-level debug",
+        remedy: "watch the clients' writes instead", run: ["watch --prefix \(String(decoding: prefix, as: UTF8.self))"],
+        status: ExitStatus.badFeature)
+    }
+    if let monitor = session.node.monitor { return monitor }
+    let message = "there is nothing to monitor, because no client can connect to this node"
+    let remedy = "start etch with `--listen 2379`, or use `watch` to see this session's writes"
+    if waits { throw .badArguments(message, remedy: remedy) }
+    // A seed script may run both with and without clients.
+    try session.warnOrThrow(LintWarning(message, remedy: remedy))
+    return CallMonitor()
+  }
+
+  fileprivate func list(_ connections: [ClientConnection], under prefix: Data) throws {
+    var fields = Records(["client", "node", "connected seconds", "watches"])
+    var table = Records(["client", "node", "connected", "watches"])
+    for connection in connections {
+      let watches = connection.watches.filter { $0.overlaps(prefix: prefix) }
+      if watches.isEmpty, !prefix.isEmpty { continue }
+      let seconds = connection.age.components.seconds
+      let names: [Records.Field] = [.text(connection.client), .text(connection.node)]
+      fields.rows.append(names + [.count(seconds), .records(Records(watches))])
+      table.rows.append(names + [.text(GoValue.text(.seconds(seconds))), .texts(watches.map(\.text))])
+    }
+    if table.rows.isEmpty, audience == .person, format == .simple {
+      return console.writeErrorLine(
+        prefix.isEmpty ? "no client is connected" : "no client is watching keys under \(Quoting.quoted(prefix))")
+    }
+    try show(printsFields ? fields : table.laidOut(TableLayout(["node": .low, "watches": .essential])))
+  }
+}

@@ -1,0 +1,67 @@
+import EtcdAPI
+import Keyspace
+import ShellCore
+import ShellLanguage
+import ShellTerminal
+
+extension Shell {
+  /// Starts the session's embedded node or cluster.
+  func boot(_ requested: LocalNodes.Start, _ name: String, _ launch: Launch, _ console: Console) async throws
+    -> Session.Node
+  {
+    let directory = requested.folder.map(DataDirectory.init)
+    let start = directory?.isNew == true ? try launch.start(inNewDirectory: requested, console) : requested
+    let local = try await localNodes.boot(start, launch.listenURLs)
+    if let folder = start.folder, directory?.isNew == true, console.isTerminal {
+      console.writeErrorLine("created a new data directory in \(folder)")
+    }
+    if let notice = local.notice { console.writeErrorLine(notice) }
+    var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
+    node.lab = local.lab
+    node.monitor = local.monitor
+    node.dataDirectory = directory
+    if case .empty = start { node.isInMemory = true }
+    if case .cluster(_, folder: nil) = start { node.isInMemory = true }
+    if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }
+    node.urls = local.urls
+    node.closePorts = {
+      await local.closePorts()
+      // Only other clients may have noticed the failure so far.
+      guard directory != nil else { return }
+      for failure in local.etcd.embeddedStorageFailures { console.writeErrorLine("warning: \(failure.text)") }
+    }
+    return node
+  }
+}
+
+extension Session.Node {
+  /// The exit status of a session on this node. A session whose node could not store a write has not succeeded.
+  func exitStatus(after status: Int32) -> Int32 {
+    guard status == ExitStatus.success, dataDirectory != nil, lab == nil else { return status }
+    return etcd.embeddedStorageFailures.contains(where: \.needsRestart) ? ExitStatus.io : status
+  }
+}
+
+extension Launch {
+  /// Avoids creating a data directory only to read it, since its path is probably mistyped.
+  fileprivate func start(inNewDirectory requested: LocalNodes.Start, _ console: Console) throws(ShellError)
+    -> LocalNodes.Start
+  {
+    guard case .folder(let folder) = requested, onlyReads else { return requested }
+    let message = "there is no data directory at \(folder)"
+    if opensPrompt || settings.isStrict || command?.allEffects.contains(.judgesHealth) == true {
+      throw ShellError(
+        message, remedy: "check the path; etch creates a data directory only for a session that can write")
+    }
+    // A script may read before its first write, or be tried with --dry-run before its first run.
+    console.writeErrorLine("warning: \(message), so etch is using an empty in-memory node")
+    return .empty
+  }
+
+  private var onlyReads: Bool {
+    guard listenURLs.isEmpty else { return false }
+    if settings.staysReadOnly || settings.writes.isDryRun { return true }
+    guard let effects = command?.allEffects else { return false }
+    return !effects.writes && effects.isDisjoint(with: [.runsLines, .changesLeases])
+  }
+}
