@@ -27,6 +27,9 @@ static const struct ManualPageFile files[] = {
   {"connecting", page {
 #embed "../../etch/etch.docc/connecting.md"
     , 0}},
+  {"developing", page {
+#embed "../../etch/etch.docc/developing.md"
+    , 0}},
   {"contexts", page {
 #embed "../../etch/etch.docc/contexts.md"
     , 0}},
