@@ -4,7 +4,7 @@ import GoText
 
 /// A member in etcd's JSON form, as in the log entry that adds it (server/etcdserver/api/membership/member.go) and in
 /// the backend file's `members` bucket.
-public struct StoredMember: Decodable {
+public struct StoredMember: Codable {
   private var id: UInt64
   private var peerURLs: [String]?
   private var isLearner: Bool?
