@@ -269,10 +269,17 @@ extension ChangeSet.Sample {
 }
 
 extension ChangeSet.Summary {
-  /// The first keys of each kind, in the form that scripts know.
-  var firstKeys: [String] {
-    KeyChange.Kind.allCases.flatMap { kind in
-      (self[kind].first.map { Quoting.quoted($0) } + self[kind].rest).map { kind.sign + $0 }
+  /// Prints the first keys of each kind, in the form that scripts know.
+  func announceFirstKeys(by invocation: Invocation) {
+    for kind in KeyChange.Kind.allCases {
+      func announce(_ text: String, _ fields: Record) {
+        let line = kind.sign + text
+        guard invocation.format == .ndjson else { return invocation.announce(line) }
+        invocation.report(["text": .text(line), "change": .text(kind.rawValue)] + fields) {}
+      }
+      let sample = self[kind]
+      for key in sample.first { announce(Quoting.quoted(key), ["key": .key(key)]) }
+      for text in sample.rest { announce(text, ["more": .count(sample.count - sample.first.count)]) }
     }
   }
 

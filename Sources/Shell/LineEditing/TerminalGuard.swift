@@ -9,7 +9,7 @@ import Synchronization
 ///       |  raw mode, bracketed paste  |         if the process ends, changed modes are restored
 ///
 /// Signals with other handlers are left unchanged.
-enum TerminalGuard {
+package enum TerminalGuard {
   /// Read by a signal handler, which can't take a lock. Modes and descriptor are written before `isArmed` is set.
   private struct Saved: ~Copyable {
     var modes = termios()
@@ -81,7 +81,7 @@ enum TerminalGuard {
   }
 
   /// Calls only functions that are allowed in a signal handler.
-  private static func restore() {
+  package static func restore() {
     guard saved.pointee.isArmed.exchange(false, ordering: .acquiringAndReleasing) else { return }
     let errorNumber = errno
     defer { errno = errorNumber }

@@ -87,6 +87,8 @@ public struct Tokenizer {
   var consumedOfLine = 0
   private let isTyped: Bool
   public var rule: SystemLineRule
+  /// The index of a `!` command that was followed by a space, and so became a word.
+  private var spacedSystemLineIndex: Int?
 
   /// A longer statement is a mistake, such as an unclosed quote; etcd refuses requests of more than 1.5 MiB.
   public static let statementLimit = SizeLimit.standard.bytes
@@ -195,6 +197,11 @@ public struct Tokenizer {
           position += 1
           isCommentNew = !words.isEmpty
           mode = .comment
+        case _ where spacedSystemLineIndex != nil && continuesSpacedSystemLine(with: byte):
+          current = [UInt8(ascii: " ")] + words.removeLast().bytes + [UInt8(ascii: " ")]
+          let mark = words.removeLast()
+          wordStart = (mark.line, mark.column)
+          mode = .systemLine(mustBeAttached: false)
         case UInt8(ascii: "!") where exclamationMarkMeaning != .text:
           position += 1
           if words.isEmpty { statementLine = line }
@@ -331,6 +338,7 @@ public struct Tokenizer {
       case .hereDocument:
         if let ended = readHereDocument(input, &position, &lineStart) { return ended }
       case .systemLine(mustBeAttached: true) where current.isEmpty && RequestLine.isBlank(byte):
+        spacedSystemLineIndex = words.count
         current = [UInt8(ascii: "!")]
         bareCount = nil
         mode = .bare
@@ -444,6 +452,12 @@ public struct Tokenizer {
     return rule.meaning(words)
   }
 
+  /// True at the `hi` in `time ! echo hi`. With a second argument, the `!` can only mean the rest of the line.
+  private func continuesSpacedSystemLine(with byte: UInt8) -> Bool {
+    spacedSystemLineIndex == words.count - 2 && words.last?.origin == .bare && tail == nil
+      && !"|<>&\\".utf8.contains(byte)
+  }
+
   private var isSkipping: Bool {
     switch mode {
     case .skip, .comment: true
@@ -554,6 +568,7 @@ public struct Tokenizer {
   }
 
   mutating func reset() {
+    spacedSystemLineIndex = nil
     words = []
     current = []
     variables = VariableParts()

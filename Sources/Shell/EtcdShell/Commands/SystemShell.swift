@@ -7,9 +7,13 @@ extension Command {
     details: """
       Everything after the ! is passed unchanged to `sh`, which interprets any quotes, pipes, redirections and
       variables. To store the output in a variable, use `let`, as in `let day = !date +%F`.
+
+      In a script, `!PROGRAM &` runs a program in the background. `!wait` waits for all such programs, and fails if one
+      of them has failed.
       """,
     examples: ["!ls | head -n 3"], effects: .runsPrograms, place: .session, syntax: .literal
   ) { invocation in
+    invocation.session.warnIfProgramUsesAnotherCluster(invocation.words[0].text)
     invocation.console.flush()
     let status = try await invocation.session.run(
       SystemLine(invocation.words[0].text), printingOn: invocation.divertedOutput)

@@ -45,7 +45,7 @@ extension Launch {
 
   /// True for an environment variable that tells a client how to reach a cluster.
   static func isConnectionVariable(_ name: String) -> Bool {
-    if name == LabSocket.variable { return true }
+    if name == LabSocket.variable || name == Connection.inheritedVariable { return true }
     guard name.hasPrefix("ETCDCTL_") else { return false }
     let currentName = V2GlobalFlags.successor(ofVariable: name)?.variable ?? name
     return GlobalFlags.connection.contains { $0.variable == currentName }

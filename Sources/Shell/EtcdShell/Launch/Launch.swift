@@ -111,6 +111,7 @@ struct Launch: Sendable {
     // gaps.
     if !flags.isGiven(GlobalFlags.context) {
       try applyContext(variables)
+      try connection.inherit(from: environment, matching: flags)
       try connection.apply(variables)
     } else {
       try applyContext(flags)

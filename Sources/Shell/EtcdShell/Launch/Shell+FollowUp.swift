@@ -20,7 +20,7 @@ extension Shell {
     if let socket { variables.append((LabSocket.variable, socket.path)) }
     session.console.flush()
     do {
-      return try await ChildProcess.run(words, adding: variables)
+      return try await ChildProcess.runForwardingSignals(words, adding: variables)
     } catch {
       throw Self.startFailure(error, of: words[0], session.table)
     }

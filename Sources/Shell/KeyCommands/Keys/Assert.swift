@@ -25,7 +25,7 @@ extension Command {
 
       With --fails, the rest of the line is a command that is expected to fail. Any failure counts, even an
       unreachable cluster, so use --fails-with to require a specific error message. A usage error in the command, such
-      as an unknown flag, is still reported as an error.
+      as an unknown flag or a missing file after <, is still reported as an error.
       """,
     examples: [
       "put /app/port 8080", "assert value(/app/port) = 8080 and version(/app/old) = 0",
@@ -77,6 +77,9 @@ extension Command {
     let name = inner.command.name
     // The session's own refusals say nothing about the cluster.
     try Guards(of: session).checkAllowed(inner)
+    for layer in inner.layers where !session.settings.writes.isDryRun || session.script.leftOut.count == 0 {
+      try layer.redirection?.checkInputIsReadable()
+    }
     let leftOutCount = session.script.leftOut.count
     do {
       try await invocation.runInner()

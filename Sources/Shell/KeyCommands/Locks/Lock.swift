@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import GoText
 import Keyspace
 import ShellCore
 import ShellLanguage
@@ -10,21 +11,26 @@ extension Command {
     "ttl", default: 10, "release the lock if the client stops responding for this long")
   private static let leaderTimeToLive = Flag.seconds(
     "ttl", default: 60, "resign leadership if the client stops responding for this long")
+  private static let waitLimit = Flag.duration(
+    "timeout", "fail with status 4 if another client still holds the lock after this long (0 does not wait)")
 
   package static let lock = Command(
     "lock", group: .locks, summary: "Acquires a lock and holds it",
     parameters: [Parameter("lockname", .key), Parameter("command", .text, optional: true, repeated: true)],
-    flags: [timeToLive],
+    flags: [timeToLive, waitLimit],
     details: """
       Waits for the lock, runs the program, releases the lock, and exits with the program's status. The program
       receives the environment variables ETCD_LOCK_KEY and ETCD_LOCK_REV. Put -- before the program if it has flags.
       Without a program, etch prints the lock's key and holds the lock until you press Ctrl-C.
 
+      If the lock is lost, etch stops the program and its child processes. When you run `etch lock` from your system
+      shell, it only prints a warning, because etcdctl lets the program continue; use `etch --strict lock` to stop it.
+
       End the command with & to hold the lock in the background; the next command runs as soon as the lock is
       acquired. The lock is released by `unwatch` or when the session ends. A script stops if it loses the lock. If a
       program is still running under the lock when the script ends, etch waits for it to finish.
       """,
-    examples: ["lock /locks/backup echo nobody else does this now"],
+    examples: ["lock /locks/backup echo nobody else does this now", "lock /locks/backup --timeout 30s true"],
     effects: [.administers, .runsPrograms, .keepsRunning],
     except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, output: .plain, runsInBackground: true,
     wordsMessage: "lock takes a lock name argument and an optional command to execute"
@@ -32,13 +38,10 @@ extension Command {
     let contender = Contender(invocation: invocation)
     let timeToLive = invocation[timeToLive]
     let program = invocation.words.dropFirst().map(\.text)
+    if !program.isEmpty { invocation.session.warnIfProgramUsesAnotherCluster(program.joined(separator: " ")) }
     try await invocation.untilInterrupted {
       try await contender.acquire(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
-        try await recipe.lock(
-          .with {
-            $0.name = name
-            $0.lease = lease
-          })
+        try await contender.lock(name, lease: lease, by: recipe, within: invocation.given(waitLimit))
       } then: { lock, lease in
         if program.isEmpty { return try await contender.holding(lock.key, lease, onLoss: "session expired") }
         return (.program, { try await contender.run(program, holding: lock, lease) })
@@ -154,32 +157,97 @@ private struct Contender {
     )
   }
 
-  /// Terminates the program if the lock is lost. A single command lets it continue, as etcdctl does.
-  func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
-    guard invocation.session.mode != .oneShot else { return try await run(program, holding: lock) }
-    let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) was running")
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { try await run(program, holding: lock) }
-      group.addTask {
-        try await lease.lost()
-        // The program may take long to end.
-        if invocation.session.mode == .prompt {
-          invocation.session.console.writeErrorLine("the lock is lost: stopping \(program[0].escapingControls)")
-        }
-        throw loss
-      }
-      try await group.next()
-      group.cancelAll()
+  /// - Parameter limit: how long to wait for another holder; nil for no limit.
+  func lock(_ name: Data, lease: Int64, by recipe: LockRecipe, within limit: Duration?) async throws -> LockResponse {
+    let request = LockRequest.with {
+      $0.name = name
+      $0.lease = lease
     }
-    if try await invocation.etcd.range(.with { $0.key = lock.key }).kvs.isEmpty { throw loss }
+    guard let limit else { return try await recipe.lock(request) }
+    return try await withThrowingTaskGroup(of: LockResponse.self) { group in
+      group.addTask { try await recipe.lock(request) }
+      group.addTask {
+        try await Task.sleep(for: limit)
+        // A free lock is acquired even if the request takes longer than the limit.
+        while true {
+          if let holder = try await holder(of: name, by: recipe), holder.lease != lease {
+            throw ShellError(
+              "could not acquire the lock \(Quoting.quoted(name)) within \(GoValue.text(limit))",
+              cause: "another client holds it, with the key \(Quoting.quoted(holder.key))",
+              remedy: "try again later, or increase --timeout", status: ExitStatus.badFeature)
+          }
+          try await Task.sleep(for: .milliseconds(50))
+        }
+      }
+      defer { group.cancelAll() }
+      return try await group.next()!
+    }
   }
 
-  private func run(_ program: [String], holding lock: LockResponse) async throws {
+  /// Locks and elections have the same queue, so the holder of a lock is its leader.
+  private func holder(of name: Data, by recipe: LockRecipe) async throws -> KeyValue? {
+    do {
+      return try await recipe.leader(.with { $0.name = name }).kv
+    } catch {
+      // An empty queue is reported with this code.
+      guard error.code == .unknown else { throw error }
+      return nil
+    }
+  }
+
+  /// Stops the program if the lock is lost. A single command lets it continue, as etcdctl does, unless it is strict.
+  func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
+    let session = invocation.session
+    let name = program[0].escapingControls
+    let stopsAtLoss = session.mode != .oneShot || session.settings.isStrict
+    let running = Task { try await run(program, holding: lock, policy: stopsAtLoss ? .standard : .withoutDeadline) }
+    // This task isn't cancelled with the caller, because the lease must be renewed while the program shuts down.
+    let watching = Task {
+      guard (try? await lease.lost()) != nil else { return false }
+      if stopsAtLoss {
+        // The program may take long to end.
+        if session.mode == .prompt { session.console.writeErrorLine("the lock is lost: stopping \(name)") }
+        running.cancel()
+      } else {
+        warnOfLoss(while: name)
+      }
+      return true
+    }
+    let result = await withTaskCancellationHandler {
+      await running.result
+    } onCancel: {
+      running.cancel()
+    }
+    watching.cancel()
+    let isLost = await watching.value
+    guard stopsAtLoss else {
+      if !isLost, session.program == .etch, (try? await isHeld(lock)) == false { warnOfLoss(while: name) }
+      return try result.get()
+    }
+    let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) was running")
+    if isLost { throw loss }
+    if session.mode != .oneShot { try Task.checkCancellation() }
+    try result.get()
+    if try await !isHeld(lock) { throw loss }
+  }
+
+  private func isHeld(_ lock: LockResponse) async throws -> Bool {
+    try await !invocation.etcd.range(.with { $0.key = lock.key }).kvs.isEmpty
+  }
+
+  private func warnOfLoss(while program: String) {
+    let session = invocation.session
+    guard session.program == .etch else { return }
+    session.console.writeErrorLine("warning: the lock was lost while \(program) was running")
+    session.console.writeErrorLine("  remedy: use `etch --strict lock …` to stop the program when this happens")
+  }
+
+  private func run(_ program: [String], holding lock: LockResponse, policy: ChildProcess.StopPolicy) async throws {
     let status = try await invocation.run(
       program,
       adding: [
         ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
-      ])
+      ], policy: policy)
     if status != 0 { throw ShellError("exit status \(status)", status: status) }
   }
 

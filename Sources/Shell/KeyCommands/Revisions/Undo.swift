@@ -98,7 +98,13 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   }
   journal.removeLast(wholeLine: invocation.session.isAttended)
   invocation.session.withWriteLog { $0.noteUndone(write) }
-  if !isAsked { (invocation.session.isAttended ? survey.lines : planned.firstKeys).forEach(invocation.announce) }
+  if !isAsked {
+    if invocation.session.isAttended, !invocation.printsFields {
+      survey.lines.forEach(invocation.announce)
+    } else {
+      planned.announceFirstKeys(by: invocation)
+    }
+  }
   if write.obstacle == .unknownOutcome, !write.commits.isEmpty {
     invocation.console.writeErrorLine(
       "warning: only confirmed writes were undone; the command may have written other keys")

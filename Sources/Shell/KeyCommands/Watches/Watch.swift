@@ -38,9 +38,10 @@ extension Command {
       Use --settle to run the program once after each burst of changes, instead of once per event. The program also
       runs when the watch starts, and after a cluster outage or restore. Only one instance runs at a time.
 
-      With --settle, events are neither printed nor passed to the program. To read the keys, the program can connect
-      to the endpoints in the environment variable ETCH_ENDPOINTS. If the keys never stop changing, the program runs
-      after \(Bursts.lengthMax) times the --settle duration. The watch stops if the program fails.
+      With --settle, events are neither printed nor passed to the program. To read the keys, the program can run
+      `etch --endpoints "$ETCH_ENDPOINTS"`, which inherits the watch's certificates and login. If the keys never stop
+      changing, the program runs after \(Bursts.lengthMax) times the --settle duration. The watch stops if the program
+      fails.
 
       With -i, commands are read from standard input: a line such as `watch --prefix /app/` starts a watch, and
       `progress` asks every watch to report its current revision.
@@ -57,6 +58,7 @@ extension Command {
       return try await InteractiveWatch(invocation: invocation).run()
     }
     let (request, program) = try watch.request()
+    if !program.isEmpty { try watch.warnBeforeRunning(program, for: request) }
     var stream = try await watch.open(request)
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
     if let quiet = invocation.given(settle) {
@@ -74,7 +76,9 @@ extension Command {
 
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
     let title = "watching \(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
-    if invocation.audience == .person, request.rangeEnd.isEmpty { await invocation.warnOfDirectory(request.key) }
+    if invocation.audience == .person, request.rangeEnd.isEmpty, program.isEmpty || !request.lacksPrefix {
+      await invocation.warnOfDirectory(request.key)
+    }
     if !invocation.session.isAttended || !program.isEmpty { await invocation.warnOfWildcard(in: request.key) }
     if invocation.isBackground {
       let number = Mutex(0)
@@ -90,6 +94,11 @@ extension Command {
     if invocation.audience.hasPerson { invocation.console.writeErrorLine("\(title); press Ctrl-C to stop") }
     try await watch.follow(stream, running: program)
   }
+}
+
+extension WatchCreateRequest {
+  /// True if a single key is watched, although its name looks like a directory.
+  fileprivate var lacksPrefix: Bool { rangeEnd.isEmpty && key.last == DirectoryPath.separator }
 }
 
 extension ShellError {
@@ -152,6 +161,20 @@ struct Watch {
         "\(number)\(ClockTime.now) and \(skipped) more \(skipped == 1 ? "change" : "changes")")
       invocation.console.flush()
     }
+  }
+
+  fileprivate func warnBeforeRunning(_ program: [String], for request: WatchCreateRequest) throws(ShellError) {
+    let session = invocation.session
+    // The program of --settle is given this session's cluster.
+    if !invocation.flags.isGiven(Command.settle) {
+      session.warnIfProgramUsesAnotherCluster(program.joined(separator: " "))
+    }
+    guard request.lacksPrefix, session.program == .etch else { return }
+    try session.warnOrThrow(
+      LintWarning(
+        "only the key \(Quoting.quoted(request.key)) itself is watched",
+        remedy: "add --prefix to watch the keys under it",
+        at: invocation.words[0], refusal: .never))
   }
 
   func refuseSettling() throws(ShellError) {
@@ -241,10 +264,8 @@ struct Watch {
 
   /// A signal that ends etch ends the program first. Otherwise it could run beside that of the next start.
   fileprivate func runSettled(_ program: [String]) async throws {
-    // The program must read the cluster that is watched. An embedded node names itself.
-    let endpoints =
-      invocation.session.node.isEmbedded ? [] : [("ETCH_ENDPOINTS", invocation.etcd.endpoints.joined(separator: ","))]
-    try await invocation.accountingForSignals { try await run(program, adding: endpoints) }
+    let variables = invocation.session.remoteConnectionVariables
+    try await invocation.accountingForSignals { try await run(program, adding: variables) }
   }
 
   private func run(_ program: [String], adding variables: [(String, String)]) async throws {

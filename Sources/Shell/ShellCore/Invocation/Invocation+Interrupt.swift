@@ -1,6 +1,7 @@
 import LineEditing
 import Platform
 import ShellLanguage
+import ShellTerminal
 
 extension Invocation {
   /// The error, extended by what the command has left behind, if anything.

@@ -1,13 +1,18 @@
+import Platform
 import ShellLanguage
 import ShellTerminal
 
 extension Invocation {
   /// Runs a program that the line names, whose output is the command's.
-  package func run(_ program: [String], adding variables: [(String, String)]) async throws(ShellError) -> Int32 {
+  package func run(
+    _ program: [String], adding variables: [(String, String)], policy: ChildProcess.StopPolicy = .standard
+  ) async throws(ShellError) -> Int32 {
     console.flush()
-    return try await ChildProcess.run(
+    if session.mode == .oneShot { Termination.watch(SIGINT) }
+    return try await ChildProcess.start(
       program, adding: session.endpointVariables + variables,
       printingOn: divertedOutput ?? (isBackground && session.conventions.collectsJobOutput ? console : nil),
-      withErrors: divertedOutput == nil, input: session.programInput)
+      withErrors: divertedOutput == nil, input: session.programInput, policy: policy
+    ).waitOrStop()
   }
 }

@@ -220,7 +220,11 @@ struct LineReader {
       guard let remedy = try remedy(forOperatorAsTextAt: index, in: head) else { return index }
       let message =
         "\(words[index].text) is treated as text here, not as a \(words[index].sign == .pipe ? "pipe" : "redirection")"
-      if !hasWarned { warnings.append(LintWarning(message, remedy: remedy, at: words[index], refusal: .never)) }
+      // `let hash = echo $password | sha256sum` would store the password itself.
+      let storesPipeline =
+        assignedName != nil && command.syntax == .literal && words[index].sign == .pipe && index + 1 < words.count
+      let refusal: LintWarning.Refusal = storesPipeline ? .strictOrTyped : .never
+      if !hasWarned { warnings.append(LintWarning(message, remedy: remedy, at: words[index], refusal: refusal)) }
       hasWarned = true
       // Later operators are text, too.
       if command.syntax == .literal || command.effects.contains(.runsPrograms) { break }

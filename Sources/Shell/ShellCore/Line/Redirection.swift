@@ -27,6 +27,14 @@ package final class Redirection: Sendable {
     return effects
   }
 
+  /// Checks the file after `<` without opening it, because it may be a named pipe.
+  package func checkInputIsReadable() throws(ShellError) {
+    guard let input, access(input.text, R_OK) != 0 else { return }
+    let code = errno
+    let error = cannotRead(input.text, code)
+    throw ShellError(error.message, status: error.status, at: input)
+  }
+
   private var isPipe: Bool {
     output?.sign.sign == .pipe
   }
@@ -45,8 +53,9 @@ package final class Redirection: Sendable {
     let name = isPipe ? "the external program" : "the output file"
     if try !HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
       try await Self.pipe(effects, to: line, sign, session, output, invoke)
-    } else if effects.writes || effects.contains(.runsLines) {
-      try await invoke(Console(sink: KeptResult(errors: session.console), isRedirected: true))
+    } else {
+      // Even a read has to run, because its failure would stop the script.
+      try await invoke(Console(sink: DiscardedOutput(errors: session.console), isRedirected: true))
     }
   }
 
@@ -54,8 +63,11 @@ package final class Redirection: Sendable {
     _ effects: Effects, to line: SystemLine, _ sign: Word, _ session: Session, _ output: Console?,
     _ invoke: @escaping @Sendable (Console?) async throws -> Void
   ) async throws {
-    let variables = try session.variables.forPrograms(in: line.text) + session.endpointVariables
+    let variables = try session.programVariables(for: line)
+    if !line.isOnlyFile { session.warnIfProgramUsesAnotherCluster(line.text) }
     let isStrict = session.settings.isStrict
+    let check = isStrict ? line.makePipelineCheck() : nil
+    defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()
     defer { session.console.takeTerminalBack() }
@@ -65,7 +77,7 @@ package final class Redirection: Sendable {
     let isEndless = effects.contains(.keepsRunning)
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
     let sink = ProgramOutput(errors: session.console) { onExit in
-      Pager(line.arguments(checkingPipes: isStrict), adding: variables, output: output, whenLeft: onExit)
+      Pager(["sh", "-c", check?.text ?? line.text], adding: variables, output: output, whenLeft: onExit)
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }
@@ -84,7 +96,14 @@ package final class Redirection: Sendable {
     let hasProgramExited = command.isCancelled && !Task.isCancelled
     console.flush()
     if !sink.hasBegun { try result.get() }
-    await sink.program.end()
+    await withTaskCancellationHandler {
+      await sink.program.end()
+    } onCancel: {
+      if session.conventions.survivesInterrupts || line.isOnlyFile { return }
+      // After a signal, a program such as gzip gets time to finish its output. After a lost lock, it must not continue.
+      let isLockLost = session.script.haltReason.map { $0.status != ExitStatus.interrupted } ?? false
+      sink.program.stop(after: isLockLost ? .zero : .seconds(3))
+    }
     // The program may have left the cursor in the middle of a row, where the prompt does not belong. A full row of
     // spaces wraps to the next row only in that case.
     if session.mode == .prompt, session.console.isTerminal, output == nil, sign.sign == .pipe,
@@ -139,6 +158,15 @@ private final class FileInput: LineInput {
     let bytes = try await file.remainingBytes()
     value.withLock { $0 = bytes }
     return bytes
+  }
+}
+
+/// Passes on only the errors of a command.
+private struct DiscardedOutput: Console.Sink {
+  let errors: Console
+
+  func write(_ bytes: [UInt8], toErrors: Bool) {
+    if toErrors { errors.writeError(String(decoding: bytes, as: UTF8.self)) }
   }
 }
 

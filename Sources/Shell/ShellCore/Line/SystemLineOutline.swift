@@ -4,6 +4,10 @@ import ShellLanguage
 struct SystemLineOutline: Sendable {
   /// The commands whose output goes into a pipe, unless the line tests that pipe's status by `if` or `||`.
   private(set) var pipedCommands: [Range<Int>] = []
+  /// The positions that follow each pipe operator.
+  private(set) var readerStarts: Set<Int> = []
+  /// True if the line's first list of commands ends in `&`, and nothing follows it.
+  private(set) var isBackground = false
   /// The words after `>` and `>>`.
   private(set) var targets: [(name: Word, isAppended: Bool)] = []
 
@@ -27,6 +31,7 @@ struct SystemLineOutline: Sendable {
       text.utf8[..<$0.range.lowerBound].count
     }
     var isEscaped = false
+    var isFirstList = true
     for (index, byte) in bytes.enumerated() {
       let before = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
       if isEscaped || byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'") {
@@ -53,6 +58,11 @@ struct SystemLineOutline: Sendable {
           levels.removeLast()
         } else if ";&|".utf8.contains(byte), !"<>".utf8.contains(before) {
           endCommand(at: index, in: bytes, &levels[levels.count - 1])
+          if isFirstList, levels.count == 1, levels[0].blockStarts.isEmpty, levels[0].listStart == index + 1 {
+            isFirstList = false
+            let next = bytes[(index + 1)...].first { !" \t\n".utf8.contains($0) }
+            isBackground = byte == UInt8(ascii: "&") && (next == nil || next == UInt8(ascii: "#"))
+          }
         }
       }
     }
@@ -82,6 +92,7 @@ struct SystemLineOutline: Sendable {
       // `||` handles the failure of everything before it in the list.
       pipedCommands.removeAll { [start = level.listStart] in $0.lowerBound >= start }
     } else if separator == UInt8(ascii: "|") {
+      readerStarts.insert(index + 1)
       // A program whose errors are thrown away is expected to fail.
       if !level.isTested, start < index, !command.contains(/2>\s*\/dev\/null/) { pipedCommands.append(start..<index) }
     } else if !isDoubled {

@@ -18,6 +18,8 @@ package final class ScriptState: Sendable {
     var isNodeUnasked = false
     /// True while the script of `--stay` runs, which must not wait in a pager.
     var isBeforePrompt = false
+    /// The node for which etch has warned that external programs use another cluster.
+    var nodeWithEnvironmentWarning: String?
     fileprivate var haltReason: ShellError?
   }
 

@@ -19,11 +19,13 @@ package final class Jobs: Sendable {
   private let state = Mutex(State())
   private let console: Console
   private let script: ScriptState?
+  let backgroundPrograms: BackgroundPrograms
 
   /// - Parameter script: the script that depends on the jobs; nil at a prompt.
   init(console: Console, of script: ScriptState?) {
     self.console = console
     self.script = script
+    backgroundPrograms = BackgroundPrograms(console: console)
   }
 
   /// Starts a watch, and prints its number.
@@ -140,6 +142,10 @@ package final class Jobs: Sendable {
   }
 
   func stopAll() async {
+    // Programs have to end before the locks that protect them are released.
+    await withDiscardingTaskGroup { group in
+      for job in all where job.fence == nil { group.addTask { await self.stop(job) } }
+    }
     for job in all { await stop(job) }
   }
 
@@ -173,5 +179,6 @@ package final class Jobs: Sendable {
   /// Throws if the script was halted, or if a job has failed since the last call.
   func check() throws(ShellError) {
     if let failure = script?.haltReason ?? takeFailure() { throw failure }
+    try backgroundPrograms.check()
   }
 }

@@ -320,6 +320,7 @@ package final class Session: Sendable {
 
   /// Ends the session, and releases its locks.
   package func end() async {
+    await jobs.backgroundPrograms.end(stopping: script.haltReason != nil || node.isDefaultForPrograms)
     await jobs.stopAll()
     console.flush()
     await node.close()

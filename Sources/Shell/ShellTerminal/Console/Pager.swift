@@ -3,6 +3,7 @@ import Platform
 
 /// A program that reads a text, such as `less`, which takes over the terminal to show it.
 package final class Pager: Sendable {
+  private let child: ChildProcess?
   private let process: Task<Int32, Never>
   private let input: Int32
   /// Writes block until the user scrolls, so they run on a separate queue.
@@ -37,11 +38,12 @@ package final class Pager: Sendable {
     signal(SIGPIPE, SIG_IGN)
     let pipe = ChildProcess.Pipe()
     input = pipe.write
+    let child = try? ChildProcess.start(
+      program, adding: [("LESS", Self.lessOptions)] + variables, printingOn: output, withErrors: false,
+      input: .pipe(pipe.read))
+    self.child = child
     process = Task {
-      let status = try? await ChildProcess.run(
-        program, adding: [("LESS", Self.lessOptions)] + variables, printingOn: output, withErrors: false,
-        input: .pipe(pipe.read),
-        endsWhenCancelled: false)
+      let status = await child?.wait()
       whenLeft()
       return status ?? Self.commandNotFound
     }
@@ -54,6 +56,14 @@ package final class Pager: Sendable {
 
   /// The program's exit status. Waits until the program ends.
   package var status: Int32 { get async { await process.value } }
+
+  /// Stops the program if it is still running after this time.
+  package func stop(after delay: Duration) {
+    Task { [child] in
+      try? await Task.sleep(for: delay)
+      child?.stop()
+    }
+  }
 
   /// Ends the text, and returns when the user leaves the pager.
   package func end() async {

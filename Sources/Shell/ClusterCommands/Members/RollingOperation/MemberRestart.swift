@@ -240,7 +240,7 @@ private struct MemberRestart {
     let variables = [("ETCH_MEMBER_NAME", member.title), ("ETCH_MEMBER_HOST", member.host)]
     invocation.console.writeErrorLine("running \(program[0]) for \(member.title) on \(member.host)")
     let status = try await withThrowingTaskGroup(of: Int32?.self) { [invocation, program] group in
-      group.addTask { try await invocation.run(program, adding: variables) }
+      group.addTask { try await invocation.run(program, adding: variables, policy: .programOnly) }
       group.addTask {
         try await Task.sleep(for: limit)
         return nil

@@ -1,72 +1,8 @@
 import CPlatform
-import Dispatch
 import Platform
 import ShellLanguage
-import Synchronization
 
-/// Runs other programs, with this process's input and output, or beside a prompt that is using them.
-package enum ChildProcess {
-  /// Runs a program to its end, and waits for it on a separate thread.
-  ///
-  /// - Parameters:
-  ///   - words: the program, which is looked up in PATH, and its arguments.
-  ///   - variables: additions to the environment.
-  ///   - console: prints the program's output, such as above a line that is being typed. The program doesn't read this
-  ///     process's own input then. It is stopped if the console becomes full.
-  ///   - withErrors: whether the console gets standard error, too.
-  ///   - input: the program's standard input.
-  ///   - endsWhenCancelled: sends SIGTERM if the caller is cancelled. False for a program that owns the terminal, which
-  ///     sends it Ctrl-C.
-  /// - Returns: the exit status, or 128 + the number of the signal that ended the program.
-  package static func run(
-    _ words: [String], adding variables: [(String, String)], printingOn console: Console? = nil,
-    withErrors: Bool = true, input: Input = .own, endsWhenCancelled: Bool = true
-  ) async throws(ShellError) -> Int32 {
-    let output = console.map { _ in Pipe() }
-    var input = input
-    if output != nil, case .own = input { input = .nothing }
-    let pid: pid_t
-    do {
-      pid = try spawn(
-        words, environment: environment(adding: variables), output: output?.write, withErrors: withErrors, input: input)
-    } catch {
-      if let output { close(output.read) }
-      throw error
-    }
-    // Held while signalling, so that the process ID cannot belong to another program by then.
-    let hasEnded = Mutex(false)
-    return await withTaskCancellationHandler {
-      await withCheckedContinuation { continuation in
-        DispatchQueue.global().async {
-          if let console, let output {
-            printLines(from: output.read, on: console)
-            if console.isFull { kill(pid, SIGTERM) }
-            // Any of the program's children that still write get SIGPIPE.
-            close(output.read)
-          }
-          waitForEnd(of: pid)
-          let status = hasEnded.withLock { hasEnded in
-            hasEnded = true
-            var status: Int32 = 0
-            while waitpid(pid, &status, 0) < 0, errno == EINTR {}
-            return status
-          }
-          // The macros WTERMSIG and WEXITSTATUS are not available in Swift.
-          let signal = status & 0x7f
-          continuation.resume(returning: signal == 0 ? (status >> 8) & 0xff : 128 + signal)
-        }
-      }
-    } onCancel: {
-      hasEnded.withLock { if !$0, endsWhenCancelled { _ = kill(pid, SIGTERM) } }
-    }
-  }
-
-  /// Waits without reaping the process, so that its ID stays reserved.
-  private static func waitForEnd(of pid: pid_t) {
-    var info = siginfo_t()
-    while waitid(P_PID, id_t(pid), &info, WEXITED | WNOWAIT) < 0, errno == EINTR {}
-  }
-
+extension ChildProcess {
   package enum Input {
     /// This process's own input.
     case own
@@ -77,7 +13,7 @@ package enum ChildProcess {
   }
 
   /// True if the program exists, in PATH or at this path.
-  static func isInstalled(_ program: String) -> Bool {
+  package static func isInstalled(_ program: String) -> Bool {
     if program.contains("/") { return access(program, X_OK) == 0 }
     let directories = getenv("PATH").map { String(cString: $0) } ?? ""
     return directories.split(separator: ":").contains { access("\($0)/\(program)", X_OK) == 0 }
@@ -96,27 +32,10 @@ package enum ChildProcess {
     }
   }
 
-  /// Prints whole lines until the program closes its output or the console is full. A very long line is printed in parts.
-  private static func printLines(from descriptor: Int32, on console: Console) {
-    let newline = UInt8(ascii: "\n")
-    var held: [UInt8] = []
-    while !console.isFull {
-      guard let chunk = SystemCalls.read(from: descriptor) else { continue }
-      if chunk.isEmpty { break }
-      if held.count > SizeLimit.small.bytes { console.writeRaw(exchange(&held, with: [])) }
-      held += chunk
-      if memchr(chunk, Int32(newline), chunk.count) != nil, let end = held.lastIndex(of: newline) {
-        console.writeRaw(Array(held[...end]))
-        held.removeSubrange(...end)
-      }
-    }
-    if !held.isEmpty { console.writeRaw(held + [newline]) }
-  }
-
   /// - Parameters:
   ///   - output: receives the program's output; closed here.
   ///   - withErrors: whether it receives standard error, too.
-  private static func spawn(
+  static func spawn(
     _ words: [String], environment: [String], output: Int32?, withErrors: Bool, input: Input
   ) throws(ShellError) -> pid_t {
     var arguments = words.map { strdup($0) } + [nil]
@@ -173,7 +92,7 @@ package enum ChildProcess {
   }
 
   /// This process's environment with the added variables, which replace those of the same name.
-  private static func environment(adding variables: [(String, String)]) -> [String] {
+  static func environment(adding variables: [(String, String)]) -> [String] {
     var result = variables.map { "\($0)=\($1)" }
     var pointer = environ
     while let entry = pointer.pointee {

@@ -1,31 +1,8 @@
 import Dispatch
-import LineEditing
 import Platform
 import ShellLanguage
+import ShellTerminal
 import Synchronization
-
-/// The signals that end a process. Once one has been handled it stays watched, and ends the process when nothing
-/// handles it.
-enum Termination {
-  static let interrupt = InterruptSource(SIGINT) { SignalWatch.endProcess(by: SIGINT) }
-  static let request = InterruptSource(SIGTERM) { SignalWatch.endProcess(by: SIGTERM) }
-  static let hangup = InterruptSource(SIGHUP) { SignalWatch.endProcess(by: SIGHUP) }
-
-  fileprivate static func source(of number: Int32) -> InterruptSource {
-    switch number {
-    case SIGINT: interrupt
-    case SIGTERM: request
-    default: hangup
-    }
-  }
-
-  /// True under `nohup`, and for SIGINT in the background job of a shell script.
-  fileprivate static func isIgnored(_ number: Int32) -> Bool {
-    var action = sigaction()
-    sigaction(number, nil, &action)
-    return withUnsafeBytes(of: action) { $0.load(as: Int.self) } == unsafeBitCast(SIG_IGN, to: Int.self)
-  }
-}
 
 extension ShellError {
   static func interrupted(by number: Int32) -> ShellError {
@@ -59,25 +36,19 @@ extension Session {
         giveUpLater(by: number)
       } else if number == SIGINT {
         // A second Ctrl-C doesn't wait. The other signals may come twice by themselves, as from `timeout`.
-        SignalWatch.endProcess(by: number)
-      }
-    }
-    func run(handling numbers: ArraySlice<Int32>) async throws(Failure) -> Value {
-      guard let number = numbers.first else { return try await body() }
-      return try await Termination.source(of: number).handling({ halt(number) }) { () async throws(Failure) in
-        try await run(handling: numbers.dropFirst())
+        Termination.endProcess(by: number)
       }
     }
     defer {
       if let number = received.withLock({ $0 }) {
         console.flush()
-        SignalWatch.endProcess(by: number)
+        Termination.endProcess(by: number)
       }
     }
-    return try await run(handling: [SIGINT, SIGTERM, SIGHUP].filter { !Termination.isIgnored($0) }[...])
+    return try await Termination.handling(halt, during: body)
   }
 
-  /// A program may ignore its signal, and the output may be a full pipe.
+  /// A request may hang, and the output may be a full pipe.
   private func giveUpLater(by number: Int32) {
     DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd)) { [self] in
       console.takeTerminalBack()
@@ -86,7 +57,7 @@ extension Session {
         "\(place)\(ShellError.interrupted(by: number).message); gave up waiting for the command to stop")
     }
     DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd + 1)) {
-      SignalWatch.endProcess(by: number)
+      Termination.endProcess(by: number)
     }
   }
 }

@@ -1,0 +1,77 @@
+import Platform
+
+/// Rewrites a line for the system shell so that it fails if a program in the middle of a pipeline fails.
+///
+/// `pipefail` would also fail it for a `grep` without a match and for a program whose reader exits early, and not every
+/// `sh` has it.
+struct PipelineCheck: Sendable {
+  let text: String
+  /// Has one file for each reader that may exit early. The file is emptied when that reader exits.
+  private let directory: String?
+  private let markerFiles: Set<String>
+
+  /// Each command of a pipeline runs in a subshell, which can reach the line's own shell only by a signal.
+  ///
+  /// Status 141 means SIGPIPE. A closed pipe makes Python exit with 1 or 120, curl with 23, and xargs with 123 or 125.
+  /// There is no race: a subshell keeps its end of the pipe open until `etch_read` or `etch_check` has returned.
+  private static let functions = """
+    trap 'exit 1' USR1; \
+    etch_mark() { printf "$2" 2>/dev/null >|"$1" || true; }; \
+    etch_read() { etch_file=$1; shift; etch_status=0; "$@" || etch_status=$?; etch_mark "$etch_file" ''; \
+    return $etch_status; }; \
+    etch_check() { etch_allowed="141 $3"; \
+    if [ -n "$4" ] && [ ! -s "$4" ]; then etch_allowed="$etch_allowed 1 23 120 123 125"; fi; \
+    case " $etch_allowed " in *" $1 "*) ;; \
+    *) echo "$2 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
+    kill -USR1 $$;; esac; };
+    """
+
+  init(_ line: String, _ outline: SystemLineOutline) {
+    var bytes = Array(line.utf8)
+    var directory: String?
+    var markers: [Int: String] = [:]
+    var insertions: [Int: String] = [:]
+    for range in outline.pipedCommands {
+      let command = String(decoding: bytes[range], as: UTF8.self)
+      let rest = String(decoding: bytes[range.upperBound...], as: UTF8.self)
+      var opening = " { "
+      var marker = "''"
+      if let beforeReader = rest.prefixMatch(of: /[^;&]*?\|(?=\s*(?:head\b|grep -\w*[qm]))/)?.output {
+        let reader = range.upperBound + beforeReader.utf8.count
+        directory = directory ?? UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
+        if let directory, outline.readerStarts.contains(reader) { markers[reader] = "\(directory)/\(reader)" }
+        // Without a file, the reader is assumed to have exited.
+        marker = Self.quoted(markers[reader] ?? "/dev/null")
+        opening += "etch_mark \(marker) reading; "
+      }
+      let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
+      let allowed = Self.noMatchStatuses(of: command, followedBy: rest)
+      insertions[range.lowerBound, default: ""] += opening
+      insertions[range.upperBound, default: ""] += " || etch_check $? '\(name)' '\(allowed)' \(marker); } "
+    }
+    for (reader, marker) in markers { insertions[reader, default: ""] += " etch_read \(Self.quoted(marker)) " }
+    for (index, text) in insertions.sorted(by: { $0.key > $1.key }) { bytes.insert(contentsOf: text.utf8, at: index) }
+    text = Self.functions + String(decoding: bytes, as: UTF8.self)
+    self.directory = directory
+    markerFiles = Set(markers.values)
+  }
+
+  /// Call this when the line has ended.
+  func removeFiles() {
+    for file in markerFiles { unlink(file) }
+    if let directory { rmdir(directory) }
+  }
+
+  private static func quoted(_ path: String) -> String { "'" + path.replacing("'", with: #"'\''"#) + "'" }
+
+  /// The exit statuses, separated by spaces, with which a command reports an empty result rather than a failure.
+  private static func noMatchStatuses(of command: String, followedBy rest: String) -> String {
+    // A pattern without matches is an empty list, which is valid input for counting or looping.
+    let listsPattern = command.contains(/^\s*ls\s.*[*?]/)
+    if listsPattern, rest.contains(/^[^;&]*\|\s*(wc|xargs|while)\b/) { return "1 2" }
+    // These programs exit with 1 for "no match" or "false", which xargs turns into 123.
+    let isPredicate = command.contains(
+      /(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|which|command -v|jq -\w*e\w*)\s|^\s*"?\$/)
+    return isPredicate ? "1 123" : ""
+  }
+}

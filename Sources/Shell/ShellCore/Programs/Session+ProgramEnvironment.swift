@@ -1,0 +1,82 @@
+import EtcdAPI
+import Keyspace
+import Platform
+import ShellLanguage
+import ShellTerminal
+
+func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+
+extension Session {
+  private static let endpointsVariable = "ETCH_ENDPOINTS"
+
+  /// The environment variables that give programs an embedded node's client URLs. Only `etch -- PROGRAM` sets
+  /// ETCDCTL_ENDPOINTS, because etcdctl rejects that together with `--endpoints`.
+  package var endpointVariables: [(String, String)] {
+    let urls = node.urls
+    if urls.isEmpty { return [] }
+    let names = [Self.endpointsVariable] + (node.isDefaultForPrograms ? [GlobalFlags.endpoints.flag.variable] : [])
+    return names.map { ($0, urls.joined(separator: ",")) }
+  }
+
+  /// The environment variables with which `etch --endpoints "$ETCH_ENDPOINTS"` connects as this session does. Empty for
+  /// an embedded node, which has ``endpointVariables``.
+  package var remoteConnectionVariables: [(String, String)] {
+    if node.isEmbedded { return [] }
+    let endpoints = etcd.endpoints
+    return [
+      (Self.endpointsVariable, endpoints.joined(separator: ",")),
+      (Connection.inheritedVariable, connection.inheritedText(endpoints: endpoints)),
+    ]
+  }
+
+  func programVariables(for line: SystemLine) throws(ShellError) -> [(String, String)] {
+    try variables.forPrograms(in: line.text) + endpointVariables
+  }
+
+  /// Warns, once for each cluster, if an etch or etcdctl that a program runs would not reach this session's cluster.
+  package func warnIfProgramUsesAnotherCluster(_ commandLine: String) {
+    guard program == .etch, !node.isDefaultForPrograms, script[\.nodeWithEnvironmentWarning] != node.name,
+      let other = otherCluster(usedBy: commandLine),
+      !commandLine.contains(
+        /--(endpoints|context|local|ssh|data-dir|from-snapshot|nodes)\b|ETCDCTL_(ENDPOINTS|CONTEXT)/)
+    else { return }
+    script[\.nodeWithEnvironmentWarning] = node.name
+    let remedy =
+      node.isEmbedded
+      ? "to give programs the embedded node, start them with `etch -- PROGRAM`"
+      : "pass this session's connection flags to the program, or export them as ETCDCTL_ variables"
+    let warning = ShellError(
+      "external programs do not connect to this session's cluster", cause: other, remedy: remedy)
+    console.writeErrorLine("warning: \(describe(warning))")
+  }
+
+  /// Describes the cluster that a program uses by default; nil if that is this session's, or if there is none.
+  private func otherCluster(usedBy commandLine: String) -> String? {
+    func value(of flag: Flag) -> String? {
+      let own = variables.values[flag.variable].map { String(decoding: $0, as: UTF8.self) }
+      return (own ?? environmentVariable(flag.variable)).flatMap { $0.isEmpty ? nil : $0 }
+    }
+    if let text = value(of: GlobalFlags.endpoints.flag) {
+      return isReached(at: Connection.endpoints(in: text)) ? nil : "they inherit ETCDCTL_ENDPOINTS=\(text)"
+    }
+    if let name = value(of: GlobalFlags.context.flag) {
+      return !node.isEmbedded && name == connection.context ? nil : "they inherit ETCDCTL_CONTEXT=\(name)"
+    }
+    if let domain = value(of: GlobalFlags.discoveryDomain.flag) {
+      return node.isEmbedded ? "they inherit ETCDCTL_DISCOVERY_SRV=\(domain)" : nil
+    }
+    guard commandLine.contains(/(^|[|;&(])\s*(\S*\/)?(etch|etcdctl)\s+[a-z]/),
+      !isReached(at: Connection.defaultEndpoints)
+    else { return nil }
+    return "without --endpoints, etch and etcdctl connect to \(Connection.defaultEndpoints[0])"
+  }
+
+  private func isReached(at endpoints: [String]) -> Bool {
+    func address(_ endpoint: String) -> String {
+      String(ClusterIdentity.address(endpoint)).replacing(/^(localhost|0\.0\.0\.0):/, with: "127.0.0.1:")
+    }
+    var own = node.isEmbedded ? node.urls : connection.endpoints + etcd.endpoints
+    if connection.sshDestination != nil { own.removeAll(where: ClusterIdentity.isLocal) }
+    return !Set(own.map(address)).isDisjoint(with: endpoints.map(address))
+  }
+}

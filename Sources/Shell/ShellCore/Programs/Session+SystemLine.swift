@@ -1,0 +1,48 @@
+import ShellLanguage
+import ShellTerminal
+
+extension Invocation {
+  /// Runs a line in the system shell, which takes over the terminal meanwhile.
+  ///
+  /// - Parameter arguments: available to the line as `$1` and so on.
+  /// - Returns: the exit status.
+  package func runInSystemShell(_ line: String, _ arguments: String...) async throws(ShellError) -> Int32 {
+    console.flush()
+    return try await session.run(SystemLine(line), arguments)
+  }
+}
+
+extension Session {
+  /// - Parameter output: receives what the program prints; nil for the process's own output.
+  package func run(
+    _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
+  ) async throws(ShellError) -> Int32 {
+    if conventions.stopsWithJobs, output == nil, line.isWait || line.isBackground {
+      if line.isWait { try await jobs.backgroundPrograms.wait() } else { try startInBackground(line) }
+      return ExitStatus.success
+    }
+    let variables = try programVariables(for: line)
+    let check = settings.isStrict ? line.makePipelineCheck() : nil
+    defer { check?.removeFiles() }
+    console.lendTerminal()
+    defer { console.takeTerminalBack() }
+    let child = try ChildProcess.start(
+      ["sh", "-c", check?.text ?? line.text, "sh"] + arguments, adding: variables, printingOn: output,
+      withErrors: false, input: programInput)
+    // At the prompt, the terminal sends Ctrl-C to the program, which decides what it means.
+    return conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
+  }
+
+  private func startInBackground(_ line: SystemLine) throws(ShellError) {
+    let variables = try programVariables(for: line)
+    let check = settings.isStrict ? line.makePipelineCheck() : nil
+    // The shell stays to report the status. Like the program, it must survive Ctrl-C until etch stops both. It must not
+    // keep etch's output open if the program doesn't.
+    let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"
+    let child = try ChildProcess.start(["sh", "-c", text], adding: variables, input: .nothing)
+    // The arguments may contain a password.
+    let name = line.text.firstMatch(of: /(?:^|[\s(])([\w.\/-]+)(?=[\s);&])/)?.1 ?? "sh"
+    let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""
+    jobs.backgroundPrograms.add(.init(process: child, name: name + place, check: check, isStrict: settings.isStrict))
+  }
+}

@@ -1,0 +1,57 @@
+import LineEditing
+import Platform
+
+/// The signals that end a process. Once one has been handled it stays watched, and ends the process when nothing
+/// handles it.
+package enum Termination {
+  private static let signals = [SIGINT, SIGTERM, SIGHUP]
+
+  package static let interrupt = InterruptSource(SIGINT) { stopProgramsAndEnd(by: SIGINT) }
+  package static let request = InterruptSource(SIGTERM) { stopProgramsAndEnd(by: SIGTERM) }
+  private static let hangup = InterruptSource(SIGHUP) { stopProgramsAndEnd(by: SIGHUP) }
+
+  /// From now on, these signals stop the child programs before they end the process.
+  package static func watch(_ numbers: Int32...) {
+    for number in numbers where !isIgnored(number) { _ = source(of: number) }
+  }
+
+  /// Runs `body`. Meanwhile, each of the signals that isn't ignored calls `handler` instead of ending the process.
+  package static func handling<Value, Failure: Error>(
+    _ handler: @escaping @Sendable (Int32) -> Void, during body: () async throws(Failure) -> Value
+  ) async throws(Failure) -> Value {
+    func run(handling numbers: ArraySlice<Int32>) async throws(Failure) -> Value {
+      guard let number = numbers.first else { return try await body() }
+      return try await source(of: number).handling({ handler(number) }) { () async throws(Failure) in
+        try await run(handling: numbers.dropFirst())
+      }
+    }
+    return try await run(handling: signals.filter { !isIgnored($0) }[...])
+  }
+
+  /// Kills the child programs that are still running, and ends the process by this signal.
+  package static func endProcess(by number: Int32) -> Never {
+    ChildProcess.stopAllBeforeExit(with: SIGKILL)
+    TerminalGuard.restore()
+    SignalWatch.endProcess(by: number)
+  }
+
+  private static func stopProgramsAndEnd(by number: Int32) {
+    ChildProcess.stopAllBeforeExit(with: SIGTERM)
+    endProcess(by: number)
+  }
+
+  private static func source(of number: Int32) -> InterruptSource {
+    switch number {
+    case SIGINT: interrupt
+    case SIGTERM: request
+    default: hangup
+    }
+  }
+
+  /// True under `nohup`, and for SIGINT in the background job of a shell script.
+  static func isIgnored(_ number: Int32) -> Bool {
+    var action = sigaction()
+    sigaction(number, nil, &action)
+    return withUnsafeBytes(of: action) { $0.load(as: Int.self) } == unsafeBitCast(SIG_IGN, to: Int.self)
+  }
+}

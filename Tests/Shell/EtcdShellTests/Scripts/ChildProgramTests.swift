@@ -1,0 +1,70 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("External programs", .timeLimit(.minutes(10)))
+struct ChildProgramTests {
+  /// In these stories, a `sleep 600` that survives keeps a pipe open, so that the story times out.
+  @Test(
+    "bash prints what each story of ChildProgramStories.txt says",
+    arguments: Story.all(in: "Scripts/ChildProgramStories.txt"))
+  func run(story: Story) async throws {
+    let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
+    try story.expect(story.input + output.text.lines().filter { !$0.isEmpty })
+  }
+
+  @Test("The program of --settle inherits a context's certificates and user, but only for the same endpoints")
+  func settleWithContext() async throws {
+    let certificates = TestCertificates.shared
+    let server = try await RealEtcd.start(
+      .etch, .init(server: certificates.server, clientAuthority: certificates.authority))
+    defer { server.stop() }
+    let output = try await runInShell(
+      """
+      cp '\(certificates.authority.certificate)' ca; cp '\(certificates.client.certificate)' cert
+      cp '\(certificates.client.key)' key
+      flags='--endpoints \(server.clientURL) --cacert ca --cert cert --key key --dial-timeout 60s --command-timeout 60s'
+      etch $flags -c 'put /web/a 1' -c 'user add "root:a b"' -c 'auth enable' > /dev/null
+      echo "context web $flags --user root" > .etchrc
+      cat > render <<'EOF'
+      cd /
+      etch --endpoints "$ETCH_ENDPOINTS" get /web/a
+      etch --endpoints "$ETCH_ENDPOINTS/" --dial-timeout 1s --command-timeout 1s get /web/a 2>/dev/null || echo refused
+      exit 1
+      EOF
+      etch --context web --password 'a b' watch --prefix /web/ --settle 1s -- sh render
+      """)
+    #expect(output.text == "/web/a\n1\nrefused\nError: command \"sh render\" exited with status 1\n")
+  }
+
+  @Test("A program reads the terminal, is suspended with etch, and decides what Ctrl-C means")
+  func jobControl() throws {
+    let home = TemporaryFolder()
+    let program =
+      "trap 'echo interrupted' INT; echo ready; until [ \"$a\" = end ]; do read a && echo \"got $a\"; done; exit 7"
+    try program.write(toFile: home.file("program"), atomically: false, encoding: .utf8)
+    let terminal = try PseudoTerminal.run(
+      "/bin/bash", arguments: ["--norc", "--noediting", "-i"], environment: ["HOME": home.path, "PS1": "bash> "])
+    let steps = [
+      ("'\(Program.etch)' -- sh ~/program\r", "ready"), ("one\r", "got one"), ("\u{1a}", "Stopped"),
+      ("fg; echo status $?\r", "~/program"), ("two\r", "got two"), ("\u{3}", "interrupted"), ("end\r", "status 7"),
+    ]
+    for (keys, answer) in steps {
+      terminal.type(keys)
+      try terminal.wait(for: answer)
+    }
+    withExtendedLifetime(home) {}
+  }
+
+  @Test("SIGTERM at the prompt stops a background program, and restores the terminal")
+  func terminatedPrompt() throws {
+    let home = TemporaryFolder()
+    let terminal = try PromptTests.start(home: home)
+    terminal.type("lock L -- sh -c 'trap \"echo stopped > ~/log\" TERM; sleep 600 & echo $((20 + 3))x; wait' &\r")
+    try terminal.wait(for: "23x")
+    kill(terminal.processID, SIGTERM)
+    _ = try terminal.waitForExit()
+    #expect(try home.read("log") == "stopped\n")
+    #expect(terminal.isCooked)
+  }
+}
