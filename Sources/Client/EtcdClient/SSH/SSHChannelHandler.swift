@@ -37,20 +37,31 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   private static let packetLimit = 32 << 10
 
   private let purpose: Purpose
+  private let isFirst: Bool
+  private let whenFinished: (_ isReusable: Bool) -> Void
   private let timeout: Duration
   /// Nil once completed.
   private var opened: EventLoopPromise<any Channel>?
   private var timer: Scheduled<Void>?
   private let frames = NIOSingleStepByteToMessageProcessor(SSHPacket.Framing())
-  private var expectedResponses = [Control.hello, Control.proxyResponse][...]
+  private var expectedResponses: ArraySlice<UInt32> = []
   private var remoteID = 0
   private var sendWindow = 0
   private var sendPacketLimit = 0
   private var unsent = CircularBuffer<(bytes: ByteBuffer, promise: EventLoopPromise<Void>?)>()
   private var unacknowledgedBytes = 0
   private var exitStatus: Int?
+  /// Set once this side has closed the channel. The socket is read until the server has closed it too.
+  private var closeSent: EventLoopFuture<Void>?
+  private var isReusable = false
 
-  init(_ purpose: Purpose, timeout: Duration, opened: EventLoopPromise<any Channel>) {
+  /// - Parameter isFirst: whether the connection has yet to be switched to proxy mode.
+  init(
+    _ purpose: Purpose, isFirst: Bool, timeout: Duration, opened: EventLoopPromise<any Channel>,
+    whenFinished: @escaping (_ isReusable: Bool) -> Void
+  ) {
+    self.isFirst = isFirst
+    self.whenFinished = whenFinished
     self.purpose = purpose
     self.timeout = timeout
     self.opened = opened
@@ -64,10 +75,13 @@ final class SSHChannelHandler: ChannelDuplexHandler {
       self.opened.take()?.fail(GRPCConnectionError.timedOut(isConnected: false))
     }
     var greeting = ByteBuffer()
-    let length: UInt32 = 8
-    let requestID: UInt32 = 0
-    greeting.writeMultipleIntegers(length, Control.hello, Control.version)
-    greeting.writeMultipleIntegers(length, Control.proxyRequest, requestID)
+    if isFirst {
+      let length: UInt32 = 8
+      let requestID: UInt32 = 0
+      greeting.writeMultipleIntegers(length, Control.hello, Control.version)
+      greeting.writeMultipleIntegers(length, Control.proxyRequest, requestID)
+      expectedResponses = [Control.hello, Control.proxyResponse]
+    }
     greeting.writeImmutableBuffer(SSHPacket.encoded(.open, openingFields))
     context.writeAndFlush(wrapOutboundOut(greeting), promise: nil)
   }
@@ -89,7 +103,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
 
   private func confirmed(_ context: ChannelHandlerContext) {
     timer?.cancel()
-    guard let opened = opened.take() else { return context.close(promise: nil) }
+    guard let opened = opened.take() else { return close(context: context, mode: .all, promise: nil) }
     if case .command(let line) = purpose {
       send(.request, [.text("exec"), .flag(true), .text(line)], context)
       send(.endOfFile, [], context)
@@ -106,14 +120,29 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   func channelInactive(context: ChannelHandlerContext) {
     timer?.cancel()
     opened.take()?.fail(SSHFailure.lost)
+    whenFinished(isReusable)
+    if closeSent == nil { reportClosed(context) }
+  }
+
+  /// Later handlers don't wait for the server, which may be unreachable.
+  func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+    defer { promise?.succeed() }
+    guard context.channel.isActive, closeSent == nil else { return }
+    let sent = context.eventLoop.makePromise(of: Void.self)
+    closeSent = sent.futureResult
+    context.eventLoop.assumeIsolated().execute { self.reportClosed(context) }
+    context.writeAndFlush(packet(.close, []), promise: sent)
+  }
+
+  private func reportClosed(_ context: ChannelHandlerContext) {
     while let write = unsent.popFirst() { write.promise?.fail(ChannelError.ioOnClosedChannel) }
     context.fireChannelInactive()
   }
 
   private func end(_ context: ChannelHandlerContext) {
     // TLS holds back what it has decrypted until a read is complete.
-    context.fireChannelReadComplete()
-    context.close(promise: nil)
+    if closeSent == nil { context.fireChannelReadComplete() }
+    close(context: context, mode: .all, promise: nil)
   }
 
   // MARK: Receiving
@@ -131,6 +160,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   }
 
   private func receive(_ packet: SSHPacket, _ context: ChannelHandlerContext) throws {
+    if closeSent != nil, packet.kind != .close { return }
     var packet = packet
     switch packet.kind {
     case .openConfirmation:
@@ -140,6 +170,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
       guard sendPacketLimit > 0 else { throw SSHFailure.unsupported }
       confirmed(context)
     case .openFailure:
+      isReusable = true
       throw try openingError(code: packet.readNumber(), reason: SSHFailure.text(packet.readBytes().readableBytesView))
     case .windowAdjust:
       sendWindow += try packet.readNumber()
@@ -157,10 +188,15 @@ final class SSHChannelHandler: ChannelDuplexHandler {
     case .endOfFile:
       // A command's exit status may still follow.
       if case .connection = purpose { end(context) }
-    case .close, .failure:
+    case .failure: end(context)
+    case .close:
       // The status can arrive before the last output, so it counts only now.
       if let exitStatus { context.fireUserInboundEventTriggered(CommandEvent.exited(status: exitStatus)) }
       end(context)
+      closeSent?.assumeIsolated().whenSuccess {
+        self.isReusable = true
+        context.close(promise: nil)
+      }
     case .open, .success: break
     }
   }
@@ -186,7 +222,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   // MARK: Sending
 
   func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-    if context.channel.isActive {
+    if context.channel.isActive, closeSent == nil {
       unsent.append((unwrapOutboundIn(data), promise))
     } else {
       promise?.fail(ChannelError.ioOnClosedChannel)
@@ -194,7 +230,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   }
 
   func flush(context: ChannelHandlerContext) {
-    while sendWindow > 0, var write = unsent.popFirst() {
+    while closeSent == nil, sendWindow > 0, var write = unsent.popFirst() {
       let part = write.bytes.readSlice(length: min(write.bytes.readableBytes, sendWindow, sendPacketLimit))!
       sendWindow -= part.readableBytes
       let isLast = write.bytes.readableBytes == 0

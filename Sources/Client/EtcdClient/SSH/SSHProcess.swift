@@ -20,12 +20,12 @@ final class SSHProcess: Sendable {
 
   /// Whether the login may use the user's terminal.
   let isInteractive: Bool
-  /// The path of the control socket, once ssh has logged in. Fails with an ``SSHFailure``.
-  let controlSocket: EventLoopFuture<String>
+  /// Available once ssh has logged in. Fails with an ``SSHFailure``.
+  let controlSocket: EventLoopFuture<SSHControlConnections>
   private let state = Mutex(State())
 
   init(to destination: String, isInteractive: Bool, on loop: any EventLoop) {
-    let loggedIn = loop.makePromise(of: String.self)
+    let loggedIn = loop.makePromise(of: SSHControlConnections.self)
     self.isInteractive = isInteractive
     controlSocket = loggedIn.futureResult
     startThread { self.run(to: destination, loggedIn) }
@@ -44,7 +44,7 @@ final class SSHProcess: Sendable {
     }
   }
 
-  private func run(to destination: String, _ loggedIn: EventLoopPromise<String>) {
+  private func run(to destination: String, _ loggedIn: EventLoopPromise<SSHControlConnections>) {
     do throws(SSHFailure) {
       let session = try SSHSession(to: destination)
       defer { session.end() }
@@ -55,7 +55,7 @@ final class SSHProcess: Sendable {
         state.sessionLeader = session.leader
         return state.isStopped
       }
-      loggedIn.succeed(session.socketPath)
+      loggedIn.succeed(SSHControlConnections(path: session.socketPath))
       if !isStopped { session.waitForEnd() }
       state.withLock { $0 = State(phase: .disconnected) }
     } catch {

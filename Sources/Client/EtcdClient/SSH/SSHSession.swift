@@ -35,12 +35,15 @@ struct SSHSession {
   }
 
   /// The leader. The first terminal that it opens becomes the session's. It prints ssh's exit status.
+  ///
+  /// ssh can crash if etch ends during a transfer (see ``SSHControlConnections``), and must leave no core file then.
   private static let script = """
     directory=$1
     finish() { trap '' HUP TERM PIPE; kill 0; kill -CONT 0; command -p rm -rf "$directory"; wait; exit; }
     trap finish HUP TERM PIPE EXIT
     exec <>"$2" 2>"$3"
     shift 3
+    ulimit -c 0
     "$@" >/dev/null &
     wait $!
     echo $?

@@ -87,15 +87,30 @@ package final class SSHTunnel: Tunnel, Equatable {
   ) -> EventLoopFuture<any Channel> {
     let process = process(isInteractive: false)
     let loggedIn = process.controlSocket.hop(to: loop).failing(after: timeout, with: SSHFailure.loginTimedOut)
-    return loggedIn.flatMap { path in
+    return loggedIn.flatMap { connections in
+      let connection: SSHControlConnections.Connection
+      do {
+        connection = try connections.take()
+      } catch {
+        // ssh is of no use without its socket, which a cleaner of temporary files may have removed.
+        if (error as? IOError)?.errnoCode == ENOENT { process.stop() }
+        return loop.makeFailedFuture(SSHFailure.lost)
+      }
+      // NIO closes the descriptor that it is given.
+      let copy = dup(connection.descriptor)
+      guard copy >= 0 else {
+        defer { connections.release(connection, isReusable: !connection.isNew) }
+        return loop.makeFailedFuture(IOError(errnoCode: errno, reason: "dup"))
+      }
       let opened = loop.makePromise(of: (any Channel).self)
-      ClientBootstrap(group: loop).connect(unixDomainSocketPath: path).whenComplete { result in
+      ClientBootstrap(group: loop).withConnectedSocket(copy).whenComplete { result in
         do {
-          try result.get().pipeline.syncOperations.addHandler(
-            SSHChannelHandler(purpose, timeout: timeout, opened: opened))
+          let handler = SSHChannelHandler(purpose, isFirst: connection.isNew, timeout: timeout, opened: opened) {
+            connections.release(connection, isReusable: $0)
+          }
+          try result.get().pipeline.syncOperations.addHandler(handler)
         } catch {
-          // ssh is of no use without its socket, which a cleaner of temporary files may have removed.
-          if (error as? IOError)?.errnoCode == ENOENT { process.stop() }
+          connections.release(connection, isReusable: false)
           opened.fail(SSHFailure.lost)
         }
       }
