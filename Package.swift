@@ -219,6 +219,7 @@ let package = Package(
           "Guides/README.md",
           "Guides/hazards", "Guides/stories", "Guides/tell", "Incidents/incidents.py", "Incidents/judge.py",
           "Incidents/sound.py", "Incidents/stage.py", "Incidents/troubles.py", "Walks/walks.py",
+          "SSH/control_plane.py", "SSH/scenarios.py",
         ]),
     ],
     tests(

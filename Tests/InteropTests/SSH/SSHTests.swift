@@ -1,0 +1,32 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite struct SSHTests {
+  /// sshd and sudo switch users, so a user namespace isn't enough.
+  private static var canCreateNetworks: Bool {
+    let probe = ["--net", "--mount", "--pid", "--fork", "ip", "link", "add", "name", "lan", "type", "bridge"]
+    return (try? Program.runBlocking("unshare", probe))?.status == 0
+  }
+
+  @Test(
+    "A kubeadm cluster is reached through a real sshd", .needsEtcd35, .needsOpenSSL, .needsProgram("python3"),
+    .needsProgram("sshd", package: "openssh-server"), .needsProgram("sudo"),
+    .enabled(if: Program.isInstalled("kubeadm"), "kubeadm (conda-forge: kubernetes-server) is not installed"),
+    .enabled("creating network namespaces needs root and iproute2") { canCreateNetworks })
+  func controlPlane() async throws {
+    let script = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "scenarios.py").path
+    let etcd = try #require(RealEtcd.program("etcd", RealEtcd.newest))
+    let output = try await Program.run(
+      "python3", ["-B", script, "--etch", Program.etch, "--etcd", etcd], timeout: .seconds(900))
+    #expect(output.status == 0, "\(output)")
+  }
+
+  @Test("Without ssh, the error says what to install")
+  func missingProgram() async throws {
+    let output = try await Program.run(
+      "env", ["PATH=/nonexistent", Program.etch, "--ssh", "127.0.0.1", "--endpoints", "127.0.0.1:1", "get", "a"])
+    #expect(output.status != 0)
+    #expect("\(output)".contains("ssh was not found in PATH"))
+  }
+}

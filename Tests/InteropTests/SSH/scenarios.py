@@ -1,0 +1,218 @@
+#!/usr/bin/env python3
+"""Tests --ssh on the machines of control_plane.py. Runs the named scenarios, or all."""
+
+import contextlib
+import hashlib
+import json
+import os
+import pathlib
+import pty
+import re
+import select
+import signal
+import subprocess
+import sys
+import termios
+import time
+import traceback
+
+import control_plane
+from control_plane import MEMBERS, PASSWORD, PATIENCE, STAGE, shell, wait_until
+
+
+def etch(host: str, *words: str, fails: bool = False, stdin: str = "") -> str:
+    """Runs without a terminal. Returns the output, or the error as one line."""
+    done = subprocess.run(["etch", f"--ssh={host}", "--command-timeout=60s", "--dial-timeout=30s", *words], input=stdin,
+                          capture_output=True, text=True, timeout=PATIENCE, start_new_session=True)
+    assert (done.returncode != 0) == fails, done
+    return " ".join(done.stderr.split()) if fails else done.stdout
+
+
+def expect(text: str, *parts: str) -> None:
+    for part in parts:
+        assert part in text, f"{part!r} is missing from:\n{text}"
+
+
+class Terminal:
+    def __init__(self, *words: str) -> None:
+        self.pid, self.descriptor = pty.fork()
+        if self.pid == 0:
+            os.execvpe("etch", ["etch", "--command-timeout=60s", *words], {**os.environ, "TERM": "xterm", "NO_COLOR": "1"})
+        termios.tcsetwinsize(self.descriptor, (50, 200))
+        self.text = ""
+        self.position = 0
+
+    def __enter__(self) -> "Terminal":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        os.kill(self.pid, signal.SIGKILL)
+        os.waitpid(self.pid, 0)
+        os.close(self.descriptor)
+
+    def read(self) -> str:
+        with contextlib.suppress(OSError):
+            if select.select([self.descriptor], [], [], 0)[0]:
+                self.text += os.read(self.descriptor, 1 << 16).decode(errors="replace")
+        return self.text[self.position:]
+
+    def after(self, text: str, keys: str = "") -> None:
+        wait_until(lambda: text in self.read(), lambda: f"{text!r} is missing from {self.read()!r}")
+        self.position = self.text.index(text, self.position) + len(text)
+        os.write(self.descriptor, keys.encode())
+
+    def wait_for_exit(self) -> None:
+        wait_until(lambda: os.waitid(os.P_PID, self.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT), self.read)
+
+
+def ssh_processes() -> dict[int, list[str]]:
+    """Includes the shells that supervise ssh. /proc lists only the processes of the stage."""
+    found = {}
+    for file in pathlib.Path("/proc").glob("[0-9]*/cmdline"):
+        with contextlib.suppress(OSError):
+            if "ssh" in (words := file.read_text().split("\0")):
+                found[int(file.parent.name)] = words
+    return found
+
+
+def leftovers() -> list[object]:
+    return [*ssh_processes().values(), *(STAGE / "tmp").iterdir()]
+
+
+def kill_tunnel() -> None:
+    def masters() -> list[int]:
+        return [pid for pid, words in ssh_processes().items() if words[:2] == ["ssh", "-N"]]
+    wait_until(lambda: len(masters()) == 1, ssh_processes)
+    before = set(ssh_processes())
+    os.kill(masters()[0], signal.SIGKILL)
+    wait_until(lambda: before.isdisjoint(ssh_processes()), ssh_processes)
+
+
+def logins(host: str) -> int:
+    return machines[host].log("sshd").count("Accepted ")
+
+
+def check_snapshot(file: pathlib.Path) -> None:
+    data = file.read_bytes()
+    assert hashlib.sha256(data[:-32]).digest() == data[-32:]
+
+
+def health() -> None:
+    """One login reaches all members, which the laptop can't."""
+    expect(shell("ip route get 10.0.0.1 2>&1 || true"), "unreachable")
+    before = logins("cp1")
+    # An overloaded machine may make the cluster degraded.
+    report = json.loads(shell("etch --ssh cp1 --local --dial-timeout 30s health -w json || true"))
+    assert {member["name"]: member["state"] for member in report["members"]} == dict.fromkeys(MEMBERS, "serving"), report
+    assert report["not_checked"] == [], report
+    assert logins("cp1") == before + 1
+
+
+def large_transfers() -> None:
+    """Each direction carries more than its SSH window."""
+    value = "0123456789" * 100_000
+    script = f"put /large {value}\n" * 3 + "get /large --print-value-only\n" * 70
+    assert etch("cp1", "--local", stdin=script).count(value) == 70
+
+
+def killed_tunnel() -> None:
+    """Through a jump host, a session survives Ctrl-C and the loss of ssh, and its watch misses nothing."""
+    before = logins("cp2")
+    with Terminal("--ssh", "cp2", "--local") as terminal:
+        terminal.after("> ", "put /watched first\r")
+        terminal.after("OK")
+        terminal.after("> ", "watch /watched --rev 1\r")
+        terminal.after("first")
+        assert shell("ss -Hltn") == ""
+        kill_tunnel()
+        etch("cp1", "--local", "put", "/watched", "second")
+        terminal.after("second", "\x03")
+        terminal.after("> ", f"snapshot save {STAGE}/snapshot\r")
+        wait_until((STAGE / "snapshot").exists, terminal.read)
+        check_snapshot(STAGE / "snapshot")
+        assert logins("cp2") == before + 2
+
+
+def rolling_defragmentation() -> None:
+    before = logins("cp3")
+    etch("cp3", "--local", "defrag", "--rolling")
+    assert logins("cp3") == before + 1
+    for name in MEMBERS:
+        expect(machines[name].log("etcd"), "finished defragmenting")
+
+
+def refused_connection() -> None:
+    """A port that refuses connections doesn't end the tunnel."""
+    before = logins("cp1")
+    with Terminal("--ssh", "cp1", "--local", "--endpoints=https://cp2:1,https://cp2:2379") as terminal:
+        for _ in range(3):
+            terminal.after("> ", "endpoint status\r")
+            terminal.after("connection refused")
+        terminal.after("> ", "put a 1\r")
+        terminal.after("OK")
+    assert logins("cp1") == before + 1
+
+
+def questions() -> None:
+    """A jump host's questions are answered at the terminal, also after the tunnel was lost."""
+    expect(etch("asks", "--local", "get", "a", fails=True), "ssh needs an answer", "authenticity of host")
+    with Terminal("--ssh", "behind-asks", "--local") as terminal:
+        terminal.after("(yes/no", "yes\r")
+        terminal.after("password:")
+        # Longer than the dial timeout.
+        time.sleep(2.5)
+        terminal.after("", f"{PASSWORD}x\x7f\r")
+        terminal.after("> ", "put a 1\r")
+        terminal.after("OK")
+        kill_tunnel()
+        terminal.after("> ", "put a 2\r")
+        terminal.after("password:", f"{PASSWORD}\r")
+        terminal.after("OK")
+        assert PASSWORD not in terminal.text
+    with Terminal("--ssh", "behind-asks", "--local") as terminal:
+        terminal.after("password:", "\x03")
+        terminal.wait_for_exit()
+        assert termios.tcgetattr(terminal.descriptor)[3] & termios.ECHO
+    assert not re.search("Failed (password|none)", machines["cp1"].log("sshd"))
+
+
+def errors() -> None:
+    def error(host: str, *flags: str) -> str:
+        return etch(host, *flags, "get", "a", fails=True)
+    expect(error("ssh://cp1:23", "--local"), "ssh: connect to host 192.0.2.2 port 23: Connection refused")
+    expect(error("restricted", "--local"), "does not allow forwarding", "AllowTcpForwarding")
+    expect(error("guest@cp1", "--local"), "sudo")
+    expect(error("cp1", "--endpoints=127.0.0.1:1"), "connection refused")
+    expect(error("bastion", "--endpoints=nowhere:2379"), "the SSH host bastion can't connect")
+    # The member's certificate doesn't list the name of the SSH host.
+    expect(error("cp1", "--local", "--endpoints=https://cp2:2379", "--server-name=cp1"), "--server-name")
+    etch("cp1", "--local", "--endpoints=https://cp2:2379", "member", "list")
+
+
+def unusual_path() -> None:
+    """The remote shell takes a path literally."""
+    file = STAGE / "it's $HOME `a` \\ *!.yaml"
+    file.write_text(machines["cp1"].run(f"cat {control_plane.MANIFEST}"))
+    etch("cp1", f"--local={file}", "member", "list")
+
+
+SCENARIOS = [health, large_transfers, killed_tunnel, rolling_defragmentation, refused_connection, questions, errors, unusual_path]
+
+if __name__ == "__main__":
+    by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
+    arguments = control_plane.parser(__doc__)
+    arguments.add_argument("names", nargs="*", default=list(by_name))
+    options = arguments.parse_args()
+    machines = control_plane.start(options)
+    status = 0
+    for name in options.names:
+        began = time.monotonic()
+        try:
+            by_name[name]()
+            # Terminal ends etch with SIGKILL, so this covers that too.
+            wait_until(lambda: not leftovers(), leftovers)
+            print(f"{name}: passed in {time.monotonic() - began:.1f} s", flush=True)
+        except (AssertionError, subprocess.TimeoutExpired):
+            print(f"{name}: FAILED\n{traceback.format_exc()[-5000:]}", flush=True)
+            status = 1
+    sys.exit(status)
