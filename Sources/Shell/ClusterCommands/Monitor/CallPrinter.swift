@@ -53,7 +53,9 @@ struct CallPrinter: Sendable {
   private func line(for call: ClientCall) -> String {
     let milliseconds = Int(call.time.timeIntervalSince1970 * 1000)
     let fraction = String(1000 + milliseconds % 1000).dropFirst()
-    var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(fraction)", call.client]
+    // Most clients are local, and without their host most lines fit in 80 columns.
+    let client = isForPerson ? call.client.replacing("127.0.0.1:", with: ":") : call.client
+    var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(fraction)", client]
     if invocation.session.node.lab != nil { words.append(call.node) }
     words.append(call.method)
     words += call.keys.prefix(Self.keysPerLine).map(\.text)
