@@ -116,11 +116,11 @@ struct KeyFile: KeyPages {
       kv.key.first != DirectoryPath.separator && !kv.key.starts(with: directory)
     }
     if warnsOfRelativeNames, let name = keys.first(where: isRelative)?.key {
+      // --into would also move the names that are whole keys.
+      let advice = keys.allSatisfy(isRelative) ? "; add `--into .` if you intend this" : ""
+      let newName = Quoting.quoted(directory + name)
       text.warnOfWhole(
-        """
-        \(Quoting.quoted(name)) in \(text.name) becomes \(Quoting.quoted(directory + name)) because of `cd`; add \
-        `--into .` if you intend this
-        """, kind: "cd")
+        "\(Quoting.quoted(name)) in \(text.name) becomes \(newName) because of `cd`\(advice)", kind: "cd")
     }
     return keys.map { isRelative($0) ? KeyValue(directory + $0.key, $0.value) : $0 }
   }
