@@ -50,7 +50,9 @@ struct ProgramLaunchTests {
     let expectedStatus: Int32
     switch number % 7 {
     case 0, 1, 2:
-      let signal = [SIGTERM, SIGINT, SIGHUP][number % 7]
+      // At a terminal, etch takes SIGINT for a Ctrl-C that has already reached the program.
+      let hasTerminal = FileHandle(forReadingAtPath: "/dev/tty") != nil
+      let signal = [SIGTERM, hasTerminal ? SIGTERM : SIGINT, SIGHUP][number % 7]
       program += "kill -\(signal) $ETCH_PID; wait"
       expectedStatus = 128 + signal
     case 3:
