@@ -98,20 +98,14 @@ package final class ChildProcess: Sendable {
     return try await Termination.handling {
       arrivals.yield($0)
     } during: { () async throws(ShellError) in
+      InterruptOrigin.startRecording()
       let child = try start(words, adding: variables, policy: .leavingNothing)
       Task {
         // The terminal sends Ctrl-C to the program as well, and an interactive program continues after it.
-        for await number in signals where number != SIGINT || !isInForeground { child.stop(with: number) }
+        for await number in signals where number != SIGINT || !InterruptOrigin.isTerminal { child.stop(with: number) }
       }
       return await child.waitOrStop()
     }
-  }
-
-  private static var isInForeground: Bool {
-    let terminal = open("/dev/tty", O_RDONLY | O_CLOEXEC)
-    if terminal < 0 { return false }
-    defer { close(terminal) }
-    return tcgetpgrp(terminal) == getpgrp()
   }
 
   /// The exit status, or 128 + the number of the signal that ended the program; nil while it runs.

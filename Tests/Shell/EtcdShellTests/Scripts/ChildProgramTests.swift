@@ -48,6 +48,7 @@ struct ChildProgramTests {
     let steps = [
       ("'\(Program.etch)' -- sh ~/program\r", "ready"), ("one\r", "got one"), ("\u{1a}", "Stopped"),
       ("fg; echo status $?\r", "~/program"), ("two\r", "got two"), ("\u{3}", "interrupted"), ("end\r", "status 7"),
+      ("'\(Program.etch)' -- sh -c 'kill -INT $PPID; exec sleep 600'; echo status $?\r", "status 130"),
     ]
     for (keys, answer) in steps {
       terminal.type(keys)
