@@ -56,7 +56,8 @@ def rows(section: Section) -> Iterator[list[Row]]:
         etcd().settle()
         endpoint, folder = etcd().leader().endpoint, server()
         if name == "etch":
-            done = run(["env", f"PATH={folder}:{os.environ['PATH']}", *programs.client(name, endpoint), "--ssh", LOOPBACK, *words])
+            path = f"PATH={folder}:{os.environ['PATH']}"
+            done = run(["env", path, *programs.client(name, endpoint), "--ssh", LOOPBACK, *words])
             return done, {SECONDS: done.seconds}
         local = f"{LOOPBACK}:{free_port()}"
         forward = [f"{folder}/ssh", "-N", "-L", f"{local}:{LOOPBACK}:{etcd().leader().port}", "-oPermitLocalCommand=yes",
