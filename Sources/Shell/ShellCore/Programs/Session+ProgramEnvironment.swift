@@ -38,15 +38,15 @@ extension Session {
     guard program == .etch, !node.isDefaultForPrograms, script[\.nodeWithEnvironmentWarning] != node.name,
       let other = otherCluster(usedBy: commandLine),
       !commandLine.contains(
-        /--(endpoints|context|local|ssh|data-dir|from-snapshot|nodes)\b|ETCDCTL_(ENDPOINTS|CONTEXT)/)
+        /--(endpoints|context|local|ssh|data-dir|from-snapshot|nodes)\b|ETCDCTL_(ENDPOINTS|CONTEXT)=/)
     else { return }
     script[\.nodeWithEnvironmentWarning] = node.name
     let remedy =
       node.isEmbedded
       ? "to give programs the embedded node, start them with `etch -- PROGRAM`"
-      : "pass this session's connection flags to the program, or export them as ETCDCTL_ variables"
+      : "pass this session's connection flags to the program"
     let warning = ShellError(
-      "external programs do not connect to this session's cluster", cause: other, remedy: remedy)
+      "external programs may connect to a different cluster", cause: other, remedy: remedy)
     console.writeErrorLine("warning: \(describe(warning))")
   }
 
