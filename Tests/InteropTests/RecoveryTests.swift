@@ -63,7 +63,7 @@ import Testing
     _ = try await etch(lines: "put a 1", "put b 2", "snapshot save b.db")
     for line in [
       #"cat b.db | "$0" --from-snapshot - get a"#, #"cat b.db | "$0" --from-snapshot /dev/stdin --data-dir d get a"#,
-      #"cat b.db | "$0" -c 'import /dev/stdin a' -c 'get a' | tail -n +2"#,
+      #"cat b.db | "$0" --nodes 1 -c 'import /dev/stdin a' -c 'get a' | tail -n +2"#,
     ] {
       let output = try await sh(line)
       #expect(output.text == "a\n1\n" && output.errorText.isEmpty, "\(line): \(output)")

@@ -51,7 +51,7 @@ struct ScriptTests {
     let folder = TemporaryFolder()
     let file = folder.file("script")
     try Data(bytes).write(to: URL(filePath: file))
-    return try await Program.run(Program.etch, ["-f", file])
+    return try await Program.run(Program.etch, ["--nodes", "1", "-f", file])
   }
 
   @Test(
