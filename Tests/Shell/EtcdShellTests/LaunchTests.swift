@@ -232,9 +232,11 @@ struct LaunchTests {
     ]
     let launch = try Self.launch("--context \(name)", variables.merging(others) { $1 })
     var expected = Connection()
-    (expected.context, expected.endpoints) = (name, ["a:1"])
+    expected.endpoints = ["a:1"]
     (expected.user, expected.password) = (name == "prod" ? "alice" : nil, password)
+    expected.define(asContext: name)
     #expect(launch.connection == expected)
+    #expect(launch.connection.arguments() == ["--context", name])
 
     let session = Session(
       node: Session.Node(etcd: StubEtcd(), name: "memory", isEmbedded: true),
@@ -404,8 +406,10 @@ struct LaunchTests {
         "--data-dir and --endpoints cannot be combined"
       ),
       ("-c 'get a' get a", 128, "a command cannot be combined with -c or -f"),
-      ("./x y", 128, "unexpected argument \"y\" after the script's path"), ("--atomic", 128, "--atomic requires a script"),
-      ("--endpoints ,", 128, "--endpoints contains no address"), ("--data-dir ''", 128, "--data-dir requires a path, but its value is empty"),
+      ("./x y", 128, "unexpected argument \"y\" after the script's path"),
+      ("--atomic", 128, "--atomic requires a script"),
+      ("--endpoints ,", 128, "--endpoints contains no address"),
+      ("--data-dir ''", 128, "--data-dir requires a path, but its value is empty"),
       ("--nodes 2", 128, "--nodes must be 1, 3, 5 or 7"),
       (
         "--nodes 3 --from-snapshot f", 128,

@@ -75,7 +75,7 @@ extension Connection {
   init(context flags: FlagValues, at name: Word) throws(ShellError) {
     self.init()
     try apply(flags)
-    context = name.text
+    define(asContext: name.text)
     readOnlyContext = flags[ContextFlags.isReadOnly] ? name.text : nil
     color = flags[ContextFlags.color]
     if !namesNodes {

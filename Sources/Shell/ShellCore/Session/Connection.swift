@@ -9,16 +9,7 @@ package struct Connection: Sendable, Equatable {
   /// The members to fail over to when these endpoints fail. Only a prompt has one.
   package var roster: MemberRoster?
   /// The name of the `context` that the endpoints come from, and what marks its cluster.
-  package var context: String? {
-    didSet {
-      if context == nil {
-        color = nil
-      } else {
-        baseContext = context
-        impliedFlags = flags
-      }
-    }
-  }
+  package var context: String? { didSet { if context == nil { color = nil } } }
   /// The context that this connection began with, even if its endpoints have been replaced since.
   private(set) var baseContext: String?
   /// The flags that a suggested command needn't repeat, because the context or a default supplies them.
@@ -83,6 +74,13 @@ package struct Connection: Sendable, Equatable {
   package static let defaultEndpoints = ["127.0.0.1:2379"]
 
   package init() {}
+
+  /// Makes the current settings the definition of a context, so that suggested commands can name it instead.
+  package mutating func define(asContext name: String) {
+    context = name
+    baseContext = name
+    impliedFlags = flags
+  }
 
   package mutating func useDefaultEndpoints() {
     endpoints = Self.defaultEndpoints
