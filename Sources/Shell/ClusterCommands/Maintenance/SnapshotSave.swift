@@ -75,6 +75,7 @@ extension Command {
       }
     } catch {
       var failure = ShellError(any: error)
+      if let error = error as? EtcdError { failure = ShellError(await invocation.explained(error)) }
       failure.status = ExitStatus.interrupted
       throw failure
     }
