@@ -76,7 +76,7 @@ extension RaftConfChange {
     self.init()
     type = member.isLearner ? .confChangeAddLearnerNode : .confChangeAddNode
     nodeID = member.id
-    context = StoredMember(member).json
+    context = StoredMember(member).logEntryJSON
   }
 
   /// Creates the change that makes a learner a voter.

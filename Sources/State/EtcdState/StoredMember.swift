@@ -31,8 +31,16 @@ public struct StoredMember: Codable {
     return member
   }
 
-  /// The fields are in etcd's order, because each member of a new cluster writes the first log entries by itself.
+  /// The keys are sorted, so that equal members have equal bytes. The hash of a database file depends on them.
   public var json: Data {
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    // Encoding strings and numbers can't fail.
+    return try! encoder.encode(self)
+  }
+
+  /// The fields are in etcd's order, because each member of a new cluster writes the first log entries by itself.
+  var logEntryJSON: Data {
     func list(_ texts: [String]) -> String { "[\(texts.map(GoValue.json).joined(separator: ","))]" }
     var text = #"{"id":\#(id),"peerURLs":\#(list(peerURLs ?? []))"#
     if isLearner == true { text += #","isLearner":true"# }

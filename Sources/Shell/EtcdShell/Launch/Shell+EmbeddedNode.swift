@@ -49,7 +49,7 @@ extension Launch {
   {
     guard case .folder(let folder) = requested, onlyReads else { return requested }
     let message = "there is no data directory at \(folder)"
-    if opensPrompt || settings.isStrict || command?.allEffects.contains(.judgesHealth) == true {
+    if opensPrompt || command?.allEffects.contains(.judgesHealth) == true {
       throw ShellError(
         message, remedy: "check the path; etch creates a data directory only for a session that can write")
     }
