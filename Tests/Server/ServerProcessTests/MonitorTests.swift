@@ -16,7 +16,7 @@ import Testing
       put /app/port 8080
       put /other 1
       get /app/prot
-      get /a /b --count-only -w fields
+      get /a /c --count-only -w fields
       get /app/port --rev 99
       txn if version("/other") = "7" then put /app/x 1
       del --prefix /app/
@@ -26,7 +26,7 @@ import Testing
     let matches = try output.text.split(separator: "\n").map { try #require($0.wholeMatch(of: line)) }
     #expect(matches.allSatisfy { ($0.1 == nil) == flags.isEmpty && !$0.2.hasPrefix("Put /other") })
     for expected in [
-      "Put /app/port size=4 -> OK", "Range /app/prot -> not found", "Range /a../b count-only -> 1 found",
+      "Put /app/port size=4 -> OK", "Range /app/prot -> not found", "Range /a../c count-only -> 1 found",
       "Range /app/port rev=99 -> error: etcdserver: mvcc: required revision is a future revision",
       "Txn /other /app/x -> comparison failed", "DeleteRange /app/* -> 1 deleted",
     ] {

@@ -31,6 +31,7 @@ struct CallPrinter: Sendable {
   /// Prints calls until the task is cancelled, and then those that still wait.
   func follow(_ queue: CallQueue) async {
     for await _ in queue.arrivals {
+      while invocation.console.isBackedUp, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
       let batch = queue.take()
       show(batch)
       if isForPerson { try? await Task.sleep(for: .seconds(batch.calls.count) / Self.linesPerSecond) }

@@ -33,6 +33,8 @@ package final class Console: Sendable {
   private let buffer = Mutex<[UInt8]>([])
   /// Output held back while another program has the terminal; nil if none has.
   private let heldOutput = Mutex<[(bytes: [UInt8], toErrors: Bool)]?>(nil)
+  private let heldByteCount = Atomic(0)
+  private static let heldByteLimit = 4 << 20
   private static let bufferSize = 64 << 10
 
   /// - Parameter passesControls: writes control characters as they are, like etcdctl.
@@ -134,7 +136,7 @@ package final class Console: Sendable {
       heldOutput?.append((bytes, toErrors))
       return heldOutput != nil
     }
-    if !isHeld { sink.write(bytes, toErrors: toErrors) }
+    if isHeld { heldByteCount.add(bytes.count, ordering: .relaxed) } else { sink.write(bytes, toErrors: toErrors) }
   }
 
   /// Lends the terminal to another program. Output, such as that of background watches, is held back until the terminal
@@ -142,9 +144,16 @@ package final class Console: Sendable {
   package func lendTerminal() { heldOutput.withLock { $0 = $0 ?? [] } }
 
   package func takeTerminalBack() {
-    let waiting = heldOutput.withLock { $0.take() }
-    for (bytes, toErrors) in waiting ?? [] { sink.write(bytes, toErrors: toErrors) }
+    // The lock keeps a background job from writing into the middle of its earlier output.
+    buffer.withLock { _ in
+      let waiting = heldOutput.withLock { $0.take() }
+      for (bytes, toErrors) in waiting ?? [] { sink.write(bytes, toErrors: toErrors) }
+      heldByteCount.store(0, ordering: .relaxed)
+    }
   }
+
+  /// True if so much output is held back that a job should stop printing if it can.
+  package var isBackedUp: Bool { heldByteCount.load(ordering: .relaxed) > Self.heldByteLimit }
 }
 
 extension Console.Sink {
