@@ -98,6 +98,17 @@ struct HelpTermTests {
 
   private static let page = HelpPage(table: .standard)
 
+  @Test("Every section of the manual can be read by itself", arguments: ManualPage.all.map(\.name))
+  func sections(name: String) throws {
+    let page = try #require(ManualPage.named(name))
+    for heading in page.sections.dropFirst().map(\.heading) {
+      let section = try #require(ManualPage.selected(by: [name, heading]), "\(heading)")
+      #expect(SearchText(section.sections[0].heading).stems == SearchText(heading).stems)
+      #expect(section.markdown.ranges(of: "\n## ").isEmpty)
+    }
+    #expect(ManualPage.selected(by: [name, "xylophone"]) == nil)
+  }
+
   @Test(arguments: [etcdTerms, kubernetesTerms].flatMap { $0.split(separator: "\n") })
   func firstThreeAnswers(line: Substring) throws {
     let parts = line.split(separator: ": ")

@@ -9,6 +9,7 @@ extension Command {
     details: """
       Specify a command, a group of commands such as @keys, or the name of a manual page. Any other text is looked up in
       the glossary and searched for in the commands and the manual, as in `help quorum` or `help certificate expiry`.
+      To read one section of a page, add words from its heading, as in `help scripts variables`.
 
       At a terminal, `help` without an argument lists only the most common commands. `help all` lists every command and
       manual page.
@@ -22,8 +23,7 @@ extension Command {
       return invocation.report(page: page)
     }
     let layout = HelpLayout(for: invocation.console)
-    // `help getting started` also names a page.
-    if let page = ManualPage.named(invocation.words.map(\.text).joined(separator: "-")) {
+    if let page = ManualPage.selected(by: invocation.words.map(\.text)) {
       return invocation.report(["text": .text(page.markdown)]) {
         invocation.console.writeRaw(page.text(width: layout.width, style: invocation.terminalStyle))
       }

@@ -6,6 +6,8 @@ struct HelpDocument: Sendable {
   let name: String
   /// The description in the list of answers.
   let summary: String
+  /// Nil for a command, and for a page's introduction.
+  let heading: String?
   /// The command's name, or the section's heading.
   private let title: SearchText
   /// The command's summary and group, or the page's title.
@@ -28,7 +30,8 @@ struct HelpDocument: Sendable {
     page.sections.enumerated().map { index, section in
       HelpDocument(
         name: page.name, summary: index == 0 ? page.summary : "Section \"\(section.heading)\"",
-        title: SearchText(section.heading), subtitle: SearchText(index == 0 ? page.summary : page.name),
+        heading: index == 0 ? nil : section.heading, title: SearchText(section.heading),
+        subtitle: SearchText(index == 0 ? page.summary : page.name),
         body: SearchText(section.texts.joined(separator: " ")))
     }
   }
@@ -51,7 +54,7 @@ extension HelpDocument {
   init(_ command: Command) {
     let flags = command.flags.map { "\($0.name) \($0.summary)" }
     self.init(
-      name: command.name, summary: command.summary, title: SearchText(command.name),
+      name: command.name, summary: command.summary, heading: nil, title: SearchText(command.name),
       subtitle: SearchText("\(command.summary) \(command.group.rawValue)"),
       body: SearchText(([command.details] + command.aliases + flags).joined(separator: " ")))
   }

@@ -28,7 +28,10 @@ struct HelpPage {
     }
     if answers.isEmpty { throw table.unknownCommand(first) }
     let rows = answers.map { (label: "help \($0.name)", text: $0.summary) }
-    return definition(of: query) + "Related commands and manual pages:\n" + layout.list(rows)
+    let text = definition(of: query) + "Related commands and manual pages:\n" + layout.list(rows)
+    guard let answer = answers.first(where: { $0.heading != nil }), let heading = answer.heading else { return text }
+    let headingWords = heading.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: " ")
+    return text + "\nTo read only one section, add words from its heading:\nhelp \(answer.name) \(headingWords)\n"
   }
 
   func overview() -> String {

@@ -10,6 +10,8 @@ struct HelpSearch {
     /// The argument of `help` that shows the command or the page.
     let name: String
     let summary: String
+    /// Set if the answer is a section of a page.
+    let heading: String?
     let matchesAllWords: Bool
     fileprivate let score: Double
   }
@@ -119,6 +121,8 @@ struct HelpSearch {
     score *= Double(matchCount) / Double(terms.count)
     let matchesAllWords = matchCount == terms.count
     if matchesAllWords, terms.count > 1, document.body.stems.contains(query.stems) { score *= Self.phraseFactor }
-    return Answer(name: document.name, summary: document.summary, matchesAllWords: matchesAllWords, score: score)
+    return Answer(
+      name: document.name, summary: document.summary, heading: document.heading, matchesAllWords: matchesAllWords,
+      score: score)
   }
 }

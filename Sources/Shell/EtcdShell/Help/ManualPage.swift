@@ -41,4 +41,21 @@ struct ManualPage: Sendable {
   }()
 
   static func named(_ name: String) -> ManualPage? { all.first { $0.name == name.lowercased() } }
+
+  /// The page that the arguments of `help` name (`getting started`), or one section of it (`scripts variables`).
+  static func selected(by words: [String]) -> ManualPage? {
+    if let page = named(words.joined(separator: "-")) { return page }
+    return words.first.flatMap(named)?.section(matching: SearchText(words.dropFirst().joined(separator: " ")))
+  }
+
+  /// The section whose heading matches the query best and has all of its words, with its subsections.
+  private func section(matching query: SearchText) -> ManualPage? {
+    let lines = markdown.split(separator: "\n", omittingEmptySubsequences: false)
+    let headings = lines.indices.filter { lines[$0].hasPrefix("##") }
+    func level(_ index: Int) -> Int { lines[index].prefix { $0 == "#" }.count }
+    let matches = headings.filter { query.stems.allSatisfy(SearchText(lines[$0]).contains) }
+    guard !query.stems.isEmpty, let start = matches.min(by: { lines[$0].count < lines[$1].count }) else { return nil }
+    let end = headings.first { $0 > start && level($0) <= level(start) } ?? lines.endIndex
+    return ManualPage(name: name, markdown: lines[start..<end].joined(separator: "\n"))
+  }
 }

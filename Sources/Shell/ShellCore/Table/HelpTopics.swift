@@ -66,7 +66,7 @@ package enum HelpTopics {
     ("quoting escaping pipes redirection heredoc", ["scripts"]),
     ("cron automation ci", ["unattended", "scripts"]),
     ("troubleshooting debugging runbook problem failure corruption skew", ["incidents", "health", "status"]),
-    ("security secure ssl https x509 certificate", ["access", "serving"]),
+    ("access security secure ssl https x509 certificate", ["access", "serving"]),
     ("membership reconfiguration scaling resize multi", ["clusters", "member add", "member remove"]),
     ("bootstrap maintenance", ["clusters", "serving"]),
     ("disaster", ["recovery", "snapshot restore", "incidents"]),
