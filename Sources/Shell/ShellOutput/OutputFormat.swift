@@ -98,7 +98,7 @@ public struct OutputWriter: Sendable {
     case .fields: FieldsForm(hex: hex, release: release).write(output, to: &out)
     case .json: JSONForm(hex: hex, release: release).write(output, to: &out)
     case .protobuf: ProtobufForm().write(output, to: &out)
-    case .table: TableForm().write(output, to: &out)
+    case .table: TableForm(terminal: terminal).write(output, to: &out)
     case .ndjson: NDJSONForm().write(output, to: &out)
     case .yaml: YAMLForm().write(output, to: &out)
     }

@@ -8,10 +8,19 @@ import Testing
 @Suite("Tables that fit the terminal") struct FittedTableTests {
   private static let names = (34...38).map { "ip-10-0-12-\($0).ec2.internal" }
 
-  private func lines(_ output: CommandOutput, width: Int, color: Bool = false) throws -> [String] {
+  private func lines(_ output: CommandOutput, width: Int, color: Bool = false, format: OutputFormat = .simple) throws
+    -> [String]
+  {
     var out = ByteWriter()
-    try OutputWriter(terminal: TerminalStyle(color: color, width: width)).write(output, to: &out)
+    try OutputWriter(format: format, terminal: TerminalStyle(color: color, width: width)).write(output, to: &out)
     return String(decoding: out.bytes, as: UTF8.self).split(separator: "\n").map(String.init)
+  }
+
+  @Test("-w table keeps its borders unless they would wrap on the terminal")
+  func borders() throws {
+    let table = CommandOutput.records(Records(["name", "state"], rows: [[.text(Self.names[0]), .text("up")]]))
+    #expect(try lines(table, width: 38, format: .table)[3] == "| ip-10-0-12-34.ec2.internal |    up |")
+    #expect(try lines(table, width: 37, format: .table).last == "ip-10-0-12-34.ec2.internal  up")
   }
 
   @Test("Low-priority columns go first, then cells are shortened, and then other columns go")
@@ -21,7 +30,7 @@ import Testing
     let table = CommandOutput.records(Records(["name", "index", "version", "state"], rows: [row]).laidOut(layout))
     #expect(try lines(table, width: 57).last == "ip-10-0-12-34.ec2.internal  1234567890123  3.5.30   up")
     #expect(try lines(table, width: 56)[1] == "ip-10-0-12-34.ec2.internal  3.5.30   up")
-    #expect(try lines(table, width: 56)[2] == "not shown: INDEX; add -w table to see everything")
+    #expect(try lines(table, width: 56)[2] == "not shown: INDEX; add -w yaml to see everything")
     #expect(try lines(table, width: 41)[1] == "ip-10-0-12-34…  3.5.30   up")
     #expect(try lines(table, width: 29)[1] == "ip-10-0-12-34…  up")
     #expect(try lines(table, width: 1)[1] == "ip-10-0-12-34…")

@@ -154,7 +154,7 @@ import Testing
     let wide = try write(.records(records), .simple, terminal: TerminalStyle(color: false, width: 16))
     #expect(wide == "NAME  FIRST SIZE\na     12345\nb\n")
     let narrow = try write(.records(records), .simple, terminal: TerminalStyle(color: false, width: 15))
-    #expect(narrow == "NAME\na\nb\nnot shown: FIRST SIZE; add -w table to see everything\n")
+    #expect(narrow == "NAME\na\nb\nnot shown: FIRST SIZE; add -w yaml to see everything\n")
   }
 
   @Test("JSON of a watch response has Go's capitalised names and an empty list of events")

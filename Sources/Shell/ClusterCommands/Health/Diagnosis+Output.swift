@@ -102,7 +102,7 @@ extension Diagnosis {
       [
         "name": .memberName, "endpoint": .address(areAllNamed ? .normal : .essential), "leader": .essential,
         "term": .low, "index": .low, "lag": .high, "size": .high, "quota": .high, "alarms": .essential,
-      ], sortedBy: "name", remedy: "use `status -w table`")
+      ], sortedBy: "name", remedy: "use `status -w yaml`")
     return Records(columns, rows: rows).laidOut(layout)
   }
 

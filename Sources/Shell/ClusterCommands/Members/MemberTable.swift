@@ -14,7 +14,7 @@ extension Observation {
     }
     let layout = TableLayout(
       ["name": .memberName, "status": .essential, "peer addrs": .address(.low), "client addrs": .address(.normal)],
-      sortedBy: "name", remedy: "add -w yaml")
+      sortedBy: "name")
     return Records(["id", "name", "status", "peer addrs", "client addrs"], rows: rows).laidOut(layout)
   }
 

@@ -10,6 +10,9 @@ import ShellLanguage
 ///
 /// A cell with several words is wrapped at 30 columns into lines of similar length.
 struct TableForm {
+  /// Set if the output is for a person. A table that is too wide for the terminal is then drawn as a ``FittedTable``.
+  var terminal: TerminalStyle?
+
   func write(_ output: CommandOutput, to out: inout ByteWriter) {
     guard let table = OutputTable(output) else { preconditionFailure("refused by OutputFormat.check") }
 
@@ -20,6 +23,12 @@ struct TableForm {
     }
 
     let rule = "+" + widths.map { String(repeating: "-", count: $0 + 2) }.joined(separator: "+") + "+"
+    if var terminal, let width = terminal.width, rule.count > width {
+      // The caller escapes the control characters in this format, which would include colours.
+      terminal.color = false
+      if case .records = output { return TerminalForm(style: terminal).write(output, to: &out) }
+      return TerminalForm(style: terminal).write(.records(table.forTerminal), to: &out)
+    }
     out.line(rule)
     out.line(
       "|" + zip(headings, widths).map { " " + centred($0, in: $1) + " " }.joined(separator: "|") + "|")

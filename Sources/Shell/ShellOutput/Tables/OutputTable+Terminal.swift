@@ -2,6 +2,7 @@ extension OutputTable {
   private static let layout = TableLayout(
     [
       "endpoint": .address(.essential), "health": .essential, "error": .essential, "errors": .essential,
+      "Name": .memberName, "Peer Addrs": .address(.normal), "Client Addrs": .address(.high), "Is Learner": .low,
       "is leader": .high, "db size": .high, "is learner": .low, "raft applied index": .low, "storage version": .low,
       "percentage not in use": .low, "downgrade target version": .low, "downgrade enabled": .low,
     ], sortedBy: "endpoint")

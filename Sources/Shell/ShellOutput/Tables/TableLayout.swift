@@ -31,7 +31,7 @@ package struct TableLayout: Sendable, Equatable {
   var keepsEmptyColumns: Bool
 
   package init(
-    _ columns: [String: Column] = [:], sortedBy sortColumn: String? = nil, remedy: String = "add -w table",
+    _ columns: [String: Column] = [:], sortedBy sortColumn: String? = nil, remedy: String = "add -w yaml",
     keepsEmptyColumns: Bool = false
   ) {
     self.columns = columns
