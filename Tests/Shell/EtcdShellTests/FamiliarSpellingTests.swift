@@ -39,6 +39,7 @@ struct FamiliarSpellingTests {
       describe svc web => get /registry/services/specs/default/web
       \q => exit
       .. => cd ..
+      cd ~ => cd
       rm -rf /a => rm -r /a
       delete '|' => del '|'
       touch /a => put --if-absent /a ''
@@ -52,10 +53,14 @@ struct FamiliarSpellingTests {
       """#.split(separator: "\n"))
   func translates(_ example: Substring) throws {
     let parts = example.split(separator: " => ").map(String.init)
+    var spellings = spellings
+    for name in ["a", "y"] { spellings.variables.give(Array("value".utf8), as: name) }
     #expect(spellings.translation(of: try statement(parts[0]))?.text == parts[1])
   }
 
-  @Test(arguments: ["history 5", "get pods", "set a b", "ls -h", "put a 'b;'", "put a -f", "nope", "less a b"])
+  @Test(arguments: [
+    "history 5", "get pods", "set a b", "ls -h", "put a 'b;'", "put a -f", "nope", "less a b", "get a b c",
+  ])
   func leavesOtherLinesAlone(_ line: String) throws { #expect(spellings.meaning(of: try statement(line)) == nil) }
 
   @Test(arguments: ["cat", "etcdctl"])

@@ -14,16 +14,17 @@ extension Command {
       When you use an alias, any arguments after it are appended to the command. An alias lasts until the session ends.
       To make it available whenever you open the prompt, define it in ~/.etchrc.
       """,
-    examples: ["alias ll lease list -l", "alias"], effects: .configures, output: .list, place: .session,
+    examples: ["alias ll lease list -l", "alias ml='member list'", "alias"], effects: .configures, output: .list,
+    place: .session,
     syntax: .definition
   ) { invocation in
     let session = invocation.session
-    let words = invocation.words
+    let aliases = session.settings.aliases
+    let words = try splittingAssignment(invocation.words, aliases: aliases)
     func show(_ name: String, _ expansion: [Word]) {
       let command = expansion.map(\.typed).joined(separator: " ")
       invocation.reportRow("alias \(name) \(command)", ["alias": .text(name), "command": .text(command)])
     }
-    let aliases = session.settings.aliases
     guard let name = words.first else {
       for (name, expansion) in aliases.sorted(by: { $0.key < $1.key }) { show(name, expansion) }
       return
@@ -44,6 +45,17 @@ extension Command {
       throw session.table.unknownCommand(expansion[0])
     }
     session.change { $0.aliases[name.text] = expansion }
+  }
+
+  /// Turns the Unix shell's `NAME='COMMAND'` into the name and the words of the command.
+  private static func splittingAssignment(_ words: [Word], aliases: [String: [Word]]) throws -> [Word] {
+    guard words.count == 1, aliases[words[0].text] == nil, let (name, value) = words[0].assignment,
+      let statement = try Tokenizer.firstStatement(in: value.text)
+    else { return words }
+    guard statement.tail == nil, !statement.isBackground, !value.text.contains("\n") else {
+      throw ShellError("an alias must be a single command, without a pipe, a redirection or &", at: words[0])
+    }
+    return [Word(name)] + statement.words
   }
 }
 

@@ -24,6 +24,10 @@ struct FamiliarSpellings: Sendable {
 
   /// What a statement was meant to do. Nil if it is valid as typed, or if no spelling matches.
   func meaning(of statement: Statement) -> Meaning? {
+    // `cd ~` is valid, but leads to a directory of keys named "~".
+    if statement.words.first?.text == "cd", statement.words.dropFirst().map(\.text) == ["~"] {
+      return .command(Statement(words: [statement.words[0]]))
+    }
     if isValid(statement) { return nil }
     let statement = statement.withoutTrailingSemicolon
     if isValid(statement) { return .command(statement) }
