@@ -36,8 +36,8 @@ connections, each with one request in flight."""
 # The tables in their order, each with the text before it.
 TABLES = {
     ONE_NODE: "Each range request is a linearizable read of one key.",
-    WATCHES: "Throughput and CPU time are measured at full load. The delay is the time from sending a put to receiving its event. "
-             "It is measured at 20 puts per second in the first row, and at 1,000 in the second.",
+    WATCHES: "Throughput and CPU time are measured at full load. The delay is the time from sending a put to receiving its "
+             "event. It is measured at 20 puts per second in the first row, and at 1,000 in the second.",
     THREE_MEMBERS: "All requests go to the leader, and range requests are linearizable. CPU time is the total for all members.",
     RECOVERY: "In the failover test, 8 clients write to the followers. Each retries after an error or a timeout of 200 ms.",
     MEMORY: "",
@@ -48,7 +48,8 @@ TABLES = {
                "etcd's own CPU time often grows slightly more than twelvefold, even with etcdctl, and far more when "
                "[reading history](time-travel.md#limits).",
     FAR: "These tests reach an etcd server through a relay that adds 50 ms to each round trip, without limiting bandwidth. Each "
-         "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` commands.",
+         "unsorted record has only a key and a value. The `--batch` baseline writes the same keys with a script of `put` "
+         "commands.",
     HEALTH: "These tests run against a three-member etcd cluster. CPU time includes the cluster's idle load. The time for "
             "`health` includes its five-second sampling period.",
     INSTRUCTIONS: "These are user-space instruction counts from a single run under valgrind. `Tests/Benchmarks/instructions.py` "

@@ -49,7 +49,9 @@ struct ProxyVariableTests {
     }
     let down = ["--endpoints", "\(unknownHost):\(FreePort.pick())", "put", "a", "1"]
     for (url, arguments, cause) in [
-      ("http://ann:s3cret@\(proxy.address)", put, "\(proxy.address) (set in HTTPS_PROXY) refused the user and password"),
+      (
+        "http://ann:s3cret@\(proxy.address)", put, "\(proxy.address) (set in HTTPS_PROXY) refused the user and password"
+      ),
       (proxy.address, put, "requires a user and password"),
       (right, down, "could not connect to the endpoint (HTTP status 503)"),
       ("http://ann:s3cret@127.0.0.1:\(FreePort.pick())", put, "can't be reached: connection refused"),

@@ -325,7 +325,7 @@ final class EditLoop {
     if keys.contains(.scalar("\u{3}")) { return false }
     if keys.contains(where: { $0 != .scalar("\n") && $0 != .scalar("\r") }) {
       let subject = prompt().isQuestion ? "question" : "line"
-      SystemCalls.write("what was typed before this \(subject) is ignored\r\n", to: output)
+      SystemCalls.write("ignoring input that was typed before this \(subject) appeared\r\n", to: output)
     }
     return true
   }

@@ -94,7 +94,7 @@ struct SpeedRuleTests {
         "c", bytes(from: "a", 5000, sent: sent) + histogram(.fsync, Array(repeating: 0.001, count: 1 + synced)))
       return scene
     }
-    #expect(scene(sent: 5000, synced: 20).findings == ["one-network-link c"])
+    #expect(scene(sent: 5000, synced: 20).findings == ["one-way-link c"])
     #expect(scene(sent: 180, synced: 0).findings == ["hung-disk c"])
     #expect(scene(sent: 5000, synced: 20, heard: 5000).findings == ["member-stalled c"])
     #expect(scene(sent: 5000, synced: 20, heard: 5000).advice.contains("the cause is unknown"))

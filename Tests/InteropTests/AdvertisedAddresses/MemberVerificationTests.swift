@@ -42,7 +42,8 @@ struct MemberVerificationTests {
       stranger.memberID += 1
       try await server.enableAuthentication(rootPassword: "secret")
       let causes = [
-        (nil, "only after a login"), (stranger, "not in the cluster's member list"), (twin, "a different cluster with the same IDs"),
+        (nil, "only after a login"), (stranger, "not in the cluster's member list"),
+        (twin, "a different cluster with the same IDs"),
       ]
       for (identity, cause) in causes {
         recorder.identify(as: identity)
@@ -69,7 +70,8 @@ struct MemberVerificationTests {
     try await RecordingServer.run { recorder in
       let server = try await RealEtcd.start(.etch, .init(arguments: ["--advertise-client-urls", recorder.url]))
       #expect(try await server.etch("defrag", "--cluster").status == 1)
-      #expect(try await server.etch("endpoint", "health", "--cluster").errorText.contains("belongs to a different cluster"))
+      #expect(
+        try await server.etch("endpoint", "health", "--cluster").errorText.contains("belongs to a different cluster"))
       #expect(Set(recorder.calls.map(\.path)) == [RPCs.memberList.path])
     }
   }
@@ -124,7 +126,9 @@ struct MemberVerificationTests {
       let error = await #expect(throws: EtcdError.self) {
         try await etcd.client(for: [server.clientURL, recorder.url]).put(PutRequest("a", "1"))
       }
-      #expect(error?.cause?.contains("the server at this address belongs to a different cluster") == true && recorder.leaks == [])
+      #expect(
+        error?.cause?.contains("the server at this address belongs to a different cluster") == true
+          && recorder.leaks == [])
     }
   }
 }

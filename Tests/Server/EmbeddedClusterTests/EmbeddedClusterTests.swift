@@ -230,7 +230,7 @@ import Testing
         _ = try await cluster.range(RangeRequest("k"), at: endpoint)
         return nil
       } catch {
-        return error.commands.first?.text
+        return error.commands.first?.text ?? error.remedy
       }
     }
     #expect(await refusal(at: others[1]) == "lab resume \(others[1])")

@@ -68,7 +68,7 @@ struct IncompleteFileTests {
   func largeValue() async throws {
     let path = try file("big.env", "/big=" + String(repeating: "x", count: 1_600_000))
     let lines = try await Aftermath("import \(path)").errors.split(separator: "\n")
-    #expect(lines.first?.contains("gives /big 1600000 bytes") == true)
+    #expect(lines.first?.contains("the value of /big in \(path) is 1600000 bytes") == true)
     #expect(lines.contains { $0.hasPrefix("Error: ") && $0.hasSuffix("/big has 1600000 bytes") })
   }
 

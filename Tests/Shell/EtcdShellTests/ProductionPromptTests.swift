@@ -26,7 +26,7 @@ struct ProductionPromptTests {
       ("use dev", "no longer read-only"), ("put /x 1", "OK"),
       ("use again", "read-only because this cluster appears to match context prod"), ("put /x 1", refused),
       ("use dev\rconnect \(other)\rput /x 1", refused), ("txn get /y", "SUCCESS"),
-      ("use dev\rmake-mirror \(other) -y", "read-only"), ("set readonly on", "remedy: :set readonly on"),
+      ("use dev\rmake-mirror \(other) -y", "read-only"), ("set readonly on", "run: :set readonly on"),
       (":set readonly on\ruse prod\ruse dev\rput /x 2", refused),
     ] {
       terminal.type(line + "\r")

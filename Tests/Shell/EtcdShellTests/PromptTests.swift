@@ -160,7 +160,7 @@ struct PromptTests {
     try home.write("echo 'mo''re'\n", to: "more")
     let terminal = try Self.start(home: home)
     try terminal.wait(for: ".etchrc:1:9: unknown command \"nonsense\"")
-    try terminal.wait(for: ".etchrc:3:1: not run")
+    try terminal.wait(for: ".etchrc:3:1: this line was skipped")
     try terminal.wait(for: ".etchrc:4:13: bad value")
     try terminal.wait(for: "more\r\n")
     terminal.type("put /a 8080\rfetch /a\r")

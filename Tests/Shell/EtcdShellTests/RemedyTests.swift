@@ -18,12 +18,12 @@ struct RemedyTests {
     var count = 0
     for path in try FileManager.default.subpathsOfDirectory(atPath: sources.path) where path.hasSuffix(".swift") {
       let source = try String(contentsOf: sources.appending(path: path), encoding: .utf8)
-      let text = source.replacingOccurrences(of: "/// .*", with: "", options: .regularExpression) as NSString
+      let text = source.replacingOccurrences(of: "//+ .*", with: "", options: .regularExpression) as NSString
       for match in line.matches(in: text as String, range: NSRange(location: 0, length: text.length)) {
         let words = text.substring(with: match.range(at: 1)).split(separator: " ").map(String.init)
         guard let command = Self.table[words.prefix(2).joined(separator: " ")] ?? Self.table[words[0]],
-          // "put --flag before …" is a sentence.
-          command.syntax == .usual, !words.contains("before")
+          // "put --flag before …" and "use --flag …" are sentences.
+          command.syntax == .usual, !words.contains("before"), words[0] != "use"
         else { continue }
         count += 1
         let known = (command.flags + GlobalFlags.all).flatMap { ["--\($0.name)", "-\($0.shorthand ?? "-")"] }
@@ -49,7 +49,9 @@ struct RemedyTests {
     }
     try await run("put '/a b/c' 1\nput -- -x/c 1")
     var text = ""
-    do { try await run(line.replacing("%", with: key)) } catch { text = captured.session.describe(ShellError(any: error)) }
+    do { try await run(line.replacing("%", with: key)) } catch {
+      text = captured.session.describe(ShellError(any: error))
+    }
     let offers = (captured.sink.errors + text).matches(of: /\n  run: (.*)/).map(\.output.1)
     #expect(!offers.isEmpty || !key.contains("*"))
     for offer in offers { try await run(String(offer)) }

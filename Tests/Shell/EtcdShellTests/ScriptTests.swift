@@ -121,7 +121,7 @@ struct ScriptTests {
     let (status, _, errors) = try await Self.run("source \(inner)\nput a 1")
     #expect(status == 128)
     #expect(errors.hasPrefix("\(inner):2:15: "))
-    #expect(errors.split(separator: "\n").count == 2)
+    #expect(errors.split(separator: "\n").count { !$0.hasPrefix("  ") } == 1)
 
     try "put a 1\nexit 9\n".data.write(to: URL(filePath: inner))
     let (last, output, _) = try await Self.run("source \(inner)\nput b 1")

@@ -95,7 +95,7 @@ import Testing
       try state.range(request)
     } throws: {
       let error = $0 as! EtcdError
-      return error.message == EtcdError.futureRevision.message && error.cause!.contains("revision 8")
+      return error.message == EtcdError.futureRevision.message && error.cause!.contains("current revision is 8")
     }
   }
 }

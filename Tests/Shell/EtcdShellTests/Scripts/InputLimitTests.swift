@@ -23,7 +23,7 @@ struct InputLimitTests {
   func nesting() async throws {
     let line = String(repeating: "time ", count: 5000) + "echo a\n"
     let output = try await Program.run(Program.etch, [], input: Array(line.utf8))
-    #expect(output.status == 128 && output.errorText.contains("more than 64 commands"), "\(output)")
+    #expect(output.status == 128 && output.errorText.contains("more than 64 levels deep"), "\(output)")
   }
 
   @Test("A variable holds exactly 64 MiB", arguments: [0, 1])
