@@ -25,6 +25,12 @@ struct FamiliarPromptTests {
     try terminal.enter("cat /b", expecting: "third\r\n")
   }
 
+  @Test func cdNoticesAMissingSlash() throws {
+    let terminal = try prompt()
+    try terminal.enter("put /app/port 1", expecting: "OK")
+    try terminal.enter("cd app", expecting: "run: cd /app/")
+  }
+
   @Test func pastedLinesRunOnlyOnTheirOwnCluster() throws {
     let own = "127.0.0.1:\(FreePort.pick())"
     let other = "127.0.0.1:\(FreePort.pick())"

@@ -23,6 +23,13 @@ extension Command {
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       invocation.console.writeErrorLine("there are no keys in \(Quoting.quoted(directory)) yet")
+      let absolute = Data([DirectoryPath.separator]) + directory
+      if session.conventions.givesAdvice, directory.first != DirectoryPath.separator, !directory.isEmpty,
+        (try? await invocation.listedEtcd.isDirectoryEmpty(absolute, at: invocation.viewpoint.revision)) == false
+      {
+        invocation.console.writeErrorLine("did you mean \(Quoting.quoted(absolute))?")
+        invocation.console.writeErrorLine("  " + session.formatted("cd \(absolute)"))
+      }
     }
     session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable(asPrefix: false))
   }
