@@ -7,7 +7,9 @@ struct UsagePage {
 
   private static let shells = CompletionScript.allCases.map(\.rawValue).joined(separator: ", ")
 
-  static let synopsis: [HelpLayout.Row] = [
+  static let synopsis = waysToRun + generatedFiles
+
+  private static let waysToRun: [HelpLayout.Row] = [
     ("etch", "open a prompt on a new in-memory node, or on the cluster in ETCDCTL_ENDPOINTS if that is set"),
     ("etch --endpoints A,B,C", "open a prompt on a running cluster"),
     ("etch [--ssh HOST] --local", "open a prompt on this machine's etcd, or HOST's"),
@@ -19,6 +21,9 @@ struct UsagePage {
     ("etch -c 'LINE' -c 'LINE'", "run the specified lines as a script"),
     ("etch [-f FILE] -- PROGRAM", "run a program against a new embedded node"),
     ("etch serve [flags]", "run an etcd server (see `etch serve --help`)"),
+  ]
+
+  private static let generatedFiles: [HelpLayout.Row] = [
     ("etch completion SHELL", "print completions for \(shells)"),
     ("etch manual", "print the man page (pipe it to `man -l -`)"),
   ]
@@ -31,7 +36,7 @@ struct UsagePage {
   /// All flags and commands.
   var text: String {
     let commands = HelpPage(table: table, layout: layout).overview()
-    return [head, layout.lists(of: GlobalFlags.groups), layout.paragraph(Self.variables), commands]
+    return [head(Self.synopsis), layout.lists(of: GlobalFlags.groups), layout.paragraph(Self.variables), commands]
       .joined(separator: "\n")
   }
 
@@ -43,12 +48,12 @@ struct UsagePage {
       ("etch help getting-started", "read the tutorial"),
     ])
     return """
-      \(head)
+      \(head(Self.waysToRun))
       TLS and authentication: --cacert FILE --cert FILE --key FILE --user NAME
       \(layout.paragraph(Self.variables))
       \(more)
       """
   }
 
-  private var head: String { "etch - the shell for etcd\n\n" + layout.list(Self.synopsis) }
+  private func head(_ rows: [HelpLayout.Row]) -> String { "etch - the shell for etcd\n\n" + layout.list(rows) }
 }
