@@ -2,7 +2,7 @@
 
 Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   param($current, $line, $cursor)
-  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
+  $withValue = '--file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --max-delete --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
   $first = $second = $previous = ''
   foreach ($element in $line.CommandElements | Select-Object -Skip 1) {
     if ($element.Extent.EndOffset -ge $cursor) { break }
@@ -29,9 +29,9 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       '--log-format' { 'json console' }
     }
   } elseif ($current.StartsWith('-')) {
-    '--write-out --hex --command-timeout --help --endpoints --context --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
+    '--write-out --hex --command-timeout --help --endpoints --context --local --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug'
     switch -CaseSensitive ($first, "$first $second") {
-      '' { '--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --echo --check --dry-run --run-let --atomic --batch' }
+      '' { '--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --version --nodes --listen --variable --strict --stay --echo --check --dry-run --run-let --atomic --batch' }
       'serve' { '--config-file --version --name --data-dir --wal-dir --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-txn-ops --max-request-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --socket-reuse-port --raft-read-timeout --raft-write-timeout --initial-advertise-peer-urls --initial-cluster --initial-cluster-state --initial-cluster-token --advertise-client-urls --strict-reconfig-check --max-learners --pre-vote --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-cert-auth --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --skip-client-san-verification --trusted-ca-file --auto-tls --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-client-cert-auth --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-auto-tls --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --enable-grpc-gateway --logger --log-outputs --log-level --log-format --enable-log-rotation --log-rotation-config-json --feature-gates --experimental-initial-corrupt-check --experimental-corrupt-check-time --experimental-compact-hash-check-enabled --experimental-compact-hash-check-time --experimental-enable-lease-checkpoint --experimental-peer-skip-client-san-verification --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --force-new-cluster --debug --log-output' }
       'get' { '--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --rev' }
       'put' { '--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run --yes' }
@@ -41,8 +41,8 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'edit' { '--dry-run --yes' }
       'cp' { '--prefix --if-rev --dry-run --yes --recursive --rev' }
       'mv' { '--prefix --if-rev --dry-run --yes --recursive' }
-      'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --yes --prefix --recursive --rev' }
-      'import' { '--dry-run --yes --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage' }
+      'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --rev' }
+      'import' { '--dry-run --yes --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage' }
       'browse' { '--rev' }
       'ls' { '--recursive --long --prefix --rev' }
       'tree' { '--depth --prefix --recursive --rev' }
@@ -51,16 +51,17 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'grep' { '--ignore-case --keys-only --prefix --recursive --rev' }
       'du' { '--count-only --sort --prefix --recursive --rev' }
       'log' { '--prefix --limit --full --recursive --rev' }
-      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive' }
+      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive' }
       'revert' { '--prefix --dry-run --yes --rev --recursive' }
       'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive' }
       'await' { '--prefix --count --timeout --full --recursive --rev' }
+      'monitor' { '--clients --prefix --recursive' }
       'lease revoke' { '--dry-run --yes' }
       'lease timetolive' { '--keys' }
       'lease list' { '--long' }
       'lease of' { '--rev' }
       'lease keep-alive' { '--once' }
-      'lock' { '--ttl' }
+      'lock' { '--ttl --timeout' }
       'elect' { '--listen --ttl' }
       'member list' { '--consistency' }
       'member add' { '--peer-urls --learner --wait --dry-run --yes --wait-timeout' }
@@ -113,7 +114,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
     }
   } elseif (-not $second) {
     switch -CaseSensitive ($first) {
-      '' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual' }
+      '' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual' }
       'lease' { 'grant revoke timetolive list of keep-alive' }
       'member' { 'list add remove update promote replace restart' }
       'endpoint' { 'health status hashkv' }
@@ -127,7 +128,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'check' { 'perf datascale v2store' }
       'bench' { 'put get watch txn' }
       'completion' { 'bash zsh fish powershell' }
-      'help' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks' }
+      'help' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes connecting developing contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks' }
     }
   }
   "$found".Split(' ') | Where-Object { $_ -and $_.StartsWith($current) } | Select-Object -Unique

@@ -32,7 +32,7 @@ import Testing
     }
   }
 
-  @Test("With several endpoints, a session saves the leader's snapshot, and a one-shot command fails", .needsEtcd35)
+  @Test("With several endpoints, a session and a single command both choose a member", .needsEtcd35)
   func severalNodes() async throws {
     let members = try await RealEtcd.startCluster(of: 3)
     let folder = TemporaryFolder()
@@ -41,9 +41,8 @@ import Testing
     #expect(session.status == 0, "\(session)")
     #expect(try await etch("--from-snapshot", folder.file("one"), "-c", "get a").text == "a\n1\n")
     let oneShot = try await etch(nodes + ["snapshot", "save", folder.file("two")])
-    // The remedy names the member that is furthest ahead, which can be any of them.
-    let remedies = members.map { " --endpoints \($0.clientURL) snapshot save \(folder.file("two"))\n" }
-    #expect(remedies.contains(where: oneShot.errorText.hasSuffix), "\(oneShot)")
+    #expect(oneShot.status == 0, "\(oneShot)")
+    #expect(try await etch("--from-snapshot", folder.file("two"), "-c", "get a").text == "a\n1\n")
   }
 
   @Test("A changed or truncated snapshot is refused", .needsEtcd35)
@@ -68,10 +67,9 @@ import Testing
   func unwritable() async throws {
     let folder = TemporaryFolder()
     let etcd = try await RealEtcd.start(.v35)
-    // A folder with this name prevents the final rename.
     try FileManager.default.createDirectory(atPath: folder.file("taken/inside"), withIntermediateDirectories: true)
     let output = try await etcd.etch("snapshot", "save", folder.file("taken"))
-    #expect(output.status == 5 && output.errorText.contains("cannot rename"), "\(output)")
+    #expect(output.status == 5 && output.errorText.contains("Is a directory"), "\(output)")
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path) == ["taken"])
   }
 }

@@ -104,6 +104,6 @@ struct LocalFlagTests {
     _ = try await machine.etch(["--endpoints", server.clientURL, "-c", "user add root:hunter2", "-c", "auth enable"])
     let file = try machine.write("ETCDCTL_ENDPOINTS=\(server.clientURL)\nETCDCTL_USER=root:hunter2", to: "/my.env")
     let output = try await machine.etch(["--local=\(file)", "member", "restart", "-y", "--", "false"])
-    #expect(output.errorText.contains("etch --local=\(file) --user root member restart"), "\(output)")
+    #expect(output.errorText.contains("etch '--local=\(file)' --user root member restart"), "\(output)")
   }
 }

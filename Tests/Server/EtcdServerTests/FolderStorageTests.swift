@@ -156,10 +156,12 @@ import Testing
     }
     let error = try #require(failure)
     #expect(error.code == .resourceExhausted)
-    #expect(error.cause?.hasSuffix(": No space left on device") == true)
+    #expect(error.cause?.hasSuffix(": No space left on device; this write may still take effect") == true)
     #expect(error.remedy?.contains("free some space") == true)
     #expect(try await Self.all(on: node)["a"] == "1")
-    await #expect(throws: error) { try await Self.put("c", "1", on: node) }
+    let refusal = await #expect(throws: EtcdError.self) { try await Self.put("c", "1", on: node) }
+    #expect(refusal?.message == error.message)
+    #expect(refusal?.cause?.hasSuffix(": No space left on device") == true)
     await node.close()
     disk.capacity = .max
     node = try Self.boot(on: disk)

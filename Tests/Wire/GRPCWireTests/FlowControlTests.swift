@@ -6,7 +6,9 @@ import Testing
 struct FlowControlTests {
   @Test(
     "The first round trip carries as much as a call expects, from 1 to 16 MiB",
-    arguments: [(ResponseSize.usual, 1), (.large, 8), (.atMost(100), 1), (.atMost(6 << 20), 3), (.atMost(1 << 30), 16)])
+    arguments: [
+      (ResponseSize.usual, 1), (.large, 8), (.atMost(64 << 10), 1), (.atMost(6 << 20), 3), (.atMost(1 << 30), 16),
+    ])
   func initialWindow(size: ResponseSize, mebibytes: Int) {
     var link = SimulatedLink()
     let id = link.open(expecting: size)

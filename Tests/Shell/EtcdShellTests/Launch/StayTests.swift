@@ -22,7 +22,7 @@ struct StayTests {
   @Test("A seed that fails opens no prompt") func failedSeed() throws {
     let terminal = try PseudoTerminal.run(
       Program.etch, arguments: ["-c", "get /nothing", "--stay"], environment: ["HOME": home.path])
-    #expect(try terminal.waitForExit() == 4)
+    #expect(try terminal.waitForExit() >> 8 == 4)
   }
 
   @Test("In the background, the node serves and the prompt waits for fg", arguments: ["xterm", "dumb"], [true, false])

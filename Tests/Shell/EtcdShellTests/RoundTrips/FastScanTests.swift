@@ -113,7 +113,8 @@ struct FastScanTests {
     var scan = Self.scan(on: etcd, keysInPage: 500)
     scan.limits.bytesPerSecond = .max
     #expect(try await Self.rest(of: &scan).map(\.key) == pairs.map(\.key))
-    #expect(etcd.counts.ranges < 10)
+    // If the pages stayed small, the first 500 keys alone would take 16 requests.
+    #expect(etcd.counts.ranges < 16)
   }
 
   @Test("returns no more bytes at a time than its caller takes, but at least a key")
