@@ -104,7 +104,7 @@ struct MemberVerificationTests {
       try prompt.wait(for: "> ")
       prompt.type("connect \(recorder.url)\r")
       try await eventually {
-        prompt.output.contains("doesn't use TLS") && !recorder.calls.isEmpty || !recorder.leaks.isEmpty
+        prompt.output.contains("does not use TLS") && !recorder.calls.isEmpty || !recorder.leaks.isEmpty
       }
       #expect(recorder.leaks == [])
 

@@ -145,7 +145,7 @@ def nospace_with_a_learner():
     until(learner.status)
     fill()
     lower_quota()
-    finding = expect("status", "nospace-alarm", text="learner m2")
+    finding = expect("status", "nospace-alarm", text="learner, so m2")
     refused = cluster.etch("fix", "nospace")
     assert refused.returncode == 1 and "member promote m2" in refused.stderr, refused
     cluster.run("get", "/history", "--rev", 2)

@@ -151,7 +151,7 @@ import Testing
     try log.append([entry(1, size: 20_000)], nextIndex: 1)
     disk.capacity = 20_000
     let error = try #require(throws: LogError.self) { try log.append([entry(2)], nextIndex: 2) }
-    #expect("\(error)".hasSuffix("0000000000000001-0000000000000002.wal: No space left on device"))
+    #expect("\(error)".hasSuffix("/d/wal/1.tmp: No space left on device"))
     disk.killProcess()
     disk.capacity = .max
     let (reopened, entries) = try open()
