@@ -13,7 +13,9 @@ struct ChildProgramTests {
     try story.expect(story.input + output.text.lines().filter { !$0.isEmpty })
   }
 
-  @Test("The program of --settle inherits a context's certificates and user, but only for the same endpoints")
+  @Test(
+    "The program of --settle inherits a context's certificates and user, but only for the same endpoints", .needsOpenSSL
+  )
   func settleWithContext() async throws {
     let certificates = TestCertificates.shared
     let server = try await RealEtcd.start(

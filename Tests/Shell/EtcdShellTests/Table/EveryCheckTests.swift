@@ -53,8 +53,9 @@ struct EveryCheckTests {
         let run = try await start(line, flag: flag, on: node)
         let isRefused =
           run.status != 0 && run.requests.isEmpty && Self.message(in: run.errors) != Self.message(in: lack)
-        // Nor is the lack of input.
-        guard isRefused && !run.errors.contains("EOF") || run.status == 0 else { continue }
+        // Nor is the lack of input, or of clients to monitor.
+        let lacksInput = run.errors.contains("EOF") || run.errors.contains("nothing to monitor")
+        guard isRefused && !lacksInput || run.status == 0 else { continue }
         let file = try files.folder.write(files.placed(line) + "\n", to: "\(cases.count).etch")
         cases.append((line, file, run, isRefused, command.name == ":set"))
       }
