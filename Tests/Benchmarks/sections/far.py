@@ -78,7 +78,7 @@ def rows(section: Section) -> Iterator[list[Row]]:
     yield [Row(FAR, f"Tab and the arrow keys in the menu, among {keys:,} keys", MENU,
                lambda: menu(programs.client("etch", link())))]
     # A search that reaches the end of a small directory only rings the bell.
-    no_match = f"search stopped after {INEXACT_KEY_LIMIT} keys" if keys > INEXACT_KEY_LIMIT else "\a"
+    no_match = f"stopped after {INEXACT_KEY_LIMIT} keys" if keys > INEXACT_KEY_LIMIT else "\a"
     yield [Row(FAR, f"Tab with inexact text, among {keys:,} keys", INEXACT,
                lambda: inexact_tab(programs.client("etch", link()), {"/L/000/000": "0009", f"{PREFIX}000/x": no_match}))]
 
