@@ -12,28 +12,32 @@ package struct Diagnosis: Sendable {
     Rules.snapshots, Rules.closedLinks, Rules.missedHeartbeats, Rules.lag, Rules.corruption, Rules.differingData,
     Rules.fullDatabase, Rules.quotaUsage, Rules.fragmentation, Rules.descriptors, Rules.certificateValidity,
     Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.incompleteChains, Rules.differingCAs, Rules.peerPorts,
-    Rules.storageFailures,
+    Rules.storageFailures, Rules.peerSchemes,
   ]
   /// Rules that run only after the cluster has been sampled for a while, as `health` does.
   private static let samplingRules: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [
-    Rules.hungDisks, Rules.slowDisks, Rules.pauses, Rules.restarts, Rules.oneWayLinks, Rules.elections, Rules.requests,
+    Rules.hungDisks, Rules.slowDisks, Rules.pauses, Rules.restarts, Rules.oneWayLinks, Rules.elections,
+    Rules.slowRequests,
     Rules.largeReads, Rules.logins, Rules.watchers, Rules.slowWatchers, Rules.leases, Rules.hotKey, Rules.history,
-    Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases,
+    Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases, Rules.failedRequests,
+    Rules.clientURLs, Rules.peerURLs, Rules.disconnections, Rules.recentRestarts, Rules.stuckLearners,
+    Rules.differingState, Rules.heavyLoad, Rules.memory,
   ]
   /// Rules about what clients experience. Each receives the findings so far, which may explain the symptom.
   private static let symptomRules: [@Sendable (Observation, [Finding]) -> [Finding]] = [
-    Rules.quorum, Rules.slowLinks, Rules.stalls, Rules.slowResponses,
+    Rules.quorum, Rules.slowLinks, Rules.stalls, Rules.slowResponses, Rules.longWaits,
   ]
   /// The effects of each cause. If a member has the cause, its effects on that member are not reported.
   private static let effects: [Finding.Code: Set<Finding.Code>] = {
     let unavailable: Set<Finding.Code> = [
       .memberDown, .memberUnknown, .memberStalled, .memberBehind, .memberPauses, .oneWayLink, .slowLink,
-      .failingRequests,
+      .failingRequests, .advertisedURL, .disconnections,
     ]
     return [
-      .certificateExpired: [.noAnswer],
-      .certificateUnfit: [.noAnswer, .memberDown, .memberCutOff, .linkDown],
-      .peerPortClosed: [.linkDown],
+      .certificateExpired: [.noAnswer, .advertisedURL],
+      .certificateUnfit: [.noAnswer, .memberDown, .memberCutOff, .linkDown, .advertisedURL, .disconnections],
+      .peerPortClosed: [.linkDown, .advertisedURL, .disconnections],
+      .linkDown: [.disconnections],
       .otherAuthority: unavailable.union([.memberCutOff, .linkDown]),
       .storageFailed: unavailable.union([.noAnswer, .memberError, .memberCutOff, .hungDisk]),
       .hungDisk: unavailable.union([.noAnswer]),
@@ -41,10 +45,10 @@ package struct Diagnosis: Sendable {
       .receivingSnapshot: unavailable.union([.memberUnstarted, .memberCutOff, .hungDisk]),
       .snapshotsFail: unavailable.union([.memberUnstarted, .memberCutOff]),
       .slowDisk: unavailable,
-      .memberPauses: [.memberStalled, .slowLink],
+      .memberPauses: [.memberStalled, .slowLink, .advertisedURL],
       .memberRestarted: [.memberPauses, .slowLink],
       .oneWayLink: [.memberStalled, .memberBehind, .slowLink, .failingRequests],
-      .memberStalled: [.failingRequests],
+      .memberStalled: [.failingRequests, .advertisedURL],
     ]
   }()
 

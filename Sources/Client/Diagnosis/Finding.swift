@@ -38,8 +38,12 @@ package struct Finding: Sendable, Equatable {
     case memberError = "member-error"
     case memberBehind = "member-behind"
     case memberUnknown = "member-unknown"
+    case stateDiffers = "state-differs"
+    case advertisedURL = "advertised-url"
+    case disconnections
     case elections
     case slowAnswers = "slow-answers"
+    case longWaits = "long-waits"
     case largeReads = "large-reads"
     case frequentLogins = "frequent-logins"
     case slowWatchers = "slow-watchers"
@@ -56,6 +60,8 @@ package struct Finding: Sendable, Equatable {
     case evenVoters = "even-voters"
     case faultyRelease = "faulty-release"
     case mixedVersions = "mixed-versions"
+    case heavyLoad = "heavy-load"
+    case highMemory = "high-memory"
     case hotKey = "hot-key"
     case staleEndpoint = "stale-endpoint"
   }

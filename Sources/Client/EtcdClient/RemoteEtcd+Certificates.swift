@@ -1,4 +1,5 @@
 import GRPCWire
+import NIOCore
 import TransportSecurity
 
 extension RemoteEtcd {
@@ -17,6 +18,8 @@ extension RemoteEtcd {
     case refused
     /// The server has ended the handshake before it showed a certificate.
     case failsHandshake
+    /// The URL says http and the server uses TLS, or the reverse.
+    case wrongScheme(serverUsesTLS: Bool)
     case silent
   }
 
@@ -24,6 +27,16 @@ extension RemoteEtcd {
   package func state(ofPort url: String, within limit: Duration) async -> PortState {
     let usesTLS = usesTLS(at: url)
     let timeout = min(limit, dialer.timeout)
+    let deadline = ContinuousClock.now + timeout
+    let result = await state(ofPort: url, usesTLS: usesTLS, timeout: timeout)
+    // A server that expects the other scheme closes the connection at once, which leaves time to try that scheme.
+    guard case .silent = result, .now < deadline,
+      case .open = await state(ofPort: url, usesTLS: !usesTLS, timeout: deadline - .now)
+    else { return result }
+    return .wrongScheme(serverUsesTLS: !usesTLS)
+  }
+
+  private func state(ofPort url: String, usesTLS: Bool, timeout: Duration) async -> PortState {
     guard let target = try? dialer.tls.probe(of: Endpoint(url), usingTLS: usesTLS) else { return .silent }
     do throws(GRPCConnectionError) {
       try await GRPCConnection.connect(to: target, on: dialer.loop, timeout: timeout).close(graceful: false)
@@ -31,7 +44,7 @@ extension RemoteEtcd {
     } catch {
       switch error {
       case .refused: return .refused
-      case .notHTTP2: return .open(nil)
+      case .notHTTP2(let bytes) where bytes.readableBytesView.starts(with: "HTTP/".utf8): return .open(nil)
       case .tlsFailed(let result as TLSSetup.ProbeResult, _):
         return .open(CertificateChain(result.certificates, known: authorities))
       case .tlsFailed(let cause, nil) where "\(cause)".contains("ALERT"): return .failsHandshake

@@ -29,6 +29,8 @@ extension Examiner {
     var schedulingDelays: [Duration] = []
     var statuses: [StatusResponse] = []
     var slowestResponse: Duration?
+    var abandonedReads = 0
+    var errors: [EtcdError] = []
 
     /// When to send a tick's request, as a fraction of the tick. Multiples of the golden ratio are spread evenly, so
     /// the requests can't synchronize with periodic activity in the member.
@@ -64,12 +66,16 @@ extension Examiner {
         window.responsiveEndpoints.insert(worker.endpoint)
         window.slowestResponse = max(window.slowestResponse, latency)
       }
+      var latencies = window.latencies[worker.endpoint, default: RequestLatencies()]
       switch worker.kind {
-      case .network: window.latencies[worker.endpoint, default: RequestLatencies()].network.add(worker.latencies)
-      case .read: window.latencies[worker.endpoint, default: RequestLatencies()].read.add(worker.latencies)
-      case .write: window.latencies[worker.endpoint, default: RequestLatencies()].write.add(worker.latencies)
-      case .status: break
+      case .network: latencies.network.add(worker.latencies)
+      case .read: latencies.read.add(worker.latencies)
+      case .write: latencies.write.add(worker.latencies)
+      case .status: continue
       }
+      latencies.abandonedReads += worker.abandonedReads
+      latencies.errors += worker.errors
+      window.latencies[worker.endpoint] = latencies
     }
     window.recordLeaders(from: finished.flatMap(\.statuses).filter { $0.header.clusterID == observation.clusterID })
   }
@@ -109,6 +115,8 @@ extension Examiner {
         let wasAbandoned = error.code == .deadlineExceeded || Task.isCancelled
         let waited = ContinuousClock.now - sentAt
         if wasAbandoned, waited > max(.seconds(1), slowest) { worker.latencies.append(waited) }
+        if wasAbandoned, worker.kind == .read { worker.abandonedReads += 1 }
+        if !wasAbandoned, !error.isRefusedAccess { worker.errors.append(error) }
       }
     }
     return worker

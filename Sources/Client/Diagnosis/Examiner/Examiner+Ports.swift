@@ -16,9 +16,38 @@ extension Examiner {
       ports.append(MemberPort(url: probe.endpoint, use: .server, member: probe.name))
     }
     for member in observation.members where probes.contains(where: { $0.member?.id == member.id }) {
-      guard let url = member.peerUrls.first, remote.usesTLS(at: url) || observation.members.count > 1 else { continue }
+      guard let url = mainPeerURL(of: member, in: observation) else { continue }
       ports.append(MemberPort(url: url, use: .peer, member: member.title))
     }
+    return await check(ports, within: timeout)
+  }
+
+  /// Nil for a single member without TLS, whose peer port has neither peers nor a certificate.
+  private func mainPeerURL(of member: Member, in observation: Observation) -> String? {
+    guard let url = member.peerUrls.first else { return nil }
+    return remote?.usesTLS(at: url) == true || observation.members.count > 1 ? url : nil
+  }
+
+  /// Opens a connection to each advertised URL that no other check uses.
+  func checkOtherPorts(of observation: Observation, within timeout: Duration) async -> [MemberPort] {
+    let ports = observation.reached.flatMap { probe -> [MemberPort] in
+      guard let member = probe.member, !member.isProxy else { return [] }
+      let clientURLs = member.clientUrls.filter { $0 != probe.endpoint }
+      var peerURLs = member.peerUrls.filter { $0 != mainPeerURL(of: member, in: observation) }
+      // A node that is embedded in another etch process lists a peer URL, but has no peer port.
+      if probe.isEtch, observation.members.count == 1 { peerURLs = [] }
+      let ports =
+        clientURLs.map { MemberPort(url: $0, use: .server, member: member.title) }
+        + peerURLs.map { MemberPort(url: $0, use: .peer, member: member.title) }
+      // Socket files, and the loopback addresses of another machine, can't be checked from here.
+      let isOnThisMachine = member.hasOnlyLocalPeerURLs && ClusterIdentity.isLocal(probe.endpoint)
+      return ports.filter { $0.url.hasPrefix("http") && (isOnThisMachine || !ClusterIdentity.isLocal($0.url)) }
+    }
+    return await check(ports, within: timeout)
+  }
+
+  private func check(_ ports: [MemberPort], within timeout: Duration) async -> [MemberPort] {
+    guard let remote else { return [] }
     return await askAll(ports) { port in
       var port = port
       port.state = await remote.state(ofPort: port.url, within: timeout)
@@ -63,7 +92,7 @@ extension Examiner {
     observation.ports.filter { remote?.usesTLS(at: $0.url) == true }.compactMap { port in
       switch port.state {
       case .open, .failsHandshake: nil
-      case .refused, .silent:
+      case .refused, .silent, .wrongScheme:
         Omission(.certificates, of: port.member, "could not open a TLS connection to the \(port.use) port")
       }
     }

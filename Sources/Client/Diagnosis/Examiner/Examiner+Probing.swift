@@ -82,7 +82,7 @@ extension Examiner {
       let transaction = await withTimeLimit { () async throws(EtcdError) in
         try await etcd.call(RPCs.txn, TxnRequest(), at: endpoint)
       }
-      return .success(Probe.Read(latency: latency, revision: transaction.value?.header.revision))
+      return .success(Probe.Read(latency: latency, revision: transaction.value?.header.revision, wasDenied: true))
     }
   }
 

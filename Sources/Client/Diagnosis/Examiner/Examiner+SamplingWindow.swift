@@ -47,6 +47,7 @@ extension Examiner {
     }
     var window = SamplingWindow(startingWith: first, duration: duration)
     async let ports = checkPorts(of: first, within: timeout)
+    async let otherPorts = checkOtherPorts(of: first, within: min(timeout, duration))
     // Leave time for sampling even if the first observation was slow.
     let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
     let end = max(start + duration * Self.windowStretch, earliestEnd)
@@ -74,6 +75,7 @@ extension Examiner {
       window.recordLeaders(from: observation.reached.compactMap(\.status))
     }
     add(await retryingRefused(await ports, within: Self.portRetryTimeout), to: &observation)
+    if !window.isBrief { window.otherPorts = await otherPorts }
     window.omissions = uncheckedPorts(of: observation)
     observation = await cancelling(at: deadline + Self.dataCheckOvertime) { [observation, window] in
       await withDataChecks(observation, window)

@@ -8,6 +8,8 @@ extension Member {
   /// etcd's gRPC proxy lists itself, without an ID, instead of the real members.
   var isProxy: Bool { id == 0 }
 
+  var hasOnlyLocalPeerURLs: Bool { peerUrls.allSatisfy(ClusterIdentity.isLocal) }
+
   /// An embedded cluster's endpoints are its members' names.
   package func hasAddress(_ endpoint: String) -> Bool {
     let address = ClusterIdentity.address(endpoint)

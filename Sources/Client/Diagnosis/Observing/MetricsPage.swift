@@ -100,9 +100,11 @@ package struct MetricsPage: Sendable {
     return sum(metric) { $0["To"] == id || $0["From"] == id || $0["Remote"] == id }
   }
 
+  func samples(of metric: Metric) -> [Labels: Double] { series[metric.rawValue, default: [:]] }
+
   /// The number of completed requests by gRPC method, such as `Range`.
   package var requests: [String: Double] {
-    series[Metric.requests.rawValue, default: [:]].reduce(into: [:]) { counts, sample in
+    samples(of: .requests).reduce(into: [:]) { counts, sample in
       if let method = sample.key["grpc_method"], sample.value > 0 { counts[method, default: 0] += sample.value }
     }
   }

@@ -91,7 +91,10 @@ extension Observation {
     var peersOnly = self
     peersOnly.ports.removeAll { $0.use != .peer }
     peersOnly.certificates.removeAll { $0.use != .peer }
-    let rules = [Rules.certificateValidity, Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.peerPorts]
+    let rules = [
+      Rules.certificateValidity, Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.peerPorts,
+      Rules.peerSchemes,
+    ]
     return rules.flatMap { $0(peersOnly) }.filter { finding in
       finding.severity >= .degraded && workingVoters.contains { $0.title == finding.member }
     }

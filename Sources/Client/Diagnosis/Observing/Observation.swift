@@ -80,6 +80,9 @@ package struct Observation: Sendable {
     return max(applied, newestIndex) - applied
   }
 
+  /// The seconds since the member's process started.
+  func uptime(of probe: Probe) -> Double? { probe.startTime.map { max(0, time.timeIntervalSince1970 - $0) } }
+
   package func isRaised(_ alarm: AlarmType) -> Bool {
     guard let alarms else { return false }
     return alarms.contains { $0.alarm == alarm }

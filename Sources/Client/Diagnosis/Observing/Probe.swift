@@ -8,6 +8,8 @@ package struct Probe: Sendable {
     var latency: Duration
     /// Nil if etcd didn't reveal it.
     var revision: Int64?
+    /// True if the member contacted the leader, and then denied this user access to the key.
+    var wasDenied = false
   }
 
   package var endpoint: String

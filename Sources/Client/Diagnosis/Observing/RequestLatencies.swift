@@ -1,3 +1,5 @@
+import EtcdAPI
+
 /// The latencies of the requests to one member during a sampling window.
 package struct RequestLatencies: Sendable {
   /// The latencies of one kind of request, in seconds.
@@ -18,6 +20,9 @@ package struct RequestLatencies: Sendable {
 
     var count: Int { sorted.count }
     var minimum: Double? { sorted.first }
+    var maximum: Double? { sorted.last }
+
+    func count(above seconds: Double) -> Int { sorted.count { $0 > seconds } }
 
     /// The median, or the minimum if there are only a few samples.
     package var typical: Double? { count >= Self.countForMedian ? sorted[count / 2] : minimum }
@@ -42,6 +47,10 @@ package struct RequestLatencies: Sendable {
   package var read = Samples()
   /// Requests that go through the Raft log.
   package var write = Samples()
+  /// The number of reads for which this client stopped waiting.
+  var abandonedReads = 0
+  /// The errors of all requests, except for timeouts and denied access.
+  var errors: [EtcdError] = []
 
   /// The round trip between this client and the member; 0 if it wasn't measured.
   var clientRoundTrip: Double { network.minimum ?? 0 }
@@ -53,6 +62,14 @@ package struct RequestLatencies: Sendable {
 extension Observation {
   /// Nil if the member's latencies weren't sampled.
   package func latencies(at probe: Probe) -> RequestLatencies? { window?.latencies[probe.endpoint] }
+
+  /// The seconds that the slowest read or write took; nil if the member's latencies weren't sampled.
+  package func longestWait(at probe: Probe) -> Double? {
+    guard let latencies = latencies(at: probe) else { return nil }
+    // The first observation waits for a stall that is already in progress, so the sampling doesn't see that stall.
+    let initialWrite = window?.initialProbe(for: probe)?.write?.value.map { $0 / Duration.seconds(1) }
+    return [latencies.read.maximum, latencies.write.maximum, initialWrite].compactMap(\.self).max()
+  }
 
   func peerLatency(at probe: Probe) -> Double? { latencies(at: probe)?.peerLatency }
 

@@ -27,6 +27,9 @@ struct SamplingWindow: Sendable {
     var byMember: [UInt64: UInt32]
   }
 
+  /// This client has to be scheduled to send, to receive, and to read the clock.
+  static let wakeupsPerRequest = 3.0
+
   var seconds: Double
   /// True if the requested duration is too short to measure typical latencies.
   var isBrief = false
@@ -42,6 +45,8 @@ struct SamplingWindow: Sendable {
   var slowestResponse = Duration.zero
   /// In order of term.
   var leaders: [Leadership] = []
+  /// The advertised URLs that neither the probes nor ``Observation/ports`` cover.
+  var otherPorts: [MemberPort] = []
   var hashes: Hashes?
   var leases: Leases?
   var churn: Churn?

@@ -26,6 +26,12 @@ package enum Limits {
   static let negligibleDelay = excessLatency / 4
   /// Higher than ``excessLatency``, because `status` has only two requests to judge by.
   static let singleRequestLatency = 0.25
+  /// How much longer than usual a single request may take. This is etcd's default election timeout.
+  static let longestWait = 1.0
+  /// A request counts as delayed if it takes this much longer than usual, as it does after a TCP retransmission.
+  static let noticeableWait = 0.2
+  /// The fraction of the requests that may be delayed.
+  static let delayedRequestShare = 0.2
   /// The leader's heartbeat interval. Heartbeats wait for its fsyncs.
   static let fsync = 0.1
   /// The limit that etcd's FAQ recommends.
@@ -41,11 +47,23 @@ package enum Limits {
 
   /// etcd rejects writes when it has this many entries left to apply.
   static let lag: UInt64 = 5000
-  /// Elections per ``electionPeriod`` seconds, as in etcd's alert.
-  static let elections = 4.0
-  static let electionPeriod = 15.0 * 60
   static let snapshotFailures = 3.0
   static let snapshotFailuresWhileSampling = 2.0
+
+  // MARK: Processes
+
+  /// Elections, disconnections or disk stalls per ``recurrencePeriod`` seconds, as in etcd's alert for elections.
+  static let recurrences = 4.0
+  static let recurrencePeriod = 15.0 * 60
+  /// Counters don't say when their events happened, so the limit for them depends on the member's uptime.
+  static func recurrences(in uptime: Double) -> Double { recurrences * max(1, uptime / recurrencePeriod) }
+  /// Members that start within this many seconds of each other are considered to have started together.
+  static let simultaneousStart = 1.5
+  /// In seconds.
+  static let recentRestart = 5.0 * 60
+  /// The memory that etcd is expected to use at most: a fixed number of bytes, plus a multiple of its database size.
+  static let baseMemory = 500e6
+  static let memoryPerDatabaseByte = 4.0
 
   // MARK: Traffic between members
 
@@ -64,6 +82,10 @@ package enum Limits {
 
   /// Fewer failures, slow requests or logins than this are too few to calculate a rate from.
   static let eventsMin = 10.0
+  /// This many failures during one window are unlikely to be a coincidence.
+  static let repeatedEvents = 3.0
+  /// Fractions of the requests of one gRPC method.
+  static let mostRequests = 0.5
   static let failedRequestShare = 0.05
   static let failedProposalsPerSecond = 5.0
   static let slowRequestShare = 0.01

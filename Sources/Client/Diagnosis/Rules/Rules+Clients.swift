@@ -3,52 +3,23 @@ import GoText
 
 // Rules about the load that clients put on a cluster.
 extension Rules {
-  /// The gRPC codes that etcd's own alert counts, except those that a client's mistake can also cause.
-  private static let failureCodes = ["DataLoss", "DeadlineExceeded", "Internal", "ResourceExhausted", "Unavailable"]
   private static let readMethods: Set<String?> = ["Range", "RangeStream", "Txn", "Watch"]
 
-  static func requests(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
-    observation.reached.flatMap { probe -> [Finding] in
-      guard let growth = window.growth(of: probe) else { return [] }
-      let failing = failedRequests(at: probe, growth, window) ?? failedProposals(at: probe, growth, window)
-      return [failing, slowRequests(at: probe, growth, window)].compactMap(\.self)
-    }
+  static func slowRequests(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    observation.reached.compactMap { slowRequests(at: $0, window) }
   }
 
-  private static func failedRequests(at probe: Probe, _ growth: MetricsPage, _ window: SamplingWindow) -> Finding? {
-    let total = growth.unaryRequestCount
-    let failed = failureCodes.map(growth.unaryRequests(withCode:)).reduce(0, +)
-    guard failed >= Limits.eventsMin, failed > total * Limits.failedRequestShare,
-      let commonestCode = failureCodes.max(of: growth.unaryRequests(withCode:))
-    else { return nil }
-    return Finding(
-      .failingRequests, .warning, of: probe.name,
-      """
-      \(whole(failed)) of \(whole(total)) requests to \(probe.name) failed in the last \
-      \(durationText(window.seconds)), most often with the gRPC code \(commonestCode)
-      """,
-      .percent(fromFraction: failed / total, limit: Limits.failedRequestShare),
-      remedy: "check the member's log for the failed requests")
-  }
-
-  private static func failedProposals(at probe: Probe, _ growth: MetricsPage, _ window: SamplingWindow) -> Finding? {
-    let rate = growth.sum(.failedProposals) / window.seconds
-    guard rate > Limits.failedProposalsPerSecond else { return nil }
-    return Finding(
-      .failingRequests, .warning, of: probe.name,
-      "\(whole(rate)) Raft proposals (writes) per second are failing on \(probe.name)",
-      .init(rate, limit: Limits.failedProposalsPerSecond, "proposals per second"), remedy: "check the member's log")
-  }
-
-  private static func slowRequests(at probe: Probe, _ growth: MetricsPage, _ window: SamplingWindow) -> Finding? {
+  private static func slowRequests(at probe: Probe, _ window: SamplingWindow) -> Finding? {
+    guard let growth = window.growth(of: probe) else { return nil }
     let slow = growth.sum(.slowApplies)
     // A member also applies the writes that were sent to other members.
     let firstRevision = window.initialProbe(for: probe)?.revision ?? 0
     let lastRevision = probe.revision ?? 0
-    let total = max(growth.unaryRequestCount, Double(lastRevision - firstRevision), slow)
-    guard slow >= Limits.eventsMin, slow > total * Limits.slowRequestShare else { return nil }
+    let unaryRequests = growth.sum(.requests) { $0["grpc_type"] == "unary" }
+    let total = max(unaryRequests, Double(lastRevision - firstRevision), slow)
+    guard slow >= Limits.repeatedEvents, slow > total * Limits.slowRequestShare else { return nil }
     return Finding(
-      .slowRequests, .warning, of: probe.name,
+      .slowRequests, slow >= Limits.eventsMin ? .warning : .note, of: probe.name,
       """
       in the last \(durationText(window.seconds)), \(whole(slow)) of \(whole(total)) requests on \(probe.name) took \
       more than 100 ms
@@ -115,10 +86,11 @@ extension Rules {
       else { return nil }
       // A watcher that starts at an old revision also counts as slow, but only briefly.
       let count = min(atStart, atEnd)
-      guard count >= Limits.slowWatchers else { return nil }
+      guard count > 0 else { return nil }
+      let watchers = count == 1 ? "1 watcher" : "\(whole(count)) watchers"
       return Finding(
-        .slowWatchers, .warning, of: probe.name,
-        "\(whole(count)) watchers on \(probe.name) are not keeping up with their events",
+        .slowWatchers, count >= Limits.slowWatchers ? .warning : .note, of: probe.name,
+        "\(watchers) on \(probe.name) cannot keep up with new events",
         .init(count, limit: Limits.slowWatchers, "watchers"),
         remedy: """
           look for a client that is suspended or is not reading its watch events. That client has stale data, and its \
@@ -182,14 +154,5 @@ extension Rules {
         remedy:
           "look for a client that never cancels its watches. The watchers are released when that client disconnects")
     }
-  }
-}
-
-// Streams aren't counted, because they routinely end with an error code.
-extension MetricsPage {
-  fileprivate var unaryRequestCount: Double { sum(.requests) { $0["grpc_type"] == "unary" } }
-
-  fileprivate func unaryRequests(withCode code: String) -> Double {
-    sum(.requests) { $0["grpc_type"] == "unary" && $0["grpc_code"] == code }
   }
 }

@@ -4,8 +4,6 @@ extension Rules {
     if the members were not restarted on purpose, check their logs. Elections happen when a slow disk, a slow network \
     or a lack of CPU delays the leader's heartbeats
     """
-  /// Members that start within this many seconds of each other are considered to have started together.
-  private static let simultaneousStart = 1.5
 
   static func elections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let formerLeaders = window.leaders.dropLast().map { observation.name(of: $0.member) }
@@ -13,7 +11,7 @@ extension Rules {
     let suffix = formerLeaders.isEmpty ? "" : "; \(proseList(formerLeaders)) lost leadership"
     let count = electionCount(during: window, observation)
     // A single election never makes a cluster degraded, however short the window.
-    let limit = max(2, Limits.elections * window.seconds / Limits.electionPeriod)
+    let limit = max(2, Limits.recurrences * window.seconds / Limits.recurrencePeriod)
     if count >= limit {
       return [
         Finding(
@@ -51,14 +49,15 @@ extension Rules {
   private static func excessiveElections(sinceStartOf probe: Probe, _ observation: Observation) -> (
     measure: Finding.Measure, uptime: Double
   )? {
-    guard let leaderChanges = probe.metrics?[.leaderChanges], let startTime = probe.startTime else { return nil }
+    guard let leaderChanges = probe.metrics?[.leaderChanges], let startTime = probe.startTime,
+      let uptime = observation.uptime(of: probe)
+    else { return nil }
     let initialElection = 1.0
     // A leader transfers leadership when it shuts down, and loses its own count of transfers.
-    let restarts = observation.reached.compactMap(\.startTime).count { $0 > startTime + simultaneousStart }
+    let restarts = observation.reached.compactMap(\.startTime).count { $0 > startTime + Limits.simultaneousStart }
     let transfers = observation.members.compactMap { observation.metrics(of: $0.id)?.leadershipTransfers }.reduce(0, +)
     let unplanned = leaderChanges - initialElection - Double(restarts) - transfers
-    let uptime = observation.time.timeIntervalSince1970 - startTime
-    let limit = Limits.elections * max(1, uptime / Limits.electionPeriod)
+    let limit = Limits.recurrences(in: uptime)
     guard unplanned >= limit else { return nil }
     return (Finding.Measure(unplanned, limit: limit, "elections"), uptime)
   }

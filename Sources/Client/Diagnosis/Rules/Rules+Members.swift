@@ -49,7 +49,7 @@ extension Rules {
     }
   }
 
-  private static func failureReason(_ probe: Probe, _ observation: Observation) -> String {
+  static func failureReason(_ probe: Probe, _ observation: Observation) -> String {
     guard let header = probe.header else { return probe.failure?.reason ?? "" }
     guard header.clusterID == observation.clusterID else { return "its address leads to another cluster" }
     return "its address leads to \(observation.name(of: header.memberID))"
@@ -118,11 +118,12 @@ extension Rules {
       return finding(remedy: failure.remedyWithCommands)
     }
     // Replacing a member discards its data, so that command is only mentioned and not offered as the one to run.
-    let restart = "the member appears to be stopped; start it with its existing data directory"
+    let restart =
+      "the member appears to be stopped; start it with its existing data directory, and check its log if it exits again"
     guard let member = probe.member, let replacement = observation.replacementCommands(for: member).first else {
       return finding(remedy: restart)
     }
-    return finding(remedy: "\(restart). Use `\(replacement.text)` only if that directory is lost")
+    return finding(remedy: "\(restart). Use `\(replacement.text)` only if that directory is lost or damaged")
   }
 
   private static func unknown(_ probe: Probe, _ observation: Observation) -> Finding {

@@ -136,7 +136,9 @@ extension Rules {
 
     var sentences = [suspectedCause(among: findings)]
     if !fastDisks.isEmpty { sentences.append("WAL fsyncs are fast on \(proseList(fastDisks))") }
-    if !fastLinks.isEmpty { sentences.append("Network latency to other members is low on \(proseList(fastLinks))") }
+    if !fastLinks.isEmpty {
+      sentences.append("The fastest round trip to other members is short on \(proseList(fastLinks))")
+    }
     if !jittery.isEmpty {
       sentences.append(
         """
@@ -146,7 +148,7 @@ extension Rules {
     }
     if !unmeasured.isEmpty { sentences.append("No metrics could be read from \(proseList(unmeasured))") }
     if window.isClientBusy { sentences.append("This machine is overloaded, which may inflate the measurements") }
-    sentences.append("Check the members' logs")
+    sentences.append("Check the members' logs, and check the network between the members for packet loss")
     return sentences.joined(separator: ". ")
   }
 
@@ -185,9 +187,7 @@ extension Observation {
     else { return 0 }
     var excess = typical - (latencies.clientRoundTrip + sharedJitter)
     if let peerLatency = latencies.peerLatency { excess -= min(peerLatency, acceptablePeerLatency(at: probe)) }
-    // This client has to be scheduled to send, to receive, and to read the clock.
-    let wakeupsPerRequest = 3.0
-    if let delay = window?.schedulingDelay.typical { excess -= wakeupsPerRequest * delay }
+    if let delay = window?.schedulingDelay.typical { excess -= SamplingWindow.wakeupsPerRequest * delay }
     return excess
   }
 

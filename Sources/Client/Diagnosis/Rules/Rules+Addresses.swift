@@ -1,0 +1,139 @@
+import EtcdAPI
+import EtcdClient
+import Keyspace
+
+// Rules about the URLs that members advertise. Through a port forward or a firewall, none of them may work from this
+// machine. A failing URL is therefore a warning only if another one of its kind works.
+extension Rules {
+  private static let clientURLRemedy = """
+    check the member's --advertise-client-urls and --listen-client-urls, and any firewall. Clients that discover \
+    members from the member list use this URL
+    """
+
+  static func clientURLs(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    let doesAnyWork =
+      observation.canReachAdvertisedURLs || window.otherPorts.contains { $0.use == .server && $0.isOpen }
+    var findings: [Finding] = []
+    var failingURLs: [String] = []
+    for member in observation.membersWithAddresses {
+      if let finding = localClientURL(of: member, observation) {
+        findings.append(finding)
+        continue
+      }
+      guard let (url, reason) = failingClientURL(of: member, observation, window) else { continue }
+      guard doesAnyWork else {
+        failingURLs.append(url)
+        continue
+      }
+      findings.append(
+        Finding(
+          .advertisedURL, .warning, of: member.title,
+          "\(member.title) is running, but its advertised client URL \(url) does not work from here: \(reason)",
+          remedy: clientURLRemedy))
+    }
+    if failingURLs.isEmpty { return findings }
+    return findings + [
+      Finding(
+        .advertisedURL, .note, "no advertised client URL works from here (\(list(failingURLs)))",
+        remedy: "this is normal with port forwarding or a load balancer. Otherwise, correct --advertise-client-urls")
+    ]
+  }
+
+  private static func localClientURL(of member: Member, _ observation: Observation) -> Finding? {
+    guard let url = member.clientUrls.first, member.clientUrls.allSatisfy(ClusterIdentity.isLocal) else { return nil }
+    guard !member.hasOnlyLocalPeerURLs || observation.isAdvertisedBySeveral(url) else { return nil }
+    // The clients of a single member have no reason to discover other addresses.
+    return Finding(
+      .advertisedURL, observation.members.count > 1 ? .warning : .note, of: member.title,
+      "\(member.title) advertises the client URL \(url), which leads each client to its own machine",
+      remedy: "restart the member with its own host name or IP address in --advertise-client-urls")
+  }
+
+  private static func failingClientURL(of member: Member, _ observation: Observation, _ window: SamplingWindow)
+    -> (url: String, reason: String)?
+  {
+    for probe in observation.probes(.unreachable) where probe.member == member && probe.wasContacted {
+      if [.tunnel, .unverified].contains(probe.failure?.connectionProblem) { continue }
+      let isLoadBalancer = probe.header != nil && observation.members.allSatisfy { $0.hasAddress(probe.endpoint) }
+      if !isLoadBalancer { return (probe.endpoint, failureReason(probe, observation)) }
+    }
+    for port in window.otherPorts where port.use == .server && port.member == member.title {
+      if let problem = port.problem { return (port.url, problem) }
+    }
+    return nil
+  }
+
+  static func peerURLs(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    let ports = (observation.ports + window.otherPorts).filter { $0.use == .peer }
+    let isSingle = observation.members.count == 1
+    return observation.membersWithAddresses.compactMap { member in
+      var remedy = """
+        if the URL is wrong, correct it with `member update \(observation.commandArgument(for: member)) --peer-urls URL`
+        """
+      if isSingle { remedy += " before you add a member" }
+      func finding(_ text: String) -> Finding {
+        // A single member doesn't use its peer URL.
+        Finding(.advertisedURL, isSingle ? .note : .warning, of: member.title, text, remedy: remedy)
+      }
+      let isOnNetwork = isSingle && !member.clientUrls.allSatisfy(ClusterIdentity.isLocal)
+      if member.hasOnlyLocalPeerURLs, isOnNetwork || !observation.members.allSatisfy(\.hasOnlyLocalPeerURLs) {
+        return finding(
+          "\(member.title) has the peer URL \(list(member.peerUrls)), which members on other machines cannot reach")
+      }
+      let shouldWork = isSingle ? observation.canReachAdvertisedURLs : ports.contains(where: \.isOpen)
+      guard shouldWork, let port = ports.first(where: { $0.member == member.title && !$0.isOpen }),
+        let problem = port.problem
+      else { return nil }
+      return finding("\(member.title) is running, but its peer URL \(port.url) does not work from here: \(problem)")
+    }
+  }
+
+  static func peerSchemes(_ observation: Observation) -> [Finding] {
+    guard observation.members.count > 1 else { return [] }
+    return observation.ports.compactMap { port in
+      guard port.use == .peer, case .wrongScheme(let serverUsesTLS) = port.state,
+        let member = observation.members.first(where: { $0.title == port.member })
+      else { return nil }
+      let scheme = serverUsesTLS ? "https" : "http"
+      var finding = Finding(
+        .peerPortClosed, .degraded, of: port.member,
+        "\(port.member) listens with \(scheme), but its peer URL is \(port.url), so other members can't connect to it",
+        remedy: """
+          change the peer URL to \(scheme) with `member update`, or restart the member with a matching \
+          --listen-peer-urls
+          """)
+      // Never suggest a command that takes one member of a TLS cluster back to plain text.
+      let peerURLs = observation.members.filter { $0 != member }.flatMap(\.peerUrls)
+      let isSafe = serverUsesTLS || peerURLs.allSatisfy { $0.hasPrefix("http:") }
+      if isSafe, !observation.serving.isEmpty, member.peerUrls == [port.url], port.url.hasPrefix("http") {
+        let url = "\(scheme)://\(ClusterIdentity.address(port.url))"
+        finding.commands = ["member update \(observation.commandArgument(for: member)) --peer-urls \(url)"]
+      }
+      return finding
+    }
+  }
+}
+
+extension Observation {
+  /// The members that worked throughout the window, so that a failing URL is not just the effect of a failing member.
+  fileprivate var membersWithAddresses: [Member] {
+    if isLab || isBehindProxy { return [] }
+    let restarted = reached.filter { window?.hasRestarted($0) == true }.map(\.id)
+    return members.filter { works($0) && !restarted.contains($0.id) }
+  }
+
+  fileprivate func isAdvertisedBySeveral(_ url: String) -> Bool { members.count { $0.hasAddress(url) } > 1 }
+}
+
+extension MemberPort {
+  /// Nil if the port is open.
+  fileprivate var problem: String? {
+    switch state {
+    case .open: nil
+    case .refused: "connection refused"
+    case .failsHandshake: "the TLS handshake fails"
+    case .wrongScheme(let serverUsesTLS): "the member listens with \(serverUsesTLS ? "https" : "http")"
+    case .silent: "the host is unknown or does not respond"
+    }
+  }
+}

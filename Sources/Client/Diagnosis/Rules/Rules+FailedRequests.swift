@@ -1,0 +1,128 @@
+import EtcdAPI
+
+// Rules about requests that fail, for whatever reason. They only warn, because a single client may be to blame.
+extension Rules {
+  private static let listedFailuresMax = 3
+
+  static func failedRequests(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    observation.reached.compactMap { probe in
+      // These often describe the same failures, so only the first of the most severe is reported.
+      let findings = [
+        failedClientRequests(at: probe, observation, window), failedProposals(at: probe, window),
+        failedTestRequests(at: probe, observation, window), failedHealthProbes(at: probe, window),
+        earlierFailures(at: probe, observation),
+      ]
+      return findings.compactMap(\.self).max(of: \.severity)
+    }
+  }
+
+  private static func failedClientRequests(at probe: Probe, _ observation: Observation, _ window: SamplingWindow)
+    -> Finding?
+  {
+    let notable = observation.failuresOfOtherClients(at: probe).filter(\.areNotable)
+    let severity: Finding.Severity = notable.contains(where: \.areFrequent) ? .warning : .note
+    return finding(
+      for: notable.preferring(\.areFrequent), severity, at: probe, period: "in the last \(durationText(window.seconds))"
+    )
+  }
+
+  /// Finds clients that retry too rarely to fail during the window. The problem may be over, so this is only a note.
+  private static func earlierFailures(at probe: Probe, _ observation: Observation) -> Finding? {
+    guard let metrics = probe.metrics, let uptime = observation.uptime(of: probe) else { return nil }
+    let failures = RequestFailures.all(in: metrics).filter { $0.areFrequent && !$0.areDeniedReads }
+    return finding(for: failures, .note, at: probe, period: "since it started \(durationText(uptime)) ago")
+  }
+
+  private static func finding(
+    for failures: [RequestFailures], _ severity: Finding.Severity, at probe: Probe, period: String
+  ) -> Finding? {
+    guard let worst = failures.first else { return nil }
+    let counts = failures.prefix(listedFailuresMax).map {
+      "\(whole($0.count)) of \(whole($0.total)) \($0.method) requests with the gRPC code \($0.code)"
+    }
+    return Finding(
+      .failingRequests, severity, of: probe.name, "requests to \(probe.name) failed \(period): \(proseList(counts))",
+      .percent(fromFraction: worst.share, limit: Limits.failedRequestShare), remedy: worst.remedy)
+  }
+
+  private static func failedProposals(at probe: Probe, _ window: SamplingWindow) -> Finding? {
+    guard let growth = window.growth(of: probe) else { return nil }
+    let rate = growth.sum(.failedProposals) / window.seconds
+    guard rate > Limits.failedProposalsPerSecond else { return nil }
+    return Finding(
+      .failingRequests, .warning, of: probe.name,
+      "\(whole(rate)) Raft proposals (writes) per second are failing on \(probe.name)",
+      .init(rate, limit: Limits.failedProposalsPerSecond, "proposals per second"), remedy: "check the member's log")
+  }
+
+  /// Needs no metrics, and also finds requests that fail before they reach the member.
+  private static func failedTestRequests(at probe: Probe, _ observation: Observation, _ window: SamplingWindow)
+    -> Finding?
+  {
+    guard observation.condition(of: probe) == .serving, !window.hasLeaderChange, !window.hasRestarted(probe),
+      let errors = observation.latencies(at: probe)?.errors, Double(errors.count) >= Limits.repeatedEvents,
+      let example = errors.last
+    else { return nil }
+    return Finding(
+      .failingRequests, .warning, of: probe.name,
+      "\(errors.count) test requests to \(probe.nameAndEndpoint) failed: \(example.reason)",
+      .init(Double(errors.count), limit: Limits.repeatedEvents, "requests"),
+      remedy: "check the member's log, and any proxy or load balancer in front of the member")
+  }
+
+  private static func failedHealthProbes(at probe: Probe, _ window: SamplingWindow) -> Finding? {
+    guard probe.successfulRead != nil, probe.status?.errors.isEmpty != false,
+      let count = window.growth(of: probe)?[.healthFailures], count >= Limits.repeatedEvents
+    else { return nil }
+    return Finding(
+      .failingRequests, .warning, of: probe.name,
+      "\(whole(count)) requests for /health on \(probe.name) failed in the last \(durationText(window.seconds))",
+      .init(count, limit: Limits.repeatedEvents, "requests"),
+      remedy: "search the member's log for \"/health\". A failing liveness probe may cause the member to be restarted")
+  }
+}
+
+extension RequestFailures {
+  fileprivate var areFrequent: Bool {
+    if count >= Limits.eventsMin { return share > Limits.failedRequestShare }
+    // A client that retries once a second fails only a few times in a window.
+    return count >= Limits.repeatedEvents && share > Limits.mostRequests && !areDeniedReads
+  }
+
+  fileprivate var areNotable: Bool {
+    if areDeniedReads { return count >= Limits.repeatedEvents }
+    return count >= Limits.repeatedEvents || share > Limits.mostRequests
+  }
+
+  /// The metrics have only the code, so this lists the errors that etcd reports with it.
+  fileprivate var remedy: String {
+    switch code {
+    case "InvalidArgument" where method == "Authenticate":
+      "find the client that logs in with a wrong user name or password; the member's log names the user"
+    case "Unauthenticated":
+      """
+      a client is using an auth token that has expired, or that the member lost in a restart. Make that client log in \
+      again, or restart it
+      """
+    case "PermissionDenied":
+      "a client's user lacks a permission. Find the client by the errors in its log, and check the user's roles"
+    case "InvalidArgument":
+      """
+      check the clients' logs for the error. The requests may exceed --max-request-bytes or --max-txn-ops, have no \
+      credentials, or use an auth token that was issued before users or roles were changed
+      """
+    case "OutOfRange" where method != "LeaseGrant":
+      """
+      a client is asking for a revision that has been compacted, or that doesn't exist yet, as happens after a \
+      restore. Restart that client, or keep more history
+      """
+    case "NotFound" where !method.hasPrefix("Member"):
+      "a client is using a lease that has expired or was revoked. Make that client create a new lease, or restart it"
+    case "ResourceExhausted":
+      "check the member's log. The database may be full, or writes may arrive faster than the member can apply them"
+    case "Canceled", "DeadlineExceeded":
+      "clients are giving up before the member responds. Check their timeouts, and the member's log for slow requests"
+    default: "check the logs of the member and its clients for the failed requests"
+    }
+  }
+}

@@ -1,0 +1,65 @@
+import GoText
+
+// Rules about unusual activity. It is normal for some workloads, so it gets a note and doesn't affect the exit status.
+extension Rules {
+  static func heavyLoad(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    if window.isBrief { return [] }
+    return LoadSignal.all.compactMap { signal in
+      let rates = observation.reached.compactMap { probe -> (name: String, rate: Double)? in
+        guard let growth = window.growth(of: probe), growth.seconds > 0 else { return nil }
+        return (probe.name, signal.amount(growth) / growth.seconds)
+      }
+      guard let (name, rate) = rates.max(of: \.rate), rate > signal.limit else { return nil }
+      return Finding(
+        .heavyLoad, .note, of: name, "\(name) \(signal.phrase(whole(rate))) per second",
+        .init(rate, limit: signal.limit, "\(signal.unit) per second"), remedy: "if this is unusual, \(signal.advice)")
+    }
+  }
+
+  static func memory(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    observation.reached.compactMap { probe in
+      // etch keeps its data in memory, and an embedded node shares its process with the shell.
+      guard !probe.isEtch, let used = probe.metrics?[.memory], let size = probe.size else { return nil }
+      let limit = Limits.baseMemory + Limits.memoryPerDatabaseByte * Double(size)
+      guard used > limit else { return nil }
+      return Finding(
+        .highMemory, .note, of: probe.name,
+        "\(probe.name) uses \(sizeText(whole(used))) of memory for a database of \(sizeText(size))",
+        .init(used, limit: limit, "bytes"),
+        remedy: """
+          if memory use keeps growing, look for large range reads and slow watchers. With large values, lower \
+          --snapshot-count, because etcd keeps that many writes in memory
+          """)
+    }
+  }
+}
+
+/// A metric whose rate of growth shows one kind of load.
+private struct LoadSignal: Sendable {
+  var amount: @Sendable (MetricsPage) -> Double
+  /// Per second.
+  var limit: Double
+  var unit: String
+  var phrase: @Sendable (Int64) -> String
+  var advice: String
+
+  static let all = [
+    LoadSignal(
+      amount: { $0.sum(.requests) }, limit: 1000, unit: "requests", phrase: { "handles \($0) requests" },
+      advice: "use `top` to see the requests by type"),
+    LoadSignal(
+      amount: { $0.sum(.messagesReceived) { $0["grpc_method"] == "Watch" } }, limit: 10, unit: "requests",
+      phrase: { "receives \($0) watch requests" },
+      advice: "look for a client that keeps retrying a watch, such as at a compacted revision or with an old auth token"
+    ),
+    LoadSignal(
+      amount: { $0.sum(.watchEvents) }, limit: 10_000, unit: "events", phrase: { "sends \($0) watch events" },
+      advice: "use `hotkeys` to find a busy key that many clients may be watching"),
+    LoadSignal(
+      amount: { $0.sum(.expiredLeases) }, limit: 10, unit: "leases", phrase: { "expires \($0) leases" },
+      advice: "look for clients that fail to renew their leases, because their keys are being deleted"),
+    LoadSignal(
+      amount: { $0.sum(.sizeInUse) }, limit: 1e6, unit: "bytes", phrase: { "grows by \(sizeText($0))" },
+      advice: "use `hotkeys` and `bigkeys` to see what clients are writing"),
+  ]
+}

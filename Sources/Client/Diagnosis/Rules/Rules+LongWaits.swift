@@ -1,0 +1,126 @@
+import EtcdAPI
+
+// Rules about intermittent stalls, which leave the typical latency unchanged.
+extension Rules {
+  /// In seconds. Long enough for a periodic stall to repeat.
+  private static let longerWindow = 30
+
+  static func longWaits(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    guard let window = observation.window, !window.isBrief, !causes.explainDelaysAtLeader(observation),
+      !causes.contains(where: { [.slowAnswers, .elections].contains($0.code) && $0.severity >= .degraded })
+    else { return [] }
+    let all = observation.serving.filter { !causes.explainDelays(at: $0) }.compactMap { Waits(at: $0, observation) }
+    let waits = all.preferring(\.areSevere)
+    guard let worst = waits.max(of: \.longest) else { return earlierDiskStalls(observation, causes) }
+    let names = waits.map(\.probe.name)
+    // A planned leadership transfer may drop a request, which then waits for its timeout.
+    let isPlanned = window.hasLeaderChange && !causes.contains { $0.code == .elections }
+    var finding = Finding(
+      .longWaits, worst.areSevere && !isPlanned ? .warning : .note, of: names.only,
+      """
+      some requests to \(proseList(names)) stalled: the slowest took \(millisecondsText(worst.longest)), while a \
+      typical one takes \(millisecondsText(worst.typical))
+      """,
+      worst.measure, remedy: adviceForLongWaits(at: waits.map(\.probe), longest: worst.longest, observation, window))
+    if window.seconds < Double(longerWindow) {
+      finding.remedy?.append(". Monitor for longer to see whether the stalls recur")
+      finding.commands = ["health \("\(longerWindow)s")"]
+    }
+    if finding.severity == .warning { return [finding] }
+    return [finding] + earlierDiskStalls(observation, causes)
+  }
+
+  /// Names whatever else took comparably long during the window.
+  private static func adviceForLongWaits(
+    at probes: [Probe], longest: Double, _ observation: Observation, _ window: SamplingWindow
+  ) -> String {
+    let comparable = longest / 3
+    let paused = probes.filter { (observation.latencies(at: $0)?.network.maximum ?? 0) > comparable }.map(\.name)
+    if !paused.isEmpty {
+      return """
+        even requests served from memory stalled on \(proseList(paused)), so check for CPU throttling, swapping and \
+        packet loss
+        """
+    }
+    func members(where isAffected: (MetricsPage) -> Bool) -> [String] {
+      observation.reached.filter { window.growth(of: $0).map(isAffected) == true }.map(\.name)
+    }
+    let defragmented = members { $0.requests["Defragment"] != nil }
+    if !defragmented.isEmpty {
+      return "a client defragmented \(proseList(defragmented)), which blocks requests; defragment at a quiet time"
+    }
+    let stalledDisks = members { $0.diskWrites(longerThan: comparable) > 0 }
+    if !stalledDisks.isEmpty {
+      return """
+        a disk write on \(proseList(stalledDisks)) also took more than \(millisecondsText(comparable)), so check the \
+        disk for throttling and for other programs that use it
+        """
+    }
+    if window.hasLeaderChange { return "the leader changed during this check, and requests wait for a new leader" }
+    return """
+      the cause is unknown. Check the network between the members for packet loss, and search their logs for \"took \
+      too long\" to find large requests and compactions
+      """
+  }
+
+  /// Finds disks that stall regularly, but too rarely to be caught during the window.
+  private static func earlierDiskStalls(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    observation.serving.filter { !causes.explainDelays(at: $0) }.compactMap { probe in
+      guard let count = probe.metrics?.diskWrites(longerThan: Limits.longestWait),
+        let uptime = observation.uptime(of: probe), count > Limits.recurrences * uptime / Limits.recurrencePeriod
+      else { return nil }
+      let limit = Limits.recurrences(in: uptime)
+      let writes = count == 1 ? "1 disk write" : "\(whole(count)) disk writes"
+      return Finding(
+        .longWaits, count >= limit ? .warning : .note, of: probe.name,
+        """
+        \(writes) on \(probe.name) took more than \(millisecondsText(Limits.longestWait)) since it started \
+        \(durationText(uptime)) ago
+        """,
+        .init(count, limit: limit, "writes"), remedy: "check the disk for throttling and for other programs that use it"
+      )
+    }
+  }
+}
+
+/// The requests to one member that took much longer than usual.
+private struct Waits {
+  var probe: Probe
+  var longest: Double
+  var typical: Double
+  var measure: Finding.Measure
+  var areSevere: Bool
+
+  /// Nil if no request was noticeably delayed.
+  init?(at probe: Probe, _ observation: Observation) {
+    guard let window = observation.window, let latencies = observation.latencies(at: probe),
+      let longest = observation.longestWait(at: probe),
+      let typical = [latencies.read.typical, latencies.write.typical].compactMap(\.self).max()
+    else { return nil }
+    // A pause of this machine delays every outstanding request.
+    let ownPause = window.schedulingDelay.maximum ?? 0
+    let isLong = longest - typical - ownPause >= Limits.longestWait
+    let threshold = typical + Limits.noticeableWait + SamplingWindow.wakeupsPerRequest * ownPause
+    guard isLong || longest > threshold else { return nil }
+    let delayed = Double(latencies.read.count(above: threshold) + latencies.write.count(above: threshold))
+    let share = delayed / Double(latencies.read.count + latencies.write.count)
+    let areFrequent = delayed > Limits.repeatedEvents && share >= Limits.delayedRequestShare
+    self.probe = probe
+    self.longest = longest
+    self.typical = typical
+    areSevere = isLong || areFrequent
+    if areFrequent, !isLong {
+      measure = .percent(fromFraction: share, limit: Limits.delayedRequestShare)
+    } else {
+      measure = .milliseconds(fromSeconds: longest, limit: isLong ? Limits.longestWait : Limits.noticeableWait)
+    }
+  }
+}
+
+extension MetricsPage {
+  /// One stall often delays both an fsync and a commit, so this takes the larger count instead of the sum.
+  fileprivate func diskWrites(longerThan seconds: Double) -> Double {
+    let histograms = [histogram(.fsync), histogram(.commit)].compactMap(\.self)
+    return histograms.map { ($0.share(above: seconds) * $0.count).rounded() }.max() ?? 0
+  }
+}

@@ -1,0 +1,102 @@
+import EtcdAPI
+
+// Rules about members that work at the moment, but keep dropping out or are drifting away from the others.
+extension Rules {
+  /// A crash loop and an unreliable network look the same to the other members.
+  static func disconnections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    var reportedLinks: Set<Link> = []
+    let counts = observation.members.filter(observation.works).map { member in
+      (member: member, reports: observation.serving.compactMap { Disconnections(from: member, at: $0, observation) })
+    }
+    // Both ends count a lost connection. The member that more of its peers have lost is the likelier cause.
+    return counts.sorted { $0.reports.count > $1.reports.count }.compactMap { member, reports in
+      let unreported = reports.filter { reportedLinks.insert($0.link).inserted }
+      guard let worst = unreported.max(of: \.measure.figure) else { return nil }
+      var remedy = "check both members' logs for crashes, and any firewall or proxy that closes their connections"
+      if let uptime = observation.probe(of: member).flatMap(observation.uptimeAfterRecentRestart) {
+        remedy = """
+          \(member.title) started only \(durationText(uptime)) ago. Unless you restarted it, check its log and the \
+          system log for crashes, failed liveness probes and out-of-memory kills
+          """
+      }
+      return Finding(.disconnections, .warning, of: member.title, worst.text, worst.measure, remedy: remedy)
+    }
+  }
+
+  static func recentRestarts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    observation.reached.filter { !window.hasRestarted($0) }.compactMap { probe in
+      guard let uptime = observation.uptimeAfterRecentRestart(of: probe) else { return nil }
+      return Finding(
+        .memberRestarted, .note, of: probe.name, "\(probe.name) restarted \(durationText(uptime)) ago",
+        remedy: "if the restart was not intentional, check the member's log")
+    }
+  }
+
+  /// A learner rejects the test requests, so only its applied index shows whether it works.
+  static func stuckLearners(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    guard window.seconds > Limits.trafficSecondsMin else { return [] }
+    return observation.reached.filter { $0.isLearner && !$0.lacksLeader }.compactMap { probe in
+      guard let lag = observation.lag(of: probe), Double(lag) >= Limits.eventsMin, lag <= Limits.lag,
+        probe.status?.raftAppliedIndex == window.initialProbe(for: probe)?.status?.raftAppliedIndex
+      else { return nil }
+      return Finding(
+        .memberBehind, .warning, of: probe.name,
+        "\(probe.name) is \(lag) entries behind, and applied none in the last \(durationText(window.seconds))",
+        remedy: "check the learner's log, its disk and its connection to the leader")
+    }
+  }
+
+  /// Compares the replicated state that the hash of the keys doesn't cover.
+  static func differingState(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    func finding(_ subject: String, _ value: (Probe) -> String?) -> Finding? {
+      let probes = observation.serving.filter { value($0) != nil }
+      // Members are probed at different instants, so only a difference that lasts the whole window counts.
+      let isStable = probes.allSatisfy { window.initialProbe(for: $0).flatMap(value) == value($0) }
+      guard !window.isBrief, isStable, Set(probes.map(value)).count > 1 else { return nil }
+      let values = probes.compactMap { probe in value(probe).map { "\(probe.name) has \($0)" } }
+      return Finding(
+        .stateDiffers, .warning, "the members disagree about \(subject): \(values.joined(separator: "; "))",
+        remedy: "save a snapshot, and use `member replace NAME` on each member that differs from the majority")
+    }
+    let auth = finding("the revision of users and roles") { $0.number(.authRevision).map { "\($0)" } }
+    let compaction = finding("the compacted revision") { $0.number(.compactedRevision).map { "\(max(0, $0))" } }
+    let membership = finding("the member list") { probe in
+      probe.members.isEmpty ? nil : list(probe.members.map { observation.name(of: $0.id) }.sorted())
+    }
+    return [auth, compaction, membership].compactMap(\.self)
+  }
+}
+
+/// One member's report that it has often lost its connection to another.
+private struct Disconnections {
+  var link: Link
+  var text: String
+  var measure: Finding.Measure
+
+  init?(from member: Member, at probe: Probe, _ observation: Observation) {
+    guard let id = probe.id, let window = observation.window, let metrics = probe.metrics,
+      let uptime = observation.uptime(of: probe)
+    else { return nil }
+    var count = window.growth(of: probe)?.sum(.disconnections, of: member.id) ?? 0
+    var limit = Limits.repeatedEvents
+    var period = "in the last \(durationText(window.seconds))"
+    if count < limit {
+      count = metrics.sum(.disconnections, of: member.id)
+      limit = Limits.recurrences(in: uptime)
+      period = "in the last \(durationText(uptime))"
+    }
+    guard count >= limit else { return nil }
+    link = [id, member.id]
+    text = "\(probe.name) lost its connection to \(member.title) \(whole(count)) times \(period)"
+    measure = Finding.Measure(count, limit: limit, "disconnections")
+  }
+}
+
+extension Observation {
+  /// Nil unless the member started recently, and an older member has seen it disconnect.
+  fileprivate func uptimeAfterRecentRestart(of probe: Probe) -> Double? {
+    guard let id = probe.id, let seconds = uptime(of: probe), seconds < Limits.recentRestart else { return nil }
+    let older = reached.filter { (uptime(of: $0) ?? 0) > seconds + Limits.simultaneousStart }
+    return older.contains { ($0.metrics?.sum(.disconnections, of: id) ?? 0) > 0 } ? seconds : nil
+  }
+}
