@@ -57,6 +57,9 @@ static const struct ManualPageFile files[] = {
   {"incidents", page {
 #embed "../../etch/etch.docc/incidents.md"
     , 0}},
+  {"error-messages", page {
+#embed "../../etch/etch.docc/error-messages.md"
+    , 0}},
   {"recovery", page {
 #embed "../../etch/etch.docc/recovery.md"
     , 0}},

@@ -328,6 +328,12 @@ struct ServeTests {
     }
   }
 
+  @Test("--help fits 80 columns")
+  func helpWidth() async throws {
+    let lines = try await Program.run(Program.etch, ["serve", "--help"]).text.split(separator: "\n")
+    #expect(!lines.isEmpty && lines.filter { $0.count > 80 } == [])
+  }
+
   @Test("etcd's proxy commands are refused", arguments: ["gateway", "grpc-proxy"])
   func proxies(_ name: String) async throws {
     let output = try await Program.run(RealEtcd.program("etcd", .etch)!, [name, "start"])

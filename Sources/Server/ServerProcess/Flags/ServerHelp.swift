@@ -35,10 +35,15 @@ struct ServerHelp {
       let flags = section.flags.filter { $0.kind != .ignored }
       text += "\n\(section.title):\n"
       for flag in flags {
-        text +=
-          "  \(flag.names.map { "--\($0)" }.joined(separator: ", ")) '\(flag.standard)'\n    \(flag.explanation)\n"
+        let heading = "\(flag.names.map { "--\($0)" }.joined(separator: ", ")) '\(flag.standard)'"
+        text += Self.wrapped(heading, indent: "  ") + Self.wrapped(flag.explanation, indent: "    ")
       }
     }
     return text
+  }
+
+  /// Breaks the text between words into lines of up to 76 characters, which leaves room for the indent in 80 columns.
+  private static func wrapped(_ text: String, indent: String) -> String {
+    text.matches(of: /(\S.{0,75}|\S+)(?:\ |$)/).map { "\(indent)\($0.1)\n" }.joined()
   }
 }

@@ -10,6 +10,7 @@ extension Command {
       Specify a command, a group of commands such as @keys, or the name of a manual page. Any other text is looked up in
       the glossary and searched for in the commands and the manual, as in `help quorum` or `help certificate expiry`.
       To read one section of a page, add words from its heading, as in `help scripts variables`.
+      To look up an error from etcd, paste its text, as in `help "etcdserver: no leader"`.
 
       At a terminal, `help` without an argument lists only the most common commands. `help all` lists every command and
       manual page.

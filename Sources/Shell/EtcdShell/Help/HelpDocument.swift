@@ -9,7 +9,7 @@ struct HelpDocument: Sendable {
   /// Nil for a command, and for a page's introduction.
   let heading: String?
   /// The command's name, or the section's heading.
-  private let title: SearchText
+  let title: SearchText
   /// The command's summary and group, or the page's title.
   private let subtitle: SearchText
   let body: SearchText

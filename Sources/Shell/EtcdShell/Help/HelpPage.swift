@@ -1,5 +1,6 @@
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 /// Help text, generated from the command table.
 struct HelpPage {
@@ -20,6 +21,7 @@ struct HelpPage {
     if let command = table[query] { return page(command) }
     let family = table.family(first.text)
     if words.count == 1, !family.isEmpty { return definition(of: query) + list(family) }
+    if table.program == .etch, let section = KnownError.found(in: query)?.section { return self.text(of: section) }
 
     let answers = HelpSearch(table: table).answers(for: query)
     // `help snapshot backup` is a search, but `help snapshot svae` is a typo.
@@ -28,7 +30,11 @@ struct HelpPage {
     }
     if answers.isEmpty { throw table.unknownCommand(first) }
     let rows = answers.map { (label: "help \($0.name)", text: $0.summary) }
-    let text = definition(of: query) + "Related commands and manual pages:\n" + layout.list(rows)
+    let related = "Related commands and manual pages:\n" + layout.list(rows)
+    if table.program == .etch, let section = ManualPage.section(titled: query) {
+      return definition(of: query) + self.text(of: section) + "\n" + related
+    }
+    let text = definition(of: query) + related
     guard let answer = answers.first(where: { $0.heading != nil }), let heading = answer.heading else { return text }
     let headingWords = heading.lowercased().split { !$0.isLetter && !$0.isNumber }.joined(separator: " ")
     return text + "\nTo read only one section, add words from its heading:\nhelp \(answer.name) \(headingWords)\n"
@@ -43,6 +49,10 @@ struct HelpPage {
       search (for example, `help backup`).
       """)
     return (groups + [manual, footer]).joined(separator: "\n")
+  }
+
+  private func text(of section: ManualPage) -> String {
+    section.text(width: layout.width, style: TerminalStyle(color: false))
   }
 
   private func groupPage(_ name: String, at word: Word) throws(ShellError) -> String {

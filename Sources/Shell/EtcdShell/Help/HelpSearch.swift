@@ -44,7 +44,9 @@ struct HelpSearch {
   private static let phraseFactor = 1.3
   /// Applies to pages and commands that mention many subjects without being the place to learn about them.
   private static let secondaryFactor = 0.6
-  private static let secondaryPages: Set = ["changes", "benchmarks", "metrics", "results", GlossaryEntry.pageName]
+  private static let secondaryPages: Set = [
+    "changes", "benchmarks", "metrics", "results", GlossaryEntry.pageName, KnownError.pageName,
+  ]
 
   /// Dropped from a query, in this order, as long as other words remain.
   private static let vagueWords = SearchText("keys many")

@@ -30,8 +30,14 @@ extension ManualPage {
   /// The text without its links: `[Scripts](scripts.md)` -> `Scripts (help scripts)`.
   private static func plain(_ text: String) -> String {
     text.replacing(/\[([^\]]+)\]\(([^)]+)\)/) { link in
-      let page = link.2.split(separator: ".").first.flatMap { named(String($0)) }
-      return page.map { "\(link.1) (help \($0.name))" } ?? "\(link.1) (\(link.2))"
+      guard let page = link.2.split(separator: ".").first.flatMap({ named(String($0)) }) else {
+        return "\(link.1) (\(link.2))"
+      }
+      let heading = link.2.drop { $0 != "#" }.dropFirst().replacing("-", with: " ")
+      if heading.isEmpty || page.section(matching: SearchText(heading)) == nil {
+        return "\(link.1) (help \(page.name))"
+      }
+      return "\(link.1) (help \(page.name) \(heading))"
     }
   }
 

@@ -48,8 +48,21 @@ struct ManualPage: Sendable {
     return words.first.flatMap(named)?.section(matching: SearchText(words.dropFirst().joined(separator: " ")))
   }
 
+  /// The section that has this heading. Nil if several have it. A term's definition in the glossary doesn't count.
+  static func section(titled title: String) -> ManualPage? {
+    let query = SearchText(title)
+    let isDefined = GlossaryEntry.defining(query) != nil
+    let matches = HelpDocument.manual.filter { document in
+      guard let heading = document.heading else { return false }
+      if isDefined, document.name == GlossaryEntry.pageName { return false }
+      // One stem says too little: `logs` is not a request for "Logging".
+      return query.stems.count > 1 ? document.title.stems == query.stems : heading.lowercased() == title.lowercased()
+    }
+    return matches.count == 1 ? named(matches[0].name)?.section(matching: query) : nil
+  }
+
   /// The section whose heading matches the query best and has all of its words, with its subsections.
-  private func section(matching query: SearchText) -> ManualPage? {
+  func section(matching query: SearchText) -> ManualPage? {
     let lines = markdown.split(separator: "\n", omittingEmptySubsequences: false)
     let headings = lines.indices.filter { lines[$0].hasPrefix("##") }
     func level(_ index: Int) -> Int { lines[index].prefix { $0 == "#" }.count }

@@ -7,7 +7,8 @@ struct SearchText: Sendable {
   /// Words that say nothing about the subject.
   private static let stopWords: Set<String> = [
     "a", "an", "and", "are", "as", "at", "be", "by", "can", "do", "does", "etcd", "etch", "for", "from", "how", "i",
-    "in", "is", "it", "its", "md", "my", "of", "on", "or", "s", "that", "the", "this", "to", "use", "using", "what",
+    "if", "in", "is", "it", "its", "md", "my", "of", "on", "or", "s", "that", "the", "this", "to", "use", "using",
+    "what",
     "when", "which", "why", "with", "working", "you", "your",
   ]
   /// Longer suffixes come before the shorter ones that they end with.
