@@ -39,8 +39,11 @@ package struct Notices {
   private var hasAnnouncedKine = false
   /// Why writes are failing, short enough to fit into the prompt; nil if writes work.
   package private(set) var outage: String?
+  /// While true, a lack of space is not announced, because the user is already dealing with it.
+  package var isFreeingSpace = false
+  private let mayLackRootRole: Bool
 
-  package init() {}
+  package init(mayLackRootRole: Bool = false) { self.mayLackRootRole = mayLackRootRole }
 
   private var isLeaderless: Bool { leaderlessPolls >= Self.leaderlessPollsBeforeNotice }
 
@@ -121,9 +124,11 @@ package struct Notices {
       // Other findings must last for two polls: a member that has just started also has no leader, for example.
       let isConfirmed = isAboutDatabase || previousSubjects.contains(subject)
       guard isConfirmed, !announced.contains(subject) else { continue }
+      if isFreeingSpace, [.noSpaceAlarm, .quota].contains(finding.code) { continue }
       announced.append(subject)
       if finding.commands.first?.text == SpaceRepair.command.text {
-        notices.append("\(finding.text); run `fix nospace` to fix this")
+        let requirement = mayLackRootRole ? " (requires the root role)" : ""
+        notices.append("\(finding.text); run `fix nospace` to fix this\(requirement)")
       } else {
         notices.append("\(finding.text); see `status` for details")
       }

@@ -112,7 +112,7 @@ extension EtcdError {
     }
     if let (cause, remedy) = EtcdError.explanations[key] { return explained(cause: cause, remedy: remedy) }
     switch facts.user {
-    case _ where self.is(.userEmpty):
+    case _ where self.is(.userEmpty, .maintenanceUserEmpty):
       return explained(
         cause: "authentication is enabled at \(facts.endpoint), but no user was specified",
         remedy: "log in with --user NAME[:PASSWORD]")
@@ -120,6 +120,11 @@ extension EtcdError {
       return explained(
         cause: "user '\(user)' doesn't exist, or the password is wrong",
         remedy: "check the user name and password passed to --user")
+    case let user where self.is(.permissionDenied, .maintenanceDenied) && facts.method.isAdministrative:
+      let subject = user.map { "user '\($0)'" } ?? "the user in the client certificate or token"
+      return explained(
+        cause: "this request requires the root role, which \(subject) does not have",
+        remedy: "log in as a user with the root role: pass `--user root`, or run `login root` at the prompt")
     case let user? where self.is(.permissionDenied):
       return explained(
         cause: "user '\(user)' has no role that permits this request",
@@ -206,6 +211,14 @@ extension EtcdError {
       "the member is shutting down", "try again, or list more members in --endpoints so that etch can fail over"
     ),
   ]
+}
+
+extension EtcdMethod {
+  /// True if no permission on keys affects the call, so that a denial means that it requires the root role.
+  fileprivate var isAdministrative: Bool {
+    ["etcdserverpb.Cluster", "etcdserverpb.Maintenance", "etcdserverpb.Auth"].contains(service)
+      || path == RPCs.compact.path
+  }
 }
 
 extension GRPCStatus {

@@ -42,9 +42,9 @@ extension ClusterState {
       try checkAdministrator(caller)
     } catch {
       switch error {
-      case .userEmpty: throw EtcdError(.unknown, "auth: user name is empty")
+      case .userEmpty: throw .maintenanceUserEmpty
       case .userNotFound: throw EtcdError(.unknown, "auth: user not found")
-      default: throw EtcdError(.unknown, "auth: permission denied")
+      default: throw .maintenanceDenied
       }
     }
   }

@@ -51,6 +51,9 @@ extension EtcdError {
   public static let passwordForNoPasswordUser = EtcdError(
     .unknown, "auth: authentication failed, password was given for no password user")
   public static let permissionDenied = EtcdError(.permissionDenied, "etcdserver: permission denied")
+  // Some maintenance calls return these in place of `permissionDenied` and `userEmpty`.
+  public static let maintenanceDenied = EtcdError(.unknown, "auth: permission denied")
+  public static let maintenanceUserEmpty = EtcdError(.unknown, "auth: user name is empty")
   public static let authNotEnabled = EtcdError(.failedPrecondition, "etcdserver: authentication is not enabled")
   public static let invalidAuthToken = EtcdError(.unauthenticated, "etcdserver: invalid auth token")
 

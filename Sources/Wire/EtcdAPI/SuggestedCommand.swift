@@ -68,6 +68,8 @@ extension SuggestedCommand {
     case run = "run: "
     /// For the system shell, while etch is reading the commands.
     case runOutsideEtch = "run outside etch: "
+    /// Like ``run``, for a command that etcd may deny to the current user.
+    case runWithRootRole = "run (requires the root role): "
   }
 
   /// The command with its label, for etch's own prompt.

@@ -71,6 +71,17 @@ struct NoticesTests {
       ])
   }
 
+  @Test("fix nospace is not recommended while it runs, but is afterwards if the database is still full")
+  func spaceDuringRepair() {
+    let full = healthy.with { $0.alarms = [.with { $0.alarm = .nospace }] }
+    var notices = Notices(mayLackRootRole: true)
+    notices.isFreeingSpace = true
+    #expect(notices.sentences(after: full.diagnosis) == [])
+    notices.isFreeingSpace = false
+    let afterwards = notices.sentences(after: full.diagnosis).joined()
+    #expect(afterwards.hasSuffix("run `fix nospace` to fix this (requires the root role)"))
+  }
+
   @Test("A member that refuses the request counts as up")
   func refused() {
     let scene = healthy.with { scene in

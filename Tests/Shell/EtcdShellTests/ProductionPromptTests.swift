@@ -64,10 +64,10 @@ struct ProductionPromptTests {
       auth enable
       """)
     let terminal = try prompt(["--endpoints", etcd.clientURL, "--user", "joe:secret"], home: home)
-    try terminal.wait(for: "user joe can read only /app/")
+    try terminal.wait(for: "user joe has read permission only for the prefix /app/")
     for (line, answer) in [
       ("ls", "\n/app/\r\n"), ("tree", "port"), ("find port", "/app/port"), ("du", "/app/"),
-      ("get /other/secret", "cause:  user joe can read only /app/"),
+      ("get /other/secret", "cause:  user joe has no read permission for /other/secret"),
     ] {
       terminal.type(line + "\r")
       try terminal.wait(for: answer)

@@ -68,7 +68,7 @@ enum Rights: Sendable {
 
 extension [KeyRange] {
   /// The ranges must be in order.
-  fileprivate func cover(_ range: KeyRange) -> Bool {
+  package func cover(_ range: KeyRange) -> Bool {
     if range.isSingleKey { return contains { $0.contains(range.key) } }
     var next = range.key
     for part in self where part.contains(next) {

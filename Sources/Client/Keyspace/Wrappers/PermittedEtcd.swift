@@ -69,6 +69,11 @@ extension Etcd {
     try await permissions(of: user).ranges(without: .write)
   }
 
+  /// The keys that a user may write, in order and without overlaps.
+  package func writableRanges(of user: String) async throws(EtcdError) -> [KeyRange] {
+    try await permissions(of: user).ranges(without: .read)
+  }
+
   func permissions(of user: String) async throws(EtcdError) -> [AuthPermission] {
     let names = try await userGet(.with { $0.name = user }).roles
     if names.contains("root") {

@@ -10,12 +10,6 @@ enum MetricsURLs {
 }
 
 extension Invocation {
-  /// A finding's command in a health report. Programs that read the report add the connection flags themselves.
-  func formattedInReport(_ command: SuggestedCommand) -> String {
-    if audience == .person, !printsFields { return session.formatted(command) }
-    return SuggestedCommand.Label.run.rawValue + command.textWithEndpoints
-  }
-
   /// For commands that have ``MetricsURLs/flag``.
   var examiner: Examiner { examiner(through: etcd) }
 
@@ -38,7 +32,7 @@ extension Diagnosis {
     if let spare = faultToleranceText, observation.members.count > 1 {
       invocation.writeLine(spare, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
-    let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.formattedInReport)
+    let report = text(withEndpoints: invocation.audience != .person, formatter: invocation.session.formatted)
     let parts = report.split(separator: "\n", maxSplits: 1).map(String.init)
     invocation.writeLine(parts[0], style: verdictStyle)
     if parts.count > 1 { console.writeLine(console.fitted(parts[1])) }

@@ -1,4 +1,5 @@
 import DiskIO
+import Diagnosis
 import EtcdAPI
 import GoText
 import ShellCore
@@ -75,7 +76,7 @@ extension Command {
       }
     }
     if failures.isEmpty { return }
-    let problem = failures.first { $0.connectionProblem?.serverMayBeRunning == true }
+    let problem = failures.first { $0.isDenial || $0.connectionProblem?.serverMayBeRunning == true }
     throw ShellError(
       "\(failures.count) of \(endpoints.count) members could not be defragmented", cause: problem?.cause,
       remedy: problem?.remedy, run: problem?.commands ?? [])

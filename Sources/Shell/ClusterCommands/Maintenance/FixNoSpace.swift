@@ -40,6 +40,8 @@ private struct SpaceFix {
   private var examiner: Examiner { invocation.examiner }
 
   func run() async throws {
+    invocation.session.isFreeingSpace = true
+    defer { invocation.session.isFreeingSpace = false }
     var cluster = await examiner.examine()
     try Task.checkCancellation()
     guard cluster.isShortOfSpace else { return try showNothingToFix(Diagnosis(cluster)) }
@@ -110,7 +112,7 @@ private struct SpaceFix {
     last.contents = before.contents
     let diagnosis = Diagnosis(last)
     invocation.report(
-      diagnosis.text(withEndpoints: false, formatter: invocation.formattedInReport),
+      diagnosis.text(withEndpoints: false, formatter: invocation.session.formatted),
       [
         "needed": .flag(true), "size_before": .size(before.largestDatabase), "size": .size(after.largestDatabase),
         "verdict": .text(diagnosis.verdict.rawValue),

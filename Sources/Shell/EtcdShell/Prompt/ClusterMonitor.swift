@@ -40,7 +40,9 @@ struct ClusterMonitor: Sendable {
     // The lab itself announces a node that has stopped.
     let failures = node.etcd.embeddedStorageFailures.filter { node.lab == nil || !$0.needsRestart }
     guard failures != known, node.isEmbedded else { return failures }
-    for failure in failures where !known.contains(failure) { announce("\(failure.text); type status for the remedy") }
+    for failure in failures where !known.contains(failure) {
+      announce("\(failure.text); run `status` to see what to do")
+    }
     session.outage = failures.isEmpty ? nil : "storage failed"
     promptChanged()
     return failures
@@ -64,15 +66,17 @@ struct ClusterMonitor: Sendable {
   private func poll(_ connection: Connection) async {
     guard let etcd = open(connection) else { return }
     let examiner = session.examiner(through: etcd)
-    var notices = Notices()
+    var notices = Notices(mayLackRootRole: session.mayLackRootRole)
     var last: Observation?
     var pollCount = 0
     var failover = session.failover?.url
     let learning = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
+      let wasFreeingSpace = session.isFreeingSpace
       let observation = await examiner.observe(.readOnly, after: pollCount % Self.pollsPerMetrics == 0 ? nil : last)
       if session.connection != connection { break }
+      notices.isFreeingSpace = wasFreeingSpace || session.isFreeingSpace
       report(notices.sentences(after: Diagnosis(observation)))
       noteNewest(of: observation.reached.map(\.revision))
       show(notices.outage)

@@ -122,9 +122,10 @@ struct Watch {
       do {
         try await show(refusal, running: [])
       } catch var ended as ShellError {
-        ended.cause = error.cause
-        ended.remedy = error.remedy
-        ended.commands = error.commands
+        let explained = await invocation.explained(error)
+        ended.cause = explained.cause
+        ended.remedy = explained.remedy
+        ended.commands = explained.commands
         throw ended
       }
       throw error

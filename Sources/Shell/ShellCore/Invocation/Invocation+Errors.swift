@@ -10,18 +10,14 @@ extension Invocation {
     // The command inside a wrapper has done it.
     if command.wraps { return error }
     if error.is(.compacted) { return await explained(compaction: error) }
-    if error.code == .permissionDenied, let user = session.connection.user, firstKey != nil, !command.effects.writes,
-      let ranges = try? await etcd.readableRanges(of: user)
-    {
-      return error.explained(cause: ranges.accessText(of: user))
-    }
+    if error.code == .permissionDenied { return await explained(denial: error) }
     if Kine.mayHaveSent(error), let list = try? await etcd.memberList(MemberListRequest()),
       Kine.isListed(in: list.members)
     {
       return error.explained(cause: Kine.description, remedy: Kine.remedy)
     }
     guard session.conventions.givesAdvice else { return error }
-    if error.is(.userEmpty) {
+    if error.is(.userEmpty, .maintenanceUserEmpty) {
       return error.explained(
         cause: "authentication is enabled, and this session is not logged in",
         remedy: "log in as root or as another user", run: ["login root"])
@@ -61,20 +57,5 @@ extension Invocation {
   private var firstKey: Data? {
     guard command.parameters.first?.kind != .user else { return nil }
     return command.parameters.firstIndex { $0.isKey || $0.kind == .directory }.map(directory(at:))
-  }
-}
-
-extension [KeyRange] {
-  /// `user joe can read only /app/, /config`
-  package func accessText(of user: String) -> String {
-    let names = map { range in
-      let first = Quoting.quoted(range.key)
-      if range.isSingleKey { return first }
-      if range == KeyRange(prefix: range.key) { return range.key.last == DirectoryPath.separator ? first : first + "…" }
-      return range.end == KeyRange.all.end
-        ? "keys from \(first) onward" : "keys from \(first) up to \(Quoting.quoted(range.end))"
-    }
-    if isEmpty { return "user \(user) is not permitted to read any keys" }
-    return "user \(user) can read only \(names.joined(separator: ", "))"
   }
 }

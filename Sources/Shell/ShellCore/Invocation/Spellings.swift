@@ -71,7 +71,7 @@ struct Spellings: Sendable {
 
 extension Invocation {
   /// The positions of the words that aren't for a program that the command runs.
-  fileprivate var keyIndices: Range<Int> {
+  var keyIndices: Range<Int> {
     guard command.syntax == .programAfterDashes, let wordsBeforeDashes else { return words.indices }
     return 0..<wordsBeforeDashes
   }

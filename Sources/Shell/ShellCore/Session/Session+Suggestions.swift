@@ -2,6 +2,8 @@ import EtcdAPI
 import ShellLanguage
 
 extension Session {
+  private static let administrativeGroups: [Command.Group?] = [.members, .health, .maintenance, .auth]
+
   /// The error with its cause, remedy and suggested commands, as this session's user should see it.
   package func describe(_ error: ShellError) -> String {
     error.text(forPerson: isForPerson, formatter: formatted)
@@ -9,8 +11,19 @@ extension Session {
 
   /// The labelled line that offers a command, written for the shell into which the user will paste it.
   package func formatted(_ command: SuggestedCommand) -> String {
-    guard isForSystemShell(command) else { return command.promptLine }
-    return SuggestedCommand.Label.run.rawValue + systemShellCommand(command).text
+    let isForSystemShell = isForSystemShell(command)
+    if command.needsSystemShell, !isForSystemShell { return command.promptLine }
+    let label: SuggestedCommand.Label = mayLackRootRole && requiresRootRole(command) ? .runWithRootRole : .run
+    return label.rawValue + (isForSystemShell ? systemShellCommand(command) : command).text
+  }
+
+  /// True if the session is logged in as a user other than root.
+  package var mayLackRootRole: Bool { connection.user != nil && connection.user != "root" }
+
+  private func requiresRootRole(_ command: SuggestedCommand) -> Bool {
+    guard let definition = definition(of: command) else { return false }
+    return Self.administrativeGroups.contains(definition.group)
+      && !definition.effects.isDisjoint(with: [.administers, .backsUp])
   }
 
   private func isForSystemShell(_ command: SuggestedCommand) -> Bool {
@@ -20,8 +33,8 @@ extension Session {
     case .script:
       if command.needsSystemShell { return true }
       // Other commands may depend on the script's directory and variables, so they belong in the script.
-      let administrative: [Command.Group?] = [.members, .health, .maintenance, .auth]
-      return !node.isEmbedded && (!command.endpoints.isEmpty || administrative.contains(definition(of: command)?.group))
+      let isAdministrative = Self.administrativeGroups.contains(definition(of: command)?.group)
+      return !node.isEmbedded && (!command.endpoints.isEmpty || isAdministrative)
     }
   }
 

@@ -77,6 +77,7 @@ package final class Session: Sendable {
     var variables = Variables()
     var revisionTimes = RevisionTimes()
     var outage: String?
+    var isFreeingSpace = false
     var transactionPart: TransactionPart?
   }
 
@@ -206,6 +207,12 @@ package final class Session: Sendable {
   package var outage: String? {
     get { state.withLock { $0.outage } }
     set { state.withLock { $0.outage = newValue } }
+  }
+
+  /// True while `fix nospace` runs, so that the prompt doesn't recommend it.
+  package var isFreeingSpace: Bool {
+    get { state.withLock { $0.isFreeingSpace } }
+    set { state.withLock { $0.isFreeingSpace = newValue } }
   }
 
   /// The names of members that this session has added. A member reports its name only once it has started.

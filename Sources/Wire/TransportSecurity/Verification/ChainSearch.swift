@@ -58,7 +58,7 @@ struct ChainSearch {
       certificate, "is signed by '\(certificate.issuer)', which is not trusted here",
       remedy: "if you trust the CA '\(certificate.issuer)', pass its certificate with \(trusted.flag)"
         + (certificate.isSelfIssued
-          ? "" : "; if it is an intermediate CA, append it to the certificate file instead"))
+          ? "" : ". An intermediate CA's certificate belongs in the same file as the certificate that it signed"))
     problem.isUntrusted = true
     return problem
   }

@@ -177,7 +177,7 @@ struct Trial {
     if errors.contains("the remaining keys come from a later revision") { return nil }
     let printed = output.split(separator: "\n").map(String.init)
     let right = ledger.states[start...].map { lines(readable($0), ledger) }
-    if line.narrows, isAttended, !setting.permits(line.names[0]), !errors.contains("can read only") {
+    if line.narrows, isAttended, !setting.permits(line.names[0]), !errors.contains("has read permission only for") {
       return "it does not say that keys are left out"
     }
     return right.contains(printed) ? nil : "the model prints \(right[0].map { "\($0)" } ?? "an error")"

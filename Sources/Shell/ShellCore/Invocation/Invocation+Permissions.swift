@@ -1,0 +1,81 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+import ShellLanguage
+
+extension Invocation {
+  /// Adds the key and the missing permission to etcd's "permission denied", which names neither.
+  func explained(denial error: EtcdError) async -> EtcdError {
+    let requested = requestedRanges
+    // The keys in a command such as `role grant-permission` are neither read nor written.
+    guard command.group != .auth, let user = session.connection.user, let destination = requested.last else {
+      return error
+    }
+    if command.effects.writes, let writable = try? await etcd.writableRanges(of: user), !writable.cover(destination) {
+      return error.explained(user, lacks: "write", for: destination, granted: writable)
+    }
+    guard let readable = try? await etcd.readableRanges(of: user) else { return error }
+    let sources = command.effects.writes ? requested.dropLast() : requested[...]
+    if let denied = sources.first(where: { !readable.cover($0) }) {
+      return error.explained(user, lacks: "read", for: denied, granted: readable)
+    }
+    return command.effects.writes ? error : error.explained(cause: readable.accessText(of: user))
+  }
+
+  /// The keys that each argument selects.
+  private var requestedRanges: [KeyRange] {
+    var ranges: [KeyRange] = []
+    for (index, parameter) in command.parameters.enumerated() {
+      let key = directory(at: index)
+      if parameter.kind == .directory {
+        ranges.append(KeyRange(prefix: flags[Scope.prefix] ? key : DirectoryPath.prefix(of: key)))
+      }
+      guard parameter.isKey, keyIndices.contains(index) else { continue }
+      if parameter.name == "range_end", let start = ranges.popLast() {
+        ranges.append(KeyRange(key: start.key, end: key))
+      } else if flags[Scope.prefix] || parameter.name == "prefix" {
+        ranges.append(KeyRange(prefix: key))
+      } else {
+        ranges.append(KeyRange(key: key))
+      }
+    }
+    return ranges
+  }
+}
+
+extension EtcdError {
+  fileprivate func explained(_ user: String, lacks permission: String, for denied: KeyRange, granted: [KeyRange])
+    -> EtcdError
+  {
+    var cause = "user \(user) has no \(permission) permission for \(denied.permissionText)"
+    if !granted.isEmpty { cause += ", only for \(granted.permissionText)" }
+    let directory = DirectoryPath.prefix(of: denied.key)
+    if denied == KeyRange(prefix: denied.key), granted.cover(KeyRange(prefix: directory)) {
+      let name = Quoting.quoted(directory)
+      return explained(cause: cause, remedy: "use \(name) with the trailing slash, to select only the permitted keys")
+    }
+    return explained(
+      cause: cause,
+      remedy: "log in as another user, or ask an administrator to grant access with `role grant-permission`")
+  }
+}
+
+extension KeyRange {
+  fileprivate var permissionText: String {
+    let first = Quoting.quoted(key)
+    if isSingleKey { return first }
+    if self == .all { return "the whole keyspace" }
+    if self == KeyRange(prefix: key) { return "the prefix \(first)" }
+    return end == KeyRange.all.end ? "keys from \(first) onward" : "keys from \(first) up to \(Quoting.quoted(end))"
+  }
+}
+
+extension [KeyRange] {
+  fileprivate var permissionText: String { map(\.permissionText).joined(separator: ", ") }
+
+  /// `user joe has read permission only for the prefix /app/`
+  package func accessText(of user: String) -> String {
+    if isEmpty { return "user \(user) is not permitted to read any keys" }
+    return "user \(user) has read permission only for \(permissionText)"
+  }
+}
