@@ -37,7 +37,9 @@ package struct SpaceRepair: Sendable {
     if let contents = observation.contents, let quota = observation.fullest?.quota,
       Double(contents.bytes) >= Double(quota) * Limits.quotaCritical
     {
-      throw Self.refusal(cause: "compacting the history would not free enough space", remedy: Self.keysRemedy(contents))
+      throw Self.refusal(
+        cause: "compacting the history would not free enough space",
+        remedy: Self.quotaRemedy(observation) ?? Self.keysRemedy(contents))
     }
     guard let revision = observation.serving.compactMap(\.revision).min() else {
       throw Self.refusal(cause: "no member reported its current revision")
@@ -106,10 +108,23 @@ package struct SpaceRepair: Sendable {
 
   /// The remedy for a database that is still full after all steps. It blames the keys only if they were measured.
   package static func remedyAfterwards(_ observation: Observation) -> String {
+    if let remedy = quotaRemedy(observation) { return remedy }
     if let contents = observation.contents, let quota = observation.fullest?.quota, contents.bytes > quota / 2 {
       return keysRemedy(contents)
     }
     return "restart the members with a larger --quota-backend-bytes; `du` shows how much space the keys use"
+  }
+
+  /// Nil unless giving all members the same quota would solve the problem without discarding any data.
+  static func quotaRemedy(_ observation: Observation) -> String? {
+    guard let (names, quota) = observation.undersizedQuotas else { return nil }
+    var remedy = """
+      the members' quotas differ, and the data fits in the largest (\(sizeText(quota))). Restart \(proseList(names)) \
+      with `--quota-backend-bytes \(quota)`
+      """
+    if names.count > 1 { remedy += ", one at a time" }
+    if observation.isRaised(.nospace) { remedy += ", and then run `fix nospace` to disarm the alarm" }
+    return remedy
   }
 
   /// The remedy for a database that is filled by current keys rather than by history.

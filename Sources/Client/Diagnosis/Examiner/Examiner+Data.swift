@@ -110,7 +110,10 @@ extension Examiner {
         hasSeenMismatch = true
       }
       let revisions = await askAll(voters) { try? await read(at: $0.endpoint).get().revision }
-      revision = revisions.compactMap(\.self).min() ?? 0
+      let current = revisions.compactMap(\.self).min() ?? 0
+      // For the revision of a compaction, a member returns the hash from before it, unless it has restarted since. An
+      // idle cluster stays at that revision, so only revision 0 gives comparable hashes.
+      revision = current == lastRevisions[0] ? 0 : current
     }
     throw EtcdError(.aborted, "the history was compacted while the members' hashes were being compared")
   }

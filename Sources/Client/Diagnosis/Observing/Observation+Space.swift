@@ -7,6 +7,15 @@ extension Observation {
     return reached.first { $0.quotaUsage == highest }
   }
 
+  /// The members whose quotas are below the largest one; nil unless that quota would suffice for every database.
+  var undersizedQuotas: (names: [String], sufficient: Int64)? {
+    guard let largest = reached.compactMap(\.quota).max(), let size = reached.compactMap(\.size).max(),
+      Double(size) < Double(largest) * Limits.quotaWarning
+    else { return nil }
+    let names = reached.filter { Double($0.quota ?? largest) < Double(largest) * Limits.similarQuotas }.map(\.name)
+    return names.isEmpty ? nil : (names, largest)
+  }
+
   package var isShortOfSpace: Bool {
     isRaised(.nospace) || reached.compactMap(\.quotaUsage).contains { $0 >= Limits.quotaWarning }
   }

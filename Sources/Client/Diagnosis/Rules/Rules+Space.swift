@@ -77,7 +77,9 @@ extension Rules {
     var finding = finding
     var remedy: String
     let unreachable = observation.probes(.unreachable, .unknown).map(\.name)
-    if observation.keysShareOfQuota >= Limits.quotaWarning {
+    if let quotaRemedy = SpaceRepair.quotaRemedy(observation) {
+      remedy = quotaRemedy
+    } else if observation.keysShareOfQuota >= Limits.quotaWarning {
       remedy = SpaceRepair.keysRemedy(observation.contents)
       finding.commands = ["du"]
     } else if let learner = SpaceRepair.fullLearners(observation).first {
