@@ -9,7 +9,9 @@ extension LocalNodes {
     try await EmbeddedBoot(listeningAt: addresses).start(start)
   } restore: { restore in
     let restored = try restore.run(on: PosixDisk(keepingOwnerOf: restore.folder))
-    return (restored.memberID, restored.clusterID)
+    return (restored.memberID, restored.clusterID, restored.isReused)
+  } members: { snapshot in
+    try SnapshotMembers(ofFile: snapshot).members
   } hash: { file, revision in
     try HashKVResponse(ofFile: file, at: revision)
   } v2Content: { folder, walDirectory in

@@ -180,7 +180,9 @@ extension LocalNodes {
       try EtcdNode.boot(copying: try Backup(source.path, on: source.disk, salvages: source.salvages)))
   } restore: { restore in
     let restored = try restore.run()
-    return (restored.memberID, restored.clusterID)
+    return (restored.memberID, restored.clusterID, restored.isReused)
+  } members: { snapshot in
+    try SnapshotMembers(ofFile: snapshot).members
   } hash: { file, revision in
     try HashKVResponse(ofFile: file, at: revision)
   } v2Content: { folder, walDirectory in

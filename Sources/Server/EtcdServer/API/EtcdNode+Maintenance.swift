@@ -150,13 +150,17 @@ extension EtcdNode {
 
   /// Begins to send the state as it is now.
   public func openSnapshot(by caller: Caller, then: @escaping Completion<SnapshotSender>) {
-    let checkpoint: Checkpoint
+    var checkpoint: Checkpoint
     do throws(EtcdError) {
       checkpoint = try stateMachine.checkpoint(for: caller)
     } catch {
       return then(.failure(error))
     }
-    runtime.run(on: .reads) { [self] in
+    if !configuration.originalMembers.isEmpty {
+      checkpoint.state.membership = Membership(
+        members: configuration.originalMembers, removed: [], clusterVersion: checkpoint.state.membership.clusterVersion)
+    }
+    runtime.run(on: .reads) { [self, checkpoint] in
       then(.success(SnapshotSender(checkpoint, time: metrics.snapshotTime, logger: logger)))
     }
   }

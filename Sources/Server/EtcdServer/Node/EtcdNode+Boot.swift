@@ -29,6 +29,8 @@ extension EtcdNode {
     in environment: NodeEnvironment = NodeEnvironment()
   ) throws(EtcdError) -> EtcdNode {
     var state = backup.state
+    var configuration = configuration
+    configuration.originalMembers = state.membership.members
     state.leaveCluster()
     let node = try begin(configuration, inMemory: state, in: environment)
     try node.start()

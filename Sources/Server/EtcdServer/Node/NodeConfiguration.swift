@@ -32,6 +32,8 @@ public struct NodeConfiguration: Sendable {
   public var forcesNewCluster = false
   /// Whether keys in etcd's v2 store may be lost. Otherwise the node refuses a directory or a cluster that has any.
   public var dropsV2Keys = false
+  /// For a copy of a backup, the original cluster's members. Its snapshots list them, so that they can be restored.
+  var originalMembers: [Member] = []
 
   // MARK: Timing
 

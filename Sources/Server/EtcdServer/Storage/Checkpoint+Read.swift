@@ -119,7 +119,7 @@ extension Checkpoint {
       position: position)
   }
 
-  private static func membership(_ reader: some BucketReader) throws -> Membership {
+  static func membership(_ reader: some BucketReader) throws -> Membership {
     var members: [Member] = []
     try reader.forEach(in: Bucket.members.rawValue) { key, value in
       guard let member = try? StoredMember(json: Data(value)) else {

@@ -11,6 +11,8 @@ extension SnapshotRestore {
   public struct Identity: Sendable {
     public var memberID: UInt64
     public var clusterID: UInt64
+    /// True if the old cluster had the same IDs, so that its members can join the new one.
+    public var isReused: Bool
   }
 
   /// Creates and syncs the directory.
@@ -26,7 +28,7 @@ extension SnapshotRestore {
   public func run(on disk: any Disk = PosixDisk(), from snapshotDisk: (any Disk)? = nil) throws(EtcdError) -> Identity {
     let message = "cannot restore \(snapshot) into \(folder)"
     do {
-      try checkRoom(on: disk)
+      try checkDestination(on: disk)
       let lock = try lockEmptyDirectory(on: disk)
       var isComplete = false
       defer {
@@ -54,7 +56,8 @@ extension SnapshotRestore {
       try disk.rename(path + ".tmp", to: path)
       try disk.syncDirectory(FolderStorage.snapshotDirectory(folder))
       isComplete = true
-      return Identity(memberID: own.id, clusterID: clusterID)
+      let oldMembers = try? SnapshotMembers(ofFile: snapshot, on: snapshotDisk ?? disk)
+      return Identity(memberID: own.id, clusterID: clusterID, isReused: oldMembers?.areRecreated(by: self) == true)
     } catch let error as DiskError {
       throw EtcdError(message, error)
     } catch let error as BoltError {
@@ -70,10 +73,6 @@ extension SnapshotRestore {
 
   private var memberDirectory: String { "\(folder)/member" }
 
-  private var notEmptyError: EtcdError {
-    EtcdError(.failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read")
-  }
-
   /// Keeps out other restores, and nodes, which may also have found the directory empty.
   private func lockEmptyDirectory(on disk: any Disk) throws -> any DiskFile {
     try disk.createDirectory(memberDirectory)
@@ -81,7 +80,9 @@ extension SnapshotRestore {
     try lock.lock()
     guard try disk.list(memberDirectory).count == 1 else {
       lock.close()
-      throw notEmptyError
+      throw notEmptyError(
+        cause: "another process has just written to the directory",
+        remedy: "stop that process, or specify another --data-dir")
     }
     return lock
   }
@@ -98,18 +99,6 @@ extension SnapshotRestore {
 
   private func checkCancellation() throws(EtcdError) {
     if Task.isCancelled { throw EtcdError(.cancelled, "the restore was interrupted") }
-  }
-
-  private func checkRoom(on disk: any Disk) throws {
-    if try disk.exists(folder), !isEmpty(folder, on: disk) { throw notEmptyError }
-    if try disk.exists(walDirectory), !isEmpty(walDirectory, on: disk) {
-      throw EtcdError(.failedPrecondition, "wal-dir \"\(walDirectory)\" exists")
-    }
-  }
-
-  /// Whether a directory is readable, and empty but for what a new file system contains.
-  private func isEmpty(_ folder: String, on disk: any Disk) -> Bool {
-    (try? disk.list(folder))?.allSatisfy { $0 == "lost+found" } ?? false
   }
 
   /// Ascending by ID.

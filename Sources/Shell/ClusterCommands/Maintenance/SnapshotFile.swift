@@ -13,7 +13,7 @@ import ShellOutput
 ///     | pages of the backend file, a multiple of 512 bytes | 32 bytes SHA-256 of them |
 struct SnapshotFile {
   static let digestSize = SnapshotDigest.size
-  private static let sectorSize = 512
+  static let sectorSize = 512
   /// The key of a deletion: the main revision (8 bytes), `_`, the sub-revision (8 bytes) and `t`.
   private static let tombstoneKeySize = 18
 

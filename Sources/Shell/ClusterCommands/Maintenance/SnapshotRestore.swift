@@ -11,14 +11,21 @@ extension Command {
     flags: RestoreFlags.all,
     details: """
       Creates the data directory for one member of a new cluster. Either etcd or etch can then run on that directory.
-      To restore a cluster with several members, restore the same snapshot once for each member, with that member's
-      name and peer URL. This command does not need a running server.
+      To restore a cluster, run this command on each machine with the same snapshot and `--member NAME`. It does not
+      need a running server, and never overwrites a data directory. See `help recovery` for the whole procedure.
 
-      Clients that use watches, such as Kubernetes controllers, may have seen revisions that are newer than the
-      snapshot. If you have such clients, pass `--bump-revision 1000000000 --mark-compacted`. These flags keep the
-      revision from going backwards and force the clients to restart their watches.
+      With --member, etch takes the names and peer URLs from the snapshot, and prints the remaining steps. The cluster
+      gets new IDs, so members with old data can't join. If the addresses have changed, add --initial-cluster. If you
+      restore a cluster from the same snapshot a second time, add a new --initial-cluster-token.
+
+      Clients that use watches may have seen revisions that are newer than the snapshot. If you have such clients, pass
+      `--bump-revision 1000000000 --mark-compacted`. These flags keep the revision from going backwards and force the
+      clients to restart their watches. For Kubernetes data, --member implies them unless you pass `--bump-revision 0`.
       """,
-    examples: ["snapshot save backup.db", "snapshot restore backup.db --data-dir restored.etcd"],
+    examples: [
+      "snapshot save backup.db", "snapshot restore backup.db --member default",
+      "snapshot restore backup.db --data-dir restored.etcd",
+    ],
     effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
     checkForm: { _ = try restoration(from: $0) }
   ) { invocation in
@@ -26,19 +33,22 @@ extension Command {
   }
 }
 
-private enum RestoreFlags {
+enum RestoreFlags {
+  static let defaultPeerURL = "http://localhost:2380"
+
+  static let member = Flag.text("member", "the member to restore, using the names and peer URLs in the snapshot")
   static let dataDirectory = Flag.file(
     "data-dir", "the data directory to create; defaults to the member's name followed by .etcd")
   static let walDirectory = Flag.file("wal-dir", "write the WAL to this directory instead of the data directory")
   static let name = Flag.text("name", default: "default", "the name of the restored member")
   static let cluster = Flag.text(
-    "initial-cluster", default: "default=http://localhost:2380",
+    "initial-cluster", default: "default=\(defaultPeerURL)",
     "the members of the new cluster, as NAME=PEER-URL,NAME=PEER-URL")
   static let clusterToken = Flag.text(
     "initial-cluster-token", default: "etcd-cluster",
     "a token that distinguishes the new cluster from other clusters with the same peer URLs")
   static let peerURLs = Flag.text(
-    "initial-advertise-peer-urls", default: "http://localhost:2380",
+    "initial-advertise-peer-urls", default: defaultPeerURL,
     "comma-separated peer URLs of the restored member")
   static let skipsHash = Flag.bool(
     "skip-hash-check", "do not verify the checksum; required for a db file copied from a data directory")
@@ -50,7 +60,8 @@ private enum RestoreFlags {
   static let mapSize = Flag.integer("initial-memory-map-size", "ignored; accepted for compatibility with etcdutl")
 
   static let all = Flag.list(
-    dataDirectory, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted, mapSize
+    member, dataDirectory, walDirectory, name, cluster, clusterToken, peerURLs, skipsHash, revisionBump, marksCompacted,
+    mapSize
   )
 }
 
@@ -58,12 +69,15 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   if invocation.session.conventions.pointsToEtcdutl {
     invocation.console.writeErrorLine("Deprecated: Use `etcdutl snapshot restore` instead.\n")
   }
-  let restoration = try restoration(from: invocation)
+  var restoration = try restoration(from: invocation)
   let path = restoration.snapshot
   let folder = restoration.folder
-  let identity: (memberID: UInt64, clusterID: UInt64)
+  var guide: GuidedRestore?
+  let identity: LocalNodes.RestoredIdentity
   do {
     try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
+    if invocation.isGiven(RestoreFlags.member) { guide = try GuidedRestore(completing: restoration, for: invocation) }
+    if let guide { restoration = guide.restore }
     identity = try invocation.session.localNodes.restore(restoration)
   } catch let error as DiskError {
     // etcdctl exits with status 1 here, unlike for other file errors.
@@ -74,14 +88,41 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   let member = memberText(identity.memberID)
   let cluster = memberText(identity.clusterID)
   invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
+  if let warning = warning(about: restoration, reusesIDs: identity.isReused, invocation) {
+    invocation.console.writeErrorLine("warning: \(warning)")
+  }
   invocation.console.writeErrorLine(
     "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
+  guide?.showRemainingSteps(clusterID: cluster, for: invocation)
+}
+
+/// The harm that etcdutl's defaults may do. It is not an error, because scripts rely on these defaults.
+private func warning(about restore: SnapshotRestore, reusesIDs: Bool, _ invocation: Invocation) -> String? {
+  let defaultURL = RestoreFlags.defaultPeerURL
+  if restore.initialMembers.flatMap(\.peerURLs) == [defaultURL] {
+    let oldMembers = (try? invocation.session.localNodes.members(restore.snapshot)) ?? []
+    // A standalone server with the default settings has no peers.
+    if oldMembers.allSatisfy({ $0.peerUrls == [defaultURL] }) { return nil }
+    if !invocation.isGiven(RestoreFlags.cluster), !invocation.isGiven(RestoreFlags.member) {
+      let names = Set(oldMembers.map(\.name)).subtracting([""]).sorted().joined(separator: ", ")
+      return """
+        the restored cluster has one member with the peer URL \(defaultURL), which other machines can't reach. etcd \
+        keeps this URL regardless of its flags, so correct it with `member update` before you add a member. To keep \
+        the snapshot's members (\(names)) instead, restore with `--member NAME`
+        """
+    }
+  }
+  guard reusesIDs else { return nil }
+  return """
+    the restored cluster has the same IDs as the old one, so a member that starts with its old data can join and halt \
+    it. To get new IDs, restore every member with a new --initial-cluster-token, or with just `--member NAME`
+    """
 }
 
 private func restoration(from invocation: Invocation) throws(ShellError) -> SnapshotRestore {
   if invocation.session.conventions.needsDataDirectory { try invocation.require(RestoreFlags.dataDirectory) }
   let path = invocation.words[0].text
-  let name = invocation[RestoreFlags.name]
+  let name = invocation.given(RestoreFlags.member) ?? invocation[RestoreFlags.name]
   let folder = invocation[RestoreFlags.dataDirectory].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.dataDirectory]
   let walDirectory =
     invocation[RestoreFlags.walDirectory].isEmpty ? "\(folder)/member/wal" : invocation[RestoreFlags.walDirectory]
@@ -97,14 +138,27 @@ private func restoration(from invocation: Invocation) throws(ShellError) -> Snap
     clusterToken: invocation[RestoreFlags.clusterToken], revisionBump: revisionBump)
 }
 
-/// The members in `--initial-cluster`, checked by etcd's rules.
+/// The members in `--initial-cluster`, checked by etcd's rules; empty if the snapshot is to provide them.
 private func initialMembers(_ name: String, _ invocation: Invocation) throws(ShellError) -> [InitialMember] {
+  let isGuided = invocation.isGiven(RestoreFlags.member)
+  if isGuided {
+    for flag in [RestoreFlags.name, RestoreFlags.peerURLs] where invocation.isGiven(flag) {
+      throw .badArguments(
+        "--member cannot be combined with --\(flag.flag.name)",
+        remedy: "omit --\(flag.flag.name); to change names or peer URLs, list all members with --initial-cluster",
+        at: invocation.word(of: flag))
+    }
+    if !invocation.isGiven(RestoreFlags.cluster) { return [] }
+  }
   var checked = RestoreFlags.peerURLs
   do throws(EtcdError) {
     let advertised = invocation[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
-    let own = try EtcdURL.ofMember(advertised)
+    var own = try EtcdURL.ofMember(advertised)
     checked = RestoreFlags.cluster
     let cluster = try InitialCluster(invocation[RestoreFlags.cluster])
+    if isGuided, let member = cluster.initialMembers.first(where: { $0.name == name }) {
+      own = try EtcdURL.ofMember(member.peerURLs)
+    }
     try cluster.check(name, advertising: own)
     return cluster.initialMembers
   } catch {

@@ -1,7 +1,9 @@
 import BoltFile
 import DiskIO
+import EtcdAPI
 import ShellCore
 import ShellLanguage
+import ShellOutput
 
 extension Command {
   package static let snapshotStatus = Command(
@@ -10,7 +12,7 @@ extension Command {
     details: """
       Prints the snapshot's hash, revision, total number of keys and total size. For a snapshot from etcd 3.6 or
       later, also prints the storage version. The command reads the whole file and fails if its SHA-256 checksum does
-      not match. It does not need a running server.
+      not match. It does not need a running server. At a terminal, it also lists the members in the snapshot.
       """,
     examples: ["snapshot save backup.db", "snapshot status backup.db"], output: .endpoints, place: .offline,
     wordsMessage: "snapshot status requires exactly one argument"
@@ -27,5 +29,22 @@ extension Command {
     } catch let error as BoltError {
       throw ShellError("\(error)", remedy: "save a new snapshot under another name")
     }
+    if invocation.audience == .person, invocation.format == .simple { try showMembers(in: path, invocation) }
   }
+}
+
+private func showMembers(in path: String, _ invocation: Invocation) throws {
+  // A snapshot can be restored even if its member list is unreadable.
+  guard let members = try? invocation.session.localNodes.members(path), !members.isEmpty else { return }
+  let rows = members.map { member -> [Records.Field] in
+    [
+      .text(member.name.isEmpty ? "(unstarted)" : member.name), .text(member.isLearner ? "learner" : "voter"),
+      .text(member.peerUrls.joined(separator: ",")),
+    ]
+  }
+  let layout = TableLayout(
+    ["member": .essential, "role": .high, "peer addrs": .address(.essential)], sortedBy: "member",
+    remedy: "widen the terminal")
+  invocation.console.writeLine("")
+  try invocation.show(Records(["member", "role", "peer addrs"], rows: rows).laidOut(layout))
 }

@@ -23,7 +23,8 @@ struct ScriptCheck {
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     let none = LocalNodes.none
     let localNodes = LocalNodes(
-      boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, hash: none.hash, v2Content: none.v2Content)
+      boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, members: none.members, hash: none.hash,
+      v2Content: none.v2Content)
     session = Session(
       node: node, console: Console(sink: NoOutput(errors: console)), input: CheckInput(), mode: .script,
       table: launch.table, settings: settings, localNodes: localNodes, findContext: { [etcd] _, _ in throw etcd.end() }

@@ -1,0 +1,36 @@
+import BoltFile
+import DiskIO
+import EtcdAPI
+import EtcdState
+
+/// The members of the cluster that a snapshot was taken from.
+public struct SnapshotMembers {
+  public let members: [Member]
+  private let removedIDs: Set<UInt64>
+
+  public init(ofFile path: String, on disk: any Disk = PosixDisk()) throws {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    let reader = try BoltReader(file)
+    let membership = try Checkpoint.membership(reader)
+    removedIDs = Set(membership.removed)
+    // A restore by etcdctl 3.4 leaves the previous cluster's members in the list. Since 3.5, the file also has Raft's.
+    guard let confState = BackendConfState(in: reader) else {
+      members = membership.members
+      return
+    }
+    let current = confState.voters + (confState.learners ?? [])
+    members = membership.members.filter { current.contains($0.id) }
+  }
+
+  /// Whether a restore recreates this cluster's IDs. A snapshot doesn't record the cluster ID, but that is derived from
+  /// the IDs of the initial members, and theirs from the token.
+  func areRecreated(by restore: SnapshotRestore) -> Bool {
+    func id(_ peerURLs: [String]) -> UInt64 {
+      MemberIdentity.memberID(peerURLs: peerURLs, clusterToken: restore.clusterToken)
+    }
+    let newIDs = Set(restore.initialMembers.map { id($0.peerURLs) })
+    let initialIDs = members.filter { $0.id == id($0.peerUrls) }.map(\.id)
+    return newIDs.isSuperset(of: initialIDs) && newIDs.isSubset(of: removedIDs.union(members.map(\.id)))
+  }
+}

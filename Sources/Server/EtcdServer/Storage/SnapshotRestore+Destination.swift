@@ -1,0 +1,60 @@
+import DiskIO
+import EtcdAPI
+
+// A restore never overwrites anything. These checks say what is in its way.
+extension SnapshotRestore {
+  /// What etcd itself creates in a data directory.
+  private static let dataDirectoryEntries: Set = ["member", "fixtures"]
+
+  func checkDestination(on disk: any Disk) throws {
+    let names: [String]
+    do throws(DiskError) {
+      names = try contents(of: folder, on: disk)
+    } catch {
+      throw notEmptyError(
+        cause: error.description, remedy: "specify a new or empty directory that you can write to with --data-dir")
+    }
+    if names.contains("member"), Self.dataDirectoryEntries.isSuperset(of: names) {
+      throw notEmptyError(
+        cause: "the directory contains a member's data, which a restore never overwrites",
+        remedy: "specify another --data-dir, or stop the member, move its data aside and try again",
+        run: [try commandToMoveAside(names, on: disk)])
+    }
+    if !names.isEmpty {
+      throw notEmptyError(
+        cause: "the directory contains \(listed(names))",
+        remedy: "specify a new or empty directory with --data-dir, or move these files elsewhere")
+    }
+    guard (try? contents(of: walDirectory, on: disk))?.isEmpty == true else {
+      throw EtcdError(
+        .failedPrecondition, "wal-dir \"\(walDirectory)\" exists",
+        remedy: "specify a new or empty directory with --wal-dir, or stop the member and move its WAL files aside")
+    }
+  }
+
+  func notEmptyError(cause: String, remedy: String, run commands: [SuggestedCommand] = []) -> EtcdError {
+    EtcdError(
+      .failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read",
+      plainly: "cannot restore into \(folder)"
+    ).explained(cause: cause, remedy: remedy, run: commands)
+  }
+
+  /// Leaves out what a new file system contains.
+  private func contents(of directory: String, on disk: any Disk) throws(DiskError) -> [String] {
+    guard try disk.exists(directory) else { return [] }
+    return try disk.list(directory).filter { $0 != "lost+found" }
+  }
+
+  /// The directory itself stays, because it may be a mount point, and the restored files get its owner.
+  private func commandToMoveAside(_ names: [String], on disk: any Disk) throws -> SuggestedCommand {
+    let directory = PosixDisk.withoutLinks(folder)
+    var destination = "\(directory).old"
+    var number = 1
+    while try disk.exists(destination) {
+      number += 1
+      destination = "\(directory).old-\(number)"
+    }
+    let sources = names.map { "\(directory)/\($0)" }
+    return .system("mkdir -m 700 \(destination) && mv \(arguments: sources) \(destination)")
+  }
+}

@@ -1,0 +1,32 @@
+import BoltFile
+import DiskIO
+import Essentials
+import EtcdAPI
+
+// What a guided restore needs to know about a snapshot.
+extension SnapshotFile {
+  /// Bytes that are equal for copies of one file, and differ between snapshots.
+  func fingerprint() throws -> [UInt8] {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    let size = try file.size()
+    if size % Self.sectorSize == Self.digestSize { return try file.read(Self.digestSize, at: size - Self.digestSize) }
+    let checksum = try BoltReader(file).checksum { _, _, _ in try Task.checkCancellation() }
+    return Array(String(checksum).utf8)
+  }
+
+  /// Looks for a namespace that every API server creates. The prefix `/registry/` would prove nothing: it can be
+  /// changed, and service registries use it too.
+  func hasKubernetesData() throws -> Bool {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    let namespace = Data("/namespaces/kube-system".utf8)
+    var isFound = false
+    try BoltReader(file).forEach(in: "key") { _, value in
+      try Task.checkCancellation()
+      if isFound { return }
+      isFound = try KeyValue(serializedBytes: Array(value)).key.suffix(namespace.count) == namespace
+    }
+    return isFound
+  }
+}
