@@ -19,7 +19,8 @@ package struct Diagnosis: Sendable {
     Rules.hungDisks, Rules.slowDisks, Rules.pauses, Rules.restarts, Rules.oneWayLinks, Rules.elections,
     Rules.slowRequests,
     Rules.largeReads, Rules.logins, Rules.watchers, Rules.slowWatchers, Rules.leases, Rules.hotKey, Rules.history,
-    Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases, Rules.failedRequests,
+    Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases, Rules.recentStarts,
+    Rules.failedRequests,
     Rules.clientURLs, Rules.peerURLs, Rules.disconnections, Rules.recentRestarts, Rules.stuckLearners,
     Rules.differingState, Rules.heavyLoad, Rules.memory,
   ]

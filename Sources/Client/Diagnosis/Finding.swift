@@ -62,6 +62,7 @@ package struct Finding: Sendable, Equatable {
     case mixedVersions = "mixed-versions"
     case heavyLoad = "heavy-load"
     case highMemory = "high-memory"
+    case recentStart = "recent-start"
     case hotKey = "hot-key"
     case staleEndpoint = "stale-endpoint"
   }

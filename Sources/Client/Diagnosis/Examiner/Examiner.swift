@@ -244,6 +244,7 @@ extension Observation {
         return member.hasAddress(probe.endpoint)
       }
     }
+    matchAbsentInitialMembers()
   }
 
   /// True during an election, and while a member that has just started connects to its peers.

@@ -12,6 +12,11 @@ package enum Limits {
   static let timeToQuota = 4.0 * 3600
   /// Quotas differ if the smallest is below this fraction of the largest.
   static let similarQuotas = 0.9
+
+  /// The uptime in seconds below which a member's start is recent.
+  static let recentStart = 600.0
+  /// Members that start within this many seconds of each other were probably started together.
+  static let startSpread = 20.0
   /// Above this size, a file with more free space than data is worth defragmenting.
   static let fragmentedSize: Int64 = 100 << 20
   /// Above this size, history that is never compacted matters.

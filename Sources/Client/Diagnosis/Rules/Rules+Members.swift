@@ -39,7 +39,7 @@ extension Rules {
       switch observation.condition(of: probe) {
       case .down where !observation.isAnyMemberResponding: [noResponse(probe, observation)]
       case .down where probe.member == nil && !observation.members.isEmpty: [staleEndpoint(probe, observation)]
-      case .down: [down(probe, observation)]
+      case .down: [absentInitialMember(probe, observation) ?? down(probe, observation)]
       case .unknown: [unknown(probe, observation)]
       case .unstarted: [unstarted(probe, observation)]
       case .leaderless where !observation.serving.isEmpty: [partitioned(probe, observation)]

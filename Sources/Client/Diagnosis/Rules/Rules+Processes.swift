@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 
 // Rules about members that are running, but are busy, unstable or short of resources.
@@ -103,6 +104,26 @@ extension Rules {
           if the restart was not intentional, check the member's log and the system log to find out why the process \
           exited
           """)
+    }
+  }
+
+  /// A crash loop may also leave a member up for the whole check. Its short uptime is then the only sign.
+  static func recentStarts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    guard let earliest = observation.reached.compactMap(\.startTime).min() else { return [] }
+    let now = observation.time.timeIntervalSince1970
+    return observation.reached.compactMap { probe in
+      guard let start = probe.startTime, !window.hasRestarted(probe) else { return nil }
+      let uptime = now - start
+      guard uptime > 0, uptime < Limits.recentStart, start - earliest > max(uptime, Limits.startSpread) else {
+        return nil
+      }
+      return Finding(
+        .recentStart, .note, of: probe.name,
+        """
+        \(probe.name) started only \(durationText(uptime)) ago, while another member has been up for \
+        \(durationText(now - earliest))
+        """,
+        remedy: "if this was not intentional, check the member's log and the system log for a crash")
     }
   }
 

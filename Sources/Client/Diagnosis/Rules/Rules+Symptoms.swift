@@ -32,17 +32,6 @@ extension Rules {
     return [finding]
   }
 
-  private static func lostQuorum(_ text: String, _ voters: Voters) -> Finding {
-    let missing = voters.quorum - voters.up
-    return Finding(
-      .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
-      remedy: """
-        \(voters.shortage), so start \(missing) more. If the stopped members are permanently lost, save a snapshot \
-        from a surviving member before you restart anything, and see `help incidents` for how to recover
-        """,
-      run: ["snapshot save survivor.db"])
-  }
-
   static func stalls(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
     guard !observation.serving.isEmpty else { return [] }
     let stalled = observation.probes(.stalled).map { probe in

@@ -1,0 +1,58 @@
+import EtcdAPI
+import Keyspace
+
+// Findings that lead through disaster recovery: from the loss of quorum until the last restored member has started.
+extension Rules {
+  static func lostQuorum(_ text: String, _ voters: Voters) -> Finding {
+    let missing = voters.quorum - voters.up
+    return Finding(
+      .noQuorum, .unhealthy, text, .init(Double(voters.up), limit: Double(voters.quorum), "members"),
+      remedy: """
+        \(voters.shortage), so start \(missing) more. If the stopped members are permanently lost, save a snapshot \
+        from a surviving member before you restart anything. Then stop all members, and run \
+        `etch snapshot restore survivor.db --member NAME` with each member's --data-dir; see `help recovery`
+        """,
+      run: ["snapshot save survivor.db"])
+  }
+
+  /// Nil unless the probe is of a member that has never joined its new or restored cluster.
+  static func absentInitialMember(_ probe: Probe, _ observation: Observation) -> Finding? {
+    guard let member = probe.member, member.isAbsentInitialMember, !observation.isLab,
+      observation.isConnected(member) != true
+    else { return nil }
+    let restore = "`etch snapshot restore FILE --member \(observation.commandArgument(for: member))`"
+    var remedy = """
+      start \(member.name). If the cluster was restored, first restore the same snapshot on that machine with \
+      \(restore), because a member with its old data directory can't join
+      """
+    if probe.mayRespondLater {
+      remedy = """
+        a server is listening at \(probe.endpoint), so check its log. If the cluster was restored, \(member.name) may \
+        be using its old data directory: stop it, and restore the same snapshot with \(restore)
+        """
+    }
+    return Finding(
+      .memberDown, .degraded, of: probe.name, "\(member.name) has not joined since the cluster was created or restored",
+      remedy: remedy)
+  }
+}
+
+extension Member {
+  /// The members of `--initial-cluster` have names from the start, but publish their client URLs only when they join.
+  fileprivate var isAbsentInitialMember: Bool { !name.isEmpty && clientUrls.isEmpty }
+}
+
+extension Observation {
+  /// Assigns an endpoint that no member advertises to the absent member on the same host, if that is unambiguous.
+  mutating func matchAbsentInitialMembers() {
+    func host(_ url: String) -> Substring {
+      let address = ClusterIdentity.address(url)
+      return address[..<(address.lastIndex(of: ":") ?? address.endIndex)]
+    }
+    let unmatched = probes.indices.filter { probes[$0].member == nil && probes[$0].header?.clusterID != clusterID }
+    for (name, indices) in Dictionary(grouping: unmatched, by: { host(probes[$0].endpoint) }) {
+      let candidates = members.filter { $0.isAbsentInitialMember && $0.peerUrls.map(host).contains(name) }
+      if let index = indices.only { probes[index].member = candidates.only }
+    }
+  }
+}

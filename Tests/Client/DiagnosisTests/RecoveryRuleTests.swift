@@ -1,0 +1,65 @@
+import EtcdAPI
+import Foundation
+import Testing
+
+@testable import Diagnosis
+
+@Suite("The diagnosis during and after a recovery")
+struct RecoveryRuleTests {
+  @Test("Quorum loss leads to the guided restore")
+  func quorumLoss() {
+    var scene = Scene()
+    scene.stop("a")
+    scene.stop("c")
+    scene.cutOff("b")
+    #expect(scene.advice.contains("`etch snapshot restore survivor.db --member NAME`"))
+  }
+
+  @Test("A restored member that has not joined is matched with its endpoint, and is to be started")
+  func absentMember() {
+    var scene = Scene()
+    scene.members[2].clientUrls = []
+    scene["a"].members = scene.members
+    scene.stop("c")
+    let findings = Diagnosis(Observation(given: scene.probes)).findings
+    #expect(findings.map(\.member) == ["c"] && findings.first?.remedy?.hasPrefix("start c.") == true)
+
+    scene.probes[2].endpoint = "elsewhere:2379"
+    #expect(Observation(given: scene.probes).probes[2].member == nil)
+  }
+
+  @Test("One small quota is to be raised, instead of deleting keys")
+  func smallQuota() {
+    var scene = Scene()
+    scene["b"].status?.dbSizeQuota = 100
+    scene.alarms = [AlarmMember(text: "memberID:11 alarm:NOSPACE ")!]
+    var observation = scene.observation
+    observation.contents = Contents(bytes: 99, directories: [:])
+    let refusal = #expect(throws: EtcdError.self) { try SpaceRepair(Diagnosis(observation)) }
+    let finding = Diagnosis(observation).findings.first
+    for remedy in [finding?.remedy, refusal?.remedy, SpaceRepair.remedyAfterwards(observation)] {
+      #expect(remedy?.contains("Restart b with `--quota-backend-bytes 1000`") == true)
+    }
+    scene["a"].status?.dbSize = 990
+    #expect(scene.commands == ["fix nospace"])
+  }
+
+  @Test("A member that is much younger than the others gets a note")
+  func recentStart() {
+    func findings(uptimes: Double...) -> [String?] {
+      var scene = Scene()
+      for (name, uptime) in zip(["a", "b", "c"], uptimes) {
+        scene[name].metrics = Scene.page(name, "process_start_time_seconds \(1_000_000 - uptime)")
+      }
+      scene.window = SamplingWindow(seconds: 5, initialProbes: scene.probes)
+      var observation = scene.observation
+      observation.time = Date(timeIntervalSince1970: 1_000_000)
+      #expect(Diagnosis(observation).severity == .note)
+      return Diagnosis(observation).findings.filter { $0.code == .recentStart }.map(\.member)
+    }
+    #expect(findings(uptimes: 60, 60, 8) == ["c"])
+    #expect(findings(uptimes: 20, 15, 8).isEmpty)
+    #expect(findings(uptimes: 300, 250, 200).isEmpty)
+    #expect(findings(uptimes: 90_000, 90_000, 4000).isEmpty)
+  }
+}
