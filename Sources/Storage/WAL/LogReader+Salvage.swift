@@ -62,6 +62,7 @@ private struct SegmentFinds {
     after step: SegmentReader.Step, _ reader: inout SegmentReader
   ) throws(DiskError) -> LogReader.Find? {
     let offset = reader.offset
+    let checksum = reader.chain
     var what = "records are missing"
     if case .damage(let found) = step { what = found }
     switch try reader.tail(after: step) {
@@ -76,7 +77,22 @@ private struct SegmentFinds {
     case .damage:
       isAtEnd = try !reader.skipDamage()
     }
+    if isLast, offset > 0, try wasAppended(to: reader.file, at: offset, continuing: checksum, since: step) {
+      isAtEnd = true
+      return .tornEnd
+    }
     chain = nil
     return .damage(.damaged(path: path, offset: offset, what: what))
+  }
+
+  /// Whether a running member has written at the offset since it was read. Its later writes then look like damage.
+  private func wasAppended(
+    to file: any DiskFile, at offset: Int, continuing checksum: CRC32C, since step: SegmentReader.Step
+  ) throws(DiskError) -> Bool {
+    var reader = try SegmentReader(file, continuing: checksum, at: offset)
+    switch (step, try reader.next()) {
+    case (_, .record), (.end, .damage): return true
+    default: return false
+    }
   }
 }

@@ -111,6 +111,8 @@ struct SegmentReader {
   mutating func load(_ position: Int, _ count: Int) throws(DiskError) -> Int {
     if position < windowStart || position + count > windowStart + window.count {
       window = try file.read(max(count, Self.windowSize), at: position)
+      // A running member may have cut off the unused end of the file.
+      if window.count < count { window += repeatElement(0, count: count - window.count) }
       windowStart = position
     }
     return position - windowStart
