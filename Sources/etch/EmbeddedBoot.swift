@@ -33,16 +33,32 @@ struct EmbeddedBoot {
       return try await single(in: folder)
     case .empty: return try await single(in: nil)
     case .copy(let source, let folder):
+      if let options = source.replay { return try await replay(options, onto: source, in: folder) }
       let backup: Backup
       do throws(EtcdError) {
         backup = try Backup(source.path, on: source.disk, salvages: source.salvages)
       } catch {
         throw source.explained(error)
       }
-      var node = try await single(in: folder, copying: backup)
-      if !backup.notes.isEmpty { node.notice = backup.notes.joined(separator: "\n") }
-      return node
+      return try await copy(of: backup, in: folder)
     }
+  }
+
+  private func copy(of backup: Backup, in folder: String?) async throws -> LocalNodes.Node {
+    var node = try await single(in: folder, copying: backup)
+    if !backup.notes.isEmpty { node.notice = backup.notes.joined(separator: "\n") }
+    return node
+  }
+
+  private func replay(
+    _ options: ReplayOptions, onto source: BackupSource, in folder: String?
+  ) async throws -> LocalNodes.Node {
+    var recovery = try PointInTimeRecovery(replaying: options.directory, until: options.lastRevision)
+    if options.hasBackup { try recovery.loadBackup(source.path, on: source.disk) }
+    let (data, writers) = try recovery.run()
+    var node = try await copy(of: data, in: folder)
+    node.writerOfRevision = writers.writer
+    return node
   }
 
   private func single(in folder: String?, copying backup: Backup? = nil) async throws -> LocalNodes.Node {

@@ -9,15 +9,16 @@ public final class KubernetesServer: Sendable {
   private let process: RunningProcess
   private let port: UInt16
 
-  public static func start() async throws -> KubernetesServer {
-    let server = try KubernetesServer(on: await RealEtcd.start(RealEtcd.newest))
+  /// - Parameter flags: for kube-apiserver.
+  public static func start(flags: [String] = []) async throws -> KubernetesServer {
+    let server = try KubernetesServer(on: await RealEtcd.start(RealEtcd.newest), flags: flags)
     try await server.process.wait(every: .milliseconds(300)) {
       try await server.run(["get", "--raw", "/readyz"]).status == 0
     }
     return server
   }
 
-  private init(on etcd: RealEtcd) throws {
+  private init(on etcd: RealEtcd, flags: [String]) throws {
     (self.etcd, folder, port) = (etcd, TemporaryFolder("kubernetes"), FreePort.pick())
     let encryption = """
       apiVersion: apiserver.config.k8s.io/v1
@@ -37,7 +38,7 @@ public final class KubernetesServer: Sendable {
         "--service-account-issuer=https://127.0.0.1", "--service-cluster-ip-range=10.0.0.0/24",
         "--disable-admission-plugins=ServiceAccount", "--feature-gates=CBORServingAndStorage=true",
         "--encryption-provider-config=\(try folder.write(encryption, to: "encryption"))",
-      ], environment: Program.environment, folder: folder)
+      ] + flags, environment: Program.environment, folder: folder)
   }
 
   deinit { process.end(with: SIGKILL) }

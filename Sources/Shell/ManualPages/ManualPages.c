@@ -63,6 +63,9 @@ static const struct ManualPageFile files[] = {
   {"recovery", page {
 #embed "../../etch/etch.docc/recovery.md"
     , 0}},
+  {"replay", page {
+#embed "../../etch/etch.docc/replay.md"
+    , 0}},
   {"etcd-tools", page {
 #embed "../../etch/etch.docc/etcd-tools.md"
     , 0}},

@@ -44,6 +44,9 @@ public struct ClusterState: Sendable {
   /// Frees some of the compacted records. No response depends on it; see ``Store/sweep(visiting:)``.
   public mutating func sweep(visiting limit: Int) -> [Record] { store.sweep(visiting: limit) }
 
+  /// See ``Store/cancelCompactions(after:)``.
+  public mutating func cancelCompactions(after revision: Int64) { store.cancelCompactions(after: revision) }
+
   /// The keys attached to a lease, ascending.
   public func keys(of lease: Int64) -> [Data] { store.keys(of: lease).map { Data($0) } }
 

@@ -17,6 +17,12 @@ extension Store {
     sweepPosition = SweepPosition()
   }
 
+  /// Makes the history readable again from an earlier compaction on. No sweep may have run since that one.
+  public mutating func cancelCompactions(after revision: Int64) {
+    precondition(sweptRevision <= revision, "the records have been freed")
+    compactedRevision = revision
+  }
+
   /// Whether compacted records are still in memory.
   public var needsSweep: Bool { sweptRevision < compactedRevision }
 

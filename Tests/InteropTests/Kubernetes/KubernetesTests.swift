@@ -19,6 +19,36 @@ struct KubernetesTests {
     try await cluster.nameEncryptedValue()
     try await cluster.restoreNamespace()
   }
+
+  @Test("Objects that no backup has come back after a compaction", .needsKubernetes, .needsEtcd35, .needsOpenSSL)
+  func replayAfterCompaction() async throws {
+    let server = try await KubernetesServer.start(flags: ["--etcd-compaction-interval=1s"])
+    let folder = TemporaryFolder()
+    let prefix = "/registry/configmaps/shop/"
+    func contents() async throws -> String {
+      try await server.kubectl("get", "-n", "shop", "configmaps", "-o", "yaml").replacing(
+        /resourceVersion: .*/, with: "")
+    }
+    try #require(try await server.etcd.etch("snapshot", "save", folder.file("backup.db")).status == 0)
+    try await server.kubectl("create", "namespace", "shop")
+    for name in ["a", "b"] { try await server.kubectl("create", "-n", "shop", "configmap", name, "--from-literal=v=1") }
+    try await server.kubectl("patch", "-n", "shop", "configmap/a", "-p", #"{"data": {"v": "patched"}}"#)
+    let before = try await contents()
+    try await server.kubectl("delete", "-n", "shop", "configmaps", "--all")
+    try await eventually(every: .milliseconds(500)) {
+      let log = try await server.etcd.etch("log", "--prefix", prefix)
+      return log.status == 0 && log.text.isEmpty
+    }
+    #expect(try await !contents().contains("patched"))
+
+    let replay = ["--from-snapshot", folder.file("backup.db"), "--replay", server.etcd.dataDirectory]
+    let log = try await etch(replay + ["log", "--prefix", prefix])
+    let deletion = try #require(log.text.firstMatch(of: /@(\d+) DELETE/).flatMap { Int($0.1) }, "\(log)")
+    let exported = try await etch(replay + ["export", prefix, "--rev", "\(deletion - 1)"])
+    let imported = try await server.etcd.etch("import", "-", input: exported.text)
+    #expect(imported.status == 0, "\(exported) \(imported)")
+    #expect(try await contents() == before)
+  }
 }
 
 private struct Cluster {

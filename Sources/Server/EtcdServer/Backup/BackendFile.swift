@@ -50,8 +50,8 @@ struct BackendFile {
   }
 
   /// Repeats a read during which etcd has written to the file, and may have reused pages.
-  func whileUnchanged<Value>(_ read: () throws(EtcdError) -> Value) throws(EtcdError) -> Value {
-    for _ in 0..<3 {
+  func whileUnchanged<Value>(attempts: Int = 3, _ read: () throws(EtcdError) -> Value) throws(EtcdError) -> Value {
+    for _ in 0..<attempts {
       let before = transactions
       let result = Result(catching: read)
       if transactions == before { return try result.get() }
@@ -62,7 +62,8 @@ struct BackendFile {
       remedy: "connect to the running server with --endpoints, or take a snapshot with `snapshot save`")
   }
 
-  private var transactions: [UInt64] { (try? BoltReader.transactions(of: file)) ?? [] }
+  /// They change with every write to the file.
+  var transactions: [UInt64] { (try? BoltReader.transactions(of: file)) ?? [] }
 
   /// A failing device is damage. A missing permission, for example, is not.
   static func failure(_ error: DiskError) -> EtcdError {

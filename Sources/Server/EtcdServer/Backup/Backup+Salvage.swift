@@ -17,8 +17,7 @@ extension Backup {
       return notes.append(folder.missingLogNote)
     }
     let log = try SalvagedLog(folder)
-    let empty = Checkpoint(state: ClusterState(), position: LogPosition())
-    var replay = LogReplay(onto: empty, isWhole: !log.beginsWithRestore)
+    var replay = LogReplay(onto: .empty, isWhole: !log.beginsWithRestore)
     if let sound = try? file?.checkpoint() {
       replay = LogReplay(onto: sound)
     } else if let file {

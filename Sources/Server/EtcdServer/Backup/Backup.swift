@@ -26,10 +26,13 @@ public struct Backup: Sendable {
       }
       notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
     }
-    if !notes.isEmpty, !state.alarms.alarms.isEmpty {
-      notes.append(
-        "the loaded data has an active alarm, which will be included in any snapshot that you save; see `alarm list`")
-    }
+    if !notes.isEmpty { noteAlarms() }
+  }
+
+  init(state: ClusterState, notes: [String]) {
+    self.state = state
+    self.notes = notes
+    noteAlarms()
   }
 
   /// Creates the data directory of a new cluster with one member.
@@ -50,6 +53,12 @@ public struct Backup: Sendable {
 
   static func failure(_ path: String) -> String { "cannot read \(path)" }
 
+  private mutating func noteAlarms() {
+    if state.alarms.alarms.isEmpty { return }
+    notes.append(
+      "the loaded data has an active alarm, which will be included in any snapshot that you save; see `alarm list`")
+  }
+
   private mutating func read(file path: String, on disk: any Disk) throws(EtcdError) {
     let file = try BackendFile(path, on: disk)
     if try file.hasDigest() {
@@ -68,7 +77,7 @@ public struct Backup: Sendable {
 
   private mutating func read(_ folder: MemberDirectory) throws(EtcdError) {
     let file = try folder.backendFile()
-    let checkpoint = try file?.checkpoint() ?? Checkpoint(state: ClusterState(), position: LogPosition())
+    let checkpoint = try file?.checkpoint() ?? .empty
     guard folder.hasLog else {
       try file?.checkLastTransaction()
       state = checkpoint.state

@@ -28,18 +28,34 @@ struct LogReplay {
   mutating func apply(_ entries: [RaftEntry], committedUpTo commit: UInt64) {
     for entry in entries where entry.index > index {
       if entry.index - 1 > index { lose(index + 1...entry.index - 1) }
-      index = entry.index
-      if index > commit { uncommitted = ((uncommitted?.count ?? 0) + 1, uncommitted?.after ?? state.store.revision) }
-      if entry.isClientWriteToV2Store {
-        hasV2Writes = true
-      } else if let decoded = try? AppliedEntry(entry, hashingPasswordsWith: Self.hash) {
-        if let command = decoded.command { apply(command, by: decoded.caller) }
-      } else {
-        lose(index...index)
+      if entry.index > commit {
+        uncommitted = ((uncommitted?.count ?? 0) + 1, uncommitted?.after ?? state.store.revision)
       }
+      apply(entry)
     }
     if commit > index { lose(index + 1...commit) }
   }
+
+  /// Applies the next entry.
+  ///
+  /// - Returns: nil if it can't be read, or writes to the v2 store.
+  @discardableResult
+  mutating func apply(_ entry: RaftEntry) -> AppliedEntry? {
+    index = entry.index
+    if entry.isClientWriteToV2Store {
+      hasV2Writes = true
+      return nil
+    }
+    guard let decoded = try? AppliedEntry(entry, hashingPasswordsWith: Self.hash) else {
+      lose(index...index)
+      return nil
+    }
+    if let command = decoded.command { apply(command, by: decoded.caller) }
+    return decoded
+  }
+
+  /// Frees the records that have been compacted.
+  mutating func sweep() { _ = state.sweep(visiting: .max) }
 
   /// Sentences for a reader of the state.
   var notes: [String] {
@@ -73,13 +89,8 @@ struct LogReplay {
   }
 
   private mutating func apply(_ command: LogCommand, by caller: Caller) {
-    switch command {
-    // The copy has a member of its own.
-    case .membership, .memberAttributes: return
     // It could discard the last revision that is certain.
-    case .compaction where uncommitted != nil || lastExactRevision != nil: return
-    default: break
-    }
+    if case .compaction = command, uncommitted != nil || lastExactRevision != nil { return }
     if lastExactRevision == nil { return _ = state.apply(command, by: caller) }
     // Only a cluster with authentication names the user. Without its rules, a write that it refused would pass.
     var isUncertain = command.keyOperation?.isConditional ?? false
@@ -96,6 +107,11 @@ struct LogReplay {
   private static func hash(_ password: String) throws(EtcdError) -> [UInt8] {
     try Credentials(.inMemory).hash(password)
   }
+}
+
+extension Checkpoint {
+  /// The state before a cluster's first entry.
+  static var empty: Checkpoint { Checkpoint(state: ClusterState(), position: LogPosition()) }
 }
 
 extension LogCommand {

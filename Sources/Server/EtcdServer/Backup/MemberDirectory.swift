@@ -8,9 +8,8 @@ struct MemberDirectory {
   let path: String
   let disk: any Disk
   let hasLog: Bool
+  let walDirectory: String
   private let member: String
-
-  var walDirectory: String { "\(member)/wal" }
 
   var missingLogNote: String {
     """
@@ -20,14 +19,20 @@ struct MemberDirectory {
   }
 
   /// Nil if the path names no directory.
-  init?(_ path: String, on disk: any Disk) throws(EtcdError) {
+  ///
+  /// - Parameter remedy: for a directory that has nothing to do with etcd.
+  init?(
+    _ path: String, on disk: any Disk,
+    remedy: String = "specify a snapshot file, or the directory that etcd uses as its --data-dir"
+  ) throws(EtcdError) {
     // Opening it as a file reports any other reason.
     guard let names = try? disk.list(path) else { return nil }
     (self.path, self.disk) = (path, disk)
     let base = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
     let member = names.contains("member") ? "\(base)/member" : base
     self.member = member
-    hasLog = try Self.names(in: "\(member)/wal", on: disk).contains { $0.hasSuffix(".wal") }
+    walDirectory = "\(member)/wal"
+    hasLog = try Self.names(in: walDirectory, on: disk).contains { $0.hasSuffix(".wal") }
     if hasLog { return }
     if try Self.names(in: "\(member)/snap", on: disk).contains("db") { return }
     let inner = names.filter { (try? disk.exists("\(base)/\($0)/member")) == true }.map { "\(base)/\($0)" }
@@ -38,8 +43,34 @@ struct MemberDirectory {
     throw EtcdError(
       .invalidArgument, "\(path) is not the data folder of a member", plainly: "\(path) is not an etcd data directory",
       cause: "the directory contains neither member/snap/db nor member/wal",
-      remedy: meant.isEmpty
-        ? "specify a snapshot file, or the directory that etcd uses as its --data-dir" : "try \(listed(meant))")
+      remedy: meant.isEmpty ? remedy : "try \(listed(meant))")
+  }
+
+  /// Accepts a data directory that has a WAL, or the directory of the WAL files itself.
+  init(withWAL path: String, on disk: any Disk) throws(EtcdError) {
+    let remedy = "specify the directory that etcd uses as its --data-dir or --wal-dir"
+    let names: [String]
+    do throws(DiskError) {
+      names = try disk.list(path)
+    } catch {
+      let failure = EtcdError(Backup.failure(path), error)
+      throw failure.explained(remedy: failure.remedy ?? remedy)
+    }
+    if names.contains(where: { $0.hasSuffix(".wal") }) {
+      self.init(walDirectory: path, on: disk)
+    } else if let directory = try MemberDirectory(path, on: disk, remedy: remedy), directory.hasLog {
+      self = directory
+    } else {
+      throw EtcdError(.invalidArgument, "\(path) has no WAL files", remedy: remedy)
+    }
+  }
+
+  private init(walDirectory: String, on disk: any Disk) {
+    path = walDirectory
+    self.disk = disk
+    self.walDirectory = walDirectory
+    hasLog = true
+    member = "\(walDirectory)/.."
   }
 
   /// The newest backend file; nil if the member has written none.

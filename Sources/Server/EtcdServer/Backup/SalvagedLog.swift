@@ -33,8 +33,7 @@ struct SalvagedLog {
   private mutating func add(_ record: LogRecord) {
     switch record.kind {
     case .entry:
-      guard let entry = try? RaftEntry(serializedBytes: Array(record.payload)), entry.unknownFields.data.isEmpty,
-        entry.index > 0, entry.term > 0, entry.type == .entryNormal || !entry.data.isEmpty
+      guard let entry = record.decodedEntry, entry.type == .entryNormal || !entry.data.isEmpty
       else { return (isDamaged, endsInDamage) = (true, true) }
       // An entry of another term replaces the rest of the log. One of the same term is a block that was written twice.
       if term(at: entry.index) == entry.term { return }
@@ -42,8 +41,7 @@ struct SalvagedLog {
       entries.append(entry)
       endsInDamage = false
     case .state:
-      guard let state = try? RaftHardState(serializedBytes: Array(record.payload)), state.unknownFields.data.isEmpty,
-        state.term > 0
+      guard let state = record.decodedHardState, state.term > 0
       else { return (isDamaged, endsInDamage) = (true, true) }
       commit = max(commit, state.commit)
     case .snapshot:

@@ -70,7 +70,7 @@ extension Checkpoint {
     return records
   }
 
-  private static func records(in part: BoltReader.Part, of reader: BoltReader) throws -> ContiguousArray<Record> {
+  static func records(in part: BoltReader.Part, of reader: BoltReader) throws -> ContiguousArray<Record> {
     var records: ContiguousArray<Record> = []
     var last = Revision(main: 0, sub: 0)
     try reader.forEach(in: part) { key, value in

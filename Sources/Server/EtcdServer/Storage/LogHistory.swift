@@ -37,13 +37,10 @@ struct LogHistory {
   mutating func add(_ record: LogRecord) throws(InvalidRecord) -> RaftEntry? {
     switch record.kind {
     case .metadata:
-      guard let metadata = try? LogMetadata(serializedBytes: Array(record.payload)), metadata.unknownFields.data.isEmpty
-      else { throw InvalidRecord("the member's metadata is invalid") }
+      guard let metadata = record.decodedMetadata else { throw InvalidRecord("the member's metadata is invalid") }
       identity = metadata
     case .entry:
-      guard let entry = try? RaftEntry(serializedBytes: Array(record.payload)), entry.unknownFields.data.isEmpty,
-        entry.index > 0, entry.term > 0
-      else { throw InvalidRecord("not an entry") }
+      guard let entry = record.decodedEntry else { throw InvalidRecord("not an entry") }
       try add(entry, size: record.payload.count)
       return entry
     case .state: try addState(record)
@@ -153,8 +150,7 @@ struct LogHistory {
   }
 
   private mutating func addState(_ record: LogRecord) throws(InvalidRecord) {
-    guard let state = try? RaftHardState(serializedBytes: Array(record.payload)), state.unknownFields.data.isEmpty
-    else { throw InvalidRecord("not a hard state") }
+    guard let state = record.decodedHardState else { throw InvalidRecord("not a hard state") }
     guard state.term >= hardState.term, state.commit >= hardState.commit else {
       throw InvalidRecord(
         "the Raft state went backward, from term \(hardState.term) and commit index \(hardState.commit) "

@@ -23,9 +23,9 @@ enum Banner {
         \(connectAdvice(launch))
         """
       case .durable(let folder): "an embedded node; its data is kept in \(folder)"
-      case .copy(let snapshot, nil):
+      case .copy(_, nil):
         """
-        a copy of \(snapshot) in memory: \(await contents(of: node.etcd)).
+        a \(node.name) in memory: \(await contents(of: node.etcd)).
         The original is not changed. The copy is lost at exit unless you use --data-dir.
         """
       case .copy(let snapshot, let folder?):

@@ -32,6 +32,8 @@ struct Launch: Sendable {
   var listenURLs: [String] = []
   /// Whether the snapshot may be damaged.
   var salvages = false
+  /// The WAL to replay onto the snapshot. Without a snapshot, the node is a copy of this directory.
+  var replay: ReplayOptions?
   var connection = Connection()
   var settings = Settings()
   let program: ProgramName
@@ -209,7 +211,7 @@ struct Launch: Sendable {
 
   private mutating func chooseNode(_ flags: FlagValues) throws(ShellError) {
     let embedded = Flag.list(
-      GlobalFlags.dataDirectory, GlobalFlags.snapshot, GlobalFlags.listen, GlobalFlags.nodeCount)
+      GlobalFlags.dataDirectory, GlobalFlags.snapshot, GlobalFlags.replay, GlobalFlags.listen, GlobalFlags.nodeCount)
     if let one = embedded.first(where: flags.isGiven), let other = GlobalFlags.remote.first(where: flags.isGiven) {
       throw .badArguments(
         "--\(one.name) and --\(other.name) cannot be combined",
@@ -217,6 +219,7 @@ struct Launch: Sendable {
     }
     let folder = flags.given(GlobalFlags.dataDirectory)
     if folder?.isEmpty == true { throw .badArguments("--data-dir requires a path, but its value is empty") }
+    replay = try ReplayOptions(flags)
     salvages = flags[GlobalFlags.salvage]
     if salvages, !flags.isGiven(GlobalFlags.snapshot) {
       throw .badArguments(
@@ -229,14 +232,14 @@ struct Launch: Sendable {
           "--nodes must be 1, 3, 5 or 7",
           at: flags.word(of: GlobalFlags.nodeCount))
       }
-      if flags.isGiven(GlobalFlags.snapshot) {
+      if let copy = Flag.list(GlobalFlags.snapshot, GlobalFlags.replay).first(where: flags.isGiven) {
         throw .badArguments(
-          "--from-snapshot and --nodes cannot be combined", cause: "--from-snapshot always starts a single node")
+          "--\(copy.name) and --nodes cannot be combined", cause: "--\(copy.name) always starts a single node")
       }
       node = .cluster(nodeCount: Int(count), folder: folder)
       return
     }
-    if let snapshot = flags.given(GlobalFlags.snapshot) {
+    if let snapshot = flags.given(GlobalFlags.snapshot) ?? replay?.directory {
       if snapshot == "-" || snapshot == "/dev/stdin", readsStandardInput {
         throw .badArguments(
           "cannot read both the snapshot and the commands from standard input",
@@ -332,6 +335,7 @@ struct Launch: Sendable {
     case .durable(let folder), .copy(_, let folder?):
       return flag(GlobalFlags.dataDirectory.flag, folder)
     case .copy(let snapshot, nil):
+      if let replay { return flag(GlobalFlags.snapshot.flag, replay.hasBackup ? snapshot : nil) + replay.arguments }
       return flag(GlobalFlags.snapshot.flag, snapshot) + (salvages ? ["--\(GlobalFlags.salvage.flag.name)"] : [])
     case .cluster(let nodeCount, let folder):
       return flag(GlobalFlags.nodeCount.flag, String(nodeCount)) + flag(GlobalFlags.dataDirectory.flag, folder)

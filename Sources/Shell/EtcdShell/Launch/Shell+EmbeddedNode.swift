@@ -19,6 +19,7 @@ extension Shell {
     var node = Session.Node(etcd: local.etcd, name: name, isEmbedded: true)
     node.lab = local.lab
     node.monitor = local.monitor
+    node.writerOfRevision = local.writerOfRevision
     node.dataDirectory = directory
     if case .empty = start { node.isInMemory = true }
     if case .cluster(_, folder: nil) = start { node.isInMemory = true }

@@ -158,8 +158,10 @@ public struct Shell: Sendable {
     case .cluster(let count, let folder):
       return try await boot(.cluster(nodeCount: count, folder: folder), folder ?? "memory", launch, console)
     case .copy(let snapshot, let folder):
-      let source = try await BackupSource(snapshot, salvages: launch.salvages)
-      return try await boot(.copy(of: source, folder: folder), folder ?? "copy of \(source.path)", launch, console)
+      var source = try await BackupSource(snapshot, salvages: launch.salvages)
+      source.replay = launch.replay
+      let name = launch.replay.map { "replay of \($0.directory)" } ?? "copy of \(source.path)"
+      return try await boot(.copy(of: source, folder: folder), folder ?? name, launch, console)
     }
   }
 

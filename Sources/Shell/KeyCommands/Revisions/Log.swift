@@ -17,6 +17,8 @@ extension Command {
       you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown, and the
       prompt adds the time of the change if it is known. At the prompt, `log /app/` implies --prefix.
 
+      To see compacted changes, and which user made each change, start etch with --replay. See `help replay`.
+
       The server scans its whole history for this command, which can be slow if the history is never compacted.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"], output: .plain
@@ -43,7 +45,8 @@ extension Command {
     }
     for (entry, old) in waiting.suffix(limit) { try await printer.show(entry, after: old) }
     if extent.compacted != 0 {
-      invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted")
+      let advice = invocation.session.replayAdvice == nil ? "" : "; see `help replay`"
+      invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted\(advice)")
     }
     if !extent.isCertain {
       invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.uncertaintyReason)")
@@ -57,14 +60,16 @@ extension Command {
   }
 }
 
-/// Prints the entries of `log`, with their times if those are known.
+/// Prints the entries of `log`, with their times and writers if those are known.
 private struct HistoryPrinter {
   private let invocation: Invocation
+  private let writerOfRevision: (Int64) -> String?
   /// The session's own, and then those from before it.
   private var times: [RevisionTimes] = []
 
   init(_ invocation: Invocation, of range: KeyRange) async {
     self.invocation = invocation
+    writerOfRevision = invocation.session.node.writerOfRevision
     guard invocation.takesTimes, invocation.audience == .person else { return }
     times = [invocation.session.revisionTimes]
     if Registry.contains(range.key), let clock = await KubernetesClock(of: invocation.etcd) {
@@ -85,9 +90,11 @@ private struct HistoryPrinter {
         })
     ) {
       let name = invocation.shownKey(entry.kv.key, at: entry.revision)
+      let writer = writerOfRevision(entry.revision).map { " by \(Quoting.quoted(Data($0.utf8)))" } ?? ""
       if invocation.audience == .person {
         let style = invocation.terminalStyle
-        let head = style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key) + " " + style.paint(entry.type)
+        let head =
+          style.paint(String(decoding: name, as: UTF8.self), TerminalStyle.key) + " " + style.paint(entry.type) + writer
         let time = times.lazy.compactMap { $0.text(of: entry.kv.modRevision) }.first
         let tail = time.map { style.paint("  \($0)", TerminalStyle.dim) } ?? ""
         if invocation.showsChanges {
@@ -96,7 +103,7 @@ private struct HistoryPrinter {
         }
         invocation.console.writeRaw(head + tail + "\n")
       } else {
-        invocation.console.writeLine(name + Array(" \(entry.type.name)".utf8))
+        invocation.console.writeLine(name + Array(" \(entry.type.name)\(writer)".utf8))
       }
       if entry.type == .put { try await invocation.show(.range(.with { $0.kvs = [entry.kv] }, valueOnly: true)) }
     }

@@ -15,7 +15,8 @@ extension Invocation {
     guard let previous = try await etcd.readablePair(key, at: last) else {
       throw ShellError(
         "the previous value of \(Quoting.quoted(key)) has been compacted away",
-        plainly: "the previous value of \(Quoting.quoted(key)) was removed by compaction", at: words.first)
+        plainly: "the previous value of \(Quoting.quoted(key)) was removed by compaction",
+        remedy: session.replayAdvice, at: words.first)
     }
     return try await etcd.readablePair(key, at: previous.modRevision)?.modRevision ?? last
   }
@@ -26,6 +27,7 @@ extension Invocation {
     if history.compacted > 0, audience.hasPerson {
       error.cause =
         "if the key was deleted at or before revision \(history.compacted), compaction has removed its history"
+      if error.commands.isEmpty { error.remedy = session.replayAdvice }
     }
     return error
   }

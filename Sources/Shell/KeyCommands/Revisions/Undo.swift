@@ -56,7 +56,7 @@ extension Command {
       throw ShellError(
         "\(write.title) can no longer be taken back", plainly: "`\(write.title)` can no longer be undone",
         cause: "a compaction removed the previous values",
-        remedy: "restore the values from a backup; see `help recovery`")
+        remedy: invocation.session.addingReplayAdvice(to: "restore the values from a backup; see `help recovery`"))
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message && write.needsHistory {
       throw write.revisionBefore.map { ShellError.noSpace(error, restoring: $0, in: invocation.session) }
         ?? error

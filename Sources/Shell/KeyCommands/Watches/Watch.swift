@@ -247,7 +247,8 @@ struct Watch {
       var error = ShellError.watchEnded
       if response.compactRevision > 0 {
         error.cause = "the history before revision \(response.compactRevision) was compacted"
-        error.remedy = "add `--rev \(response.compactRevision)` to watch from the oldest available revision"
+        error.remedy = invocation.session.addingReplayAdvice(
+          to: "add `--rev \(response.compactRevision)` to watch from the oldest available revision")
       }
       throw error
     }

@@ -9,6 +9,8 @@ public struct BackupSource: Sendable {
   public let disk: any Disk
   /// Whether to read what is intact in spite of damage.
   public let salvages: Bool
+  /// The WAL to replay onto it, if any.
+  public package(set) var replay: ReplayOptions?
 
   /// - Parameters:
   ///   - name: `-` for standard input.

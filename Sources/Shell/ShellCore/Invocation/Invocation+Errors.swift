@@ -50,7 +50,7 @@ extension Invocation {
     guard let oldest = await etcd.oldestRevision(watching: key) else { return error }
     return error.explained(
       cause: "the history before revision \(oldest) was removed by compaction",
-      remedy: "use revision \(oldest) or later")
+      remedy: session.addingReplayAdvice(to: "use revision \(oldest) or later"))
   }
 
   /// Nil for a command that isn't about keys.

@@ -38,7 +38,7 @@ extension Session {
     guard program == .etch, !node.isDefaultForPrograms, script[\.nodeWithEnvironmentWarning] != node.name,
       let other = otherCluster(usedBy: commandLine),
       !commandLine.contains(
-        /--(endpoints|context|local|ssh|data-dir|from-snapshot|nodes)\b|ETCDCTL_(ENDPOINTS|CONTEXT)=/)
+        /--(endpoints|context|local|ssh|data-dir|from-snapshot|replay|nodes)\b|ETCDCTL_(ENDPOINTS|CONTEXT)=/)
     else { return }
     script[\.nodeWithEnvironmentWarning] = node.name
     let remedy =

@@ -31,6 +31,8 @@ public struct LocalNodes: Sendable {
     public var lab: (any Lab)?
     /// Reports the calls of other clients; nil if the node accepts none.
     public var monitor: CallMonitor?
+    /// The user who wrote a revision, which only a replayed WAL can tell.
+    public var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
     /// A message about the start, for the user.
     public var notice: String?
     /// The addresses for other clients, if any.

@@ -29,6 +29,8 @@ package final class Session: Sendable {
     package var lab: (any Lab)?
     /// Reports the calls of an embedded node's other clients; nil if it accepts none.
     package var monitor: CallMonitor?
+    /// The user who wrote a revision, which only a replayed WAL can tell.
+    package var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
     package var dataDirectory: DataDirectory?
     /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
     package var labSocket: String?

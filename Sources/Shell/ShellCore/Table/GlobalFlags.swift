@@ -101,6 +101,10 @@ package enum GlobalFlags {
     "from-snapshot", "start an embedded node from a copy of a snapshot or data directory"
   ).withPlaceholder("PATH")
   package static let salvage = Flag.bool("salvage", "read the intact parts of a damaged snapshot or data directory")
+  package static let replay = Flag.file(
+    "replay", "recover compacted history by replaying a member's WAL onto the copy from --from-snapshot, if any"
+  ).withPlaceholder("DATA-DIR")
+  package static let until = Flag.integer("until", "stop --replay at this revision").withPlaceholder("REV")
   package static let version = Flag.bool("version", "print the version")
   package static let nodeCount = Flag.integer("nodes", "start an embedded cluster of 1, 3, 5 or 7 nodes")
   package static let listen = Flag.text(
@@ -110,7 +114,7 @@ package enum GlobalFlags {
 
   /// The flags that may stand before a command.
   package static let launch = Flag.list(
-    file, line, keepGoing, readOnly, dataDirectory, snapshot, salvage, version, nodeCount, listen)
+    file, line, keepGoing, readOnly, dataDirectory, snapshot, salvage, replay, until, version, nodeCount, listen)
 
   // MARK: For scripts. A single command may have flags of the same names.
 
@@ -154,7 +158,7 @@ package enum GlobalFlags {
   ]
 
   private static let programGroups: [Group] = [
-    ("Embedded node flags", Flag.list(dataDirectory, nodeCount, listen, snapshot, salvage)),
+    ("Embedded node flags", Flag.list(dataDirectory, nodeCount, listen, snapshot, salvage, replay, until)),
     ("Script flags", Flag.list(file, line, keepGoing) + script),
     ("Other flags", Flag.list(readOnly, version)),
   ]

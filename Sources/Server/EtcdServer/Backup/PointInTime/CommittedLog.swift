@@ -1,0 +1,113 @@
+import EtcdAPI
+import WAL
+
+/// Streams the committed entries of a WAL. An entry stays in memory only until a later record marks it as committed.
+struct CommittedLog {
+  /// The last entry that was passed on, or that the reader had from the start.
+  private(set) var index: UInt64
+  /// The entries after ``index``. A new leader may still replace them.
+  private(set) var pending: [RaftEntry] = []
+  /// The member that wrote the WAL.
+  private(set) var memberID: UInt64?
+  /// True if `snapshot restore` created the WAL. Only its first file shows this.
+  private(set) var beginsWithRestore = false
+  /// The term that the WAL has for the entry at the start.
+  private(set) var termAtStart: UInt64?
+
+  private let start: UInt64
+  private var lastIndex: UInt64 = 0
+  private var commitIndex: UInt64 = 0
+  private var lastSnapshot = LogSnapshot()
+  /// Damage that no entry has followed yet. It is harmless if it lies before the start.
+  private var damage: LogError?
+
+  /// - Parameter start: the last entry that the reader doesn't need.
+  init(after start: UInt64) {
+    self.start = start
+    index = start
+  }
+
+  /// Calls `body` with each committed entry, in order and without a gap.
+  ///
+  /// - Parameter appliedIndex: an entry that the member has applied. etcd doesn't flush its WAL for a commit alone, so
+  ///   only this shows that the last write of an idle cluster was committed.
+  mutating func read(
+    _ directory: MemberDirectory, appliedIndex: UInt64, _ body: (RaftEntry) throws(ReplayFailure) -> Void
+  ) throws(ReplayFailure) {
+    try LogReader.forEachFind(in: directory.walDirectory, on: directory.disk, from: start) {
+      find throws(ReplayFailure) in
+      switch find {
+      case .record(let record, let path, let offset):
+        if try !add(record) { noteDamage(.damaged(path: path, offset: offset, what: "not a valid record")) }
+        if record.kind == .state { try passOnCommittedEntries(body) }
+      case .damage(.disk(let error)): throw .unreadable(BackendFile.failure(error))
+      case .damage(let error): noteDamage(error)
+      case .tornEnd: break
+      }
+    }
+    if let damage { throw .damaged("\(damage)") }
+    if max(lastIndex, lastSnapshot.index) < start { throw .endsBeforeBackup(lastIndex: lastIndex) }
+    if appliedIndex <= lastIndex { commitIndex = max(commitIndex, appliedIndex) }
+    try passOnCommittedEntries(body)
+    if commitIndex > index { throw .gap(index + 1...commitIndex) }
+  }
+
+  /// - Returns: false if the record is invalid.
+  private mutating func add(_ record: LogRecord) throws(ReplayFailure) -> Bool {
+    switch record.kind {
+    case .metadata: memberID = record.decodedMetadata?.nodeID
+    case .entry:
+      guard let entry = record.decodedEntry else { return false }
+      try add(entry)
+    case .state:
+      guard let state = record.decodedHardState else { return false }
+      commitIndex = max(commitIndex, state.commit)
+    case .snapshot:
+      if let restoredIndex = record.restoredIndex {
+        beginsWithRestore = true
+        if restoredIndex > start { throw .restored }
+      }
+      if let snapshot = record.snapshot, snapshot.index > lastSnapshot.index { lastSnapshot = snapshot }
+    case .checksum: break
+    }
+    return true
+  }
+
+  private mutating func add(_ entry: RaftEntry) throws(ReplayFailure) {
+    lastIndex = entry.index
+    if entry.index == start { termAtStart = entry.term }
+    while let last = pending.last, last.index >= entry.index { pending.removeLast() }
+    let previous = pending.last?.index ?? index
+    if entry.index - 1 > previous {
+      switch damage {
+      // After a missing file, the checksum at the start of the next file doesn't match.
+      case nil, .damaged(_, offset: 0, _): throw .gap(previous + 1...entry.index - 1)
+      case let damage?: throw .damaged("\(damage)")
+      }
+    }
+    damage = nil
+    if entry.index > index { pending.append(entry) }
+  }
+
+  private mutating func noteDamage(_ error: LogError) {
+    damage = damage ?? error
+    // The unreadable records may have replaced them.
+    pending = []
+  }
+
+  private mutating func passOnCommittedEntries(
+    _ body: (RaftEntry) throws(ReplayFailure) -> Void
+  ) throws(ReplayFailure) {
+    guard commitIndex > index, let last = pending.last, commitIndex <= last.index else { return }
+    // A snapshot from the leader replaces the entries of an old term without overwriting them.
+    if index + 1...commitIndex ~= lastSnapshot.index,
+      pending[Int(lastSnapshot.index - index - 1)].term != lastSnapshot.term
+    {
+      throw .gap(index + 1...lastSnapshot.index)
+    }
+    let count = Int(commitIndex - index)
+    for entry in pending.prefix(count) { try body(entry) }
+    pending.removeFirst(count)
+    index = commitIndex
+  }
+}

@@ -1,0 +1,96 @@
+import EtcdAPI
+import EtcdState
+import MVCC
+
+/// Applies committed entries to a backup, keeps the history that their compactions removed, and checks the result
+/// against the member's database.
+///
+///     backup            last revision wanted            member's database        end of the WAL
+///       |---- all history is kept ----|---- only to check the result ----|
+///
+/// Compactions are applied, because a transaction that reads a compacted revision must fail again. But their records
+/// are not swept, so the compactions can be cancelled at the end.
+struct HistoryReplay {
+  private(set) var writers = RevisionWriters()
+  /// Whether the member's database has confirmed the replay.
+  private(set) var isVerified = false
+  /// The last revision that was replayed successfully.
+  private(set) var revision: Int64
+
+  private var replay: LogReplay
+  private let startRevision: Int64
+  private let startCompaction: Int64
+  private let lastRevision: Int64?
+  private var stateAtLastRevision: ClusterState?
+  private let database: DatabaseFingerprint?
+  private let memoryLimit: Int
+
+  /// What a revision needs in memory beyond its size in a database file.
+  private static let bytesPerRevision = 100
+
+  init(onto backup: Checkpoint, until lastRevision: Int64?, database: DatabaseFingerprint?, memoryLimit: Int) {
+    replay = LogReplay(onto: backup)
+    revision = backup.state.store.revision
+    startRevision = revision
+    startCompaction = backup.state.store.compactedRevision
+    self.lastRevision = lastRevision
+    self.database = database
+    self.memoryLimit = memoryLimit
+    if revision == lastRevision { stateAtLastRevision = backup.state }
+  }
+
+  var hasReachedLastRevision: Bool { stateAtLastRevision != nil }
+  var membership: Membership { replay.state.membership }
+  var notes: [String] { replay.notes }
+
+  /// The result, with its whole history.
+  var state: ClusterState {
+    var state = stateAtLastRevision ?? replay.state
+    state.cancelCompactions(after: startCompaction)
+    return state
+  }
+
+  mutating func apply(_ entry: RaftEntry) throws(ReplayFailure) {
+    if hasReachedLastRevision, entry.index > database?.index ?? 0 { return }
+    let applied = replay.apply(entry)
+    guard replay.lost.isEmpty else { throw .damaged("WAL entry \(entry.index) cannot be read") }
+    try verify(ifAt: entry.index)
+    if hasReachedLastRevision { replay.sweep() }
+    guard let applied, replay.state.store.revision > revision else { return }
+    guard memoryInUse <= memoryLimit else { throw .tooLarge(limit: memoryLimit) }
+    revision = replay.state.store.revision
+    if hasReachedLastRevision { return }
+    writers.add(applied, at: revision)
+    if revision == lastRevision { stateAtLastRevision = replay.state }
+  }
+
+  /// Compares the state with the member's database, if that ends with the entry that was just applied.
+  mutating func verify(ifAt index: UInt64) throws(ReplayFailure) {
+    guard let database, database.index == index else { return }
+    let replayed = replay.state.store.revision
+    // etcd 3.5.0 to 3.5.2 can save an entry's index before its write, so the previous revision is right, too.
+    guard revision...replayed ~= database.revision else {
+      throw .mismatch("the replay is at revision \(replayed) where the member's database is at \(database.revision)")
+    }
+    try verifyRecords()
+    isVerified = true
+  }
+
+  /// Compares the records that exist so far. This is all that is possible if the WAL ends before the database.
+  mutating func verifyRecords() throws(ReplayFailure) {
+    guard let database, !isVerified else { return }
+    let newest = try database.compare(with: replay.state.store, erasedRevision: erasedRevision)
+    isVerified = newest > startRevision
+  }
+
+  private var erasedRevision: Int64 { max(startCompaction, replay.state.store.sweptRevision) }
+
+  /// An estimate in bytes.
+  private var memoryInUse: Int {
+    let revisionCount = Int(replay.state.store.revision - max(startRevision, erasedRevision))
+    let current = replay.state.store.byteCount + revisionCount * Self.bytesPerRevision
+    // Both states share their records until a sweep.
+    guard erasedRevision > startCompaction, let kept = stateAtLastRevision?.store.byteCount else { return current }
+    return current + kept
+  }
+}

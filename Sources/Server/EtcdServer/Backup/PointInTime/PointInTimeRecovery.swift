@@ -1,0 +1,157 @@
+import DiskIO
+import EtcdAPI
+import EtcdState
+import Platform
+
+/// Replays a member's WAL onto a backup, without the compactions. It takes no lock and writes nothing, so the member may
+/// be running.
+public struct PointInTimeRecovery {
+  /// In bytes.
+  var memoryLimit = SizeLimit.database.bytes
+  private let directory: MemberDirectory
+  private let lastRevision: Int64?
+  private var backup: Checkpoint?
+
+  /// - Parameters:
+  ///   - path: a data directory, or a directory of WAL files.
+  ///   - lastRevision: where to stop; nil for the last committed entry.
+  public init(replaying path: String, on disk: any Disk = PosixDisk(), until lastRevision: Int64?) throws(EtcdError) {
+    directory = try MemberDirectory(withWAL: path, on: disk)
+    self.lastRevision = lastRevision
+  }
+
+  /// Starts from a snapshot, a database file or the database of a data directory, instead of from an empty store.
+  public mutating func loadBackup(_ path: String, on disk: any Disk) throws(EtcdError) {
+    do throws(EtcdError) {
+      if let directory = try MemberDirectory(path, on: disk) {
+        backup = try directory.backendFile()?.checkpoint()
+      } else {
+        let file = try BackendFile(path, on: disk)
+        backup = try file.hasDigest() ? Checkpoint(file.file) : file.checkpoint()
+      }
+    } catch  where error.code == .dataLoss {
+      throw EtcdError(
+        .dataLoss, Backup.failure(path), cause: error.cause ?? error.message,
+        remedy: "use another backup, or omit --from-snapshot if the WAL reaches back to the start of the cluster")
+    }
+  }
+
+  public func run() throws(EtcdError) -> (data: Backup, writers: RevisionWriters) {
+    // Read before the WAL, which then has every entry that the database contains.
+    let fingerprint = Result(catching: databaseFingerprint)
+    let database = try? fingerprint.get()
+    var log = CommittedLog(after: start.position.index)
+    var history = HistoryReplay(onto: start, until: lastRevision, database: database, memoryLimit: memoryLimit)
+    do throws(ReplayFailure) {
+      try replay(&log, into: &history, appliedIndex: database?.index ?? 0)
+      if !history.isVerified { try checkOrigin(of: log, history, database) }
+      if let lastRevision, !history.hasReachedLastRevision { throw .afterEnd(lastRevision) }
+    } catch {
+      throw rootCause(of: error, log, history, database).error(
+        in: directory.path, after: start.state.store.revision...history.revision, hasBackup: backup != nil)
+    }
+    let state = history.state
+    var notes = [spanNote(of: state)] + history.notes
+    if lastRevision == nil, !log.pending.isEmpty {
+      let entries = counted(log.pending.count, "entry", "entries")
+      notes.append("skipped \(entries) at the end of the WAL that may not have been committed")
+    }
+    if lastRevision == nil, let database, database.revision > state.store.revision {
+      notes.append("warning: the WAL ends before the member's database, which is at revision \(database.revision)")
+    }
+    if backup != nil, !history.isVerified { notes.append(Self.unverifiedWarning(fingerprint)) }
+    return (Backup(state: state, notes: notes), history.writers)
+  }
+
+  private var start: Checkpoint { backup ?? .empty }
+
+  private func replay(
+    _ log: inout CommittedLog, into history: inout HistoryReplay, appliedIndex: UInt64
+  ) throws(ReplayFailure) {
+    if let lastRevision, lastRevision < history.revision { throw .beforeBackup(lastRevision) }
+    try history.verify(ifAt: log.index)
+    do throws(ReplayFailure) {
+      try log.read(directory, appliedIndex: appliedIndex) { entry throws(ReplayFailure) in try history.apply(entry) }
+    } catch {
+      guard error.onlyEndsReplay, history.hasReachedLastRevision else { throw error }
+    }
+    try history.verifyRecords()
+  }
+
+  // MARK: Whether the backup and the WAL belong together
+
+  /// The member's own data, as of the backup or later; nil if it can't be had.
+  private func databaseFingerprint() throws(EtcdError) -> DatabaseFingerprint? {
+    let file = try directory.backendFile()
+    let index = start.position.index
+    if let fingerprint = try file.map(DatabaseFingerprint.init), fingerprint.index >= index { return fingerprint }
+    guard backup != nil else { return nil }
+    // etch writes its database rarely, so it can be older than the backup. The WAL has the entries in between.
+    let checkpoint = try file?.checkpoint() ?? .empty
+    var replay = LogReplay(onto: checkpoint)
+    var log = CommittedLog(after: checkpoint.position.index)
+    // A failure after the backup's entry doesn't matter here, and the main replay reports it.
+    try? log.read(directory, appliedIndex: index) { entry in
+      guard entry.index <= index else { return }
+      replay.apply(entry)
+      replay.sweep()
+    }
+    guard log.index >= index, replay.lost.isEmpty else { return nil }
+    let position = checkpoint.position.index > index ? checkpoint.position : start.position
+    return DatabaseFingerprint(Checkpoint(state: replay.state, position: position))
+  }
+
+  /// The weaker checks that remain if the database can't confirm the replay.
+  private func checkOrigin(
+    of log: CommittedLog, _ history: HistoryReplay, _ database: DatabaseFingerprint?
+  ) throws(ReplayFailure) {
+    guard let backup else { return }
+    if log.beginsWithRestore { throw .restored }
+    if let id = foreignMember(of: log, history, database) { throw .otherCluster(memberID: id) }
+    // etcd 3.4 stores no term in its database.
+    if let term = log.termAtStart, backup.position.term != 0, term != backup.position.term {
+      throw .mismatch("the backup's last entry has term \(backup.position.term), but term \(term) in the WAL")
+    }
+  }
+
+  /// The WAL of another cluster usually fails in some other way first.
+  private func rootCause(
+    of failure: ReplayFailure, _ log: CommittedLog, _ history: HistoryReplay, _ database: DatabaseFingerprint?
+  ) -> ReplayFailure {
+    guard backup != nil, !history.isVerified else { return failure }
+    switch failure {
+    case .mismatch, .endsBeforeBackup: if log.beginsWithRestore { return .restored }
+    // The member may have joined during the gap, which only its database can rule out.
+    case .gap where database != nil: break
+    default: return failure
+    }
+    return foreignMember(of: log, history, database).map(ReplayFailure.otherCluster) ?? failure
+  }
+
+  /// The ID of the member that wrote the WAL, if nothing connects that member with the backup's cluster.
+  private func foreignMember(of log: CommittedLog, _ history: HistoryReplay, _ database: DatabaseFingerprint?)
+    -> UInt64?
+  {
+    guard let id = log.memberID, !history.membership.knows(id) else { return nil }
+    let hasCommonMember = start.state.membership.members.contains { database?.membership.knows($0.id) == true }
+    return hasCommonMember ? nil : id
+  }
+
+  // MARK: Notes
+
+  private func spanNote(of state: ClusterState) -> String {
+    let count = counted(Int(state.store.revision - start.state.store.revision), "revision")
+    let oldest = max(1, state.store.compactedRevision)
+    return "replayed \(count); the history covers revisions \(oldest) to \(state.store.revision)"
+  }
+
+  private static func unverifiedWarning(_ fingerprint: Result<DatabaseFingerprint?, EtcdError>) -> String {
+    let reason =
+      switch fingerprint {
+      case .failure(let error): error.cause ?? error.message
+      case .success(nil): "the member's database is missing or too old"
+      case .success: "the member's database has none of the replayed revisions"
+      }
+    return "warning: cannot verify that the backup and the WAL belong together: \(reason)"
+  }
+}

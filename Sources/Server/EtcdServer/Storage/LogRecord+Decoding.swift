@@ -1,0 +1,24 @@
+import EtcdAPI
+import WAL
+
+/// The checksum doesn't cover a record's kind, so each property is nil unless the payload has exactly that form.
+extension LogRecord {
+  var decodedMetadata: LogMetadata? {
+    guard let metadata = try? LogMetadata(serializedBytes: Array(payload)), metadata.unknownFields.data.isEmpty
+    else { return nil }
+    return metadata
+  }
+
+  var decodedEntry: RaftEntry? {
+    guard let entry = try? RaftEntry(serializedBytes: Array(payload)), entry.unknownFields.data.isEmpty,
+      entry.index > 0, entry.term > 0
+    else { return nil }
+    return entry
+  }
+
+  var decodedHardState: RaftHardState? {
+    guard let state = try? RaftHardState(serializedBytes: Array(payload)), state.unknownFields.data.isEmpty
+    else { return nil }
+    return state
+  }
+}
