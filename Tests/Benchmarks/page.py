@@ -10,6 +10,7 @@ from rows import Figures, Result
 ONE_NODE, WATCHES, THREE_MEMBERS, RECOVERY, MEMORY = "One node", "Watches", "Three members", "Restart and failover", "Memory"
 LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large server workloads", "The shell", "The shell with many keys", "Health checks"
 FAR, INSTRUCTIONS, DISK = "The shell with network latency", "Instructions", "Hardware limits"
+REPLAY = "Replaying a WAL"
 
 # The columns that several sections have.
 RATE, CPU, P99 = "Requests per second", "Server CPU per operation, µs", "p99, ms"
@@ -40,6 +41,9 @@ TABLES = {
              "event. It is measured at 20 puts per second in the first row, and at 1,000 in the second.",
     THREE_MEMBERS: "All requests go to the leader, and range requests are linearizable. CPU time is the total for all members.",
     RECOVERY: "In the failover test, 8 clients write to the followers. Each retries after an error or a timeout of 200 ms.",
+    REPLAY: "`etch --replay` reads the WAL of an etcd member, checks the result against that member's database, and exits. etcd "
+            "starts with the same WAL and no database, and is timed until it serves the last revision. Unlike etch, etcd writes "
+            "the result to disk.",
     MEMORY: "",
     LARGE_JOBS: "",
     SHELL: "",

@@ -84,5 +84,13 @@ def cpu_seconds(pid: int) -> float:
 
 
 def resident_megabytes(pid: int) -> float:
+    return status_megabytes(pid, "VmRSS")
+
+
+def peak_megabytes(pid: int) -> float:
+    return status_megabytes(pid, "VmHWM")
+
+
+def status_megabytes(pid: int, field: str) -> float:
     status = pathlib.Path(f"/proc/{pid}/status").read_text()
-    return int(status.split("VmRSS:")[1].split()[0]) * 1024 / 1e6
+    return int(status.split(f"{field}:")[1].split()[0]) * 1024 / 1e6

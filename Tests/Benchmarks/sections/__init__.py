@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from rows import Row, Section
 
-from . import far, fixture, keys, machine, members, node, shell, ssh, streams
+from . import far, fixture, keys, machine, members, node, replay, shell, ssh, streams
 
 SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "machine": machine.rows,
@@ -15,6 +15,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "members": members.three,
     "failover": members.failover,
     "catch-up": members.catch_up,
+    "replay": replay.rows,
     "keys": keys.many,
     "files": keys.files,
     "far": far.rows,
