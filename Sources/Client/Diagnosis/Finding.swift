@@ -40,6 +40,7 @@ package struct Finding: Sendable, Equatable {
     case memberUnknown = "member-unknown"
     case stateDiffers = "state-differs"
     case advertisedURL = "advertised-url"
+    case clocksDiffer = "clocks-differ"
     case disconnections
     case elections
     case slowAnswers = "slow-answers"
@@ -51,6 +52,7 @@ package struct Finding: Sendable, Equatable {
     case quota
     case quotasDiffer = "quotas-differ"
     case fragmentation
+    case overdueLeases = "overdue-leases"
     case leaseLeak = "lease-leak"
     case watcherLeak = "watcher-leak"
     case failingRequests = "failing-requests"

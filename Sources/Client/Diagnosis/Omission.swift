@@ -43,6 +43,7 @@ extension Omission.Check {
     default: subject = "the \(rawValue)"
     }
     if members.isEmpty { return subject }
-    return "\(subject) of \(proseList(members))"
+    let noun = members.count == 1 ? "member" : "members"
+    return "\(subject) of \(noun) \(proseList(members))"
   }
 }

@@ -4,6 +4,12 @@ import NIOCore
 import NIOHTTP1
 import Platform
 
+package struct MetricsResponse: Sendable {
+  package var text: String
+  /// The `Date` header.
+  package var date: String?
+}
+
 /// A request for `/metrics`, over a connection of its own. It carries no password or token.
 struct MetricsRequest {
   let dialer: Dialer
@@ -14,12 +20,12 @@ struct MetricsRequest {
   private var timeout: Duration { max(.milliseconds(1), min(dialer.timeout, deadline - .now)) }
 
   /// Returns the whole page. A part of it would look like a member that lacks peers.
-  func answer() async throws -> String {
+  func answer() async throws -> MetricsResponse {
     let target = try dialer.tls.target(for: endpoint, over: .one)
     let head = HTTPRequestHead(
       version: .http1_0, method: .GET, uri: "/metrics", headers: ["Host": endpoint.authority, "Accept": "text/plain"])
-    let page = try await target.dial(on: dialer.loop, timeout: timeout).flatMap { channel in
-      let body = channel.eventLoop.makePromise(of: ByteBuffer.self)
+    return try await target.dial(on: dialer.loop, timeout: timeout).flatMap { channel in
+      let body = channel.eventLoop.makePromise(of: MetricsResponse.self)
       let timer = channel.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
         body.fail(Failure(description: "the request timed out before the response was complete"))
       }
@@ -38,7 +44,6 @@ struct MetricsRequest {
         channel.close(promise: nil)
       }
     }.get()
-    return String(buffer: page)
   }
 
   private struct Failure: Error, CustomStringConvertible {
@@ -49,12 +54,13 @@ struct MetricsRequest {
   private final class Collector: ChannelInboundHandler {
     typealias InboundIn = HTTPClientResponsePart
 
-    private let promise: EventLoopPromise<ByteBuffer>
+    private let promise: EventLoopPromise<MetricsResponse>
     private let endpoint: Endpoint
     /// Nil until the response begins.
     private var body: ByteBuffer?
+    private var date: String?
 
-    init(_ promise: EventLoopPromise<ByteBuffer>, from endpoint: Endpoint) {
+    init(_ promise: EventLoopPromise<MetricsResponse>, from endpoint: Endpoint) {
       self.promise = promise
       self.endpoint = endpoint
     }
@@ -63,6 +69,7 @@ struct MetricsRequest {
       switch unwrapInboundIn(data) {
       case .head(let head) where head.status.code == 200:
         body = ByteBuffer()
+        date = head.headers.first(name: "Date")
       case .head(let head):
         promise.fail(
           EtcdError(.unavailable, "\(endpoint.text) responded to /metrics with \(head.version) \(head.status)"))
@@ -72,7 +79,7 @@ struct MetricsRequest {
         }
         body?.writeImmutableBuffer(part)
       case .end:
-        if let body { promise.succeed(body) }
+        if let body { promise.succeed(MetricsResponse(text: String(buffer: body), date: date)) }
       }
     }
 

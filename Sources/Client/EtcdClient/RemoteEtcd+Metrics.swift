@@ -5,6 +5,10 @@ import NIOCore
 extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
   public func metrics(at text: String) async throws(EtcdError) -> String {
+    try await metricsResponse(at: text).text
+  }
+
+  package func metricsResponse(at text: String) async throws(EtcdError) -> MetricsResponse {
     let endpoint = try Endpoint(text)
     do {
       return try await MetricsRequest(dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout).answer()

@@ -183,18 +183,14 @@ struct SpeedRuleTests {
     #expect(severity() == .note)
   }
 
-  @Test("Failing and slow requests count by their share; streams and refusals don't fail")
-  func requests() {
-    func findings(_ lines: (type: String, code: String, count: Int)..., slow: Int = 0) -> [String] {
-      let text = lines.map {
-        "grpc_server_handled_total{grpc_code=\"\($0.code)\",grpc_type=\"\($0.type)\"} \($0.count)\n"
-      }
-      return Scene().with { $0.grow("b", text.joined() + "etcd_server_slow_apply_total \(slow)") }.findings
+  @Test("Slow requests count by their share")
+  func slowRequests() {
+    func findings(slow: Int, of total: Int) -> [String] {
+      let lines = "grpc_server_handled_total{grpc_type=\"unary\"} \(total)\netcd_server_slow_apply_total \(slow)"
+      return Scene().with { $0.grow("b", lines) }.findings
     }
-    #expect(findings(("unary", "OK", 100), ("unary", "Unavailable", 20)) == ["failing-requests b"])
-    #expect(findings(("unary", "OK", 1000), ("unary", "Unavailable", 20), slow: 10) == [])
-    #expect(findings(("bidi_stream", "Unavailable", 20), ("unary", "PermissionDenied", 20)) == [])
-    #expect(findings(("unary", "OK", 100), slow: 30) == ["slow-requests b"])
+    #expect(findings(slow: 10, of: 1020) == [])
+    #expect(findings(slow: 30, of: 100) == ["slow-requests b"])
   }
 
   @Test("Without metrics, the report says what it could not check")
@@ -206,7 +202,7 @@ struct SpeedRuleTests {
     }
     #expect(
       scene.diagnosis.omissions.sentences == [
-        "not checked: the disk, network, requests, history and watchers of a and b: no metrics (404); "
+        "not checked: the disk, network, requests, history and watchers of members a and b: no metrics (404); "
           + "if metrics are served on a separate port, pass --metrics-urls"
       ])
   }

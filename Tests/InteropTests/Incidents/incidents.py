@@ -6,16 +6,19 @@ printed, does by hand what no command can, and checks that the finding is gone a
 """
 
 import argparse
+import contextlib
 import os
 import random
 import re
 import signal
 import sys
+import threading
 import time
 import traceback
+from collections.abc import Callable, Iterator
 from subprocess import DEVNULL
 
-from stage import OF_THE_MACHINE, Cluster, Relay, background, free_port, spawn, until
+from stage import OF_THE_MACHINE, Cluster, Relay, background, encoded, free_port, spawn, until
 
 INCIDENTS = {}
 QUOTA = ["--quota-backend-bytes", 2_000_000]
@@ -485,6 +488,100 @@ def flapping_leader():
     flapping.clear()
     flapper.join()
     assert expect("health 1s", "elections", text="since it started")["severity"] == "warning"
+
+
+# MARK: General symptoms
+
+@contextlib.contextmanager
+def repeating(step: Callable[[], object], interval: float) -> Iterator[None]:
+    """Repeats a step in the background, and ignores the requests that fail."""
+    stopped = threading.Event()
+
+    def run() -> None:
+        while not stopped.wait(interval):
+            with contextlib.suppress(AssertionError, OSError):
+                step()
+
+    thread = background(run)
+    try:
+        yield
+    finally:
+        stopped.set()
+        thread.join()
+
+
+def expect_warning(command: str, code: str, member: object = None, text: str = "") -> None:
+    def attempt() -> None:
+        finding = expect(command, code, member, "healthy", text)
+        assert finding["severity"] == "warning", finding
+
+    until(attempt)
+
+
+@incident
+def stale_auth_token() -> None:
+    member = start(size=1, flags=["--bcrypt-cost", 4]).members[0]
+    cluster.enable_authentication()
+    cluster.options = ["--user", "root:secret"]
+    cluster.headers = {"Authorization": "forgotten.1"}
+    with repeating(lambda: member.put("/key"), 0.05):
+        expect_warning("health 1s", "failing-requests", member, "Put requests with the gRPC code Unauthenticated")
+    is_mended("failing-requests", "health 0.1s")
+
+
+@incident
+def reads_of_compacted_history() -> None:
+    member = chance.choice(start().members)
+    member.put("/key")
+    member.ask("kv/compaction", {"revision": member.put("/key")["header"]["revision"]})
+    with repeating(lambda: member.ask("kv/range", {"key": encoded("/key"), "revision": 2}), 1):
+        expect_warning("health", "failing-requests", member, "compacted")
+
+
+@incident
+def occasional_disk_stalls() -> None:
+    member = start(size=1).members[0]
+    member.inject("fdatasync,fsync", "delay_exit=1500ms:when=10+20")
+    expect_warning("health", "long-waits", member, "disk")
+
+
+@incident
+def wrong_client_url() -> None:
+    member = chance.choice(start().members)
+    url = f"http://127.0.0.1:{free_port()}"
+    member.kill()
+    member.start("--advertise-client-urls", url)
+    member.await_service()
+    for entry in member, others(member)[0]:
+        cluster.endpoints = [entry.url]
+        expect_warning("health 1s", "advertised-url", member, url)
+
+
+@incident
+def wrong_peer_scheme() -> None:
+    start(tls=True)
+    member = follower()
+    until(lambda: cluster.run("member", "update", member.name, member.peer_url.replace("https", "http")))
+    follow(expect("status", "peer-port-closed", member, "degraded", "listens with https"))
+    is_mended("peer-port-closed")
+
+
+@incident
+def slow_crash_loop() -> None:
+    start()
+    member = follower()
+    for _ in range(5):
+        member.kill()
+        member.start()
+        member.await_service()
+    expect_warning("health 1s", "disconnections", member, "out-of-memory")
+
+
+@incident
+def proxy_closes_peer_connections() -> None:
+    start(relays=True)
+    with repeating(follower().relay.end, 1.5):
+        expect("health", "disconnections", text="proxy", after=["link-down"])
 
 
 # MARK: Certificates, users and metrics

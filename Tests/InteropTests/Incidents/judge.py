@@ -30,7 +30,7 @@ from troubles import QUOTA, TROUBLES
 
 # These say what clients get, and name no cause.
 SYMPTOMS = {"no-answer", "no-quorum", "no-leader", "member-stalled", "member-behind", "member-unknown", "slow-answers",
-            "elections", "failing-requests", "slow-requests"}
+            "elections", "failing-requests", "slow-requests", "long-waits", "disconnections", "advertised-url"}
 # These are true of the programs and the sizes, whatever is staged.
 CIRCUMSTANCES = {"faulty-release", "even-voters"}
 EXCLUSIVE = [{"tls", "relays"}, {"quota", "room"}, {"snapshots", "logins"}]

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Looks for false alarms: runs `status` and `health` on sound clusters, idle and under writes and compactions, as root and
+"""Looks for false alarms: runs `status` and `health` on sound clusters, idle and with ordinary clients, as root and
 as a restricted user; directly, through one forwarded port, and 50 ms away. The lead is handed over between the runs.
 
     sound.py --etch PATH --etcd PATH [--runs N]     N runs of both commands in each of the 12 settings
@@ -7,17 +7,39 @@ as a restricted user; directly, through one forwarded port, and 50 ms away. The 
 
 import argparse
 import collections
+import contextlib
+import http.client
 import itertools
+import json
 import sys
 import time
 
-from stage import Cluster, Relay, background, free_port, until
+from stage import Cluster, Member, Relay, background, encoded, free_port, until
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("--etch", required=True)
 parser.add_argument("--etcd", required=True, help="the members' program: etcd, or etch under that name")
 parser.add_argument("--runs", type=int, default=5)
 given = parser.parse_args()
+
+
+def use_other_features(member: Member, connection: http.client.HTTPConnection) -> None:
+    """Watches, locks, reads and loses a compare-and-swap. One lease expires, and another is revoked twice."""
+    keys = {"key": encoded("/load/"), "range_end": encoded("/load0")}
+    watch = member.connect(60)
+    watch.request("POST", "/v3/watch", json.dumps({"create_request": keys}), member.cluster.headers)
+    watch.getresponse().readline()
+    member.ask("lease/grant", {"TTL": 2}, connection)
+    lease = {"ID": member.ask("lease/grant", {"TTL": 60}, connection)["ID"]}
+    member.ask("lock/lock", {"name": encoded("/lock"), "lease": lease["ID"]}, connection)
+    member.ask("lease/keepalive", lease, connection)
+    member.ask("kv/range", keys, connection)
+    member.ask("kv/txn", {"compare": [{"key": encoded("/load/0"), "target": "VERSION", "version": 0}]}, connection)
+    member.ask("lease/revoke", lease, connection)
+    watch.close()
+    counts["locks"] += 1
+    with contextlib.suppress(AssertionError):
+        member.ask("lease/revoke", lease, connection)
 
 
 def write(member, writing):
@@ -27,6 +49,8 @@ def write(member, writing):
             revision = member.put(f"/load/{number % 50}", "x" * 500, connection)["header"]["revision"]
             if number % 100 == 99:
                 member.ask("kv/compaction", {"revision": int(revision) - 20}, connection)
+            if number % 10 == 9:
+                use_other_features(member, connection)
             counts["writes"] += 1
         except (AssertionError, OSError):
             connection = member.connect(60)
@@ -54,7 +78,7 @@ def run(cluster, view):
             until(lambda heir=heir: cluster.leader().ask("maintenance/transfer-leadership", {"targetID": heir.id}))
             cluster.options = ["--user", f"{user}:secret"]
             for command in "status", "health":
-                look(cluster, command, f"as {user}, {view}, {'under writes' if is_busy else 'idle'}")
+                look(cluster, command, f"as {user}, {view}, {'with clients' if is_busy else 'idle'}")
         writing.clear()
         writer.join()
     counts["clusters"] += 1

@@ -30,7 +30,7 @@ PATIENCE = 90
 # For a process or thread to finish its work, in seconds.
 WORK_TIMEOUT = 300
 # An overloaded machine causes these in any cluster, and they are then true.
-OF_THE_MACHINE = {"slow-disk", "slow-link", "slow-requests", "slow-answers", "member-pauses", "elections"}
+OF_THE_MACHINE = {"slow-disk", "slow-link", "slow-requests", "slow-answers", "member-pauses", "elections", "long-waits"}
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
 
 

@@ -121,14 +121,16 @@ extension Examiner {
   private func leases(at endpoint: String) async throws(EtcdError) -> SamplingWindow.Leases {
     let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: endpoint).leases
     var leases = SamplingWindow.Leases(count: all.count)
-    guard all.count > Limits.leases else { return leases }
-    let sample = stride(from: 0, to: all.count, by: all.count / Self.leasesSampled).map { all[$0].id }
+    // etcd lists leases in order of expiry, so the sample includes the one that is most likely to be overdue.
+    let sample = stride(from: 0, to: all.count, by: max(1, all.count / Self.leasesSampled)).map { all[$0].id }
     let responses = await askAll(sample) { id in
       var request = LeaseTimeToLiveRequest()
       request.id = id
-      request.keys = true
+      request.keys = all.count > Limits.leases
       return try? await etcd.call(RPCs.leaseTimeToLive, request, at: endpoint)
     }
+    leases.lowestTTL = responses.compactMap { $0?.ttl }.min()
+    guard all.count > Limits.leases else { return leases }
     leases.sampled = sample.count
     // A lease that expired in the meantime has a negative TTL.
     leases.withoutKeys = responses.compactMap(\.self).count { $0.ttl >= 0 && $0.keys.isEmpty }

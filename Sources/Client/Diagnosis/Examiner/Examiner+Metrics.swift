@@ -1,4 +1,6 @@
+import Essentials
 import EtcdAPI
+import EtcdClient
 import Keyspace
 
 extension Examiner {
@@ -54,7 +56,14 @@ extension Examiner {
     guard let source = etcd.unwrapped as? any MetricsSource else {
       return .failure(EtcdError(.unimplemented, "this node does not provide metrics"))
     }
-    return await withTimeLimit { () async throws(EtcdError) in MetricsPage(try await source.metrics(at: url)) }
+    return await withTimeLimit { () async throws(EtcdError) in
+      guard let remote else { return MetricsPage(try await source.metrics(at: url)) }
+      let sent = Date.now
+      let response = try await remote.metricsResponse(at: url)
+      var page = MetricsPage(response.text)
+      page.clock = response.date.flatMap { ServerClock(header: $0, sent: sent, received: .now) }
+      return page
+    }
   }
 }
 

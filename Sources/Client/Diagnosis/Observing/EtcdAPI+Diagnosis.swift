@@ -39,7 +39,7 @@ extension EtcdError {
   /// Matches etcd's messages, because etcd doesn't always use gRPC's code for a denied permission.
   package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
 
-  var shortReason: String { isDenial ? "the current user does not have permission" : reason }
+  var shortReason: String { isDenial ? "this check requires the root role" : reason }
 
   /// True if etcd responded, but won't serve this client.
   package var isRefusedAccess: Bool {

@@ -34,6 +34,8 @@ package struct MetricsPage: Sendable {
   private let time: ContinuousClock.Instant
   /// In the result of ``growth(since:)``, the time between the two pages.
   var seconds = 0.0
+  /// Nil if the page came without a date.
+  var clock: ServerClock?
 
   /// Parses Prometheus's text format.
   package init(_ text: String, time: ContinuousClock.Instant = .now) {

@@ -1,7 +1,9 @@
 /// The requests of one gRPC method that ended with one error code.
 struct RequestFailures {
   /// Monitoring tools send these, often without permission. This client notices by itself if they fail.
-  private static let monitoringMethods: Set = ["Alarm", "AuthStatus", "HashKV", "LeaseLeases", "MemberList", "Status"]
+  private static let monitoringMethods: Set = [
+    "Alarm", "AuthStatus", "HashKV", "LeaseLeases", "LeaseTimeToLive", "MemberList", "Status",
+  ]
   /// These wait until the client gives up, as streams do.
   private static let blockingMethods: Set = ["Lock", "Campaign"]
   /// Depending on the release, etcd records one of these when a client stops waiting.

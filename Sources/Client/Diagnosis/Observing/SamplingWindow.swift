@@ -13,6 +13,8 @@ struct SamplingWindow: Sendable {
     var sampled = 0
     /// How many of the sampled leases have no keys.
     var withoutKeys = 0
+    /// Among the sampled leases, in seconds. It is -1 for a revoked lease, and lower for one that is overdue.
+    var lowestTTL: Int64?
   }
 
   /// The key with the most changes in the newest revisions.

@@ -66,6 +66,8 @@ package enum Limits {
   static let simultaneousStart = 1.5
   /// In seconds.
   static let recentRestart = 5.0 * 60
+  /// In seconds. etcd logs a warning about a larger difference.
+  static let clockDifference = 1.0
   /// The memory that etcd is expected to use at most: a fixed number of bytes, plus a multiple of its database size.
   static let baseMemory = 500e6
   static let memoryPerDatabaseByte = 4.0
@@ -110,6 +112,8 @@ package enum Limits {
   static let leases = 1000
   /// The fraction of leases without keys that indicates a leak.
   static let unusedLeaseShare = 0.75
+  /// In seconds. The leader looks for expired leases twice a second.
+  static let leaseOverdue = 5.0
   static let slowWatchers = 100.0
   static let watchers = 5000.0
   static let newWatchersPerSecond = 10.0

@@ -135,6 +135,22 @@ extension Rules {
     ]
   }
 
+  static func overdueLeases(_: Observation, _ window: SamplingWindow) -> [Finding] {
+    guard let ttl = window.leases?.lowestTTL else { return [] }
+    let overdue = -Double(ttl)
+    guard overdue > Limits.leaseOverdue else { return [] }
+    return [
+      Finding(
+        .overdueLeases, .warning,
+        "a lease expired \(durationText(overdue)) ago but has not been revoked, so its keys and locks still exist",
+        .init(overdue, limit: Limits.leaseOverdue, "seconds"),
+        remedy: """
+          search the leader's log for \"failed to revoke\". If many leases expired at once, wait for the leader to \
+          catch up
+          """)
+    ]
+  }
+
   static func watchers(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.compactMap { probe in
       guard let count = probe.metrics?[.watchers], count > Limits.watchers else { return nil }

@@ -46,6 +46,23 @@ extension Rules {
     }
   }
 
+  static func differingClocks(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    let clocks = observation.reached.compactMap { probe in
+      probe.metrics?.clock.map { (name: probe.name, offset: $0.offset) }
+    }
+    guard let ahead = clocks.max(of: \.offset.lowerBound), let behind = clocks.max(of: { -$0.offset.upperBound })
+    else { return [] }
+    let difference = ahead.offset.lowerBound - behind.offset.upperBound
+    guard difference > Limits.clockDifference else { return [] }
+    return [
+      Finding(
+        .clocksDiffer, .warning,
+        "the clock of \(ahead.name) is about \(durationText(difference)) ahead of the clock of \(behind.name)",
+        .init(difference, limit: Limits.clockDifference, "seconds"),
+        remedy: "synchronize the clocks with NTP; otherwise the members may reject valid certificates and JWT tokens")
+    ]
+  }
+
   /// Compares the replicated state that the hash of the keys doesn't cover.
   static func differingState(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     func finding(_ subject: String, _ value: (Probe) -> String?) -> Finding? {

@@ -28,7 +28,7 @@ extension Diagnosis {
     let console = invocation.console
     try invocation.show(invocation.audience == .person ? membersForPerson : members(isForProgram: false).forPipe)
     console.writeLine("")
-    if invocation.audience == .person, let waits = latencyText { console.writeLine(waits) }
+    if invocation.audience == .person, let waits = latencyText { console.writeLine(console.fitted(waits)) }
     if let spare = faultToleranceText, observation.members.count > 1 {
       invocation.writeLine(spare, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
@@ -46,7 +46,7 @@ extension Diagnosis {
     }
   }
 
-  /// `reads take 1 to 2 ms and writes take 4 ms`; nil if they weren't timed.
+  /// `reads take 1 to 2 ms and writes take 4 ms; the slowest took 9 ms`; nil if they weren't timed.
   private var latencyText: String? {
     func text(_ times: KeyPath<RequestLatencies, RequestLatencies.Samples>) -> String? {
       let all = observation.serving.compactMap { observation.latencies(at: $0)?[keyPath: times].typical }
@@ -56,8 +56,12 @@ extension Diagnosis {
       return from == to ? "\(to) ms" : "\(from) to \(to) ms"
     }
     guard let read = text(\.read) else { return nil }
-    guard let write = text(\.write) else { return "reads take \(read)" }
-    return "reads take \(read) and writes take \(write)"
+    var sentence = "reads take \(read)"
+    if let write = text(\.write) { sentence += " and writes take \(write)" }
+    if let longest = observation.serving.compactMap(observation.longestWait(at:)).max() {
+      sentence += "; the slowest took \(Int((longest * 1000).rounded(.up))) ms"
+    }
+    return sentence
   }
 
   /// One row for each endpoint, and for each member that has no endpoint.
