@@ -42,7 +42,8 @@ extension Examiner {
         return nil
       }
     }
-    window.leases = await attempt(.leases) { try await leases(at: source.endpoint) }
+    let leader = voters.first { $0.isLeader == true } ?? source
+    window.leases = await attempt(.leases) { try await leases(at: leader.endpoint) }
     if voters.count > 1 {
       window.hashes = await attempt(.hashes) {
         try await CommandTimeout.$current.withValue(Self.hashTimeout) { try await hashes(of: voters) }
@@ -121,7 +122,7 @@ extension Examiner {
   private func leases(at endpoint: String) async throws(EtcdError) -> SamplingWindow.Leases {
     let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: endpoint).leases
     var leases = SamplingWindow.Leases(count: all.count)
-    // etcd lists leases in order of expiry, so the sample includes the one that is most likely to be overdue.
+    // The leader lists leases in order of expiry, so the sample includes the one most likely to be overdue.
     let sample = stride(from: 0, to: all.count, by: max(1, all.count / Self.leasesSampled)).map { all[$0].id }
     let responses = await askAll(sample) { id in
       var request = LeaseTimeToLiveRequest()
