@@ -8,6 +8,15 @@ final class ClusterWatch: Sendable {
     var position: WatchPosition
     var place: Place?
     var isOver = false
+    var isProgressRequested = false
+
+    /// A node's answer to a progress request looks like a periodic notification, which the position would withhold.
+    mutating func received(_ response: WatchResponse) -> WatchPosition.Outcome {
+      let outcome = position.received(response)
+      guard isProgressRequested, response.events.isEmpty, !response.created, !response.canceled else { return outcome }
+      isProgressRequested = false
+      return .deliver(response)
+    }
   }
 
   /// An open watch and its node.
@@ -66,7 +75,13 @@ final class ClusterWatch: Sendable {
     place?.watch.cancel()
   }
 
-  func requestProgress() { state.withLock { $0.place }?.watch.requestProgress() }
+  func requestProgress() {
+    let place = state.withLock { state in
+      state.isProgressRequested = true
+      return state.place
+    }
+    place?.watch.requestProgress()
+  }
 
   // MARK: The current node
 
@@ -90,7 +105,7 @@ final class ClusterWatch: Sendable {
   private func next(at place: Place) async throws(EtcdError) -> WatchResponse? {
     switch place.watch.poll() {
     case .response(let message):
-      switch state.withLock({ $0.position.received(message.response) }) {
+      switch state.withLock({ $0.received(message.response) }) {
       case .deliver(let response): return response
       case .last(let response), .refused(let response):
         cancel()
