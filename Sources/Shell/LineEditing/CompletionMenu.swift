@@ -3,7 +3,7 @@
 ///     etch> get /app/leader
 ///     db/       leader                the visible rows of the grid
 ///     flags/    web.json
-///     web-2                           the selected candidate's preview
+///     = web-2                         the selected candidate's preview
 ///     searching…; rows 1-2 of 9       the footer
 struct CompletionMenu {
   enum Movement { case next, previous, left, right, pageUp, pageDown }
@@ -88,9 +88,11 @@ struct CompletionMenu {
     }
     firstRow = min(firstRow, frame.grid.rowCount - frame.visibleRows)
     let visible = firstRow..<(firstRow + frame.visibleRows)
-    var rows = visible.map { frame.grid.row($0, selection: selection, dim: dim) }
+    let typed = word.text.split(separator: "/", omittingEmptySubsequences: false).last ?? ""
+    var rows = visible.map { frame.grid.row($0, selection: selection, typed: typed, dim: dim) }
     func add(_ text: String) { rows.append(Cell.cells(plain: text.unicodeScalars, style: dim)) }
-    if frame.hasPreviewRow, selection != nil { add(preview ?? "") }
+    // Without the sign, a short value would look like another candidate.
+    if frame.hasPreviewRow, selection != nil { add(preview.map { "= \($0)" } ?? "") }
     var footer = completion.footer.map { [$0] } ?? []
     if visible.count < frame.grid.rowCount {
       footer.append("rows \(firstRow + 1)-\(visible.upperBound) of \(frame.grid.rowCount)")

@@ -23,6 +23,7 @@ struct MenuGrid {
   private static let gap = 2
   /// Reverse video, which is also visible without colours.
   private static let selected: Cell.Style = "7"
+  private static let matched: Cell.Style = "1"
 
   /// - Parameter height: the number of rows that can be shown without scrolling.
   init(_ candidates: [Completion.Candidate], widths: Widths, columns: Int, height: Int) {
@@ -37,10 +38,11 @@ struct MenuGrid {
     rowCount = (candidates.count + columnCount - 1) / columnCount
   }
 
-  func row(_ row: Int, selection: Int?, dim: Cell.Style) -> [Cell] {
+  /// - Parameter typed: the text to emphasise in each label, which shows why the candidate matches.
+  func row(_ row: Int, selection: Int?, typed: Substring, dim: Cell.Style) -> [Cell] {
     var cells: [Cell] = []
     for (column, index) in stride(from: row, to: candidates.count, by: rowCount).enumerated() {
-      var entry = entry(for: candidates[index], dim: dim)
+      var entry = entry(for: candidates[index], typed: typed, dim: dim)
       if index == selection {
         entry = entry.padded(to: columnWidth).map { Cell(text: $0.text, width: $0.width, style: Self.selected) }
       }
@@ -49,8 +51,13 @@ struct MenuGrid {
     return cells
   }
 
-  private func entry(for candidate: Completion.Candidate, dim: Cell.Style) -> [Cell] {
+  private func entry(for candidate: Completion.Candidate, typed: Substring, dim: Cell.Style) -> [Cell] {
     var cells = Cell.cells(plain: candidate.display.unicodeScalars).truncated(to: labelWidth)
+    let wanted = Cell.cells(plain: typed.unicodeScalars).map { $0.text.lowercased() }
+    let hasColors = dim != .plain
+    if hasColors, let match = cells.map({ $0.text.lowercased() }).firstRange(of: wanted) {
+      for index in match { cells[index].style = Self.matched }
+    }
     if let description = candidate.description, !description.isEmpty {
       cells = cells.padded(to: labelWidth + Self.gap) + Cell.cells(plain: description.unicodeScalars, style: dim)
     }
