@@ -60,7 +60,7 @@ extension Invocation {
   }
 
   /// Also true if the user is not permitted to find out, so that the name keeps its literal meaning.
-  private func mayHaveKeys(in range: KeyRange) async throws(EtcdError) -> Bool {
+  func mayHaveKeys(in range: KeyRange) async throws(EtcdError) -> Bool {
     let request = RangeRequest(range, at: viewpoint.revision) {
       $0.countOnly = true
       $0.serializable = flags[Consistency.flag] == .serializable

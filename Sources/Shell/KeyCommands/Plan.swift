@@ -61,7 +61,13 @@ struct Plan: Sendable {
   ///
   /// - Parameter send: sends the request without that condition.
   func carryOut(_ request: TxnRequest, otherwise send: () async throws -> TxnResponse) async throws -> TxnResponse? {
-    guard isPreviewed else { return try await send() }
+    guard isPreviewed else {
+      try await warnOfUndoLimit {
+        let preview = try await TransactionPreview(of: request, on: invocation.etcd)
+        return try await exceedsUndoLimit(try await survey(preview.changes), of: preview)
+      }
+      return try await send()
+    }
     let preview: TransactionPreview
     do {
       preview = try await TransactionPreview(of: request, on: invocation.etcd)
@@ -141,12 +147,31 @@ struct Plan: Sendable {
   private func confirm(_ survey: Survey, of transaction: TransactionPreview? = nil) async throws {
     guard survey.summary.stepCount > 0 else { return }
     var question = await survey.question("\(survey.summary.text)?", by: invocation)
-    let journal = invocation.session.withWriteLog { $0.journal }
-    let room = journal.valueLimit - survey.undoSize
-    var isTooLarge = room < 0
-    if !isTooLarge, let transaction { isTooLarge = try await transaction.deletedValuesExceed(room) }
-    if isTooLarge { question.facts.append(journal.limitWarning) }
+    if try await exceedsUndoLimit(survey, of: transaction) {
+      question.facts.append(invocation.session.announceUndoLimit())
+    }
     try await invocation.confirm(question)
+  }
+
+  private var undoLimit: Int { invocation.session.withWriteLog { $0.journal.valueLimit } }
+
+  private func exceedsUndoLimit(_ survey: Survey, of transaction: TransactionPreview? = nil) async throws -> Bool {
+    let room = undoLimit - survey.undoSize
+    if room < 0 { return true }
+    return try await transaction?.deletedValuesExceed(room) ?? false
+  }
+
+  /// Prints the warning that `--yes` skips along with the question. The changes must be safe to compute twice.
+  func warnOfUndoLimit(before changes: ChangeSet) async throws {
+    try await warnOfUndoLimit { try await exceedsUndoLimit(try await survey(changes)) }
+  }
+
+  private func warnOfUndoLimit(if isExceeded: () async throws -> Bool) async throws {
+    guard isWide, !isPreviewed, invocation.session.isAttended, await invocation.etcd.mayBeLarger(than: undoLimit)
+    else { return }
+    // A user may be permitted to write keys but not to read them.
+    if (try? await isExceeded()) == true { invocation.console.writeErrorLine(invocation.session.announceUndoLimit()) }
+    try Task.checkCancellation()
   }
 
   /// Throws if another client has added a key to the range since the revision of the preview.

@@ -61,10 +61,7 @@ package struct TransactionPreview: Sendable {
   /// True if the deleted values, which ``changes`` omits, total more than `limit` bytes.
   package func deletedValuesExceed(_ limit: Int) async throws(EtcdError) -> Bool {
     // etcd does not report the size of a range, but no range is larger than the database.
-    let status = await CommandTimeout.$current.withValue(.milliseconds(500)) {
-      try? await etcd.call(RPCs.status, StatusRequest(), at: nil)
-    }
-    if let status, status.dbSize > 0, status.dbSize <= limit { return false }
+    guard await etcd.mayBeLarger(than: limit) else { return false }
     var size = 0
     for range in deleted {
       var scan = KeyScan(range, on: etcd, at: revision)
@@ -88,5 +85,16 @@ package struct TransactionPreview: Sendable {
       }
     }
     return try await etcd.ranges(requests).compactMap(\.kvs.first).first?.key
+  }
+}
+
+extension Etcd {
+  /// False only if a member promptly reports a database of at most this many bytes.
+  package func mayBeLarger(than limit: Int) async -> Bool {
+    let status = await CommandTimeout.$current.withValue(.milliseconds(500)) {
+      try? await self.call(RPCs.status, StatusRequest(), at: nil)
+    }
+    guard let status, status.dbSize > 0 else { return true }
+    return status.dbSize > limit
   }
 }

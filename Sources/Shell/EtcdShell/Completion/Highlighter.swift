@@ -40,7 +40,8 @@ struct Highlighter: Sendable {
     for statement in line.statements where !line.isSystemLineStart(at: line.range(of: statement.words[0]).lowerBound) {
       let words = statement.words.dropLast(Line(statement, table, settings).tailCount)
       let sign = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
-      for (word, style) in sign + self.styles(of: words, in: line, settings)
+      let commands = CommandList(Statement(words: Array(words.prefix(Self.wordLimit))), table, settings).commands
+      for (word, style) in sign + commands.flatMap({ self.styles(of: $0.words[...], in: line, settings) })
       // The value of a variable may be a command or a flag.
       where style != Style.bad || variables.values.isEmpty || word.variableParts.isEmpty {
         for index in line.range(of: word) { styles[index] = style }
@@ -76,7 +77,7 @@ struct Highlighter: Sendable {
     of words: ArraySlice<Word>, in line: ScannedLine, _ settings: Settings
   ) -> [(word: Word, style: String)] {
     var styles: [(word: Word, style: String)] = []
-    let leadingWords = Array(words.prefix(Self.wordLimit))
+    let leadingWords = Array(words)
     let isPasted = pastedCommand(in: leadingWords[...], settings) != nil
     for (index, word) in leadingWords.enumerated() {
       let before = words.prefix(index)

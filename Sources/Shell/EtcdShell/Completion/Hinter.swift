@@ -42,6 +42,7 @@ struct Hinter: Sendable {
     case .parameter(let parameter, let command, let words):
       // Few commands need a range, and the hint would make a complete line look unfinished.
       if parameter.name == "range_end" { return nil }
+      if command.takesSeveralNames, !words.isEmpty { return nil }
       if isTranslated { return parameter.usage }
       let index = command.parameters.firstIndex { $0.name == parameter.name }!
       let rest = command.parameters[index...].map { $0.isRepeated && !words.isEmpty ? "[\($0.name)]..." : $0.usage }

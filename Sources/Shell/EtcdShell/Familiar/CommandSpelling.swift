@@ -3,9 +3,10 @@ import ShellLanguage
 
 /// A command from another tool, and its meaning in etch.
 ///
-/// A pattern matches the first words of a command, ignoring case. `a|b` matches either word, and a placeholder such as
-/// `<key>` matches one argument. The remaining words are appended to the translation. If the pattern has placeholders,
-/// only flags may remain: a second argument would turn `get KEY` into a range. A final `<end>` has the same effect.
+/// A pattern matches the first words of a command, ignoring case except in flags. `a|b` matches either word, and a
+/// placeholder such as `<key>` matches one argument. The remaining words are appended to the translation. If the pattern
+/// has placeholders, only flags may remain: a second argument would turn `get KEY` into a range. A final `<end>` has the
+/// same effect.
 struct CommandSpelling: Sendable {
   enum Result {
     case command(template: String, pipe: String?)
@@ -20,9 +21,12 @@ struct CommandSpelling: Sendable {
       template.split(separator: " ").map { arguments[$0] ?? Word($0 == "''" ? "" : String($0)) } + remainder
     }
 
-    /// Only numbers are inserted, because the system shell runs the text.
+    /// The arguments are quoted, because the system shell runs the text.
     func text(for pipe: String) -> String {
-      ["<n>", "<-n>"].reduce(pipe) { $0.replacing($1, with: arguments[$1]?.text ?? "") }
+      pipe.split(separator: " ").map { part in
+        guard let text = arguments[part]?.text else { return String(part) }
+        return Int(text) == nil ? "'" + text.replacing("'", with: #"'\''"#) + "'" : text
+      }.joined(separator: " ")
     }
   }
 
@@ -57,11 +61,12 @@ struct CommandSpelling: Sendable {
     for (names, word) in zip(pattern, words) {
       if names[0].hasPrefix("<") {
         guard Self.accepts(word, as: names[0]) else { return nil }
-        arguments[names[0]] = word
+        arguments[names[0]] = names[0] == "<commit>" ? Self.revision(forCommit: word) : word
       } else {
         // The tokenizer removes the backslash from psql's `\q`.
         let typed = String(decoding: (word.verbatim ?? word.bytes).prefix(Self.nameLimit), as: UTF8.self)
-        guard names.contains(typed.lowercased()[...]) else { return nil }
+        let name = word.looksLikeFlag ? typed : typed.lowercased()
+        guard names.contains(name[...]) else { return nil }
       }
     }
     let remainder = Array(words.dropFirst(pattern.count))
@@ -69,11 +74,19 @@ struct CommandSpelling: Sendable {
     return Match(arguments: arguments, remainder: remainder)
   }
 
+  /// git's `HEAD~2` is the revision -2.
+  private static func revision(forCommit word: Word) -> Word? {
+    if word.text == "HEAD^" || word.text == "HEAD~" { return Word("-1") }
+    return word.text.wholeMatch(of: /HEAD~([1-9][0-9]*)/).map { Word("-\($0.1)") }
+  }
+
   private static func accepts(_ word: Word, as placeholder: Substring) -> Bool {
     switch placeholder {
     case "<n>": UInt(word.text) != nil
     case "<-n>": word.looksLikeFlag && Int(word.text) != nil
     case "<path>": word.bytes.first == UInt8(ascii: "/")
+    case "<file>": !word.looksLikeFlag && word.bytes.contains(UInt8(ascii: "."))
+    case "<commit>": revision(forCommit: word) != nil
     case "<endpoint>": word.looksLikeEndpoint
     default: !word.looksLikeFlag
     }

@@ -3,8 +3,8 @@ import ShellLanguage
 
 /// Translates commands and flags that people know from other tools, such as `cat KEY` and `ls -laR`.
 ///
-/// Only the interactive prompt uses these spellings, and only for lines that it would otherwise reject. The translation
-/// is a pure function of the words, so Tab completion and highlighting can use it too.
+/// Only the interactive prompt uses these spellings, and only for lines that it would otherwise reject or misread. The
+/// translation is a pure function of the words, so Tab completion and highlighting can use it too.
 struct FamiliarSpellings: Sendable {
   let table: CommandTable
   let settings: Settings
@@ -24,10 +24,7 @@ struct FamiliarSpellings: Sendable {
 
   /// What a statement was meant to do. Nil if it is valid as typed, or if no spelling matches.
   func meaning(of statement: Statement) -> Meaning? {
-    // `cd ~` is valid, but leads to a directory of keys named "~".
-    if statement.words.first?.text == "cd", statement.words.dropFirst().map(\.text) == ["~"] {
-      return .command(Statement(words: [statement.words[0]]))
-    }
+    if let meaning = MisreadCommand.meaning(of: statement.withoutTrailingSemicolon) { return meaning }
     if isValid(statement) { return nil }
     let statement = statement.withoutTrailingSemicolon
     if isValid(statement) { return .command(statement) }
@@ -53,7 +50,10 @@ struct FamiliarSpellings: Sendable {
 
   /// Translates the complete words before the cursor, so that the next word can be completed: `ll` becomes `ls -l`,
   /// and `sudo etcdctl get` becomes `get`. Other words are returned unchanged.
-  func wordsForCompletion(_ typed: [Word]) -> [Word] {
+  func wordsForCompletion(_ line: [Word]) -> [Word] {
+    // After a pipe or redirection, separators are for the system shell.
+    let hasTail = line.contains { $0.sign != nil }
+    let typed = hasTail ? line : CommandList(Statement(words: line), table, settings).last.words
     let words = PastedCommand(Statement(words: typed), table, settings)?.statement.words ?? typed
     guard case .unknown = table.role(of: [], after: words[...], settings) else { return words }
     let next = Word("next", line: 0)
@@ -63,7 +63,16 @@ struct FamiliarSpellings: Sendable {
     return words
   }
 
-  private func isValid(_ statement: Statement) -> Bool {
+  /// True if the prompt can run or correct the command. A variable may be set by the time that the command runs.
+  func understands(_ command: Statement) -> Bool {
+    var withoutVariables = self
+    withoutVariables.variables = Variables()
+    if withoutVariables.isValid(command) || withoutVariables.translation(of: command) != nil { return true }
+    if command.words.contains(where: \.mayHaveVariables) { return table.beginsCommand(command.words[0].text) }
+    return meaning(of: command) == .identity
+  }
+
+  func isValid(_ statement: Statement) -> Bool {
     !Line(statement, table, settings, variables).isRejectedAtPrompt && !Self.asksForReadableSizes(statement)
   }
 
@@ -103,6 +112,7 @@ struct FamiliarSpellings: Sendable {
         case .other(let meaning): found.append(meaning)
         }
       }
+      if let translated = ExtraArguments.translate(command) { add(translated) }
       if table.beginsCommand(first.text) { add(command) }
       guard CommandSpelling.ignoredPrefixes.contains(first.text) else { break }
       command.removeFirst()

@@ -26,6 +26,7 @@ extension FlagSpelling {
     Self("-u", of: "diff", .ignored),
     Self("-q --name-only --stat", of: "diff", .flags("--keys-only")),
     Self("-f --follow --forever", of: "watch", .ignored),
+    Self("-n -i --no-clobber --interactive", of: "cp mv", .flags("--if-rev 0")),
     Self("-f -i -v --force", of: "rm del cp mv", .ignored),
     Self("-a", of: "cp", .flags("-r")),
     Self("--expire= --ex=", of: "put set", .flags("--ttl")),

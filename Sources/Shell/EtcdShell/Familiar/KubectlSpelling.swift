@@ -14,6 +14,19 @@ enum KubectlSpelling {
     (["configmaps", "configmap", "cm"], "configmaps", true),
     (["secrets", "secret"], "secrets", true),
     (["events", "event", "ev"], "events", true),
+    (["cronjobs", "cronjob", "cj"], "cronjobs", true),
+    (["ingresses", "ingress", "ing"], "ingress", true),
+    (["endpoints", "ep"], "services/endpoints", true),
+    (["leases", "lease"], "leases", true),
+    (["serviceaccounts", "serviceaccount", "sa"], "serviceaccounts", true),
+    (["roles", "role"], "roles", true),
+    (["rolebindings", "rolebinding"], "rolebindings", true),
+    (["persistentvolumeclaims", "pvc"], "persistentvolumeclaims", true),
+    (["persistentvolumes", "pv"], "persistentvolumes", false),
+    (["storageclasses", "storageclass", "sc"], "storageclasses", false),
+    (["clusterroles", "clusterrole"], "clusterroles", false),
+    (["clusterrolebindings", "clusterrolebinding"], "clusterrolebindings", false),
+    (["customresourcedefinitions", "crds", "crd"], "apiextensions.k8s.io/customresourcedefinitions", false),
     (["namespaces", "namespace", "ns"], "namespaces", false),
     (["nodes", "node", "no"], "minions", false),
   ]
@@ -28,13 +41,23 @@ enum KubectlSpelling {
       flags: [namespace, allNamespaces, output], run: { _ in })
   ])
 
+  /// The directory with all objects of a type such as `pods`.
+  static func directory(of type: String) -> String? {
+    resources.first { $0.names.contains(type) }.map { "/registry/\($0.directory)/" }
+  }
+
   static func translate(_ words: [Word]) -> [Word]? {
     guard let first = words.first?.text, ["kubectl", "k", "get", "describe"].contains(first),
       let parsed = try? kubectl.parse(kubectl[first] == nil ? Array(words.dropFirst()) : words, globals: []),
-      let resource = resources.first(where: { $0.names.contains(parsed.words[0].text) }),
       !words.contains(where: \.mayHaveVariables)
     else { return nil }
-    let name = parsed.words.dropFirst().first?.text
+    var arguments = parsed.words.map(\.text)
+    // Without the program's name, `pods/web` is a key.
+    if kubectl[first] == nil { arguments = arguments.flatMap { $0.split(separator: "/").map(String.init) } }
+    guard let type = arguments.first, arguments.count <= 2,
+      let resource = resources.first(where: { $0.names.contains(type) })
+    else { return nil }
+    let name = arguments.dropFirst().first
     let hasNamespace = parsed.flags.isGiven(namespace)
     // `get jobs -o json` may equally refer to a key named jobs.
     if first == "get", name == nil, !hasNamespace, !parsed.flags[allNamespaces] { return nil }

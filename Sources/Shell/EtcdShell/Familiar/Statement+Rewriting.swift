@@ -41,6 +41,22 @@ extension Statement {
 }
 
 extension Word {
+  /// The words as one, with spaces between them. Nil if that would lose some of what was typed.
+  init?(joining words: ArraySlice<Word>) {
+    guard words.allSatisfy({ $0.verbatim == nil && $0.origin != .hereDocument }) else { return nil }
+    if words.count == 1 {
+      self = words[words.startIndex]
+      return
+    }
+    self.init([], origin: .quoted)
+    for index in words.indices {
+      if index > words.startIndex { bytes.append(UInt8(ascii: " ")) }
+      let offset = bytes.count
+      variableParts += words[index].variableParts.map { $0.lowerBound + offset..<$0.upperBound + offset }
+      bytes += words[index].bytes
+    }
+  }
+
   /// The two sides of `NAME=VALUE`.
   var assignment: (name: String, value: Word)? {
     guard let equals = bytes.firstIndex(of: UInt8(ascii: "=")), Word.isVariableName(bytes[..<equals]) else {

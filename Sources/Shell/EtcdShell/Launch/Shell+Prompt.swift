@@ -24,13 +24,8 @@ extension Shell {
     configuration.isSecret = { line in
       let session = completing.withLock { $0 }?.session
       let settings = session?.settings ?? Settings()
-      let spellings = FamiliarSpellings(table: launch.table, settings: settings)
-      let translations = ((try? Tokenizer.statements(in: line)) ?? []).compactMap(spellings.translation).map(\.text)
-      let holdsSecret = ([line] + translations).contains { text in
-        secrets.holdsSecret(text, settings: settings)
-          || secrets.holdsSecretValue(text, settings: settings, in: session?.viewpoint.directory ?? [])
-      }
-      return holdsSecret || Answer(line) != nil
+      let directory = session?.viewpoint.directory ?? []
+      return secrets.holdsSecret(atPrompt: line, settings: settings, in: directory) || Answer(line) != nil
     }
     let suggestions = SuggestionFilter(table: launch.table)
     configuration.isSuggested = { line in

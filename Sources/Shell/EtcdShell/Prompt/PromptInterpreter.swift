@@ -1,5 +1,7 @@
+import Essentials
 import EtcdAPI
 import EtcdClient
+import Keyspace
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -12,6 +14,8 @@ struct PromptInterpreter: Sendable {
     let reason: String
   }
 
+  private static let differentForm = "this command has a different form in etch"
+
   private let session: Session
   private let runbook: PastedCommandRunner
 
@@ -20,12 +24,52 @@ struct PromptInterpreter: Sendable {
     runbook = PastedCommandRunner(session: session, environment: environment)
   }
 
+  private var spellings: FamiliarSpellings {
+    FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
+  }
+
   func run(_ typed: Statement) async throws {
+    let commands = CommandList(typed, session.table, session.settings).commands
+    guard commands.count > 1 else { return try await run(command: typed) }
+    guard let mistake = commands.first(where: { !spellings.understands($0) }) else {
+      return try await run(list: commands)
+    }
+    // The separator may be text, as in `put /motd closed; back soon`, so no part of the line may run on its own.
+    let line = session.line(mistake)
+    guard !spellings.isValid(typed), spellings.meaning(of: typed) == nil, case .failure(var error) = line.command else {
+      return try await run(command: typed)
+    }
+    error.cause = "none of the line's \(commands.count) commands was run; if ; or && is meant as text, quote it"
+    throw line.masked(error, session.table)
+  }
+
+  /// Stops at the first failure, as pasted lines do. If a command needs approval, the whole list waits for it.
+  private func run(list commands: [Statement]) async throws {
+    let corrected = commands.map { command in
+      guard case .command(let translated)? = spellings.meaning(of: command), needsApproval(translated) else {
+        return command
+      }
+      return translated
+    }
+    if corrected != commands {
+      throw Correction(text: corrected.map(\.text).joined(separator: " && "), reason: Self.differentForm)
+    }
+    for (index, command) in commands.enumerated() {
+      try Task.checkCancellation()
+      do {
+        try await run(command: command)
+      } catch var error as ShellError where index < commands.count - 1 {
+        error.cause = [error.cause, "the rest of the line was not run"].compactMap(\.self).joined(separator: "; ")
+        throw error
+      }
+    }
+  }
+
+  private func run(command typed: Statement) async throws {
     if try await runbook.updateEnvironment(typed) { return }
     let pasted = PastedCommand(typed, session.table, session.settings)
     let original = pasted?.statement ?? typed
     var statement = original
-    let spellings = FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
     let meaning = spellings.meaning(of: original)
     if case .command(let translated)? = meaning { statement = translated }
     if let pasted { try await runbook.verify(pasted, as: statement) }
@@ -45,7 +89,26 @@ struct PromptInterpreter: Sendable {
       break
     }
     try await restoreTunnel(for: statement)
-    if pasted == nil { try await session.run(statement) } else { try await runbook.run(statement) }
+    guard pasted == nil else { return try await runbook.run(statement) }
+    do {
+      try await session.run(statement)
+    } catch let error as ShellError where error.status == ExitStatus.badFeature {
+      guard let listing = await resourceListing(for: typed) else { throw error }
+      showTranslation(listing)
+      try await session.run(listing)
+    }
+  }
+
+  /// What a kubectl user means by `get pods` or `get members`, once it is known that there is no such key.
+  private func resourceListing(for statement: Statement) async -> Statement? {
+    let words = statement.words
+    guard words.count == 2, words[0].isKeyword("get"), words[1].origin == .bare, session.viewpoint.directory.isEmpty
+    else { return nil }
+    if words[1].text == "members" { return Statement(words: [Word("member"), Word("list")]) }
+    guard let directory = KubectlSpelling.directory(of: words[1].text) else { return nil }
+    let request = RangeRequest(KeyRange(prefix: Data(directory.utf8))) { $0.countOnly = true }
+    guard let count = try? await session.etcd.range(request).count, count > 0 else { return nil }
+    return Statement(words: [Word("ls"), Word("-r"), Word(directory)])
   }
 
   /// A lost SSH connection returns by itself, unless ssh needs an answer. Before a command, the terminal is free for that.
@@ -85,9 +148,13 @@ struct PromptInterpreter: Sendable {
   }
 
   private func correction(of original: Statement, to statement: Statement) -> Correction {
-    var reason = "this command has a different form in etch"
+    var reason = Self.differentForm
     if statement == original.withoutTrailingSemicolon {
       reason = "the trailing semicolon was removed; quote it if it is part of the argument"
+    } else if original.words.first?.text == "echo" {
+      reason = "`put` writes a key; to write a file instead, use `!echo …`"
+    } else if original.words.first?.text == "del", statement.words.first?.text == "rm" {
+      reason = "`del` takes one exact key, and `rm` takes patterns and several keys"
     }
     return Correction(text: statement.text, reason: reason)
   }

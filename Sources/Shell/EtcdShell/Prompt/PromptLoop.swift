@@ -47,6 +47,9 @@ struct PromptLoop {
     let spellings = FamiliarSpellings(table: session.table, settings: session.settings, variables: session.variables)
     guard let statements = try? Tokenizer.statements(in: text, rule: session.systemLineRule), statements.count == 1
     else { return LineStart(text, isEntered: false) }
+    let commands = CommandList(statements[0], session.table, session.settings).commands
+    // The effects of a command are unknown until the earlier commands of its list have set their variables.
+    guard commands.count == 1 else { return LineStart(text, isEntered: false) }
     let statement = spellings.translation(of: statements[0]) ?? statements[0]
     return LineStart(text, isEntered: !interpreter.needsApproval(statement))
   }

@@ -22,7 +22,8 @@ final class SuggestionFilter: Sendable {
       return false
     }
     if case .success = Line(statement, table, settings).command { return true }
-    if FamiliarSpellings(table: table, settings: settings).translation(of: statement) != nil { return true }
+    let spellings = FamiliarSpellings(table: table, settings: settings)
+    if CommandList(statement, table, settings).commands.allSatisfy(spellings.understands) { return true }
     // With the value of its variable, the line may be valid.
     return statement.words.contains { !$0.variableParts.isEmpty }
   }

@@ -62,6 +62,9 @@ private struct Transfer {
     if invocation.session.isAttended { try refuseDotSegments() }
     let replaced = try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
     let target = isPrefix || !invocation.asks ? nil : try await existingTarget(new, isIntoDirectory: isIntoDirectory)
+    if replaced == 0, target != nil {
+      throw ShellError("\(Quoting.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
+    }
     // The line doesn't name the key that a move into a directory replaces.
     let plan = Plan(
       invocation: invocation, isWide: isPrefix || isIntoDirectory && target != nil || Registry.contains(new))
@@ -101,6 +104,7 @@ private struct Transfer {
       }
       if scan.count == 0 { throw await invocation.missingKey(old, at: scan.revision) }
     }
+    if isMove { try await plan.warnOfUndoLimit(before: changes) }
     let done = isMove ? "moved" : "copied"
     let outcome = try await plan.carryOut(changes, as: done) {
       if isMove, isPrefix { try await plan.refuseNewKeys(in: KeyRange(prefix: old), after: revision) }

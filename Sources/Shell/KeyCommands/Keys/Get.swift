@@ -35,7 +35,9 @@ extension Command {
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,
     wordsMessage: "get command needs one argument as key and an optional argument as range_end"
-  ) { typed in
+  ) { try await readKeys($0) }
+
+  private static func readKeys(_ typed: Invocation) async throws {
     // `let` expects the value of one key.
     let isLiteral = typed[GetFlags.fromKey] || typed[GetFlags.missingOK] || typed.console.result != nil
     let invocation = isLiteral ? typed : try await typed.expandingDirectory()
@@ -68,6 +70,7 @@ extension Command {
     let isMissing = isOneKey && response.count == 0
     let isSilent = invocation[GetFlags.missingOK] || !invocation.session.conventions.failsOnMissingKey
     if isMissing, [.simple, .yaml].contains(invocation.format), !isSilent {
+      if let intended = await invocation.correctingMissingKey() { return try await readKeys(intended) }
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
     if invocation.audience == .person, response.count == 0, !request.rangeEnd.isEmpty {

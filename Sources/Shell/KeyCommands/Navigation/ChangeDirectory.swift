@@ -12,6 +12,8 @@ extension Command {
       After `cd /app`, the key `port` means /app/port. A key that begins with a slash is always absolute. Use `cd ..`
       to go to the parent directory and `cd -` to return to the previous one. Without an argument, cd returns to the
       top level, where keys are used exactly as typed.
+
+      At the prompt, `cd app` enters /app/ if only that directory exists. To enter app/ anyway, quote the name.
       """,
     examples: ["put /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in
@@ -20,16 +22,9 @@ extension Command {
     if word.origin == .bare, word.bytes == invocation.viewpoint.directory([UInt8(ascii: "-")]) {
       return session.changeDirectory(to: session.previousDirectory)
     }
-    let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
+    let directory = DirectoryPath.prefix(of: try await invocation.addingLeadingSlash().directory(at: 0))
     if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       invocation.console.writeErrorLine("there are no keys in \(Quoting.quoted(directory)) yet")
-      let absolute = Data([DirectoryPath.separator]) + directory
-      if session.conventions.givesAdvice, directory.first != DirectoryPath.separator, !directory.isEmpty,
-        (try? await invocation.listedEtcd.isDirectoryEmpty(absolute, at: invocation.viewpoint.revision)) == false
-      {
-        invocation.console.writeErrorLine("did you mean \(Quoting.quoted(absolute))?")
-        invocation.console.writeErrorLine("  " + session.formatted("cd \(absolute)"))
-      }
     }
     session.changeDirectory(to: Array(directory), isInDoubt: word.endsInEmptyVariable(asPrefix: false))
   }

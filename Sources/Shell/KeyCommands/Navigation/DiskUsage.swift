@@ -1,6 +1,5 @@
 import Essentials
 import EtcdAPI
-import GoText
 import Keyspace
 import ShellCore
 import ShellLanguage
@@ -22,7 +21,7 @@ extension Command {
       """,
     examples: ["put /app/port 8080", "du --sort size", "du /app --count-only"], effects: .readsKeys, output: .lines
   ) { typed in
-    let invocation = try await typed.expandingStar()
+    let invocation = try await typed.addingLeadingSlash().expandingStar()
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let isMeasured = !invocation[countOnly]
@@ -36,7 +35,7 @@ extension Command {
     var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
       total.add(entry)
-      if order == .name { table.show(entry) } else { held.append(entry) }
+      if order == .name { table.add(entry) } else { held.append(entry) }
     }
     if isMeasured {
       var scan = invocation.scan(KeyRange(prefix: prefix))
@@ -50,8 +49,9 @@ extension Command {
       total.keyBytes = file.key.count
       total.valueBytes = file.value.count
     }
-    for entry in order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) { table.show(entry) }
-    table.show(total)
+    for entry in order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) { table.add(entry) }
+    table.add(total)
+    try table.end()
   }
 }
 
@@ -81,32 +81,31 @@ extension Etcd {
   }
 }
 
-/// Prints a heading, units and aligned columns for a person, and plain numbers for a program.
+/// Collects a table for a person. A program gets each entry immediately, with plain numbers.
 private struct UsageTable {
   let invocation: Invocation
   let hasSizes: Bool
-  var hasBegun = false
+  var records = Records(["size", "keys", "entry"])
+
+  private static let layout = TableLayout(["size": .number, "keys": .number], remedy: "add -w json")
 
   /// - Parameter entry: has an empty name for the whole store.
-  mutating func show(_ entry: EntryUsage) {
+  mutating func add(_ entry: EntryUsage) {
     let bytes = Int64(entry.keyBytes + entry.valueBytes)
-    let isAligned = invocation.audience == .person
-    func columns(_ size: String, _ count: String) -> String {
-      (hasSizes ? [size, count] : [count]).map {
-        isAligned ? String(repeating: " ", count: max(0, 8 - $0.count)) + $0 + "  " : $0 + "\t"
-      }.joined()
-    }
-    invocation.reportRow([
-      "key": .key(entry.name), "keys": .count(entry.count), "bytes": hasSizes ? .size(bytes) : .nothing,
-    ]) {
-      if isAligned, !hasBegun {
-        let heading = invocation.terminalStyle.paint(columns("SIZE", "KEYS") + "ENTRY", TerminalStyle.heading)
-        invocation.console.writeRaw(heading + "\n")
+    let size: Records.Field = hasSizes ? .size(bytes) : .nothing
+    invocation.reportRow(["key": .key(entry.name), "keys": .count(entry.count), "bytes": size]) {
+      if invocation.audience == .person {
+        let name: Records.Field = entry.name.isEmpty ? .text("total") : .key(invocation.nameHere(entry.name))
+        records.rows.append([size, .count(entry.count), name])
+      } else {
+        invocation.console.writeLine(
+          entry.name.isEmpty ? Data("total".utf8) : invocation.shownKey(entry.name),
+          after: hasSizes ? "\(bytes)\t\(entry.count)\t" : "\(entry.count)\t")
       }
-      invocation.console.writeLine(
-        entry.name.isEmpty ? Data("total".utf8) : invocation.shownKey(invocation.nameHere(entry.name)),
-        after: columns(isAligned ? sizeText(bytes) : "\(bytes)", "\(entry.count)"))
     }
-    hasBegun = true
+  }
+
+  func end() throws {
+    if !records.rows.isEmpty { try invocation.show(records.laidOut(Self.layout)) }
   }
 }

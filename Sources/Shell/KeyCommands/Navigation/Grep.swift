@@ -20,7 +20,7 @@ extension Command {
     examples: ["put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app"], effects: .readsKeys,
     output: .records
   ) { typed in
-    let invocation = try await typed.expandingStar(at: 1)
+    let invocation = try await typed.addingLeadingSlash(at: 1).expandingStar(at: 1)
     let pattern = try LinePattern(invocation.words[0], ignoresCase: invocation[ignoresCase])
     var range = KeyRange(prefix: invocation.prefix(at: 1))
     if invocation.session.isAttended, invocation.words.count == 2, !invocation[Scope.prefix] {

@@ -24,7 +24,8 @@ extension Command {
       a script, that key is reported on standard error instead.
       """,
     examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
-  ) { invocation in
+  ) { typed in
+    let invocation = try await typed.addingLeadingSlash()
     var listing = Listing(["entry"], by: invocation, isLong: invocation[isLong])
     var missing: [ShellError] = []
     if invocation.words.isEmpty { try await list(invocation.directory(at: 0), into: &listing, by: invocation) }

@@ -57,7 +57,7 @@ struct Listing {
         long.rows.append(row + [.key(invocation.format == .simple ? invocation.nameHere(key) : key)])
       }
     }
-    return long
+    return long.laidOut(TableLayout(["size": .number, "revision": .number]))
   }
 }
 

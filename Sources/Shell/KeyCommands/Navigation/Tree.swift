@@ -15,7 +15,7 @@ extension Command {
     details: "A key that has the same name as its directory, such as /app/, is shown as a dot.",
     examples: ["put /app/db/port 5432", "tree /app", "tree --depth 1"], effects: .readsKeys, output: .lines
   ) { typed in
-    let invocation = try await typed.expandingStar()
+    let invocation = try await typed.addingLeadingSlash().expandingStar()
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     let root = prefix.lastIndex(of: DirectoryPath.separator).map { prefix[...$0] } ?? Data()

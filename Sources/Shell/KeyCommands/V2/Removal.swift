@@ -47,6 +47,7 @@ struct Removal {
         for kv in some.compactMap({ found[$0] }) { try await take(.guarded(KeyChange(key: kv.key, old: kv))) }
       }
     }
+    try await plan.warnOfUndoLimit(before: changes)
     guard let outcome = try await plan.carryOut(changes, as: "deleted") else { return }
     invocation.report("deleted \(keyCount(outcome.summary.stepCount))", outcome.fields)
   }

@@ -33,6 +33,8 @@ extension Invocation {
   ///
   ///     in /app/     /app/port  ->  port        /web  ->  /web
   package func nameHere(_ key: Data) -> Data {
+    // Without its slash, /app would look like the different key app.
+    if viewpoint.directory == [DirectoryPath.separator] { return key }
     guard audience == .person, key.starts(with: viewpoint.directory) else { return key }
     let name = key.dropFirst(viewpoint.directory.count)
     return !name.isEmpty && viewpoint.key(Array(name)) == Array(key) ? Data(name) : key

@@ -77,10 +77,15 @@ package struct Invocation: Sendable {
     return output.line.text
   }
 
+  package func replacingArgument(at index: Int, with name: Data) -> Invocation {
+    var invocation = self
+    invocation.words[index].rewrite(to: Array(name))
+    return invocation
+  }
+
   /// The same command with `--prefix`, and with this prefix in place of one argument.
   package func selecting(prefix: Data, at index: Int) -> Invocation {
-    var invocation = self
-    invocation.words[index].rewrite(to: Array(prefix))
+    var invocation = replacingArgument(at: index, with: prefix)
     invocation.flags.switchOn(Scope.prefix.flag, word: words[index])
     return invocation
   }

@@ -28,6 +28,14 @@ extension Session {
     withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
   }
 
+  /// Returns the warning to show before a large write, and keeps it from being repeated after the write.
+  package func announceUndoLimit() -> String {
+    withWriteLog { log in
+      log.isLimitAnnounced = true
+      return log.journal.limitWarning
+    }
+  }
+
   /// Copies the values that the last command replaced into memory.
   /// The values of an interrupted command are saved after the next command.
   ///
@@ -41,7 +49,7 @@ extension Session {
       }
       switch saving {
       case .complete: return nil
-      case .tooLarge: return journal.limitWarning
+      case .tooLarge: return withWriteLog { $0.isLimitAnnounced } ? nil : journal.limitWarning
       case .discardedOlderValues:
         return
           "the memory for `undo` is full, so this session's oldest writes can be undone only until the next compaction"

@@ -13,6 +13,8 @@ package struct WriteLog: Sendable {
   /// The line that an `undo` is expected to revert: the previous line, or the line before the one just undone.
   package private(set) var expectedLine: Int?
   private var undoneLine: Int?
+  /// True if the current line has warned that its previous values don't fit in memory.
+  var isLimitAnnounced = false
 
   /// The names of the other clusters that have writes to undo.
   package var otherClusters: [String] {
@@ -22,6 +24,7 @@ package struct WriteLog: Sendable {
   mutating func beginLine(_ command: String, text: String) {
     expectedLine = undoneLine.take().map { $0 - 1 } ?? line?.number
     line = ((line?.number ?? 0) + 1, command, text)
+    isLimitAnnounced = false
   }
 
   package mutating func noteUndone(_ write: RecordedWrite) { undoneLine = write.line }

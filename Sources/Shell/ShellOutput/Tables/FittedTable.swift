@@ -117,11 +117,14 @@ package struct FittedTable {
     var spans: [Span] = []
     var padding = 0
     for (cell, column) in zip(cells, columns) {
+      let unused = column.width - cell.text.columnCount
+      let indent = column.rule.isRightAligned ? unused : 0
+      padding += indent
       if !cell.text.isEmpty {
         spans += [Span(text: String(repeating: " ", count: padding)), cell]
         padding = 0
       }
-      padding += column.width - cell.text.columnCount + Self.gap
+      padding += unused - indent + Self.gap
     }
     return spans
   }

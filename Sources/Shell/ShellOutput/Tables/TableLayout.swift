@@ -13,11 +13,13 @@ package struct TableLayout: Sendable, Equatable {
   package struct Column: Sendable, Equatable {
     var priority: Priority
     var abbreviation = Abbreviation.text
+    var isRightAligned = false
 
     package static let low = Column(priority: .low)
     package static let normal = Column(priority: .normal)
     package static let high = Column(priority: .high)
     package static let essential = Column(priority: .essential)
+    package static let number = Column(priority: .high, isRightAligned: true)
     package static let memberName = Column(priority: .essential, abbreviation: .hostName)
     package static func address(_ priority: Priority) -> Column { Column(priority: priority, abbreviation: .address) }
   }

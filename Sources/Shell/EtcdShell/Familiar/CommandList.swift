@@ -1,0 +1,37 @@
+import ShellCore
+import ShellLanguage
+
+/// The commands of a line such as `cd /app && ls` or `put a 1; put b 2`, which only the prompt accepts.
+///
+/// Everything after a pipe or redirection is for the system shell, so only the last command can have one.
+struct CommandList {
+  /// The commands that are followed by a separator.
+  private var finished: [Statement] = []
+  /// The rest of the line. Has no words if the line ends in a separator.
+  private(set) var last: Statement
+
+  var commands: [Statement] { last.words.isEmpty ? finished : finished + [last] }
+
+  init(_ statement: Statement, _ table: CommandTable, _ settings: Settings) {
+    let words = statement.commandWords
+    var start = 0
+    for (index, word) in words.enumerated() {
+      if word.isKeyword("--") { break }
+      guard word.isKeyword("&&") || word.endsInSemicolon else { continue }
+      var command = Statement(words: Array(words[start...index]), line: statement.line)
+      if word.endsInSemicolon { command = command.withoutTrailingSemicolon } else { command.words.removeLast() }
+      if command.words.isEmpty || Self.takesRestOfLine(command, table, settings) { break }
+      finished.append(command)
+      start = index + 1
+    }
+    last = statement.replacingCommand(with: Array(words[start...]))
+  }
+
+  /// `txn` separates its requests with semicolons, and `alias` may define such a transaction.
+  private static func takesRestOfLine(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> Bool {
+    let words = PastedCommand(statement, table, settings)?.statement.words ?? statement.words
+    guard case .argument(let command, _) = table.role(of: [], after: words[...], settings, entersDefinitions: false)
+    else { return false }
+    return command.syntax == .requests || command.syntax == .definition
+  }
+}
