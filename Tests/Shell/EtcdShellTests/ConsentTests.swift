@@ -162,10 +162,10 @@ struct ConsentTests {
     #expect(try await prompt.type("tree /t\ntree /t -L 2") == "/t/\n  .\n/t/\n  .\n")
     #expect(try await prompt.type("find svc") == "2 directories match: /app/svc/ /web/svc/\n")
     #expect(try await prompt.type("find /web") == "1 directory matches: /web/\n  run: ls -r /web/\n")
-    #expect(try await prompt.type("du /web/svc/x").hasSuffix("11 B         1  /web/svc/x\n"))
+    #expect(try await prompt.type("du /web/svc/x").hasSuffix("11 B     1  /web/svc/x\n"))
     #expect(try await prompt.type("find svc/") == "/app/svc/\n/web/svc/\n")
     #expect(try await prompt.type("find '?/' /app") == "/app/svc/a/\n/app/svc/b/\n")
-    #expect(try await prompt.type("du /app/svc/ -c --sort count").hasPrefix("    KEYS  ENTRY\n       1  /app/svc/a/\n"))
+    #expect(try await prompt.type("du /app/svc/ -c --sort count").hasPrefix("KEYS  ENTRY\n   1  /app/svc/a/\n"))
     #expect(
       try await prompt.type("du --sort size").split(separator: "\n").map { $0.suffix(5) } == [
         "ENTRY", "/app/", "/web/", "  /t/", "total",

@@ -28,7 +28,7 @@ struct FamiliarPromptTests {
   @Test func cdNoticesAMissingSlash() throws {
     let terminal = try prompt()
     try terminal.enter("put /app/port 1", expecting: "OK")
-    try terminal.enter("cd app", expecting: "run: cd /app/")
+    try terminal.enter("cd app", expecting: "/app/> ")
   }
 
   @Test func pastedLinesRunOnlyOnTheirOwnCluster() throws {

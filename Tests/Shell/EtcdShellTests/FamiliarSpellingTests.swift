@@ -40,6 +40,21 @@ struct FamiliarSpellingTests {
       \q => exit
       .. => cd ..
       cd ~ => cd
+      echo -n two words > /a => put /a 'two words'
+      echo -5 | put /a => put -- /a -5
+      put /a two words --ttl 5 => put /a 'two words' --ttl 5
+      put /a=b=c => put /a b=c
+      del -r /t/* => rm -r /t/*
+      del a b c => rm a b c
+      get a b c => txn get a ; get b ; get c
+      mset a 1 b 2 => txn put a 1 ; put b 2
+      cp -n a b => cp --if-rev 0 a b
+      mv -i a b => mv --if-rev 0 a b
+      find /a => keys /a
+      grep -c x /a => grep x /a | wc -l
+      jq ".a | '" /a => get /a | jq '.a | '\'''
+      git diff HEAD~2 /a => diff /a -2
+      kubectl get ing/web => get /registry/ingress/default/web
       rm -rf /a => rm -r /a
       delete '|' => del '|'
       touch /a => put --if-absent /a ''
@@ -59,7 +74,8 @@ struct FamiliarSpellingTests {
   }
 
   @Test(arguments: [
-    "history 5", "get pods", "set a b", "ls -h", "put a 'b;'", "put a -f", "nope", "less a b", "get a b c",
+    "history 5", "get pods", "set a b", "ls -h", "put a 'b;'", "put a -f", "nope", "less a b", "get a b",
+    "del a b", "del '/t/*'", "del --prefix /t/*", "put a=b c", "put a=b < file", "echo a '>' b",
   ])
   func leavesOtherLinesAlone(_ line: String) throws { #expect(spellings.meaning(of: try statement(line)) == nil) }
 

@@ -7,7 +7,9 @@ import Testing
 
 @Suite("Typing a familiar spelling")
 struct FamiliarTypingTests {
-  @Test("Tab completes its keys", arguments: ["cat ", "ll ", "ls -R ", "sudo etcdctl get ", "time cat ", ""])
+  @Test(
+    "Tab completes its keys",
+    arguments: ["cat ", "ll ", "ls -R ", "sudo etcdctl get ", "time cat ", "pwd && get ", "pwd; cat ", ""])
   func keys(command: String) async {
     let found = await CompletionTests.complete(command + "/a", on: StubEtcd(keys: ["/app/port"]))
     #expect(found.candidates.map(\.insertion) == ["/app/"])
@@ -15,7 +17,7 @@ struct FamiliarTypingTests {
 
   @Test(
     "The hint shows what is missing",
-    arguments: [("cat ", "<key>"), ("cat /a", nil), ("etcdctl lease grant ", "<ttl>")])
+    arguments: [("cat ", "<key>"), ("cat /a", nil), ("rm -r users", nil), ("etcdctl lease grant ", "<ttl>")])
   func hints(line: String, expected: String?) { #expect(Hinter(table: .standard).hint(line) == expected) }
 
   @Test(
@@ -23,7 +25,8 @@ struct FamiliarTypingTests {
     arguments: [
       ("cat /a", []), ("cat ", []), ("etcdc", []), ("ls -laR", []), ("member ls ", []), ("get /a -o yaml", []),
       ("ETCDCTL_API=3 etcdctl get /a --cacert ca.pem", []), ("etcdctl gte /a", ["gte"]), ("catt /a", ["catt"]),
-      ("etcdctl get /a --bogus", ["--bogus"]), ("flushall ", ["flushall"]),
+      ("etcdctl get /a --bogus", ["--bogus"]), ("flushall ", ["flushall"]), ("pwd && ls -l", []),
+      ("pwd; gte /a", ["gte"]),
     ])
   func mistakes(line: String, expected: [String]) {
     let marked = Highlighter(table: .standard).highlights(line, Settings()).filter { $0.style == TerminalStyle.bad }

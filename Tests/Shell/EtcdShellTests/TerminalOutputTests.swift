@@ -50,7 +50,7 @@ struct TerminalOutputTests {
   @Test("ls -l shows the size, the revision and the lease of each key")
   func longList() async throws {
     let list = try await run("lease grant 600\nls -l /app").output
-    #expect(list.hasSuffix("SIZE  REVISION  ENTRY\n                /app/db/\n4 B   2         /app/port\n"), "\(list)")
+    #expect(list.hasSuffix("SIZE  REVISION  ENTRY\n                /app/db/\n 4 B         2  /app/port\n"), "\(list)")
     let json = try await run("ls -l /app -w ndjson", isTerminal: false).output
     #expect(json == #"{"entry":"/app/db/"}"# + "\n" + #"{"size":4,"revision":2,"entry":"/app/port"}"# + "\n")
   }

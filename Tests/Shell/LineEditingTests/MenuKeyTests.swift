@@ -76,7 +76,7 @@ struct MenuKeyTests {
     try type("get pod/\t\t\t", at: terminal, shows: "demo> get pod/db", pods, "value of pod/db")
     #expect(terminal.output.contains("\u{1b}[0;7mdb"))
     try type("\t", at: terminal, shows: "demo> get pod/hung", pods)
-    try type("\t", at: terminal, shows: "preview cancelled", "demo> get pod/Web-1", pods, "value of pod/Web-1")
+    try type("\t", at: terminal, shows: "preview cancelled", "demo> get pod/Web-1", pods, "= value of pod/Web-1")
     #expect(!terminal.output.contains("value of pod/hung"))
   }
 

@@ -22,7 +22,9 @@ extension Command {
       The server scans its whole history for this command, which can be slow if the history is never compacted.
       """,
     examples: ["put /app/port 8080", "put /app/port 8081", "log /app/port"], output: .plain
-  ) { typed in
+  ) { try await showHistory($0) }
+
+  private static func showHistory(_ typed: Invocation) async throws {
     let invocation = try await typed.expandingDirectory()
     let limit = Int(try invocation.count(limit))
     let range = try invocation.keyRange()
@@ -51,7 +53,10 @@ extension Command {
     if !extent.isCertain {
       invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.uncertaintyReason)")
     }
-    if isEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, in: extent) }
+    if isEmpty, range.isSingleKey {
+      if let intended = await invocation.correctingMissingKey() { return try await showHistory(intended) }
+      throw await invocation.missingKey(range.key, in: extent)
+    }
     if !hasChanges {
       let start = max(invocation[Revision.start], extent.compacted)
       invocation.noteEmpty(
