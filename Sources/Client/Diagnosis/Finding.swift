@@ -17,6 +17,7 @@ package struct Finding: Sendable, Equatable {
     case dataDiffers = "data-differs"
     case storageFailed = "storage-failed"
     case hungDisk = "hung-disk"
+    case backupRunning = "backup-running"
     case defragmenting
     case noQuorum = "no-quorum"
     case noSpaceAlarm = "nospace-alarm"

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Restarts, replaces and defragments members. With ETCH_WALKS=all in the environment, all of `walks.py` runs, also on etch's
-/// own members. That takes about a quarter of an hour.
+/// own members. That takes more than a quarter of an hour.
 @Suite(.serialized, .timeLimit(.minutes(60))) struct RollingOperationTests {
   private static let runsAll = ProcessInfo.processInfo.environment["ETCH_WALKS"] == "all"
 
@@ -64,7 +64,16 @@ import Testing
   func basic() async throws { try await walk(on: RealEtcd.newest, ["restart-all", "replace-dead"]) }
 
   @Test(
-    "So they are with interruptions and failures", .enabled(if: runsAll), arguments: [RealEtcd.Release.newest, .etch])
+    "An operation doesn't spread a failure or corrupt data, and waits for a backup", .needsEtcd35,
+    .needsProgram("python3"),
+    arguments: [
+      "restart-with-a-late-failure", "restart-when-the-next-member-fails", "restart-without-the-data",
+      "replace-under-a-corrupt-leader", "add-with-the-wrong-scheme", "defragment-during-a-backup",
+    ])
+  func hazard(scenario: String) async throws { try await walk(on: RealEtcd.newest, [scenario]) }
+
+  @Test(
+    "Operations survive interruptions and failures", .enabled(if: runsAll), arguments: [RealEtcd.Release.newest, .etch])
   func all(release: RealEtcd.Release) async throws {
     try await walk(on: release, ["--from-etcd", try #require(RealEtcd.program("etcd", .v35))])
   }

@@ -22,7 +22,7 @@ import traceback
 from collections.abc import Callable, Iterator
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "Incidents"))
-from stage import REFUSED, Cluster, Member, Relay, background, encoded, free_port, spawn, until  # noqa: E402
+from stage import DROPPED, REFUSED, Cluster, Member, Relay, background, encoded, free_port, spawn, until  # noqa: E402
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("--etch", required=True)
@@ -119,8 +119,10 @@ def revive(member: Member) -> None:
 class Run:
     """One line of etch. Iterating gives its output, and plays the operator: it restarts and starts members when told to."""
 
-    def __init__(self, *words: object, joining: Member | None = None) -> None:
+    def __init__(self, *words: object, joining: Member | None = None, watches: bool = False) -> None:
         self.joining, self.text, self.restarted, self.settings = joining, "", [], {}
+        if words[:2] == ("member", "restart") and "--watch-time" not in words and not watches:
+            words = (*words[:2], "--watch-time", "0s", *words[2:])
         self.endpoints = [] if "--endpoints" in words else ["--endpoints", ",".join(cluster.endpoints)]
         self.process = spawn([given.etch, *self.endpoints, *cluster.options, *words], cwd=cluster.desk, text=True,
                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
@@ -337,6 +339,67 @@ def restart_with_a_broken_link() -> None:
         Run(*line).ends(1, "no leader could be elected")
 
 
+@walk
+def restart_with_a_late_failure() -> None:
+    """The first member crashes and is started again, as by systemd."""
+    start()
+    run = Run("member", "restart", *PROGRAM, watches=True).until("stays up for 30s")
+    member = named(run.restarted[0])
+    restart(member)
+    run.ends(1, f"{member.name} has restarted again")
+    expect(run.restarted == [member.name] and member.name in run.next_line(), run.text)
+    member.await_service()
+
+
+@walk
+def restart_watches_each_member() -> None:
+    start()
+    run = Run("member", "restart", "--watch-time", "12s", *PROGRAM).ends()
+    expect(re.findall(r"stays up for (\w+)", run.text) == ["12s", "4s", "4s"], run.text)
+    run = Run("member", "restart", "--watch-time", "5m", *BRIEFLY, *PROGRAM).until("is back")
+    member = named(run.restarted[0])
+    member.kill()
+    expect(run.ends(1, f"{member.name} did not stay up").restarted == [member.name], run.text)
+    expect("5m0s" in run.next_line(), run.text)
+    revive(member)
+
+
+@walk
+def restart_when_the_next_member_fails() -> None:
+    start()
+    pair = followers()
+    run = Run("member", "restart", *(member.name for member in pair), *BRIEFLY).until("restart .* now")
+    first, second = pair if f"restart {pair[0].name} on" in run.text else pair[::-1]
+    second.kill()
+    first.kill()
+    first.start()
+    expect(not run.ends(1, f"{second.name} does not answer").restarted, run.text)
+    revive(second)
+
+
+@walk
+def restart_without_the_data() -> None:
+    member = start(size=1, has_writer=False).members[0]
+    member.put("/lost")
+    run = Run("member", "restart").until("restart m1 on")
+    member.discard()
+    member.start()
+    run.ends(1, "its revision went back from 2 to 1")
+    start_writer()
+
+
+@walk
+def with_a_link_that_drops_packets() -> None:
+    """A leadership transfer would cut off the other follower."""
+    leader = start(relays=True).leader()
+    ends = {member.id for member in followers()}
+    cluster.break_links(lambda source, target: DROPPED if {source, target} == ends else 0)
+    until(lambda: expect("link-down" in cluster.etch("health", "-w", "json").stdout, "the link is not reported"))
+    for line in ["member", "restart", leader.name, *BRIEFLY, *PROGRAM], ["member", "replace", leader.name, *BRIEFLY]:
+        run = Run(*line).ends(1, "no leader could be elected")
+        expect("transferred" not in run.text, run.text)
+
+
 # MARK: Replacing
 
 @walk
@@ -372,7 +435,7 @@ def replace_interrupted() -> None:
     # As after a kill between the removal and the addition.
     until(lambda: cluster.run("member", "remove", leader.name))
     run = Run(*line, leader.peer_url).ends(1, "--wait")
-    Run(*shlex.split(re.search("`(.*)`", run.text)[1]), joining=leader).ends()
+    Run(*run.next_line(), joining=leader).ends()
     expect_voters()
 
 
@@ -444,6 +507,62 @@ def replace_corrupt() -> None:
     cluster.run("alarm", "disarm")
     start_writer()
     expect_voters()
+
+
+def start_with_a_corrupt_leader() -> Member:
+    """All members have the same revision, but the leader has a different value."""
+    global cluster
+    cluster = Cluster(given.etch, [given.etcd])
+    corrupt = cluster.members[2]
+    for member in cluster.members:
+        value = "wrong" if member is corrupt else "right"
+        spawn([given.etch, "--nodes", 1, "-c", f"put key {value}", "-c", f"snapshot save {member.name}.db"],
+              cwd=cluster.desk, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).wait()
+        cluster.run("snapshot", "restore", f"{member.name}.db", "--name", member.name, "--data-dir", member.folder,
+                    "--initial-cluster", cluster.initial(), "--initial-advertise-peer-urls", member.peer_url)
+    cluster.start().leader().ask("maintenance/transfer-leadership", {"targetID": str(corrupt.id)})
+    start_writer()
+    return corrupt
+
+
+@walk
+def replace_under_a_corrupt_leader() -> None:
+    start_with_a_corrupt_leader()
+    for line in ["member", "replace", "m2"], ["member", "add", "m4", elsewhere("m4").peer_url, "--wait"]:
+        run = Run(*line, *BRIEFLY).ends(1, "which may be corrupt")
+        expect("member replace m3" in run.text, run.text)
+    Run("member", "replace", "m3", "--dry-run").ends()
+    expect_voters()
+
+
+@walk
+def replace_the_corrupt_leader() -> None:
+    corrupt = start_with_a_corrupt_leader()
+    Run("member", "replace", corrupt.name, joining=corrupt).ends()
+    expect_voters()
+    expect(corrupt.ask("kv/range", {"key": encoded("key")})["kvs"][0]["value"] == encoded("right"), "still corrupt")
+
+
+@walk
+def replace_with_wrong_settings() -> None:
+    start(has_writer=False)
+    member = followers()[0]
+    run = Run("member", "replace", member.name, joining=member).until("CLUSTER_STATE")
+    member.discard()
+    member.start("--initial-cluster", f"{member.name}={member.peer_url}")
+    run.until(f"a separate cluster is running at {member.url}").until("its old data directory")
+    run.obey('ETCD_INITIAL_CLUSTER_STATE="existing"')
+    run.ends()
+    start_writer()
+    expect_voters()
+
+
+@walk
+def add_with_the_wrong_scheme() -> None:
+    start(size=1)
+    line = ["member", "add", "m2", f"https://127.0.0.1:{free_port()}", "--learner"]
+    for flags in ["--wait", "--dry-run"], []:
+        Run(*line, *flags).ends(0, "uses https, but the other members use http")
 
 
 @walk
@@ -562,6 +681,23 @@ def defragment_with_a_second_failure() -> None:
     Run("member", "restart", member.name, *PROGRAM).ends()
     Run(*run.next_line()).ends()
     start_writer()
+
+
+@walk
+def defragment_during_a_backup() -> None:
+    member = start(size=1).members[0]
+    if member.metric("go_goroutines") == 0:
+        print("skipped, because a backup doesn't block etch's server")
+        return
+    add_history()
+    # The response is too large for the buffers on its way, so the backup stalls.
+    with contextlib.closing(member.connect(60)) as backup:
+        backup.request("POST", "/v3/maintenance/snapshot", "{}")
+        with backup.getresponse():
+            expect("backup-running" in cluster.etch("status", "-w", "json").stdout, "the backup is not reported")
+            run = Run("defrag", "--rolling").until("waiting: m1 is sending a backup|defragmenting m1")
+            expect("defragmenting m1" not in run.text, run.text)
+    run.ends(0, "Finished")
 
 
 def fill() -> None:

@@ -46,7 +46,9 @@ extension Examiner {
     window.leases = await attempt(.leases) { try await leases(at: leader.endpoint) }
     if voters.count > 1 {
       window.hashes = await attempt(.hashes) {
-        try await CommandTimeout.$current.withValue(Self.hashTimeout) { try await hashes(of: voters) }
+        try await CommandTimeout.$current.withValue(Self.hashTimeout) {
+          try await hashes(of: voters, bytesMax: Self.hashedBytesMax)
+        }
       }
     } else if observation.voters?.count != 1 {
       window.omissions.append(Omission(.hashes, "only one voting member could be queried"))
@@ -64,7 +66,7 @@ extension Examiner {
     window.omissions += failedChecks
   }
 
-  private static func omissionReason(for error: any Error) -> String {
+  static func omissionReason(for error: any Error) -> String {
     if Task.isCancelled { return "the check ran out of time; specify a longer duration, such as `health 30s`" }
     if let error = error as? EtcdError { return error.shortReason }
     return "\(error)"
@@ -76,10 +78,10 @@ extension Examiner {
   }
 
   /// Hashes are comparable only if they cover the same revisions. A mismatch counts once it has been seen twice.
-  private func hashes(of voters: [Probe]) async throws(EtcdError) -> SamplingWindow.Hashes {
+  func hashes(of voters: [Probe], bytesMax: Int64) async throws(EtcdError) -> SamplingWindow.Hashes {
     // Revision 0 asks each member to hash up to its current revision.
     var revision = voters.compactMap(\.revision).min() ?? 0
-    if let size = voters.compactMap(\.sizeInUse).max(), size > Self.hashedBytesMax {
+    if let size = voters.compactMap(\.sizeInUse).max(), size > bytesMax {
       throw EtcdError(
         .resourceExhausted,
         """

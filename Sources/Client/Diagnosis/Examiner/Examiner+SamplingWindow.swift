@@ -25,6 +25,7 @@ extension Examiner {
   private static let observationInterval = Duration.seconds(5)
   /// Makes the default window slightly longer than five seconds, so that it contains three heartbeats of each link.
   private static let windowStretch = 1.05
+  private static let windowShiftMax = Duration.seconds(1)
   private static let ticksPerWindow = 20
   /// How long after the window to wait for an election to finish.
   private static let electionOvertime = Duration.seconds(2)
@@ -50,7 +51,9 @@ extension Examiner {
     async let otherPorts = checkOtherPorts(of: first, within: min(timeout, duration))
     // Leave time for sampling even if the first observation was slow.
     let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
-    let end = max(start + duration * Self.windowStretch, earliestEnd)
+    // Heartbeats are counted from the first metrics, so the time for fetching those must not shorten the window.
+    let windowStart = first.canCountHeartbeats ? min(.now, start + Self.windowShiftMax) : start
+    let end = max(windowStart + duration * Self.windowStretch, earliestEnd)
     let tick = min(max(duration / Self.ticksPerWindow, .milliseconds(20)), .seconds(1))
     repeat {
       report(observation)

@@ -41,14 +41,20 @@ extension Observation {
     }
   }
 
+  /// True if sampling could reveal a broken link that the members still report as connected.
+  var canCountHeartbeats: Bool { workingVoters.count > 2 && !followersCountingHeartbeats.isEmpty }
+
+  private var followersCountingHeartbeats: [Probe] {
+    serving.filter { $0.isLeader == false && !$0.isEtch && $0.metrics?[.bytesFromPeers] != nil }
+  }
+
   /// The followers that receive no heartbeats from one of their peers. When a firewall drops packets, etcd 3.5 and
   /// later still report the peer as connected until TCP times out.
   var followersMissingHeartbeats: [Probe] {
     guard let window, !window.hasLeaderChange, !reached.contains(where: window.hasRestarted) else { return [] }
     let senders = members.filter { works($0) }.map(\.id)
-    return serving.filter { probe in
-      guard probe.isLeader == false, !probe.isEtch, let metrics = probe.metrics, let growth = window.growth(of: probe)
-      else { return false }
+    return followersCountingHeartbeats.filter { probe in
+      guard let metrics = probe.metrics, let growth = window.growth(of: probe) else { return false }
       let peers = senders.filter { $0 != probe.id && metrics.isConnected(to: $0) }
       return growth.missesHeartbeats(ofOneOf: peers)
     }
@@ -71,6 +77,8 @@ extension MetricsPage {
   private static let heartbeatPeriod = 5.0 / 3
   /// In seconds. A page is slightly older than the time at which it was received.
   private static let timingMargin = 0.15
+  /// Pages must be this far apart to include three heartbeats. With two, a silent peer looks like a late one.
+  static let heartbeatWindow = Duration.seconds(3 * heartbeatPeriod + timingMargin) + .milliseconds(10)
   /// Stream heartbeats carry no sender, so etcd counts all their bytes under this ID.
   private static let heartbeatSender: UInt64 = 0
 

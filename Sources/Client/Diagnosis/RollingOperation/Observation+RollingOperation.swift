@@ -12,6 +12,9 @@ extension Observation {
     }
   }
 
+  /// A new member connects to its peers and receives their data before it publishes its name.
+  package func hasJoined(_ member: Member) -> Bool { !member.name.isEmpty || isConnected(member) == true }
+
   package func leads(_ member: Member) -> Bool { leader?.member?.id == member.id }
 
   /// True if the cluster is so small that it loses quorum whenever a voter is down.
@@ -41,18 +44,16 @@ extension Observation {
     return objection(toStopping: member)
   }
 
-  /// The best voter to take over leadership from this one; nil if there is none.
+  /// The best voter to take over leadership from this one; nil if there is none. A voter with a broken link doesn't
+  /// qualify, because the member at the other end would be cut off from the leader.
   ///
   /// - Parameter preferred: the members that the operation has already processed.
   package func nextLeader(after member: Member, preferring preferred: Set<UInt64>) -> Member? {
-    func brokenLinkCount(_ candidate: Member) -> Int {
-      brokenLinks.count { $0.contains(candidate.id) && !$0.contains(member.id) }
-    }
+    let disconnectedIDs = Set(brokenLinks.filter { !$0.contains(member.id) }.joined())
     let voters = members.filter { $0.id != member.id && !$0.isLearner && works($0) }
-    let intact = voters.preferring { !corruptMembers.contains($0) }
-    let fewestBrokenLinks = intact.map(brokenLinkCount).min()
-    let bestConnected = intact.filter { brokenLinkCount($0) == fewestBrokenLinks }
-    let candidates = bestConnected.preferring { preferred.contains($0.id) }
+    let intact = voters.preferring { !hasSuspectData($0) }
+    let connected = intact.filter { !disconnectedIDs.contains($0.id) }
+    let candidates = connected.preferring { preferred.contains($0.id) }
     return candidates.max(of: { probe(of: $0)?.status?.raftAppliedIndex ?? 0 })
   }
 

@@ -19,6 +19,8 @@ package struct Replacement: Sendable {
   package private(set) var promotes = true
   package private(set) var warnings: [String] = []
 
+  package var needsStarting: Bool { new?.name.isEmpty ?? true }
+
   /// Plans an addition without a removal.
   package init(adding name: String, at urls: [String], promoting promotes: Bool, in observation: Observation)
     throws(EtcdError)

@@ -17,7 +17,7 @@ extension Observation {
 
   /// Empty unless every member can be reached, and can safely be taken down.
   var defragmentationCommands: [SuggestedCommand] {
-    guard members.allSatisfy({ condition(of: $0) == .serving }) else { return [] }
+    guard members.allSatisfy({ condition(of: $0) == .serving }), probesSendingBackups.isEmpty else { return [] }
     guard needsEveryVoter || members.allSatisfy({ objection(toStopping: $0) == nil }) else { return [] }
     return ["defrag --rolling"]
   }

@@ -61,42 +61,11 @@ extension Rules {
     return [finding]
   }
 
-  /// A value that is equal on all members that have the same data.
-  private struct Fingerprint {
-    var probe: Probe
-    var value: Int64
-  }
-
-  static func differingData(_ observation: Observation) -> [Finding] {
-    let revisions = observation.reached.compactMap { probe in
-      probe.successfulRead?.revision.map { Fingerprint(probe: probe, value: $0) }
-    }
-    if revisions.contains(where: { $0.value < $0.probe.revisionSeenBefore }), observation.servingLeaders.count < 2 {
-      // Members that are ahead only because of later writes still agree with each other.
-      let capped = revisions.map { Fingerprint(probe: $0.probe, value: min($0.value, $0.probe.revisionSeenBefore)) }
-      return mismatches(capped, evidence: "the revisions after the same writes are \(text(of: revisions))", observation)
-    }
-    guard let hashes = observation.window?.hashes, Set(hashes.byMember.values).count > 1 else { return [] }
-    let fingerprints = observation.reached.compactMap { probe -> Fingerprint? in
-      guard let id = probe.id, let hash = hashes.byMember[id] else { return nil }
-      return Fingerprint(probe: probe, value: Int64(hash))
-    }
-    let evidence = "the hashes at revision \(hashes.revision) are \(text(of: fingerprints))"
-    return mismatches(fingerprints, evidence: evidence, observation)
-  }
-
-  private static func text(of fingerprints: [Fingerprint]) -> String {
-    list(fingerprints.map { "\($0.probe.name) \($0.value)" })
-  }
-
   /// A member is blamed only if a majority of all voters disagrees with it.
-  private static func mismatches(_ fingerprints: [Fingerprint], evidence: String, _ observation: Observation)
-    -> [Finding]
-  {
-    let groups = Dictionary(grouping: fingerprints, by: \.value)
-    guard let quorum = observation.voters?.quorum,
-      let majorityValue = groups.first(where: { $0.value.count >= quorum })?.key
-    else {
+  static func differingData(_ observation: Observation) -> [Finding] {
+    guard let mismatch = DataMismatch(observation) else { return [] }
+    let evidence = mismatch.evidence
+    guard let minority = mismatch.minority else {
       return [
         Finding(
           .dataDiffers, .unhealthy, "the members' data differ, and no majority agrees: \(evidence)",
@@ -106,8 +75,9 @@ extension Rules {
             """)
       ]
     }
-    let minority = fingerprints.filter { $0.value != majorityValue }.map(\.probe)
-    return minority.enumerated().map { index, probe in
+    // The leader has to be replaced first, because new members copy its data.
+    let leaderFirst = minority.filter { $0.isLeader == true } + minority.filter { $0.isLeader != true }
+    return leaderFirst.enumerated().map { index, probe in
       var finding = Finding(
         .dataDiffers, .unhealthy, of: probe.name, "\(probe.name) has other data than the majority: \(evidence)",
         plainly: "the data on \(probe.name) differs from that on the majority of members: \(evidence)",

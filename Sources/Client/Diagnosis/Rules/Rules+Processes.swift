@@ -5,12 +5,16 @@ import EtcdAPI
 extension Rules {
   static func defragmentations(_ observation: Observation) -> [Finding] {
     observation.defragmentingMembers.map { name in
-      Finding(
+      var finding = Finding(
         .defragmenting, .degraded, of: name, "\(name) is defragmenting, and cannot serve clients until it finishes",
         remedy: """
           wait for \(name) to finish before you restart it or defragment another member. If defragmentation takes many \
           minutes, check the member's disk
           """)
+      if observation.probesSendingBackups.contains(where: { $0.name == name }) {
+        finding.remedy = "the defragmentation cannot finish until the backup from \(name) ends"
+      }
+      return finding
     }
   }
 

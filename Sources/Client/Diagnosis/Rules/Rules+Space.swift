@@ -100,6 +100,10 @@ extension Rules {
     // The finding about a defragmenting member warns against defragmenting a second one at the same time.
     let busy = observation.defragmentingMembers
     if !busy.isEmpty { remedy = "first wait for \(proseList(busy)) to finish defragmenting. Next step: \(remedy)" }
+    let senders = observation.probesSendingBackups.map(\.name)
+    if !senders.isEmpty, busy.isEmpty {
+      remedy = "first wait for the backup from \(proseList(senders)) to finish, or stop it. Next step: \(remedy)"
+    }
     finding.remedy = remedy
     return finding
   }
@@ -121,7 +125,10 @@ extension Rules {
     var finding = Finding(.fragmentation, .warning, of: probe.name, text, .init(percentFree, limit: 50, "percent"))
     finding.commands = observation.defragmentationCommands
     if finding.commands.isEmpty {
-      finding.remedy = "once all members are healthy and reachable, use `defrag --rolling` to reclaim the disk space"
+      finding.remedy = """
+        once all members are healthy and reachable, and no backup is running, use `defrag --rolling` to reclaim the \
+        disk space
+        """
     } else {
       finding.remedy = """
         defragment the members to reclaim the disk space. Each member is unavailable while it is defragmented, and \

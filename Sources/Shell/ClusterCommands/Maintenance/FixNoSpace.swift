@@ -140,7 +140,7 @@ private struct SpaceFix {
     async throws
   {
     // The cluster may have changed while the user was being asked for confirmation.
-    let cluster = await operation.observe()
+    let cluster = try await operation.prepare(for: .compact)
     try SpaceRepair.checkSafety(Diagnosis(cluster))
     try await compact(to: repair.revision, at: cluster.serving.first?.endpoint, on: operation)
     invocation.reportRow("compacted revision \(repair.revision)", ["compacted": .count(repair.revision)])

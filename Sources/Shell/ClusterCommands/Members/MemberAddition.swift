@@ -14,6 +14,7 @@ struct MemberAddition {
     let urls = try invocation.peerURLs()
     let name = invocation.words[0].text
     let isLearner = invocation[Command.isLearner]
+    try await checkPeerURLs(urls)
     let response = try await addWhenHealthy(
       .with {
         $0.peerUrls = urls
@@ -22,6 +23,23 @@ struct MemberAddition {
     session.node.lab?.name(response.member.id, name)
     session.nameMember(response.member.id, name)
     try await invocation.show(.memberAdd(response)) { try await showSettings(of: name, at: urls, response) }
+  }
+
+  /// Warns beforehand, because a cluster that loses quorum through the addition can't update a peer URL afterwards.
+  private func checkPeerURLs(_ urls: [String]) async throws {
+    guard session.conventions.helpsWithMembers, !session.node.isEmbedded else { return }
+    let members: [Member]
+    do throws(EtcdError) {
+      members = try await invocation.etcd.memberList(MemberListRequest()).members
+    } catch {
+      // Trying to connect a second time would only double the wait for the same error.
+      if error.connectionProblem != nil { throw error }
+      return
+    }
+    let warnings = PeerURLWarning.all(forAdding: urls, to: members)
+    if warnings.isEmpty { return }
+    invocation.warn(of: warnings)
+    try await invocation.confirm("Add the member anyway?")
   }
 
   private func showSettings(of name: String, at urls: [String], _ response: MemberAddResponse) async throws {
@@ -93,5 +111,14 @@ struct MemberAddition {
     guard !response.member.isLearner, quorum > started else { return }
     console.writeErrorLine(
       "warning: quorum is now \(quorum) of \(voters.count) members, so writes will fail until you start \(name)")
+  }
+}
+
+extension Invocation {
+  func warn(of warnings: [PeerURLWarning]) {
+    for warning in warnings {
+      console.writeErrorLine("warning: \(warning.text)")
+      if let command = warning.command { console.writeErrorLine("  " + session.formatted(command)) }
+    }
   }
 }

@@ -19,9 +19,10 @@ extension Command {
       To move a member, also specify its new peer URL. If the old member is still working, it is removed only after
       the new member has been promoted.
 
-      The command makes no changes if the cluster would lose quorum or another member is down. If it fails partway or
-      you press Ctrl-C, it prints a command that resumes the replacement. In an embedded cluster, etch starts the new
-      node for you.
+      The command makes no changes if the cluster would lose quorum, if another member is down, or if the new member
+      would copy its data from a leader that disagrees with the other members. If it fails partway or you press
+      Ctrl-C, it prints a command that resumes the replacement. In an embedded cluster, etch starts the new node for
+      you.
       """,
     examples: ["member replace node-b --dry-run", "member replace node-b http://10.0.0.4:2380"], effects: .administers
   ) { try await MemberReplacement.replace(for: $0) }
@@ -75,10 +76,9 @@ struct MemberReplacement {
 
   private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
 
-  private func run(after cluster: Observation) async throws {
-    let plan = RollingOperation.Plan(
-      steps: steps(cluster), warnings: replacement.warnings + Diagnosis(cluster).restartWarnings)
-    try await RollingOperation.run(plan, for: invocation, after: cluster) { operation in
+  private func run(after preflight: Observation) async throws {
+    let cluster = try await checkingData(in: preflight)
+    try await RollingOperation.run(plan(for: cluster), for: invocation, after: cluster) { operation in
       var new = try await registerLearner(on: operation)
       try Task.checkCancellation()
       try await start(new, on: operation)
@@ -86,7 +86,7 @@ struct MemberReplacement {
       if let old = replacement.old, !replacement.removesFirst {
         operation.resumePoint = RollingOperation.ResumePoint(
           done: "promoted the new \(name); the old member has not been removed yet", command: original)
-        try await prepareToStop(old, on: operation)
+        try await prepare(for: .remove(old), on: operation)
         try await withoutInterruption { try await remove(old, on: operation, unless: $0) }
       }
       operation.resumePoint = nil
@@ -106,9 +106,33 @@ struct MemberReplacement {
     }
   }
 
+  /// Adds the members' hashes to an observation, and throws if the new member might copy corrupt data.
+  private func checkingData(in preflight: Observation) async throws -> Observation {
+    guard replacement.needsStarting else { return preflight }
+    let cluster = await invocation.examiner(through: invocation.etcd).comparingData(in: preflight)
+    try Task.checkCancellation()
+    // A learner that was already added gets the data whether or not etch waits for it, so a warning has to do.
+    guard replacement.new == nil, let hazard = Diagnosis(cluster).hazard(before: .add(replacing: replacement.old))
+    else { return cluster }
+    throw ShellError(
+      "the new \(name) would copy the leader's data, which may be corrupt", cause: hazard.finding.text,
+      remedy: hazard.finding.remedy, run: hazard.finding.commands)
+  }
+
+  private func plan(for cluster: Observation) -> RollingOperation.Plan {
+    var plan = RollingOperation.Plan(
+      steps: steps(cluster), warnings: replacement.warnings + Diagnosis(cluster).restartWarnings)
+    guard replacement.needsStarting else { return plan }
+    if let warning = cluster.uncomparedDataWarning { plan.warnings.append(warning) }
+    if invocation.session.node.isEmbedded { return plan }
+    var peers = cluster.members.filter { $0 != replacement.new }
+    if replacement.removesFirst { peers.removeAll { $0 == replacement.old } }
+    plan.peerURLWarnings = PeerURLWarning.all(forAdding: replacement.urls, to: peers)
+    return plan
+  }
+
   private func steps(_ cluster: Observation) -> [PlanStep] {
     let needsAdding = replacement.new == nil
-    let needsStarting = replacement.new?.name.isEmpty ?? true
     let needsPromoting = replacement.promotes && (replacement.new?.isLearner ?? true)
 
     // Leadership is transferred just before the first membership change.
@@ -121,7 +145,7 @@ struct MemberReplacement {
 
     if let old = replacement.old, replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
     if needsAdding { appendMembershipChange("add \(name) at \(urls) as a learner") }
-    if needsStarting { steps.append(startStep) }
+    if replacement.needsStarting { steps.append(startStep) }
     steps.append(
       PlanStep(needsPromoting ? "promote \(name) when it has caught up" : "wait until \(name) has caught up"))
     if let old = replacement.old, !replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
@@ -145,10 +169,8 @@ struct MemberReplacement {
   /// Adds the learner unless it already exists. Removes the old member first if the replacement requires that.
   private func registerLearner(on operation: RollingOperation) async throws -> Member {
     operation.resumePoint = RollingOperation.ResumePoint(command: original)
-    // The new member gets its data from the leader, so the old member, whose data may be corrupt, must not lead.
-    if let old = replacement.old, replacement.removesFirst || replacement.new == nil {
-      try await prepareToStop(old, on: operation)
-    }
+    if let old = replacement.old, replacement.removesFirst { try await prepare(for: .remove(old), on: operation) }
+    if replacement.new == nil { try await prepare(for: .add(replacing: replacement.old), on: operation) }
     // Between the removal and the addition, the cluster has no record of the member's name or URL.
     return try await withoutInterruption { interruption in
       if let old = replacement.old, replacement.removesFirst {
@@ -177,11 +199,11 @@ struct MemberReplacement {
     return RollingOperation.ResumePoint(done: done, command: replacement.addition)
   }
 
-  private func prepareToStop(_ old: Member, on operation: RollingOperation) async throws {
-    operation.stopRequiring(old)
-    _ = try await operation.prepareToStop(old) { cluster in
+  private func prepare(for step: RollingStep, on operation: RollingOperation) async throws {
+    if let old = step.member { operation.stopRequiring(old) }
+    try await operation.prepare(for: step) { cluster in
       let isRemovalNext = replacement.removesFirst || cluster.member(at: replacement.urls)?.isLearner == false
-      guard isRemovalNext else { return nil }
+      guard isRemovalNext, let old = step.member else { return nil }
       if cluster.endpointForChange(avoiding: old.id) == nil {
         return "no other member is reachable from this host; pass another member's client URL with --endpoints"
       }
@@ -293,6 +315,7 @@ struct MemberReplacement {
     // Under load the log keeps growing, so the learner only has to reach the index of the previous poll.
     var previousIndex: UInt64?
     var member = new
+    var advice = JoinAdvice(for: name, on: operation)
     let last = try await operation.wait(for: new) { cluster in
       guard let endpoint = cluster.endpointForChange() else {
         return cluster.unavailableVotersText() ?? "no member is responding"
@@ -303,6 +326,7 @@ struct MemberReplacement {
           plainly: "the new member \(name) was removed while etch was waiting for it")
       }
       member = listed
+      if operation.lab == nil { advice.update(for: member, in: cluster) }
       let targetIndex = previousIndex ?? cluster.newestIndex
       previousIndex = cluster.newestIndex
       if let obstacle = cluster.obstacle(toPromoting: member, reaching: targetIndex) { return obstacle }

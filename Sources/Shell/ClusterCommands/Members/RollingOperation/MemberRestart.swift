@@ -10,7 +10,9 @@ extension Command {
   package static let memberRestart = Command(
     "member restart", group: .members, summary: "Performs a rolling restart or upgrade of the members",
     parameters: [Parameter("member", .member, optional: true, repeated: true)],
-    flags: [RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MetricsURLs.flag],
+    flags: [
+      RollingOperation.dryRun, Confirmation.yes, RollingOperation.timeout, MemberRestart.watchTime, MetricsURLs.flag,
+    ],
     details: """
       Restarts the specified members, or all members, one at a time. After --, specify a program that restarts one
       member. etch runs the program once per member, and sets the environment variables ETCH_MEMBER_NAME and
@@ -25,7 +27,12 @@ extension Command {
       that are already down are restarted first. The leader is restarted last, after a leadership transfer. A cluster
       with only one or two members is unavailable during each restart.
 
-      If a restart fails or you press Ctrl-C, etch stops and prints a command that restarts the remaining members.
+      To keep a faulty release or configuration from reaching every member, etch checks that the first member stays
+      up for 30 seconds, and each later member for a third of that time. Use --watch-time to change the duration, or
+      set it to 0s to skip the check. In an embedded cluster, the default is 0s.
+
+      If a member fails, a member comes back without its data, or you press Ctrl-C, etch stops and prints a command
+      that restarts the remaining members.
       """,
     examples: ["member restart --dry-run"], effects: [.administers, .runsPrograms],
     except: { .runsPrograms.when($0.wordsBeforeDashes == nil || $0.flags[RollingOperation.dryRun]) },
@@ -35,6 +42,8 @@ extension Command {
 }
 
 private struct MemberRestart {
+  static let watchTime = Flag.duration(
+    "watch-time", default: .seconds(30), "how long the first member must stay up; later members need a third of this")
   /// Short, so that a quick restart is not missed.
   private static let downtimePollInterval = Duration.milliseconds(20)
 
@@ -63,22 +72,47 @@ private struct MemberRestart {
     try check(members, cluster)
     try await RollingOperation.run(plan(for: members, cluster), for: invocation, after: cluster) { operation in
       var done: [Member] = []
-      try await operation.forEachMember(members, acceptsPause: cluster.needsEveryVoter) { remaining in
-        RollingOperation.ResumePoint(
-          done: done.isEmpty ? nil : "restarted \(done.titles)",
-          command: ResumeCommand(
-            command: .memberRestart, arguments: remaining.map(cluster.commandArgument(for:)), program: program))
+      var watchDuration = firstWatchDuration
+      try await operation.forEachMember(members, action: RollingStep.restart, acceptsPause: cluster.needsEveryVoter) {
+        resumePoint(done: done, remaining: $0, cluster)
       } step: { member, now in
-        let isLast = done.count == members.count - 1
+        let remaining = members.filter { $0 != member && !done.contains($0) }
         let before = done.isEmpty ? "" : "restarted \(done.titles); "
         operation.resumePoint?.done = before + "began restarting \(member.title), which may still be down"
-        try await restart(member, after: now, isLast: isLast, on: operation)
+        let recovery = try await restart(member, after: now, isLast: remaining.isEmpty, on: operation)
         done.append(member)
+        // Restarting a member that is down risks nothing, so that repair is not delayed.
+        guard let recovery, watchDuration > .zero, remaining.allSatisfy(recovery.works) else { return }
+        operation.resumePoint?.done = "restarted \(done.titles)"
+        do {
+          try await operation.watch(member, since: recovery, for: watchDuration)
+        } catch {
+          // After Ctrl-C, unlike after a failure, this member needs no second restart.
+          if Task.isCancelled { operation.resumePoint = resumePoint(done: done, remaining: remaining, cluster) }
+          throw error
+        }
+        watchDuration = .seconds((firstWatchDuration / .seconds(3)).rounded(.up))
       }
       operation.resumePoint = nil
       try await operation.waitForRequiredMembers()
       invocation.report("restarted \(done.titles)", ["restarted": .count(done.count)])
     }
+  }
+
+  private var firstWatchDuration: Duration {
+    // An embedded node restarts with the same code and configuration, so there is no late failure to watch for.
+    if invocation.session.node.isEmbedded, !invocation.isGiven(Self.watchTime) { return .zero }
+    return invocation[Self.watchTime]
+  }
+
+  /// Nil if no member remains, because a command without members would restart all of them.
+  private func resumePoint(done: [Member], remaining: [Member], _ cluster: Observation) -> RollingOperation.ResumePoint?
+  {
+    if remaining.isEmpty { return nil }
+    var command = ResumeCommand(
+      command: .memberRestart, arguments: remaining.map(cluster.commandArgument(for:)), program: program)
+    if let time = invocation.given(Self.watchTime) { command.flags = [Self.watchTime.spelling, GoValue.text(time)] }
+    return RollingOperation.ResumePoint(done: done.isEmpty ? nil : "restarted \(done.titles)", command: command)
   }
 
   private func plan(for members: [Member], _ cluster: Observation) -> RollingOperation.Plan {
@@ -161,8 +195,9 @@ private struct MemberRestart {
 
   // MARK: One member
 
+  /// Returns the observation in which the member was back, or nil if it can't be checked yet.
   private func restart(_ member: Member, after cluster: Observation, isLast: Bool, on operation: RollingOperation)
-    async throws
+    async throws -> Observation?
   {
     let before = cluster.probe(of: member)
     let wasDown = Latch(before == nil)
@@ -181,7 +216,8 @@ private struct MemberRestart {
     }
     // A restarted member serves no requests until the cluster has quorum, so waiting for it would never end.
     if !isLast, let voters = cluster.voters, voters.up + 1 < voters.quorum {
-      return operation.report("\(member.title) can't be checked until there is a quorum", ["name": .text(member.title)])
+      operation.report("\(member.title) can't be checked until there is a quorum", ["name": .text(member.title)])
+      return nil
     }
     let recovered = try await operation.wait(for: member) { now in
       guard now.isBack(member) else { return "\(member.title) \(now.state(of: member))" }
@@ -193,9 +229,18 @@ private struct MemberRestart {
       if !program.isEmpty { reason += ", although the restart program has exited" }
       return reason
     }
+    if let loss = recovered.revisionLoss(of: member, since: cluster) {
+      throw ShellError(
+        "\(member.title) has lost data during its restart", cause: loss,
+        remedy: """
+          stop \(member.title), and make sure that its --data-dir is the directory that it used before. If that \
+          directory is lost, see `help recovery`
+          """)
+    }
     operation.markProcessed(member)
     reportRecovery(
       of: member, version: recovered.probe(of: member)?.version, oldVersion: before?.version, on: operation)
+    return recovered
   }
 
   private func reportRecovery(of member: Member, version: String?, oldVersion: String?, on operation: RollingOperation)

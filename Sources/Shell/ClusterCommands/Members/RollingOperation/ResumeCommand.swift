@@ -56,5 +56,5 @@ struct ResumeCommand {
 }
 
 extension CommandFlag {
-  fileprivate var spelling: String { "--\(flag.name)" }
+  var spelling: String { "--\(flag.name)" }
 }

@@ -114,7 +114,8 @@ struct RollingDefragmentation {
       Self.report(member, before: before, size: defragmentedSize, on: operation)
     }
     try await operation.forEachMember(
-      plan.members, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() }, step: step)
+      plan.members, action: RollingStep.defragment, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() },
+      step: step)
 
     // Members that seemed to need no defragmentation can now be compared with one that has just had it.
     let cluster = await operation.observe()
@@ -127,7 +128,8 @@ struct RollingDefragmentation {
       operation.invocation.announce(note)
     }
     try await operation.forEachMember(
-      larger, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() }, step: step)
+      larger, action: RollingStep.defragment, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() },
+      step: step)
     try await operation.waitForRequiredMembers()
   }
 

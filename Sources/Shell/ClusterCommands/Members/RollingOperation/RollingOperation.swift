@@ -11,13 +11,14 @@ import Synchronization
 /// Acts on one member at a time without losing quorum. Rolling defragmentations, restarts and replacements use it.
 ///
 /// 1. Print the plan and ask for confirmation.
-/// 2. For each member, with the leader last: check that the others keep quorum without it, transfer leadership if
-///    necessary, act on the member, and wait until it has recovered.
+/// 2. For each member, with the leader last: consult the diagnosis, check that the others keep quorum without it,
+///    transfer leadership if necessary, act on the member, and wait until it has recovered.
 /// 3. On the first failure or on Ctrl-C, report the progress and print the command that resumes the operation.
 final class RollingOperation: Sendable {
   struct Plan {
     var steps: [PlanStep] = []
     var warnings: [String] = []
+    var peerURLWarnings: [PeerURLWarning] = []
     /// An irreversible consequence, printed above the confirmation question.
     var loss: String?
     /// Fields that a dry run reports in addition to the steps.
@@ -41,6 +42,9 @@ final class RollingOperation: Sendable {
     var lastObservation: Observation
     /// The member that is being stopped or removed.
     var currentMemberID: UInt64?
+    /// The restarted members as they were on recovery. If one restarts again, the operation stops.
+    var watchedProbes: [Probe] = []
+    var reportedFindings: [Finding]
   }
 
   static let dryRun = DryRun.described("print the planned steps without running them")
@@ -48,8 +52,11 @@ final class RollingOperation: Sendable {
     "wait-timeout", default: .seconds(600), "maximum time to wait for each member to become ready")
   /// Long enough for an election, and for a member that has just started to connect to all others.
   private static let settlingTime = Duration.seconds(20)
+  /// How long a step is postponed for work that it would interrupt, such as a backup.
+  private static let postponementMax = Duration.seconds(60)
 
   let invocation: Invocation
+  private let initialObservation: Observation
   private let state: Mutex<State>
 
   private var client: ClusterClient { state.withLock { $0.client } }
@@ -63,8 +70,11 @@ final class RollingOperation: Sendable {
 
   private init(_ invocation: Invocation, _ client: ClusterClient, _ cluster: Observation) {
     self.invocation = invocation
+    initialObservation = cluster
     state = Mutex(
-      State(client: client, requiredMembers: cluster.members.filter(cluster.works), lastObservation: cluster))
+      State(
+        client: client, requiredMembers: cluster.members.filter(cluster.works), lastObservation: cluster,
+        reportedFindings: Diagnosis(cluster).rollingWarnings))
   }
 
   // MARK: Preflight checks
@@ -122,7 +132,9 @@ final class RollingOperation: Sendable {
     steps: @escaping @Sendable (RollingOperation) async throws -> Void
   ) async throws {
     for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step.text)") }
-    for warning in plan.warnings { invocation.console.writeErrorLine("warning: \(warning)") }
+    let findings = Diagnosis(cluster).rollingWarnings.map(\.text).filter { !plan.warnings.contains($0) }
+    for warning in plan.warnings + findings { invocation.console.writeErrorLine("warning: \(warning)") }
+    invocation.warn(of: plan.peerURLWarnings)
     if invocation.flags[dryRun] {
       return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
     }
@@ -176,10 +188,11 @@ final class RollingOperation: Sendable {
   /// Runs `step` for each member. `step` must not return until the member has recovered.
   ///
   /// - Parameters:
+  ///   - action: what `step` does to a member.
   ///   - acceptsPause: true if the cluster may be unavailable while a member is down.
   ///   - resumePoint: makes the resume point from the members that remain.
   func forEachMember(
-    _ members: [Member], acceptsPause: Bool, resumePoint: ([Member]) -> ResumePoint,
+    _ members: [Member], action: (Member) -> RollingStep, acceptsPause: Bool, resumePoint: ([Member]) -> ResumePoint?,
     step: (Member, Observation) async throws -> Void
   ) async throws {
     var remaining = members
@@ -187,45 +200,135 @@ final class RollingOperation: Sendable {
       self.resumePoint = resumePoint(remaining)
       // The order is decided anew each time, because the leader may have changed.
       let member = await observe().inRollingOrder(remaining)[0]
-      let cluster = try await prepareToStop(member) { $0.obstacle(toTakingDown: member, acceptsPause: acceptsPause) }
+      let cluster = try await prepare(for: action(member)) {
+        $0.obstacle(toTakingDown: member, acceptsPause: acceptsPause)
+      }
       try await step(member, cluster)
       remaining.removeAll { $0.id == member.id }
     }
   }
 
-  /// Waits until the cluster can run without a member. If the member is the leader, also transfers leadership.
+  // MARK: Before each step
+
+  /// Waits until a step is safe. If the step's member is the leader, also transfers leadership.
   ///
-  /// - Parameter obstacle: returns a reason to keep waiting, or nil.
-  func prepareToStop(_ member: Member, unless obstacle: (Observation) -> String?) async throws -> Observation {
-    state.withLock { $0.currentMemberID = member.id }
-    let deadline = ContinuousClock.now + min(timeLimit, Self.settlingTime)
-    // A transfer that succeeds just before the deadline still needs time to be confirmed.
-    let transferDeadline = deadline + Self.settlingTime
+  /// - Parameter obstacle: returns a reason why the cluster can't run without the member, or nil.
+  @discardableResult
+  func prepare(for step: RollingStep, unless obstacle: (Observation) -> String? = { _ in nil }) async throws
+    -> Observation
+  {
+    state.withLock { $0.currentMemberID = step.member?.id }
+    let start = ContinuousClock.now
+    let patience = min(timeLimit, Self.settlingTime)
+    var deadline = start + patience
     var progress = WaitProgress(on: invocation.console)
     while true {
-      let cluster = remember(await client.examiner.examine())
-      try Task.checkCancellation()
-      let failures = describeFailures(in: cluster, except: member) { !cluster.works($0) }
+      let cluster = try await examine(before: step)
+      let diagnosis = Diagnosis(cluster)
+      if let reason = try reasonToDelay(step, diagnosis, waited: .now - start) {
+        deadline = .now + patience
+        try await progress.pause(showing: reason)
+        continue
+      }
+      let processedIDs = state.withLock { $0.processedIDs }
+      // Once a member has been processed, the failure of the next one may be a consequence, so it counts too.
+      let exempt = processedIDs.isEmpty ? step.member : nil
+      let failures = describeFailures(in: cluster, except: exempt) { !cluster.works($0) }
       var reasonToWait: String
       if let problem = failures ?? obstacle(cluster) {
         reasonToWait = problem
       } else {
-        let processedIDs = state.withLock { $0.processedIDs }
-        guard cluster.leads(member), let leader = cluster.leader,
+        warnOfNewFindings(in: diagnosis)
+        guard let member = step.member, cluster.leads(member), let leader = cluster.leader,
           let successor = cluster.nextLeader(after: member, preferring: processedIDs)
         else { return cluster }
         do throws(EtcdError) {
           _ = try await etcd.call(RPCs.moveLeader, .with { $0.targetID = successor.id }, at: leader.endpoint)
           invocation.console.writeErrorLine("transferred leadership from \(member.title) to \(successor.title)")
-          if .now < transferDeadline { continue }
+          // A transfer that succeeds just before the deadline still needs time to be confirmed.
+          if .now < deadline + Self.settlingTime { continue }
           reasonToWait = "\(member.title) became the leader again after each leadership transfer"
         } catch {
           reasonToWait = "the leadership transfer to \(successor.title) failed: \(error.message)"
         }
       }
-      if .now > deadline { throw Self.stopped(before: member, cause: reasonToWait) }
+      if .now > deadline { throw Self.stopped(before: step.member, cause: reasonToWait) }
       try await progress.pause(showing: reasonToWait)
     }
+  }
+
+  private func examine(before step: RollingStep) async throws -> Observation {
+    var cluster = await client.examiner.examine()
+    // The links between followers take seconds to check, and matter only when one of them has to become the leader.
+    if let member = step.member, cluster.leads(member) { cluster = await client.examiner.examineLinks(after: cluster) }
+    try Task.checkCancellation()
+    try checkWatchedMembers(in: remember(cluster))
+    return cluster.withHashes(from: initialObservation)
+  }
+
+  /// Nil if the diagnosis allows the step now. Throws if waiting any longer is pointless.
+  private func reasonToDelay(_ step: RollingStep, _ diagnosis: Diagnosis, waited: Duration) throws(ShellError)
+    -> String?
+  {
+    guard let hazard = diagnosis.hazard(before: step) else { return nil }
+    switch hazard.response {
+    case .postpone:
+      return waited < min(timeLimit, Self.postponementMax) ? hazard.finding.text : nil
+    case .wait where waited < timeLimit:
+      return hazard.finding.text
+    case .wait, .refuse:
+      var error = Self.stopped(before: step.member, cause: hazard.finding.text)
+      error.remedy = hazard.finding.remedy
+      throw error
+    }
+  }
+
+  private func warnOfNewFindings(in diagnosis: Diagnosis) {
+    let reported = state.withLock { $0.reportedFindings }
+    let new = diagnosis.rollingWarnings.filter { finding in
+      !reported.contains { $0.code == finding.code && $0.member == finding.member }
+    }
+    state.withLock { $0.reportedFindings += new }
+    for finding in new { invocation.console.writeErrorLine("warning: \(finding.text)") }
+  }
+
+  // MARK: After each step
+
+  /// Waits to see whether a restarted member stays up. If it restarts again, even later, the operation stops.
+  ///
+  /// - Parameter recovery: the observation in which the member was first seen to be back.
+  func watch(_ member: Member, since recovery: Observation, for duration: Duration) async throws {
+    let probe = recovery.probe(of: member)
+    if let probe { state.withLock { $0.watchedProbes.append(probe) } }
+    let end = ContinuousClock.now + duration
+    let gracePeriod = min(timeLimit, Self.settlingTime)
+    var lastUp = ContinuousClock.now
+    try await wait(for: member, atMost: duration + gracePeriod * 2) { cluster in
+      if cluster.isBack(member) {
+        lastUp = .now
+        return .now < end ? "checking that \(member.title) stays up for \(GoValue.text(duration)) (--watch-time)" : nil
+      }
+      let problem = "\(member.title) \(cluster.state(of: member))"
+      // Without its start time, there would be no telling afterwards whether the member had crashed.
+      let mayHaveCrashed = probe?.startTime == nil && cluster.condition(of: member) == .down
+      if mayHaveCrashed || .now - lastUp > gracePeriod { throw Self.lateFailure(of: member, cause: problem) }
+      return problem
+    }
+  }
+
+  private func checkWatchedMembers(in cluster: Observation) throws(ShellError) {
+    for earlier in state.withLock({ $0.watchedProbes }) {
+      guard let member = earlier.member, cluster.probe(of: member)?.isRestarted(since: earlier) == true else {
+        continue
+      }
+      throw Self.lateFailure(of: member, cause: "\(member.title) has restarted again, so it may be crashing repeatedly")
+    }
+  }
+
+  private static func lateFailure(of member: Member, cause: String) -> ShellError {
+    ShellError(
+      "\(member.title) did not stay up after its restart", cause: cause,
+      remedy: "find the cause in the log of \(member.title), and correct it before you restart other members")
   }
 
   /// Records that a member has been processed. If it fails from now on, the operation stops.
@@ -286,6 +389,7 @@ final class RollingOperation: Sendable {
     while true {
       let cluster = await observe()
       try Task.checkCancellation()
+      try checkWatchedMembers(in: cluster)
       guard let reason = try await reasonToWait(cluster) else { return cluster }
       var note = reason
       // Only members that are down count. In a cluster of two, the other member is expected to have no leader.
@@ -350,8 +454,9 @@ extension RollingOperation {
       remedy: "finish adding the new member first, with `member add NAME \(urls) --wait`")
   }
 
-  static func stopped(before member: Member, cause: String) -> ShellError {
-    ShellError(
+  static func stopped(before member: Member?, cause: String) -> ShellError {
+    guard let member else { return ShellError("the operation stopped before its next step", cause: cause) }
+    return ShellError(
       "stopped before \(member.title)", plainly: "the operation stopped before processing \(member.title)", cause: cause
     )
   }

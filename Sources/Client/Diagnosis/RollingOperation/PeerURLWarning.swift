@@ -1,0 +1,57 @@
+import EtcdAPI
+import Keyspace
+
+/// A reason why a new member will probably be unable to join. It is only a warning, because members may share a
+/// machine, and a cluster may be migrating to TLS.
+package struct PeerURLWarning: Sendable {
+  package let text: String
+  /// Resolves the problem, if it is run before the member is added.
+  package private(set) var command: SuggestedCommand?
+
+  /// - Parameter members: the members that the new member has to connect to.
+  package static func all(forAdding urls: [String], to members: [Member]) -> [PeerURLWarning] {
+    if members.isEmpty { return [] }
+    return loopbackWarnings(urls, members) + schemeWarnings(urls, members)
+  }
+
+  private static func loopbackWarnings(_ urls: [String], _ members: [Member]) -> [PeerURLWarning] {
+    let local = members.filter { $0.peerUrls.allSatisfy(ClusterIdentity.isLocal) }
+    guard urls.allSatisfy(ClusterIdentity.isLocal) else { return local.map(loopbackWarning(about:)) }
+    guard local.isEmpty else { return [] }
+    return [PeerURLWarning(text: "members on other machines cannot reach the new peer URL \(list(urls))")]
+  }
+
+  private static func loopbackWarning(about member: Member) -> PeerURLWarning {
+    let text = """
+      a new member on another machine cannot reach \(member.title) at its peer URL \(list(member.peerUrls)). Before \
+      adding a member, make \(member.title) listen on a reachable address (--listen-peer-urls), and update its peer URL
+      """
+    let id = memberText(member.id)
+    guard let url = likelyPeerURL(of: member) else {
+      return PeerURLWarning(text: "\(text) with `member update \(id) URL`")
+    }
+    return PeerURLWarning(text: text, command: "member update \(id) \(url)")
+  }
+
+  /// The member's peer URL, with the host that it advertises to clients.
+  private static func likelyPeerURL(of member: Member) -> String? {
+    let clientURLs = member.clientUrls.filter { !ClusterIdentity.isLocal($0) }.compactMap { try? EtcdURL($0) }
+    guard let client = clientURLs.first,
+      let peer = try? EtcdURL.ofMember(member.peerUrls).first, let port = peer.port
+    else { return nil }
+    let host = client.host.contains(":") ? "[\(client.host)]" : client.host
+    return "\(peer.scheme.rawValue)://\(host):\(port)"
+  }
+
+  private static func schemeWarnings(_ urls: [String], _ members: [Member]) -> [PeerURLWarning] {
+    func schemes(_ urls: [String]) -> Set<EtcdURL.Scheme> { Set(urls.compactMap { try? EtcdURL($0).scheme }) }
+    guard let usual = Array(schemes(members.flatMap(\.peerUrls))).only, let new = Array(schemes(urls)).only,
+      usual.isTLS != new.isTLS
+    else { return [] }
+    let text = """
+      the new peer URL \(list(urls)) uses \(new.rawValue), but the other members use \(usual.rawValue). If the new \
+      member listens with \(usual.rawValue) too, specify a peer URL that starts with \(usual.rawValue)://
+      """
+    return [PeerURLWarning(text: text)]
+  }
+}

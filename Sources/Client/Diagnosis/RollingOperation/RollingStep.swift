@@ -1,0 +1,91 @@
+import EtcdAPI
+
+/// A step of a rolling operation, for which the diagnosis is consulted first.
+package enum RollingStep: Sendable {
+  case restart(Member)
+  case defragment(Member)
+  case remove(Member)
+  /// Adds a member, which copies the leader's data.
+  case add(replacing: Member?)
+  /// Compacts the history, in preparation for defragmenting all members.
+  case compact
+
+  /// The member that must hand over leadership before the step.
+  package var member: Member? {
+    switch self {
+    case .restart(let member), .defragment(let member), .remove(let member): member
+    case .add(let old): old
+    case .compact: nil
+    }
+  }
+}
+
+/// A finding that is a reason not to take a step now.
+package struct Hazard: Sendable {
+  package enum Response: Sendable, Comparable {
+    /// The step would interrupt work in progress. If that work is stuck, the step may be the repair, so it is only
+    /// postponed for a while.
+    case postpone
+    /// The step would do harm for as long as the finding lasts.
+    case wait
+    /// The step would do harm, and the finding won't go away by itself.
+    case refuse
+  }
+
+  package let finding: Finding
+  package let response: Response
+}
+
+extension Diagnosis {
+  /// Findings that the plan of an operation already describes, or that the operation is meant to resolve.
+  private static let coveredByPlans: Set<Finding.Code> = [
+    .memberDown, .memberUnstarted, .staleEndpoint, .noSpaceAlarm, .quota,
+  ]
+
+  /// The most serious reason not to take a step. Quorum is checked separately.
+  package func hazard(before step: RollingStep) -> Hazard? {
+    let hazards = findings.compactMap { finding in
+      response(to: finding, before: step).map { Hazard(finding: finding, response: $0) }
+    }
+    return hazards.max(of: \.response)
+  }
+
+  /// The findings to warn about during a rolling operation. Most don't stop it, because it may be their repair.
+  package var rollingWarnings: [Finding] {
+    findings.filter { finding in
+      if finding.code == .backupRunning { return true }
+      return finding.severity >= .degraded && !Self.coveredByPlans.contains(finding.code)
+    }
+  }
+
+  private func response(to finding: Finding, before step: RollingStep) -> Hazard.Response? {
+    if finding.code == .twoLeaders { return .refuse }
+    switch step {
+    case .add(let old):
+      return finding.code == .dataDiffers && observation.wouldCopySuspectData(replacing: old) ? .refuse : nil
+    case .compact:
+      return [.backupRunning, .defragmenting].contains(finding.code) ? .wait : nil
+    case .defragment(let member):
+      if finding.code == .defragmenting { return .wait }
+      if finding.code == .backupRunning, finding.member == member.title { return .wait }
+      return isDisrupted(finding, byStopping: member) ? .postpone : nil
+    case .restart(let member):
+      return isDisrupted(finding, byStopping: member) ? .postpone : nil
+    case .remove(let member):
+      // The data of a member that is being removed is discarded, so its own recovery isn't worth waiting for.
+      return observation.works(member) && isDisrupted(finding, byStopping: member) ? .postpone : nil
+    }
+  }
+
+  /// True if the finding describes work in progress that should finish before the member stops.
+  private func isDisrupted(_ finding: Finding, byStopping member: Member) -> Bool {
+    let isOwn = finding.member == member.title
+    switch finding.code {
+    case .backupRunning: return isOwn
+    case .defragmenting: return isOwn || observation.works(member)
+    case .receivingSnapshot: return isOwn || observation.leads(member)
+    case .memberBehind: return !isOwn && observation.works(member)
+    default: return false
+    }
+  }
+}
