@@ -151,7 +151,7 @@ let package = Package(
         ]),
       .target(
         name: "ShellTerminal",
-        dependencies: ["Platform", "EtcdAPI", "CPlatform", "LineEditing", "ShellLanguage", "ShellOutput"]),
+        dependencies: ["Platform", "EtcdAPI", "LineEditing", "ShellLanguage", "ShellOutput"]),
       .target(
         name: "ShellCore",
         dependencies: [

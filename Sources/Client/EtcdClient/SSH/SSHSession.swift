@@ -1,4 +1,3 @@
-import CPlatform
 import Platform
 
 /// The processes of one `ssh`, in a session with a pseudo-terminal of its own.
@@ -117,43 +116,17 @@ struct SSHSession {
     guard pipe(&ends) == 0 else { throw .notStarted(reason: SystemCalls.errorText()) }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     _ = fcntl(ends[0], F_SETFL, O_NONBLOCK)
-    var arguments = words.map { strdup($0) } + [nil]
-    #if canImport(Darwin)
-      var attributes: posix_spawnattr_t?
-      var actions: posix_spawn_file_actions_t?
-    #else
-      var attributes = posix_spawnattr_t()
-      var actions = posix_spawn_file_actions_t()
-    #endif
-    posix_spawnattr_init(&attributes)
-    posix_spawn_file_actions_init(&actions)
-    defer {
-      posix_spawnattr_destroy(&attributes)
-      posix_spawn_file_actions_destroy(&actions)
-      for pointer in arguments { free(pointer) }
-      close(ends[1])
-    }
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO)
-    #if canImport(Darwin)
-      let flags = POSIX_SPAWN_SETSID | POSIX_SPAWN_CLOEXEC_DEFAULT
-    #else
-      // POSIX_SPAWN_SETSID, which glibc defines only with _GNU_SOURCE.
-      let flags: Int32 = 0x80
-      posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1)
-    #endif
-    var signals = sigset_t()
-    sigemptyset(&signals)
-    posix_spawnattr_setsigmask(&attributes, &signals)
+    defer { close(ends[1]) }
+    var spawner = ProcessSpawner()
+    spawner.startsSession = true
+    spawner.redirections = [(STDOUT_FILENO, .descriptor(ends[1]))]
     // A shell can't trap a signal that it has inherited as ignored, as under nohup.
-    for number in [SIGHUP, SIGTERM, SIGPIPE] { sigaddset(&signals, number) }
-    posix_spawnattr_setsigdefault(&attributes, &signals)
-    posix_spawnattr_setflags(&attributes, Int16(flags | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
-    var leader: pid_t = 0
-    let code = posix_spawn(&leader, words[0], &actions, &attributes, &arguments, environ)
-    guard code == 0 else {
+    spawner.restoredSignals += [SIGHUP, SIGTERM]
+    do {
+      return (try spawner.spawn(words), ends[0])
+    } catch {
       close(ends[0])
-      throw .notStarted(reason: SystemCalls.errorText(code))
+      throw .notStarted(reason: error.reason)
     }
-    return (leader, ends[0])
   }
 }

@@ -1,4 +1,3 @@
-import CPlatform
 import Platform
 import ShellLanguage
 
@@ -38,57 +37,27 @@ extension ChildProcess {
   static func spawn(
     _ words: [String], environment: [String], output: Int32?, withErrors: Bool, input: Input
   ) throws(ShellError) -> pid_t {
-    var arguments = words.map { strdup($0) } + [nil]
-    var variables = environment.map { strdup($0) } + [nil]
     defer {
-      for pointer in arguments + variables { free(pointer) }
       if let output { close(output) }
       if case .pipe(let end) = input { close(end) }
     }
-    // The prompt ignores SIGINT and pool threads block signals, and a program would inherit both. Ctrl-C must end it.
-    #if canImport(Darwin)
-      var attributes: posix_spawnattr_t?
-      var actions: posix_spawn_file_actions_t?
-    #else
-      var attributes = posix_spawnattr_t()
-      var actions = posix_spawn_file_actions_t()
-    #endif
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
+    var spawner = ProcessSpawner()
+    spawner.environment = environment
+    spawner.keptDescriptors = InheritedDescriptors.all
     switch input {
     case .own: break
-    case .nothing: posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
-    case .pipe(let end): posix_spawn_file_actions_adddup2(&actions, end, STDIN_FILENO)
+    case .nothing: spawner.redirections.append((STDIN_FILENO, .emptyInput))
+    case .pipe(let end): spawner.redirections.append((STDIN_FILENO, .descriptor(end)))
     }
     if let output {
-      for stream in withErrors ? [STDOUT_FILENO, STDERR_FILENO] : [STDOUT_FILENO] {
-        posix_spawn_file_actions_adddup2(&actions, output, stream)
-      }
+      spawner.redirections.append((STDOUT_FILENO, .descriptor(output)))
+      if withErrors { spawner.redirections.append((STDERR_FILENO, .descriptor(output))) }
     }
-    // NIO's sockets stay open across exec. A program would keep a node's port taken, and could use the connections.
-    let inherited = InheritedDescriptors.all
-    #if canImport(Darwin)
-      let closesOthers = POSIX_SPAWN_CLOEXEC_DEFAULT
-      for descriptor in inherited { posix_spawn_file_actions_addinherit_np(&actions, descriptor) }
-    #else
-      let closesOthers: Int32 = 0
-      let end = (inherited.max() ?? STDERR_FILENO) + 1
-      for own in 0..<end where !inherited.contains(own) { posix_spawn_file_actions_addclose(&actions, own) }
-      posix_spawn_file_actions_addclosefrom_np(&actions, end)
-    #endif
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    var signals = sigset_t()
-    sigemptyset(&signals)
-    posix_spawnattr_setsigmask(&attributes, &signals)
-    // Ignored in this process, but programs expect SIGPIPE to end them when their reader has gone.
-    sigaddset(&signals, SIGPIPE)
-    posix_spawnattr_setsigdefault(&attributes, &signals)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | closesOthers))
-    var pid: pid_t = 0
-    let code = posix_spawnp(&pid, words[0], &actions, &attributes, &arguments, &variables)
-    guard code == 0 else { throw ShellError("cannot run \(words[0]): \(String(cString: strerror(code)))") }
-    return pid
+    do {
+      return try spawner.spawn(words)
+    } catch {
+      throw ShellError("cannot run \(words[0]): \(error.reason)")
+    }
   }
 
   /// This process's environment with the added variables, which replace those of the same name.
