@@ -37,6 +37,7 @@ package struct Notices {
   private var announced: [Subject] = []
   private var newConnectionFailure: String?
   private var hasAnnouncedKine = false
+  private var hasAnyMemberResponded = false
   /// Why writes are failing, short enough to fit into the prompt; nil if writes work.
   package private(set) var outage: String?
   /// While true, a lack of space is not announced, because the user is already dealing with it.
@@ -54,13 +55,17 @@ package struct Notices {
       hasAnnouncedKine = true
       sentences += [Kine.description, Kine.limits]
     }
+    if observation.isAnyMemberResponding { hasAnyMemberResponded = true }
     var hasMemberReturned = false
     for probe in observation.probes {
       let condition = observation.condition(of: probe)
       if condition == .down, downSince[probe.endpoint] == nil {
         downSince[probe.endpoint] = probe.time
         let reason = probe.failure?.reason ?? "a different member is now using this address"
-        sentences.append("\(probe.endpoint) is not responding: \(reason)")
+        var notice = "\(probe.endpoint) is not responding: \(reason)"
+        // If the session has never worked, its settings may be wrong.
+        if !hasAnyMemberResponded, let remedy = probe.failure?.remedy { notice += "\n  remedy: \(remedy)" }
+        sentences.append(notice)
       } else if condition.isRunning, let since = downSince.removeValue(forKey: probe.endpoint) {
         hasMemberReturned = true
         let state = condition == .unreachable ? "is connected to its peers" : "is responding"

@@ -15,6 +15,7 @@ package struct KnownCluster: Sendable {
   private(set) var source: Member?
   private var trustsAll = false
   private var proven: Set<String> = []
+  private var memberIDsByEndpoint: [Endpoint: UInt64] = [:]
 
   /// - Parameter earlier: what is known so far; ignored if it is about another cluster.
   init(id: UInt64, continuing earlier: KnownCluster?) {
@@ -34,9 +35,15 @@ package struct KnownCluster: Sendable {
     // etcd's gRPC proxy lists itself, without an ID.
     self.members = members.filter { $0.id != 0 }
     source = self.members.first { $0.id == member }
+    if let trusted { memberIDsByEndpoint[trusted] = member }
     if let trusted, let source, source.clientUrls.contains(where: { (try? Endpoint($0))?.address == trusted.address }) {
       trustsAll = true
     }
+  }
+
+  /// The member that last responded at a trusted endpoint, which need not be an address that it advertises.
+  package func memberID(lastSeenAt endpoint: String) -> UInt64? {
+    (try? Endpoint(endpoint)).flatMap { memberIDsByEndpoint[$0] }
   }
 
   mutating func trust(_ url: String) { proven.insert(url) }

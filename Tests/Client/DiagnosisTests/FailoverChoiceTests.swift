@@ -29,6 +29,23 @@ struct FailoverChoiceTests {
     #expect(best(healthy.with { for name in ["a", "b", "c"] { $0.cutOff(name) } }) == ["a:2379"])
   }
 
+  @Test(
+    "A stopped member is listed once, but a closed port forward doesn't count against it", arguments: [true, false])
+  func unadvertisedEndpoint(isMemberDown: Bool) throws {
+    var cluster = cluster
+    cluster.learn(healthy.members, from: Scene.id("a"), at: try Endpoint("127.0.0.1:2379"))
+    var observation = healthy.with { scene in
+      if isMemberDown { scene.stop("a") }
+      scene["a"].isGiven = false
+    }.observation
+    var given = healthy.with { $0.stop("a") }["a"]
+    given.endpoint = "127.0.0.1:2379"
+    given.member = nil
+    observation.probes.insert(given, at: 0)
+    observation.mergeAddressesOfDownMembers(in: cluster)
+    #expect(observation.probes.map(\.member?.name) == (isMemberDown ? ["a", "b", "c"] : [nil, "a", "b", "c"]))
+  }
+
   @Test("It doesn't return to a founder that was started again without its data")
   func impostor() {
     #expect(best(healthy.with { $0["a"].members = [Scene.member("a")] }) == ["b:2379", "c:2379"])

@@ -158,6 +158,7 @@ package struct Examiner: Sendable {
       if let match = probes.first(where: { $0.header?.memberID == member.id }) { return match }
       return probes.first ?? Probe(skipping: member)
     }
+    if let cluster = remote?.roster?.cluster { observation.mergeAddressesOfDownMembers(in: cluster) }
     return observation
   }
 

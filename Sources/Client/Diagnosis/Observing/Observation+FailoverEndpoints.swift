@@ -8,6 +8,19 @@ extension KnownCluster {
 }
 
 extension Observation {
+  /// Lists a member that is down only once, at the given endpoint where it used to respond, such as 127.0.0.1. If the
+  /// member may be running, both probes stay, because then only the endpoint has failed.
+  mutating func mergeAddressesOfDownMembers(in cluster: KnownCluster) {
+    var merged: Set<UInt64?> = []
+    for (index, probe) in probes.enumerated() where probe.member == nil && condition(of: probe) == .down {
+      let id = cluster.memberID(lastSeenAt: probe.endpoint)
+      guard let member = members.first(where: { $0.id == id }), condition(of: member) == .down else { continue }
+      probes[index].member = member
+      merged.insert(id)
+    }
+    probes.removeAll { !$0.isGiven && merged.contains($0.member?.id) }
+  }
+
   /// The given endpoints that now lead to a different cluster. Empty unless the known cluster responds elsewhere.
   package func endpointsOutside(of cluster: KnownCluster) -> Set<String> {
     let foreignProbes = probes.filter { $0.isGiven && !$0.members.isEmpty && !cluster.isListed(by: $0) }
