@@ -1,3 +1,4 @@
+import NIOCore
 import ProtobufWire
 
 /// The start of a protobuf field, which tells where the next one begins.
@@ -25,5 +26,19 @@ struct FieldHead {
     self.tag = tag
     contentOffset = rest.startIndex
     size = rest.startIndex + Int(length)
+  }
+}
+
+extension ByteBuffer {
+  /// Reads the protobuf fields that have arrived completely, up to a number of bytes.
+  mutating func readWholeFields(limit: Int = .max) -> ByteBuffer {
+    let size = withUnsafeReadableBytes { wire in
+      var rest = wire.prefix(limit)
+      while let field = FieldHead(UnsafeRawBufferPointer(rebasing: rest)), field.size <= rest.count {
+        rest = rest.dropFirst(field.size)
+      }
+      return rest.startIndex
+    }
+    return readSlice(length: size)!
   }
 }

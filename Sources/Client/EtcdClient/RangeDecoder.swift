@@ -42,16 +42,10 @@ struct RangeDecoder {
   // Each of these returns false if it needs more bytes.
 
   private mutating func mergeWholeFields() throws -> Bool {
-    let size = bytes.withUnsafeReadableBytes { wire in
-      var rest = wire.prefix(remaining)
-      while let field = FieldHead(UnsafeRawBufferPointer(rebasing: rest)), field.size <= rest.count {
-        rest = rest.dropFirst(field.size)
-      }
-      return rest.startIndex
-    }
-    try response.merge(serializedBytes: BufferBytes(bytes.readSlice(length: size)!))
-    remaining -= size
-    return size > 0
+    let fields = bytes.readWholeFields(limit: remaining)
+    try response.merge(serializedBytes: BufferBytes(fields))
+    remaining -= fields.readableBytes
+    return fields.readableBytes > 0
   }
 
   /// Enters the next `RangeResponse`, or skips a field that a later release has added beside it.

@@ -14,6 +14,8 @@ final class ResumingWatch: Sendable {
   private struct State {
     var position: WatchPosition
     var stream: GRPCStream?
+    /// Replaced with each stream.
+    var decoder = WatchDecoder(splitsResponses: false)
     var live: Connector.Live?
     /// The number of the token with which the stream was opened.
     var generation = 0
@@ -37,6 +39,7 @@ final class ResumingWatch: Sendable {
 
   private let etcd: RemoteEtcd
   private let state: Mutex<State>
+  private let splitsResponses = WatchStream.splitsLargeResponses
 
   private init(_ etcd: RemoteEtcd, _ request: WatchCreateRequest) {
     self.etcd = etcd
@@ -67,8 +70,7 @@ final class ResumingWatch: Sendable {
       }
       let (stream, first) = opened.result
       watch.use(stream, opened.live)
-      let response = try await watch.response(in: first)
-      switch watch.state.withLock({ $0.position.received(response) }) {
+      switch try await watch.receive(first) {
       case .deliver(let response), .last(let response):
         watch.state.withLock { $0.pending = response }
         watch.startPollingProgress()
@@ -100,9 +102,8 @@ final class ResumingWatch: Sendable {
         try await reopen()
         continue
       }
-      guard let message = try await message(from: stream) else { continue }
-      let response = try await response(in: message)
-      switch state.withLock({ $0.position.received(response) }) {
+      guard let fragment = try await fragment(from: stream) else { continue }
+      switch try await receive(fragment) {
       case .deliver(let response):
         state.withLock { state in
           state.failures = 0
@@ -181,7 +182,7 @@ final class ResumingWatch: Sendable {
     over live: Connector.Live, _ metadata: Authenticator.Metadata
   ) async throws(GRPCStatus) -> GRPCStream {
     let stream = try await live.connection.open(
-      path: RPCs.watch.path, metadata: metadata + RemoteEtcd.requireLeaderMetadata)
+      path: RPCs.watch.path, metadata: metadata + RemoteEtcd.requireLeaderMetadata, expecting: .unbounded(window: 0))
     var request = WatchRequest()
     request.createRequest = state.withLock { state in
       state.position.reconnected()
@@ -193,10 +194,21 @@ final class ResumingWatch: Sendable {
     return stream
   }
 
+  private func receive(_ fragment: ByteBuffer) async throws(EtcdError) -> WatchPosition.Outcome {
+    guard let response = try await response(completedBy: fragment) else { return .nothing }
+    return state.withLock { $0.position.received(response) }
+  }
+
   /// Decodes a response, and gives it the caller's watch ID. Sends a progress request that has waited for it.
-  private func response(in message: ByteBuffer) async throws(EtcdError) -> WatchResponse {
+  private func response(completedBy fragment: ByteBuffer) async throws(EtcdError) -> WatchResponse? {
     let (endpoint, callersID) = state.withLock { ($0.live!.endpoint, $0.position.request.watchID) }
-    var response = try WatchResponse.decoded(from: message, of: endpoint)
+    let decoded: WatchResponse?
+    do {
+      decoded = try state.withLock { try $0.decoder.decode(fragment) }
+    } catch {
+      throw .undecodable(error, from: endpoint)
+    }
+    guard var response = decoded else { return nil }
     if response.created { etcd.connector.endOutage() }
     guard response.watchID == Self.watchID else { return response }
     response.watchID = callersID
@@ -213,6 +225,7 @@ final class ResumingWatch: Sendable {
     let generation = etcd.authenticator.metadata?.generation ?? 0
     let isOver = state.withLock { state in
       state.stream = stream
+      state.decoder = WatchDecoder(splitsResponses: splitsResponses)
       state.live = live
       state.generation = generation
       return state.isOver
@@ -235,11 +248,11 @@ final class ResumingWatch: Sendable {
     progressPoller?.cancel()
   }
 
-  /// Waits for a message; nil if the stream is broken and another must be opened.
-  private func message(from stream: GRPCStream) async throws(EtcdError) -> ByteBuffer? {
+  /// Waits for a message, or a part of one; nil if the stream is broken and another must be opened.
+  private func fragment(from stream: GRPCStream) async throws(EtcdError) -> ByteBuffer? {
     let status: GRPCStatus
     do throws(GRPCStatus) {
-      if let message = try await stream.next() { return message }
+      if let fragment = try await stream.next() { return fragment }
       status = GRPCStatus(.unavailable, "the server ended the watch")
     } catch {
       status = error

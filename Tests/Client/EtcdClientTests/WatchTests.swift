@@ -216,6 +216,31 @@ struct WatchTests {
     #expect(response?.fragment == false)
   }
 
+  @Test("A long backlog comes in small parts with whole revisions, but only on request", .needsEtcd35)
+  func backlogInParts() async throws {
+    let server = try await RealEtcd.start(.v35)
+    defer { server.kill() }
+    let etcd = try RemoteEtcd(server.clientURL)
+    let transaction = TxnRequest((0..<3).map { .put("/\($0)", String(repeating: "v", count: 100_000)) })
+    for _ in 0..<20 { _ = try await etcd.txn(transaction) }
+    var request = WatchCreateRequest(prefix: "/")
+    request.startRevision = 1
+    func batches(of watch: WatchStream) async throws -> [[Event]] {
+      defer { watch.cancel() }
+      var batches: [[Event]] = []
+      while batches.joined().count < 60, let response = try await watch.responses.next() {
+        if !response.created { batches.append(response.events) }
+      }
+      return batches
+    }
+    let whole = try await batches(of: etcd.watch(request))
+    let parts = try await batches(of: etcd.watchInParts(request))
+    #expect(whole.map(\.count) == [60])
+    #expect(parts.map(\.count).allSatisfy { (3...15).contains($0) && $0.isMultiple(of: 3) })
+    let areEqual = parts.joined().elementsEqual(whole.joined())
+    #expect(areEqual)
+  }
+
   @Test("A slow reader receives all events without filling the memory", .needsEtcd35)
   func slowReader() async throws {
     let server = try await RealEtcd.start()

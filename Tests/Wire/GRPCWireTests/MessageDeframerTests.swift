@@ -41,6 +41,7 @@ struct MessageDeframerTests {
     deframer.fragmentSize = size
     let received = try deframe(messages, by: &deframer)
     #expect(received.map(\.readableBytes).max() == size)
+    #expect(received.count { $0.readableBytes < size } == messages.count)
     #expect(received.flatMap(\.readableBytesView) == messages.flatMap { $0 })
     #expect(!deframer.isInsideMessage)
   }

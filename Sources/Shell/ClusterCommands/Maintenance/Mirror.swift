@@ -45,8 +45,7 @@ final class Mirror: Sendable {
     // Before revision 1 there is nothing.
     let revision = start > 1 ? start - 1 : try await copyAll(by: &writer)
     let range = KeyRange(prefix: prefix)
-    let watch = try await source.watch(
-      WatchCreateRequest(range, from: revision + 1))
+    let watch = try await source.watchInParts(WatchCreateRequest(range, from: revision + 1))
     defer { watch.cancel() }
     while true { try await copy(try await watch.next().events, by: &writer) }
   }

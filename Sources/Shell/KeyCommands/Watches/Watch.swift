@@ -113,7 +113,9 @@ struct Watch {
   /// Opens a watch. If the server refuses it, reports that as the watch's end, as etcdctl does.
   func open(_ request: WatchCreateRequest) async throws -> WatchStream {
     do throws(EtcdError) {
-      return try await invocation.etcd.watch(request)
+      let printsWholeResponses = [.json, .fields, .protobuf].contains(invocation.format)
+      if printsWholeResponses { return try await invocation.etcd.watch(request) }
+      return try await invocation.etcd.watchInParts(request)
     } catch {
       guard let reason = error.watchCancelReason else { throw error }
       var refusal = WatchResponse()

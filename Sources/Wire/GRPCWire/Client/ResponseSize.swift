@@ -4,9 +4,11 @@ public enum ResponseSize: Sendable {
   case large
   /// About half of this is expected. A message of more bytes ends the call before it is received.
   case atMost(Int)
-  /// For a stream: messages come in fragments, with no mark between one message and the next. However large they are,
-  /// little more than the window is in memory.
+  /// For a stream: messages come in fragments. However large they are, little more than the window is in memory.
   case unbounded(window: Int)
+
+  /// The size of every fragment but the last of a message, which is shorter and may be empty.
+  public static let fragmentSize = 128 << 10
 
   /// The window to ask for. The connection's limits may raise or lower it.
   var initialWindow: Int {

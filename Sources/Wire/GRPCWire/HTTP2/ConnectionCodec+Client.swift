@@ -22,7 +22,7 @@ extension ConnectionCodec {
       id: id, receiving: .awaitingHeaders, sendWindow: peerSettings.initialWindowSize,
       receiveWindow: ReceiveWindow(capacity: window))
     if case .atMost(let bytes) = size { stream.maxMessageSize = bytes }
-    if case .unbounded = size { stream.deframer.fragmentSize = limits.streamWindow / 8 }
+    if case .unbounded = size { stream.deframer.fragmentSize = ResponseSize.fragmentSize }
     streams[id] = stream
     sendHeaders(requestHeaders(head), on: id, endStream: false)
     if window > limits.streamWindow { output.writeWindowUpdate(id, increment: window - limits.streamWindow) }

@@ -15,17 +15,18 @@ struct MessageDeframer {
 
   /// Whether compressed messages are allowed.
   var acceptsGzip = false
-  /// A longer message is returned in fragments of this size. Not for compressed messages.
+  /// A longer message is returned in fragments of this size, and then a shorter one, which may be empty. Not for
+  /// compressed messages.
   var fragmentSize = Int.max
   /// The bytes that are left of a message whose first fragments have been returned.
-  private var remaining = 0
+  private var remaining: Int?
   private var bytes = ByteBuffer()
   /// True if `bytes` shares its storage with a read buffer, or with a message that was returned.
   private var isBorrowed = false
 
   /// Bytes of the incomplete message.
   var held: Int { bytes.readableBytes }
-  var isInsideMessage: Bool { held > 0 || remaining > 0 }
+  var isInsideMessage: Bool { held > 0 || remaining != nil }
 
   mutating func append(_ payload: ByteBuffer) {
     if bytes.readableBytes == 0 {
@@ -39,7 +40,7 @@ struct MessageDeframer {
   /// The next complete message; nil if more bytes are needed. Throws as soon as the prefix shows that the message is
   /// too large.
   mutating func next(maxSize: Int) throws(Failure) -> ByteBuffer? {
-    if remaining > 0 { return nextFragment() }
+    if let remaining { return nextFragment(of: remaining) }
     guard let length = bytes.getInteger(at: bytes.readerIndex + 1, as: UInt32.self) else { return nil }
     let flag = bytes.getInteger(at: bytes.readerIndex, as: UInt8.self)!
     guard flag < 2 else { throw .invalidFlag(flag) }
@@ -47,15 +48,14 @@ struct MessageDeframer {
     guard Int(length) <= maxSize else { throw .tooLarge(length: Int(length)) }
     guard bytes.readableBytes >= Self.prefixSize + min(Int(length), fragmentSize) else { return nil }
     bytes.moveReaderIndex(forwardBy: Self.prefixSize)
-    remaining = Int(length)
-    let message = nextFragment()!
+    let message = nextFragment(of: Int(length))!
     if flag == 1 { return try Self.decompress(message, maxSize: maxSize) }
     return Int(length) <= Self.copiedSize ? ByteBuffer(buffer: message) : message
   }
 
-  private mutating func nextFragment() -> ByteBuffer? {
-    guard let fragment = bytes.readSlice(length: min(remaining, fragmentSize)) else { return nil }
-    remaining -= fragment.readableBytes
+  private mutating func nextFragment(of length: Int) -> ByteBuffer? {
+    guard let fragment = bytes.readSlice(length: min(length, fragmentSize)) else { return nil }
+    remaining = length < fragmentSize ? nil : length - fragmentSize
     isBorrowed = true
     return fragment
   }
