@@ -99,14 +99,21 @@ package final class ChildProcess: Sendable {
       arrivals.yield($0)
     } during: { () async throws(ShellError) in
       InterruptOrigin.startRecording()
+      let orphans = Orphans.adopt()
       let child = try start(words, adding: variables, policy: .leavingNothing)
+      orphans.startReaping()
       Task {
         // The terminal sends Ctrl-C to the program as well, and an interactive program continues after it.
         for await number in signals where number != SIGINT || !InterruptOrigin.isTerminal { child.stop(with: number) }
       }
-      return await child.waitOrStop()
+      let status = await child.waitOrStop()
+      await orphans.stop(gracePeriod: gracePeriod)
+      return status
     }
   }
+
+  /// True if the process is a program that was started here.
+  static func supervises(_ id: pid_t) -> Bool { running.withLock { $0.contains { $0.id == id } } }
 
   /// The exit status, or 128 + the number of the signal that ended the program; nil while it runs.
   package var status: Int32? { state.withLock { $0.status } }
@@ -207,5 +214,4 @@ package final class ChildProcess: Sendable {
     }
     if !held.isEmpty { console.writeRaw(held + [newline]) }
   }
-
 }

@@ -7,6 +7,9 @@ enum ProcessTable {
     let parent: pid_t
   }
 
+  /// All live processes.
+  static func all() -> [Entry] { allIDs().filter { $0 > 0 }.compactMap(liveEntry) }
+
   /// The other live processes in this process's session. A daemon has a session of its own.
   static func ownSession() -> [Entry] {
     let session = getsid(0)
@@ -80,4 +83,12 @@ enum ProcessTable {
       SystemCalls.contents(of: "/proc/\(process)/\(name)", limit: .standard)
     }
   #endif
+}
+
+extension [ProcessTable.Entry] {
+  func addingDescendants(to ancestors: Set<pid_t>) -> Set<pid_t> {
+    var found = ancestors
+    while let child = first(where: { found.contains($0.parent) && !found.contains($0.id) }) { found.insert(child.id) }
+    return found
+  }
 }

@@ -5,7 +5,7 @@ import Platform
 /// The program stays in etch's process group. In a group of its own, it could not share the terminal with etch and the
 /// rest of a pipeline, and would survive a SIGKILL to etch's group. Its processes are therefore found by their parents,
 /// or, if the parent has exited, by a tag in their environment.
-struct ProcessTree {
+struct ProcessTree: ProcessSet {
   /// Holds one tag for each etch among a process's ancestors.
   static let tagVariable = "ETCH_PROCESS_TAGS"
 
@@ -27,44 +27,17 @@ struct ProcessTree {
   /// - Parameter gracePeriod: the time after which they are killed; nil for no limit.
   mutating func stop(with signal: Int32, gracePeriod: Duration?) {
     let deadline = gracePeriod.map { ContinuousClock.now + $0 }
-    send(signal)
+    guard send(signal) else { return }
     // A shell's background processes ignore SIGINT, and those under `nohup` ignore SIGHUP.
-    if signal == SIGINT || signal == SIGHUP, wait(until: deadline, while: \.isRootRunning) { send(SIGTERM) }
-    if wait(until: deadline, while: \.hasMembers) { return }
-    send(SIGKILL)
-    // A process that waits for a failed disk doesn't even react to that.
-    _ = wait(until: .now + .seconds(1), while: \.hasMembers)
-  }
-
-  private mutating func send(_ signal: Int32) {
-    // A suspended process can't start another one that would miss the signal.
-    var suspended: Set<pid_t> = []
-    while true {
-      refresh()
-      let found = members.subtracting(suspended).filter { kill($0, SIGSTOP) == 0 }
-      if found.isEmpty { break }
-      suspended.formUnion(found)
+    if signal == SIGINT || signal == SIGHUP, wait(until: deadline, while: { [root] in $0.contains(root) }) {
+      send(SIGTERM)
     }
-    for id in suspended { kill(id, signal) }
-    for id in suspended { kill(id, SIGCONT) }
+    waitOrKill(at: deadline)
   }
 
-  /// Returns false if the deadline has passed.
-  private mutating func wait(until deadline: ContinuousClock.Instant?, while condition: (Self) -> Bool) -> Bool {
-    var microseconds: useconds_t = 1000
-    while condition(self) {
-      if let deadline, .now > deadline { return false }
-      usleep(microseconds)
-      microseconds = min(microseconds * 2, 50_000)
-      refresh()
-    }
-    return true
-  }
-
-  private mutating func refresh() {
+  mutating func findMembers() -> Set<pid_t> {
     var found: Set<pid_t> = isRootRunning ? [root] : []
-    defer { members = found }
-    guard let tag else { return }
+    guard let tag else { return found }
     let table = ProcessTable.ownSession()
     untagged.formIntersection(table.map(\.id))
     for entry in table where !untagged.contains(entry.id) {
@@ -74,10 +47,9 @@ struct ProcessTree {
         untagged.insert(entry.id)
       }
     }
-    while let child = table.first(where: { found.contains($0.parent) && !found.contains($0.id) }) {
-      found.insert(child.id)
-      untagged.remove(child.id)
-    }
+    members = table.addingDescendants(to: found)
+    untagged.subtract(members)
+    return members
   }
 
   private static func process(_ id: pid_t, has tag: String) -> Bool {
@@ -85,8 +57,6 @@ struct ProcessTree {
       $0.starts(with: tagVariable.utf8) && String(decoding: $0, as: UTF8.self).contains(tag)
     }
   }
-
-  private var hasMembers: Bool { !members.isEmpty }
 
   private var isRootRunning: Bool {
     var info = siginfo_t()

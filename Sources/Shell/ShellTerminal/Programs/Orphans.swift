@@ -1,0 +1,67 @@
+import Platform
+
+/// The processes that outlive their parents, including daemons and those with an environment of their own.
+///
+/// Linux can make them children of this process instead of init. Other systems can't, so there are none to find.
+struct Orphans: ProcessSet {
+  /// These don't come from the program. A shell passes on its children with `server & exec etch …`.
+  private let earlierProcesses: Set<pid_t>
+
+  /// Adopts the orphans of all programs from now on.
+  static func adopt() -> Orphans {
+    #if os(Linux)
+      // Swift doesn't import variadic C functions such as `prctl`.
+      typealias ProcessControl = @convention(c) (Int32, UInt, UInt, UInt, UInt) -> Int32
+      let setChildSubreaper: Int32 = 36
+      if let symbol = dlsym(nil, "prctl") {
+        _ = unsafeBitCast(symbol, to: ProcessControl.self)(setChildSubreaper, 1, 0, 0, 0)
+      }
+    #endif
+    return Orphans(earlierProcesses: descendants { _ in false })
+  }
+
+  /// The live orphans and their descendants.
+  func findMembers() -> Set<pid_t> {
+    Self.descendants { earlierProcesses.contains($0) || ChildProcess.supervises($0) }
+  }
+
+  /// Sends SIGTERM, and SIGKILL after the grace period. Returns when the processes have exited.
+  func stop(gracePeriod: Duration) async {
+    await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+      startThread {
+        var orphans = self
+        if orphans.send(SIGTERM) { orphans.waitOrKill(at: .now + gracePeriod) }
+        continuation.resume()
+      }
+    }
+  }
+
+  /// Collects the orphans that exit, until this process has no children. They would otherwise seem to be running to a
+  /// program that waits for its daemon to stop.
+  func startReaping() {
+    #if os(Linux)
+      startThread {
+        var info = siginfo_t()
+        while true {
+          guard waitid(P_ALL, 0, &info, WEXITED | WNOWAIT) == 0 else {
+            if errno == EINTR { continue }
+            return
+          }
+          let id = info._sifields._sigchld.si_pid
+          // The supervisor needs the status of its own programs.
+          if ChildProcess.supervises(id) { usleep(10_000) } else { waitpid(id, nil, WNOHANG) }
+        }
+      }
+    #endif
+  }
+
+  private static func descendants(exceptThroughChild isSpared: (pid_t) -> Bool) -> Set<pid_t> {
+    // Reading all processes would take longer than a short program.
+    var info = siginfo_t()
+    let hasChildren = waitid(P_ALL, 0, &info, WEXITED | WNOWAIT | WNOHANG) == 0
+    guard hasChildren else { return [] }
+    let table = ProcessTable.all()
+    let own = getpid()
+    return table.addingDescendants(to: Set(table.filter { $0.parent == own && !isSpared($0.id) }.map(\.id)))
+  }
+}
