@@ -8,12 +8,19 @@ public final class CallMonitor: Sendable {
   private let subscribers = Mutex<[Int: Subscriber]>([:])
   private let lastID = Atomic(0)
   private let hasSubscribers = Atomic(false)
+  private let requestFlag = Atomic(false)
   private let connectionLists = Mutex<[String: @Sendable () -> [ClientConnection]]>([:])
 
   public init() {}
 
   /// False if nobody subscribes, so that calls needn't be summarised. Takes no lock, because every call checks it.
   public var isActive: Bool { hasSubscribers.load(ordering: .relaxed) }
+
+  /// Set by every gRPC or HTTP request, even if nobody subscribes.
+  public var hasSeenRequest: Bool {
+    get { requestFlag.load(ordering: .relaxed) }
+    set { requestFlag.store(newValue, ordering: .relaxed) }
+  }
 
   /// - Returns: the ID for ``unsubscribe(_:)``.
   @discardableResult

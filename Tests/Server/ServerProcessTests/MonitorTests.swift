@@ -28,10 +28,30 @@ import Testing
     for expected in [
       "Put /app/port size=4 -> OK", "Range /app/prot -> not found", "Range /a../c count-only -> 1 found",
       "Range /app/port rev=99 -> error: etcdserver: mvcc: required revision is a future revision",
-      "Txn /other /app/x -> comparison failed", "DeleteRange /app/* -> 1 deleted",
+      "Txn /other /app/x if(version=7) then(put) -> comparison failed", "DeleteRange /app/* -> 1 deleted",
     ] {
       #expect(matches.contains { $0.2 == expected }, "\(expected): \(output)")
     }
+  }
+
+  @Test("Refused HTTP requests are shown without their bodies and queries")
+  func refusedRequests() async throws {
+    try folder.write(
+      #"""
+      send() {
+        exec 3<>"/dev/tcp/127.0.0.1/${ETCH_ENDPOINTS##*:}"
+        printf '%s HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s' "$1" ${#2} "$2" >&3; read -r <&3
+      }
+      send 'PUT /v2/keys/a?value=hunter2'; send 'POST /v3/kv/get'; send 'GET /v3/kv/range'
+      send 'POST /v3/kv/put' '{"key":"hunter2!"}'
+      """#, to: "app")
+    let output = try await run("monitor &\n!bash app")
+    #expect(
+      output.text.matches(of: /HTTP (.*)/).map(\.1) == [
+        #""PUT /v2/keys/a" -> error: unknown path"#, #""POST /v3/kv/get" -> error: unknown path"#,
+        #""GET /v3/kv/range" -> error: the method must be POST"#,
+        #""POST /v3/kv/put" -> error: invalid JSON or base64"#,
+      ], "\(output)")
   }
 
   @Test("ndjson has no values, passwords or tokens")

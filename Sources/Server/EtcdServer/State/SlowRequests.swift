@@ -11,8 +11,12 @@ public protocol LoggableRequest {
 
 extension RangeRequest: LoggableRequest {
   public var summary: String {
-    loggedKeys(key, rangeEnd) + (limit == 0 ? "" : " limit:\(limit)") + (revision == 0 ? "" : " revision:\(revision)")
-      + (keysOnly ? " keys_only:true" : "") + (countOnly ? " count_only:true" : "")
+    var text = loggedKeys(key, rangeEnd)
+    if limit != 0 { text += " limit:\(limit)" }
+    if revision != 0 { text += " revision:\(revision)" }
+    if keysOnly { text += " keys_only:true" }
+    if countOnly { text += " count_only:true" }
+    return text
   }
 }
 

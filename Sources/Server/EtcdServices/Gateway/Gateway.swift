@@ -13,18 +13,26 @@ import NIOCore
 ///     {"result":{…,"events":[…]}}
 struct Gateway: Sendable {
   private let calls: any CallRouter
+  private let monitoring: MonitorRouter?
   private let maxMessageSize: Int
   private static let methods: [String: EtcdMethod] = Dictionary(
     uniqueKeysWithValues: RPCs.all.flatMap { method in method.gatewayPaths.map { ("/v3" + $0, method) } })
 
-  init(calls: any CallRouter, maxMessageSize: Int) {
+  init(calls: any CallRouter, monitoring: MonitorRouter?, maxMessageSize: Int) {
     self.calls = calls
+    self.monitoring = monitoring
     self.maxMessageSize = maxMessageSize
   }
 
   func open(_ request: HTTPRequest, path: String, _ answer: Answer) {
-    guard let method = Self.methods[path] else { return answer.refuse(404, "Not Found") }
-    guard request.method == "POST" else { return answer.refuse(405, "Method Not Allowed") }
+    guard let method = Self.methods[path] else {
+      monitoring?.reportRefusal(of: request, because: "unknown path")
+      return answer.refuse(404, "Not Found")
+    }
+    guard request.method == "POST" else {
+      monitoring?.reportRefusal(of: request, because: "the method must be POST")
+      return answer.refuse(405, "Method Not Allowed")
+    }
     let gatewayCall = GatewayCall(method, answer)
     var timeout: Int64?
     if let written = request.header("grpc-timeout") {
@@ -43,6 +51,8 @@ struct Gateway: Sendable {
           eventLoop: answer.exchange.eventLoop, transport: gatewayCall),
         with: messages, router: calls)
     } catch {
+      let reason = error.code == .resourceExhausted ? "the request is too large" : "invalid JSON or base64"
+      monitoring?.reportRefusal(of: request, because: reason)
       gatewayCall.refuse(error)
     }
   }

@@ -27,13 +27,15 @@ public struct ClientHTTP: HTTPRouter {
   private var configuration: Configuration
   private let health: HealthChecks
   private let gateway: Gateway
+  private let monitoring: MonitorRouter?
 
   /// - Parameter calls: the router for the gateway's calls, the same as for gRPC clients.
   public init(_ node: EtcdNode, calls: any CallRouter, configuration: Configuration = Configuration()) {
     self.node = node
     self.configuration = configuration
     health = HealthChecks(node)
-    gateway = Gateway(calls: calls, maxMessageSize: node.maxMessageSize)
+    monitoring = calls as? MonitorRouter
+    gateway = Gateway(calls: calls, monitoring: monitoring, maxMessageSize: node.maxMessageSize)
   }
 
   /// Creates a service without the gateway, for a separate port.
@@ -44,6 +46,7 @@ public struct ClientHTTP: HTTPRouter {
   }
 
   public func open(_ request: HTTPRequest, _ exchange: HTTPExchange) {
+    monitoring?.monitor.hasSeenRequest = true
     var url = RequestURL(request.target)
     if url.path.hasPrefix("/v3beta/") { url.path = "/v3/" + url.path.dropFirst("/v3beta/".count) }
 
@@ -84,6 +87,7 @@ public struct ClientHTTP: HTTPRouter {
         guard request.method == "GET" else { return answer.refuseMethod() }
         check(answer)
       } else {
+        monitoring?.reportRefusal(of: request, because: "unknown path")
         answer.refuse(404, "404 page not found")
       }
     }

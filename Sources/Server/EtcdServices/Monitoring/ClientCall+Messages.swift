@@ -18,8 +18,10 @@ extension ClientCall {
       let request = try DeleteRangeRequest(message)
       keys = [Keys(request.key, to: request.rangeEnd)]
     case RPCs.txn.path:
+      let request = try TxnRequest(message)
       var seen = Set<Keys>()
-      keys = try TxnRequest(message).keys.filter { seen.insert($0).inserted }
+      keys = request.keys.filter { seen.insert($0).inserted }
+      arguments = request.outline
     case RPCs.compact.path: add("rev", try CompactionRequest(message).revision)
     case RPCs.leaseRevoke.path: add(lease: try LeaseRevokeRequest(message).id)
     case RPCs.authenticate.path: arguments = ["user=\(GoValue.quoted(try AuthenticateRequest(message).name))"]

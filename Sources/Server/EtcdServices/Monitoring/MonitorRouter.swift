@@ -1,5 +1,6 @@
 import EtcdAPI
 import GRPCWire
+import GoText
 import NIOCore
 import Synchronization
 
@@ -21,6 +22,7 @@ public final class MonitorRouter: CallRouter {
   public func hasService(_ name: String) -> Bool { calls.hasService(name) }
 
   public func open(_ call: ServerCall) -> (any CallReceiver)? {
+    monitor.hasSeenRequest = true
     // Streams are always inspected, because monitoring may begin while they are open.
     if call.isCall(of: RPCs.watch.method) {
       call.inspector = MonitoredWatchStream(of: call.peer, self)
@@ -30,6 +32,20 @@ public final class MonitorRouter: CallRouter {
       call.inspector = MonitoredCall(summary(of: call.path, from: call.peer), monitor, reportsEachResponse: false)
     }
     return calls.open(call)
+  }
+
+  /// Reports an HTTP request that was refused before it became a call.
+  ///
+  /// - Parameter reason: must not quote the request's body, which may contain a value or a password.
+  func reportRefusal(of request: HTTPRequest, because reason: String) {
+    guard monitor.isActive else { return }
+    var call = summary(of: "HTTP", from: request.peer)
+    // The v2 API has values in the query.
+    let path = request.target.prefix { $0 != "?" }.prefix(200)
+    call.arguments = [GoValue.quoted("\(request.method) \(path)")]
+    call.result = reason
+    call.hasFailed = true
+    monitor.publish(call)
   }
 
   func summary(of path: String, from peer: Peer) -> ClientCall {
