@@ -193,10 +193,11 @@ struct Launch: Sendable {
       mode = .manual
       return
     }
-    if !sources.isEmpty, !rest.isEmpty {
-      throw .badArguments(
-        "a command cannot be combined with -c or -f",
-        remedy: "if the flag belongs to the command, put it after the command's name")
+    if !sources.isEmpty, let first = rest.first {
+      let remedy =
+        table.beginsCommand(first.text)
+        ? "if the flag belongs to the command, put it after the command's name" : LaunchAdvice.programAfterScript
+      throw .badArguments("a command cannot be combined with -c or -f", remedy: remedy)
     }
     if flags[GlobalFlags.help], rest.isEmpty {
       mode = .usage

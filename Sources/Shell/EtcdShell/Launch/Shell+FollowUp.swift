@@ -13,34 +13,28 @@ extension Shell {
 
   /// Runs the program of `etch -- PROGRAM`, and returns its exit status.
   func runProgram(_ words: [String], in session: Session) async throws(ShellError) -> Int32 {
-    let node = try Self.listeningNode(of: session)
-    let socket = node.lab == nil ? nil : try LabSocket(serving: labSession(beside: session))
+    let socket = session.node.lab == nil ? nil : try LabSocket(serving: labSession(beside: session))
     defer { socket?.remove() }
     var variables = session.endpointVariables
     if let socket { variables.append((LabSocket.variable, socket.path)) }
+    let warnings = ProgramWarnings(in: session)
+    warnings.programWillStart()
     session.console.flush()
     do {
-      return try await ChildProcess.runForwardingSignals(words, adding: variables)
+      let status = try await ChildProcess.runForwardingSignals(words, adding: variables)
+      warnings.programDidExit(with: status)
+      return status
     } catch {
       throw Self.startFailure(error, of: words[0], session.table)
     }
   }
 
   /// Serves other clients until the task is cancelled.
-  static func serve(_ session: Session) async throws(ShellError) -> Int32 {
-    let urls = try listeningNode(of: session).urls
+  static func serve(_ session: Session) async -> Int32 {
+    let urls = session.node.urls
     session.console.writeErrorLine("serving at \(urls.joined(separator: ","))")
     while !Task.isCancelled { try? await Task.sleep(for: .seconds(3600)) }
     return ExitStatus.interrupted
-  }
-
-  private static func listeningNode(of session: Session) throws(ShellError) -> Session.Node {
-    guard session.node.isEmbedded else {
-      throw ShellError(
-        "the embedded node is no longer running", cause: "the script connected to \(session.node.name)",
-        remedy: "remove `connect` or `use` from the script")
-    }
-    return session.node
   }
 
   /// A session without the script's settings, in which each request brings its own timeout.

@@ -96,7 +96,7 @@ public struct Shell: Sendable {
     let followUp: Script.FollowUp?
     switch launch.followUp {
     case .program(let words): followUp = { try await runProgram(words, in: session) }
-    case .serve: followUp = { try await Self.serve(session) }
+    case .serve: followUp = { await Self.serve(session) }
     case .prompt, nil: followUp = nil
     }
     return await session.haltingAtSignals {

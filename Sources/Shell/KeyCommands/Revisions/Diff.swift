@@ -130,7 +130,11 @@ extension Command {
           (DirectoryPath.prefix(of: new.key), new.revision),
           keysOnly: invocation[keysOnly])
       }
-      throw await invocation.missingKey(old.key, at: revisions.0)
+      var error = await invocation.missingKey(old.key, at: revisions.0)
+      if let path = invocation.words.first(where: { PeekedFile.exists($0.text) }), old.key != new.key {
+        error.remedy = "to compare local files with keys, use `diff --with \(Quoting.quoted(path.bytes)) --into DIR`"
+      }
+      throw error
     }
     if !change.isNone { differences.show(change, between: revisions) }
     return !change.isNone

@@ -268,8 +268,9 @@ struct Watch {
 
   /// A signal that ends etch ends the program first. Otherwise it could run beside that of the next start.
   fileprivate func runSettled(_ program: [String]) async throws {
-    let variables = invocation.session.remoteConnectionVariables
-    try await invocation.accountingForSignals { try await run(program, adding: variables) }
+    try await invocation.accountingForSignals {
+      try await invocation.session.sharingConnection { try await run(program, adding: $0) }
+    }
   }
 
   private func run(_ program: [String], adding variables: [(String, String)]) async throws {

@@ -1,10 +1,4 @@
-import Essentials
-import Platform
-
-/// A JSON document on the lab socket. Each side sends one, and then closes its direction of the connection.
-protocol LabMessage: Codable, Sendable {}
-
-struct LabRequest: LabMessage {
+struct LabRequest: SocketMessage {
   /// The command's name, flags and arguments.
   var words: [String]
   var timeout: Duration?
@@ -12,7 +6,7 @@ struct LabRequest: LabMessage {
   var isColored: Bool
 }
 
-struct LabResponse: LabMessage {
+struct LabResponse: SocketMessage {
   struct Failure: Codable {
     var message: String
     var plainMessage: String?
@@ -23,23 +17,4 @@ struct LabResponse: LabMessage {
 
   var output: String
   var failure: Failure?
-}
-
-extension LabMessage {
-  /// Blocks until the whole message has arrived. Returns nil if it is invalid or incomplete.
-  static func receive(from socket: Int32) -> Self? {
-    var data = Data()
-    while data.count <= SizeLimit.standard.bytes {
-      guard let bytes = SystemCalls.read(from: socket) else { continue }
-      if bytes.isEmpty { return try? JSONDecoder().decode(Self.self, from: data) }
-      data += bytes
-    }
-    return nil
-  }
-
-  /// The receiver notices a failure, because it gets no complete message.
-  func send(to socket: Int32) {
-    if let data = try? JSONEncoder().encode(self) { SystemCalls.write(Array(data), to: socket) }
-    shutdown(socket, Int32(SHUT_WR))
-  }
 }

@@ -10,55 +10,24 @@ package struct LabSocket: Sendable {
   /// The environment variable that contains the socket's path.
   package static let variable = "ETCH_LAB_SOCKET"
 
-  package let path: String
-  private let directory: String
-  private let session: Session
+  private let socket: PrivateSocket
 
   /// - Parameter session: runs the commands.
   package init(serving session: Session) throws(ShellError) {
-    guard let directory = UnixSocket.makePrivateDirectory(prefix: "etch-lab") else { throw Self.creationFailure() }
-    self.directory = directory
-    self.session = session
-    path = "\(directory)/socket"
-    guard let listener = UnixSocket.listening(at: path) else {
-      defer { remove() }
-      throw Self.creationFailure()
-    }
-    startThread { [self] in acceptConnections(from: listener) }
+    socket = try PrivateSocket(for: "`etch lab`") { Self.serve($0, in: session) }
   }
 
-  /// Makes the socket unreachable. Its thread ends with the process.
-  package func remove() {
-    unlink(path)
-    rmdir(directory)
-  }
+  package var path: String { socket.path }
 
-  private static func creationFailure() -> ShellError {
-    let reason = SystemCalls.errorText()
-    return ShellError(
-      "cannot create the socket for `etch lab` in \(UnixSocket.temporaryDirectory)", cause: reason,
-      remedy: "set TMPDIR to a writable directory", status: ExitStatus.io)
-  }
+  package func remove() { socket.remove() }
 
-  private func acceptConnections(from listener: Int32) {
-    while true {
-      let connection = accept(listener, nil, nil)
-      if connection >= 0 {
-        startThread { serve(connection) }
-      } else {
-        // The cluster's clients may be using all file descriptors for a moment.
-        usleep(10_000)
-      }
-    }
-  }
-
-  private func serve(_ connection: Int32) {
+  private static func serve(_ connection: Int32, in session: Session) {
     guard let request = LabRequest.receive(from: connection) else {
       close(connection)
       return
     }
     Task {
-      let response = await respond(to: request)
+      let response = await respond(to: request, in: session)
       startThread {
         response.send(to: connection)
         close(connection)
@@ -66,7 +35,7 @@ package struct LabSocket: Sendable {
     }
   }
 
-  private func respond(to request: LabRequest) async -> LabResponse {
+  private static func respond(to request: LabRequest, in session: Session) async -> LabResponse {
     let output = CollectedText()
     let console = Console(sink: output, isTerminal: request.isTerminal, isColored: request.isColored)
     var failure: LabResponse.Failure?

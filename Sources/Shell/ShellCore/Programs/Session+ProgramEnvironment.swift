@@ -18,15 +18,29 @@ extension Session {
     return names.map { ($0, urls.joined(separator: ",")) }
   }
 
-  /// The environment variables with which `etch --endpoints "$ETCH_ENDPOINTS"` connects as this session does. Empty for
-  /// an embedded node, which has ``endpointVariables``.
-  package var remoteConnectionVariables: [(String, String)] {
-    if node.isEmbedded { return [] }
+  /// Calls `body` with the environment variables with which `etch --endpoints "$ETCH_ENDPOINTS"` connects as this
+  /// session does. There are none for an embedded node, which has ``endpointVariables``.
+  package func sharingConnection(_ body: ([(String, String)]) async throws -> Void) async throws {
+    if node.isEmbedded { return try await body([]) }
     let endpoints = etcd.endpoints
-    return [
-      (Self.endpointsVariable, endpoints.joined(separator: ",")),
-      (Connection.inheritedVariable, connection.inheritedText(endpoints: endpoints)),
-    ]
+    var socket: PrivateSocket?
+    do throws(ShellError) {
+      socket = try connection.makeSocket(endpoints: endpoints)
+    } catch {
+      // The program may have its own flags, or not run etch at all.
+      console.writeErrorLine("warning: \(describe(error))")
+    }
+    defer { socket?.remove() }
+    var variables = [(Self.endpointsVariable, endpoints.joined(separator: ","))]
+    if let socket { variables.append((Connection.inheritedVariable, socket.path)) }
+    try await body(variables)
+  }
+
+  /// True if this process was started by `etch -- PROGRAM`, and uses its node.
+  var usesNodeOfParent: Bool {
+    guard !node.isEmbedded, let urls = environmentVariable(Self.endpointsVariable) else { return false }
+    return urls == environmentVariable(GlobalFlags.endpoints.flag.variable)
+      && isReached(at: Connection.endpoints(in: urls))
   }
 
   func programVariables(for line: SystemLine) throws(ShellError) -> [(String, String)] {
@@ -71,7 +85,7 @@ extension Session {
     return "without --endpoints, etch and etcdctl connect to \(Connection.defaultEndpoints[0])"
   }
 
-  private func isReached(at endpoints: [String]) -> Bool {
+  func isReached(at endpoints: [String]) -> Bool {
     func address(_ endpoint: String) -> String {
       String(ClusterIdentity.address(endpoint)).replacing(/^(localhost|0\.0\.0\.0):/, with: "127.0.0.1:")
     }

@@ -26,6 +26,7 @@ package struct Script: Sendable {
   package func run(
     _ readers: [ScriptReader], showing show: @escaping HeldWrites.ShowDifferences, then followUp: FollowUp? = nil
   ) async -> Int32 {
+    session.script[\.isSeed] = followUp != nil
     session.holdWritesBack()
     let body: @Sendable () async -> Int32 = {
       let statusOfLines = await run(inOrder: readers)
@@ -117,6 +118,23 @@ extension Session {
   func noteWrite() {
     guard script.noteWrite(), script[\.isNodeUnasked], node.isInMemory else { return }
     console.writeErrorLine("note: no cluster was specified, so writes go to a temporary in-memory node")
+  }
+
+  /// Warns that a lock or an election has no other contenders, as in a cron job that lacks its environment.
+  package func warnIfNodeIsPrivate(for command: String) {
+    guard script[\.isNodeUnasked], node.isInMemory else { return }
+    let warning = ShellError(
+      "no cluster was specified, so \(command) does not exclude other processes",
+      remedy: "pass --endpoints or --context, or `--nodes 1` for an in-memory node")
+    console.writeErrorLine("warning: \(describe(warning))")
+  }
+
+  /// Keeps the remaining lines of a seed from changing a real cluster.
+  func checkScriptMayLeaveNode() throws(ShellError) {
+    guard script[\.isSeed] else { return }
+    throw .badArguments(
+      "a seed script cannot connect to another cluster", cause: "the embedded node must keep running after the script",
+      remedy: "remove this line; to copy a cluster's keys, use `import context:NAME`")
   }
 
   var continuesAfterError: Bool { settings.keepsGoing && !settings.writes.isAtomic && script.haltReason == nil }

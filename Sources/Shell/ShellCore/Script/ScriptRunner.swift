@@ -180,6 +180,13 @@ package struct ScriptRunner {
   }
 
   private func report(_ error: ShellError, in statement: Statement, _ outcome: inout Outcome) {
+    var error = error
+    if let remedy = LaunchAdvice.remedy(forScriptNamed: reader.name),
+      !session.table.beginsCommand(statement.words.first?.text ?? "")
+    {
+      error.remedy = remedy
+      error.commands = []
+    }
     let text = session.describe(error).drop { $0 == " " }
     session.console.writeErrorLine(place(error, statement) + text)
     session.script[\.lastFailure] = error

@@ -16,6 +16,8 @@ package final class ScriptState: Sendable {
     var bypassedContext: String?
     /// True if the script runs on a node in memory only because it names no other.
     var isNodeUnasked = false
+    /// True if other clients use the embedded node after the script.
+    var isSeed = false
     /// True while the script of `--stay` runs, which must not wait in a pager.
     var isBeforePrompt = false
     /// The node for which etch has warned that external programs use another cluster.

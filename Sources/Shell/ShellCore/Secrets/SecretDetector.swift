@@ -29,7 +29,7 @@ package struct SecretDetector: Sendable {
   private func runsPrograms(_ name: String) -> Bool { table[name]?.effects.contains(.runsPrograms) == true }
 
   private static let flagsWithValue = Set(
-    GlobalFlags.all.filter(\.needsValue).flatMap { flag in
+    (GlobalFlags.all + [GlobalFlags.listen.flag]).filter(\.needsValue).flatMap { flag in
       ["--\(flag.name)"] + (flag.shorthand.map { ["-\($0)"] } ?? [])
     })
 

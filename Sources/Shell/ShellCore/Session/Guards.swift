@@ -98,9 +98,15 @@ package struct Guards {
         remedy: "connect to a cluster with `connect ENDPOINTS`",
         status: ExitStatus.badFeature)
     case .lab where node.lab == nil && node.labSocket == nil:
+      let message =
+        "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)"
+      if session.usesNodeOfParent, environmentVariable(LabSocket.variable) == nil {
+        throw ShellError(
+          message, remedy: "add --nodes to the outer command, as in `etch --nodes 3 -- PROGRAM`",
+          status: ExitStatus.badFeature)
+      }
       throw ShellError(
-        "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)",
-        remedy: "start an embedded cluster", run: [.system("\(session.executablePath) --nodes 5")],
+        message, remedy: "start an embedded cluster", run: [.system("\(session.executablePath) --nodes 5")],
         status: ExitStatus.badFeature)
     case .session where session.mode == .oneShot:
       throw ShellError(

@@ -269,6 +269,7 @@ package final class Session: Sendable {
 
   /// Switches to other nodes or another user, once one of the nodes has answered. Stops the watches on the old node.
   package func connect(by connection: Connection, changesOnlyUser: Bool = false) async throws {
+    try checkScriptMayLeaveNode()
     try await HeldWrites(session: self).checkOverlayIsUnused()
     let connection = conventions.followsMembers && !changesOnlyUser ? connection.followingMembers() : connection
     let next = try connector(connection)

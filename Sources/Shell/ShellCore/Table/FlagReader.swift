@@ -101,6 +101,10 @@ package struct FlagReader {
         remedy: "pass the flag when you start etch" + otherWay,
         at: word)
     }
+    let startsEtch = commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name }
+    if startsEtch, let remedy = LaunchAdvice.remedy(forFlag: name) {
+      return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
+    }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name
     return ShellError("unknown flag: \(shown)", remedy: remedy(meant: synonym(of: name) ?? near), at: word)
   }

@@ -63,6 +63,9 @@ extension CommandTable {
     // People know many names from other programs: cat, ping.
     var names = HelpTopics.commands(for: word.text)
     if names.isEmpty, let near { names = [near] }
+    if let remedy = LaunchAdvice.remedy(forCommand: word, resemblesCommand: !names.isEmpty) {
+      return ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
+    }
     let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
     return ShellError(
       "unknown command \"\(word.shown)\"",

@@ -6,11 +6,34 @@ import Testing
 
 @Suite("etch -- PROGRAM", .timeLimit(.minutes(10)))
 struct ProgramLaunchTests {
-  @Test("bash prints what each story of LaunchStories.txt says", arguments: Story.all(in: "Launch/LaunchStories.txt"))
+  @Test(
+    "bash prints what each story says",
+    arguments: Story.all(in: "Launch/LaunchStories.txt") + Story.all(in: "Launch/IsolationStories.txt"))
   func story(story: Story) async throws {
     let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
     try story.expect(story.input + output.text.lines().filter { !$0.isEmpty })
   }
+
+  #if os(Linux)
+    @Test("Orphans are reaped and stopped whatever their environment and session, but etch's earlier children are not")
+    func orphans() async throws {
+      let output = try await runInShell(
+        """
+        mkfifo ready gate
+        cat > program <<'END'
+        orphan() {
+          ("$@" /bin/sh -c 'echo $$ > ready; exec "$0" 60' "$(command -v sleep)" >/dev/null 2>&1 &); cat ready
+        }
+        first=$(orphan env); kill $first; while kill -0 $first; do sleep 0.01; done
+        orphan env -i; orphan $(command -v setsid); exit 7
+        END
+        sh -c '(read a <> gate; echo spared) & exec etch -- sh program > orphans 2>/dev/null'; echo $?
+        for id in $(cat orphans); do grep -qs ') [^Z]' /proc/$id/stat && kill $id || echo stopped; done
+        echo > gate
+        """)
+      #expect(output.text == "7\nstopped\nstopped\nspared\n")
+    }
+  #endif
 
   /// Saves each `etch` and `python` block under the name in its first line, and runs the `sh` blocks.
   @Test("The examples of \"Developing against etcd\" pass", .needsPython("etcd3gw"))

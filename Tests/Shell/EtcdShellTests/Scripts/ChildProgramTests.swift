@@ -30,6 +30,7 @@ struct ChildProgramTests {
       echo "context web $flags --user root" > .etchrc
       cat > render <<'EOF'
       cd /
+      env | grep 'root:a'
       etch --endpoints "$ETCH_ENDPOINTS" get /web/a
       etch --endpoints "$ETCH_ENDPOINTS/" --dial-timeout 1s --command-timeout 1s get /web/a 2>/dev/null || echo refused
       exit 1

@@ -1,0 +1,58 @@
+import EtcdAPI
+import Platform
+import ShellLanguage
+
+/// Warns if the program of `etch -- PROGRAM` may have missed the embedded node or its seed.
+package struct ProgramWarnings {
+  /// Where applications and client libraries commonly look for etcd. Their formats differ, so etch can't set them.
+  private static let addressVariables = [
+    "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "ETCD_HOSTS", "ETCD_HOST", "ETCD_URLS", "ETCD_URL", "ETCD_SERVERS", "ETCD_ADDR",
+    "ETCD_ADDRESS",
+  ]
+
+  private let session: Session
+
+  package init(in session: Session) { self.session = session }
+
+  package func programWillStart() {
+    session.node.monitor?.hasSeenRequest = false
+    for name in Self.addressVariables {
+      guard let value = environmentVariable(name), !value.isEmpty else { continue }
+      let endpoints = Connection.endpoints(in: value)
+      if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }
+      // The value may contain a password.
+      warn(
+        "the program inherits \(name), which may name another cluster",
+        remedy: "unset it, or set it from $ETCH_ENDPOINTS inside the program")
+    }
+  }
+
+  package func programDidExit(with status: Int32) {
+    let wasSignalled = status > 128
+    if wasSignalled { return }
+    if session.script[\.place] == nil, Self.hasUnreadInput {
+      warn("the program did not read its standard input", remedy: "to run the input as a seed script, add `-f -`")
+    }
+    guard session.node.monitor?.hasSeenRequest == false else { return }
+    var remedy = "connect to $ETCH_ENDPOINTS"
+    if !session.isReached(at: Connection.defaultEndpoints) { remedy += ", or start etch with `--listen 2379`" }
+    warn("the program never used the embedded node; it may have used another etcd", remedy: remedy)
+  }
+
+  private func warn(_ message: String, remedy: String) {
+    session.console.writeErrorLine("warning: \(session.describe(ShellError(message, remedy: remedy)))")
+  }
+
+  private static var hasUnreadInput: Bool {
+    var input = stat()
+    guard fstat(STDIN_FILENO, &input) == 0 else { return false }
+    if input.st_mode & S_IFMT == S_IFREG { return input.st_size > 0 && lseek(STDIN_FILENO, 0, SEEK_CUR) == 0 }
+    guard input.st_mode & S_IFMT == S_IFIFO else { return false }
+    #if canImport(Darwin)
+      return input.st_size > 0
+    #else
+      var source = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
+      return poll(&source, 1, 0) == 1 && source.revents & Int16(POLLIN) != 0
+    #endif
+  }
+}

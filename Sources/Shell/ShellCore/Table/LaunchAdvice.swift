@@ -1,0 +1,38 @@
+import ShellLanguage
+import ShellTerminal
+
+/// Remedies for the ways in which people try to seed a node, or to run their application against it.
+package enum LaunchAdvice {
+  package static let programAfterScript = "to run a program after the script, put -- before the program"
+  private static let runningProgram = "to run a program against a new node, use `etch -- PROGRAM`"
+  private static let listening = "to let clients connect, start etch with `--listen PORT`"
+
+  /// For an unknown flag before the command.
+  static func remedy(forFlag name: String) -> String? {
+    switch name {
+    case "port": "use `--listen PORT` to serve, or `--endpoints HOST:PORT` to connect"
+    case "seed", "init", "script", "fixture": "use `-f FILE` for a script, or `-c 'import FILE'` for a data file"
+    case "snapshot", "restore": "did you mean --from-snapshot?"
+    case "verbose": "use --echo for script lines, or `-c 'monitor &'` for client calls"
+    default: nil
+    }
+  }
+
+  /// For an unknown command.
+  ///
+  /// - Parameter resemblesCommand: true if etch has a command to suggest instead.
+  static func remedy(forCommand word: Word, resemblesCommand: Bool) -> String? {
+    if word.text == "listen" { return listening }
+    guard word.isArgument else { return nil }
+    if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
+    let meansProgram =
+      ["run", "exec", "make"].contains(word.text) || !resemblesCommand && ChildProcess.isInstalled(word.text)
+    return meansProgram ? runningProgram : nil
+  }
+
+  /// For a line without a command in a file that was run as a script.
+  static func remedy(forScriptNamed name: String) -> String? {
+    let isData = [".yaml", ".yml", ".json", ".ndjson", ".env", ".properties"].contains(where: name.hasSuffix)
+    return isData ? "to load the keys in a data file, use `etch -c 'import FILE'`" : nil
+  }
+}
