@@ -82,7 +82,7 @@ extension ConnectionFailure {
       self.init(
         cause: "the server accepted the connection but sent nothing",
         remedy: """
-          check the server's log: it may have no quorum, or be frozen. If the port belongs to another service, use \
+          the server may be frozen or have no quorum, so check its log. If the port belongs to another service, use \
           etcd's client URL instead
           """,
         kind: .handshakeTimeout)
@@ -94,7 +94,7 @@ extension ConnectionFailure {
     case .tlsFailed(let error as IOError, _):
       self.init(
         cause: "the connection broke during the TLS handshake: \(error.plainReason)",
-        remedy: "check the server's log: it may be starting or stopping")
+        remedy: "the server may be starting or stopping, so check its log")
     case .tlsFailed(let error, _):
       self.init(tlsError: "\(error)")
     case .closedDuringHandshake where tls.isUsed(for: endpoint):

@@ -161,7 +161,7 @@ extension EtcdError {
       "start the members that are down; see `endpoint status --cluster`"
     ),
     timeout.message: (
-      "the member responds, but its cluster didn't commit the request in time: it has no leader, or is overloaded",
+      "the member responds, but the request wasn't committed in time: the cluster is overloaded or has no leader",
       "see `endpoint status --cluster` and the members' logs"
     ),
     timeoutDueToLeaderFailure.message: (

@@ -22,7 +22,9 @@ struct LockTests {
     #expect(await captured.run(ScriptReader(name: "-", text: Array("locks".utf8))) == 0)
     #expect(captured.sink.output.contains(/\/jobs\W+waits/) && captured.sink.output.contains(/\/jobs\/a\W+held/))
     #expect(
-      captured.sink.errors == "/jobs is blocked by the key /jobs/a/1, because all keys under a lock are in its queue\n")
+      captured.sink.errors
+        == "/jobs is blocked by the key /jobs/a/1, because etcd treats every key under a lock's name as a waiting client\n"
+    )
   }
 
   @Test("Clients get the lock one after another, in the order they came")

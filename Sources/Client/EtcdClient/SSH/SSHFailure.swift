@@ -35,7 +35,9 @@ extension ConnectionFailure {
     case .notInstalled:
       self.init(cause: "ssh was not found in PATH", remedy: install, kind: .tunnel)
     case .unsupported:
-      self.init(cause: "this version of ssh can't share its connection", remedy: install, kind: .tunnel)
+      self.init(
+        cause: "this version of ssh doesn't support the connection sharing that etch needs", remedy: install,
+        kind: .tunnel)
     case .notStarted(let reason):
       self.init(
         cause: "ssh could not be started: \(reason)",
@@ -44,7 +46,7 @@ extension ConnectionFailure {
       self.init(cause: message.hasPrefix("ssh: ") ? message : "ssh: \(message)", remedy: trySSH, kind: .tunnel)
     case .needsAnswer(let question):
       self.init(
-        cause: "ssh needs an answer to log in: \(question)",
+        cause: "ssh cannot log in without asking this question: \(question)",
         remedy: "connect again at a terminal, or set up keys so that `ssh \(host)` asks no questions", kind: .tunnel)
     case .loginTimedOut, .cancelled:
       self.init(cause: "ssh did not log in to \(host) in time", remedy: trySSH, kind: .tunnel)

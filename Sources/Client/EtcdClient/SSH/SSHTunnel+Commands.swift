@@ -79,7 +79,9 @@ extension SSHTunnel {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-      guard let status else { return finished.fail(SSHFailure.commandFailed("the command did not run to its end")) }
+      guard let status else {
+        return finished.fail(SSHFailure.commandFailed("the connection closed before the command finished"))
+      }
       finished.succeed(Output(status: status, output: output, errors: String(buffer: errors)))
     }
   }

@@ -58,7 +58,7 @@ package final class SSHTunnel: Tunnel, Equatable {
     if !destination.hasPrefix(scheme), host.count(where: { $0 == ":" }) == 1 {
       throw EtcdError(
         .invalidArgument, message, cause: "ssh accepts a port only in a URL",
-        remedy: "use \(scheme)\(destination) if this is the SSH port, or --endpoints if it is etcd's")
+        remedy: "use \(scheme)\(destination) to set the SSH port, or --endpoints to set etcd's port")
     }
   }
 

@@ -48,7 +48,7 @@ final class PastedCommandRunner: Sendable {
     if pasted.statement.commandWords.contains(where: needsSystemShell) {
       throw ShellError(
         "the command was not run, because it uses backticks or takes flags from a variable",
-        remedy: "write out the arguments, or put ! before the command to run it in the system shell")
+        remedy: "type the arguments literally, or put ! before the command to run it in the system shell")
     }
     let layers = (try? session.line(statement).command.get().layers) ?? []
     let needsSameEndpoints = layers.contains { parsed in

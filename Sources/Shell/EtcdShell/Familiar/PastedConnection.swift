@@ -59,7 +59,7 @@ struct PastedConnection {
     let current = session.node.isEmbedded ? Connection() : session.connection
     if let context, context != current.context { throw mismatch("another context", run: ["use \(context)"]) }
     if !named.discovery.domain.isEmpty {
-      throw mismatch("a cluster by its DNS domain", run: [.system("etch \(arguments: named.arguments())")])
+      throw mismatch("a discovery domain (--discovery-srv)", run: [.system("etch \(arguments: named.arguments())")])
     }
     if sshValue != nil, named.sshHost != current.sshHost { throw mismatch("another SSH host", run: connectCommand) }
     if let source = named.localSource {
@@ -134,7 +134,7 @@ struct PastedConnection {
       cause += ", and the command's environment sets \(variableNames.joined(separator: ", "))"
     }
     let error = ShellError(
-      "the command was not run, because it names \(subject)", cause: cause,
+      "the command was not run, because it specifies \(subject)", cause: cause,
       remedy: "connect first, and then repeat the command",
       run: commands)
     return PasswordMask((["connect"] + named.endpoints).map { Array($0.utf8) }, table: session.table).applied(to: error)

@@ -33,7 +33,7 @@ extension Launch {
     guard position < words.endIndex else { return nil }
     let program = words[(position + 1)...]
     if program.isEmpty {
-      throw .badArguments("-- must be followed by a program", remedy: "specify one, as in `etch -- go test ./...`")
+      throw .badArguments("-- must be followed by a program", remedy: "name the program, as in `etch -- go test ./...`")
     }
     if let word = program.first(where: { !$0.text.utf8.elementsEqual($0.bytes) }) {
       throw .badArguments(
@@ -68,7 +68,8 @@ extension Launch {
         remedy: "use --stay with --listen, and run the program from the prompt with !")
       try Self.reject(
         Flag.list(GlobalFlags.dryRun, GlobalFlags.check), in: flags, with: "-- PROGRAM",
-        cause: "the program needs the script's writes", remedy: "omit the program to try out the script")
+        cause: "with this flag, the script writes no keys for the program to use",
+        remedy: "omit the program to try out the script")
       followUp = .program(program)
       // Standard input belongs to the program.
       mode = .script(sources)
@@ -76,7 +77,8 @@ extension Launch {
     } else if flags[GlobalFlags.stay] {
       try Self.reject(
         Flag.list(GlobalFlags.dryRun, GlobalFlags.check, GlobalFlags.atomic), in: flags, with: "--stay",
-        cause: "the flag applies to a whole session", remedy: "omit one of the two flags")
+        cause: "this flag would also apply to everything that you do after the script",
+        remedy: "omit one of the two flags")
       try stay(after: sources)
     } else if sources.isEmpty, !listenURLs.isEmpty, hasNoInput {
       warnings.append("warning: there are no commands to read, so etch exits; add --stay to keep serving")

@@ -72,7 +72,7 @@ extension Launch {
         remedy: "omit --data-dir to load the snapshot into memory")
     }
     if case .prompt = mode, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {
-      throw .badArguments("--\(flag.name) requires a script", remedy: "specify one with -f FILE or -c LINE")
+      throw .badArguments("--\(flag.name) requires a script", remedy: "specify a script with -f FILE or -c LINE")
     }
     if node == .memory, listenURLs.isEmpty { unmeantNode = missingCluster(flags, inherited, environment) }
   }
@@ -113,7 +113,8 @@ extension Launch {
     if bytes.count < text.count { return variables.give(Array(text[(bytes.count + 1)...]), as: name) }
     guard let value = environment[name] else {
       throw .badArguments(
-        "-v \(name): the environment variable \(name) is not set", remedy: "export it, or pass -v \(name)=VALUE")
+        "-v \(name): the environment variable \(name) is not set",
+        remedy: "export the variable, or pass -v \(name)=VALUE")
     }
     variables.give(Array(value.utf8), as: name)
   }

@@ -120,7 +120,8 @@ struct KeyFile: KeyPages {
       let advice = keys.allSatisfy(isRelative) ? "; add `--into .` if you intend this" : ""
       let newName = Quoting.quoted(directory + name)
       text.warnOfWhole(
-        "\(Quoting.quoted(name)) in \(text.name) becomes \(newName) because of `cd`\(advice)", kind: "cd")
+        "\(Quoting.quoted(name)) in \(text.name) becomes \(newName), relative to the current directory\(advice)",
+        kind: "cd")
     }
     return keys.map { isRelative($0) ? KeyValue(directory + $0.key, $0.value) : $0 }
   }

@@ -10,8 +10,8 @@ extension Command {
   private static let isStreamed = Flag.bool(
     "stream",
     """
-    ask the server to stream the result (etcd 3.7); a range without sorting, limits or filters is always read in \
-    parts, on any release
+    ask the server to stream the result (etcd 3.7); not needed for a plain range, which etch already reads in \
+    pages
     """
   )
 

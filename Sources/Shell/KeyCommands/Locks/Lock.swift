@@ -173,7 +173,7 @@ private struct Contender {
           if let holder = try await holder(of: name, by: recipe), holder.lease != lease {
             throw ShellError(
               "could not acquire the lock \(Quoting.quoted(name)) within \(GoValue.text(limit))",
-              cause: "another client holds it, with the key \(Quoting.quoted(holder.key))",
+              cause: "another client holds the lock, with the key \(Quoting.quoted(holder.key))",
               remedy: "try again later, or increase --timeout", status: ExitStatus.badFeature)
           }
           try await Task.sleep(for: .milliseconds(50))

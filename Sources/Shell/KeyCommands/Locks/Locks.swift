@@ -33,8 +33,8 @@ extension Command {
       if let first = contenders.first, lockName(of: first.key, on: first.lease) != name {
         invocation.console.writeErrorLine(
           """
-          \(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), because all keys under a lock \
-          are in its queue
+          \(Quoting.quoted(name)) is blocked by the key \(Quoting.quoted(first.key)), because etcd treats every \
+          key under a lock's name as a waiting client
           """
         )
       }

@@ -37,7 +37,9 @@ extension Comparer {
     } else if try await !importer.compare(at: revision, show) {
       // A mistyped name would look like one without differences.
       let key = invocation.words[0].data
-      throw ShellError("neither side has a key \(isPrefix ? "that begins with" : "at or below") \(Quoting.quoted(key))")
+      throw ShellError(
+        "neither side has a key \(isPrefix ? "that begins with" : "at or below") \(Quoting.quoted(key))",
+        plainly: "no key matches \(Quoting.quoted(key)), either in the cluster or in the --with source")
     }
     return isDifferent
   }

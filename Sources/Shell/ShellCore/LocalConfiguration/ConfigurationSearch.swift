@@ -52,7 +52,7 @@ struct ConfigurationSearch {
       }
       file.mounts += location.mounts
       guard file.mentionsEtcd || location.mayBeEmpty else {
-        throw Document.Flaw("the file has no settings of etcd, etcdctl or kube-apiserver")
+        throw Document.Flaw("the file contains no settings for etcd, etcdctl or kube-apiserver")
       }
       if let yamlPath = try ConfigurationValues(file: file, path: path, root: root).hostPath(
         file[etcdFlag: "config-file"])

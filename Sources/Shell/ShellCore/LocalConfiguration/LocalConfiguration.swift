@@ -60,7 +60,7 @@ package struct LocalConfiguration: Sendable, Equatable {
     }
     if let pair = keyPairs.first, !endpoints.allSatisfy(Self.isPlaintext) {
       throw ShellError.badArguments(
-        "\(reader.name(of: cluster.files[0])) names no certificate that a client can use",
+        "\(reader.name(of: cluster.files[0])) does not specify a usable client certificate",
         cause: "\(pair.certificateFile) lacks the extended key usage clientAuth",
         remedy: "add --cert and --key with a client certificate")
     }

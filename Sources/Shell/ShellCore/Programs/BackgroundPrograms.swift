@@ -55,7 +55,7 @@ final class BackgroundPrograms: Sendable {
       program.check?.removeFiles()
       guard program.process.status == nil else { continue }
       console.writeErrorLine("warning: a background program is still running: \(program.name)")
-      console.writeErrorLine("  remedy: to wait for it and check its status, end the script with `!wait`")
+      console.writeErrorLine("  remedy: to wait for the program and check its exit status, end the script with `!wait`")
     }
   }
 

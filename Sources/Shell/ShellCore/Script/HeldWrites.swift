@@ -129,7 +129,8 @@ package struct HeldWrites {
       "deleted": .count(counts[2]),
       "rewritten": .count(rewrittenCount), "left out": .count(skippedCount),
     ])
-    console.writeErrorLine("dry run: this would \(summary)\(isFailed ? ", and fail" : "")\(rewrites)\(rest)")
+    console.writeErrorLine(
+      "dry run: this would \(summary)\(isFailed ? ", and the script would fail" : "")\(rewrites)\(rest)")
   }
 
   private func commit(_ overlay: OverlayEtcd) async throws(ShellError) {

@@ -28,13 +28,15 @@ extension Connection {
     guard flags.given(GlobalFlags.local) == GlobalFlags.local.flag.valueIfOmitted, let word else { return }
     let isPath = word.text.contains("/") && !word.text.contains(":")
     guard isPath || [".yaml", ".yml", ".env", ".conf"].contains(where: word.text.hasSuffix) else { return }
-    throw .badArguments("--local needs an equals sign before its file", remedy: "use `--local=\(word.shown)`", at: word)
+    throw .badArguments(
+      "--local and the file name must be joined by an equals sign", remedy: "use `--local=\(word.shown)`", at: word)
   }
 
   /// Discards the endpoints and certificates from environment variables, a context or the previous cluster.
   mutating func setLocalSource(_ value: String) throws(ShellError) {
     if value.isEmpty {
-      throw .badArguments("--local= names no file", remedy: "specify a file, or use --local without the equals sign")
+      throw .badArguments(
+        "--local= must be followed by a file name", remedy: "specify a file, or use --local without the equals sign")
     }
     if !endpoints.isEmpty || !discovery.domain.isEmpty {
       user = nil

@@ -51,7 +51,7 @@ extension Guards {
     }
     throw .badArguments(
       "\(parsed.command.name) would replace \(file) with an empty backup",
-      cause: "the data directory \(directory.path) has never held a key",
+      cause: "no key has ever been written to the data directory \(directory.path)",
       remedy: "check the path after --data-dir; to save the empty node anyway, remove \(file) first")
   }
 }

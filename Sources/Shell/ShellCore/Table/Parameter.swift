@@ -128,7 +128,9 @@ extension Parameter {
     case .integer:
       _ = try Numbers.integer(word.text) { refuse($0.rawValue) }
     case .watch:
-      guard let number = Int64(word.text), number > 0 else { throw refuse("expected the number of a watch") }
+      guard let number = Int64(word.text), number > 0 else {
+        throw refuse("expected a job number, as listed by `watches`")
+      }
     case .lease:
       guard Numbers.lease(word.text) != nil else {
         throw .badLease("bad lease ID arg", word, word.shown)

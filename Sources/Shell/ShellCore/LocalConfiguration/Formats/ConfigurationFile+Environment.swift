@@ -25,7 +25,7 @@ extension ConfigurationFile {
     }
     addFlags(in: arguments)
     if let other = variables["EnvironmentFile"], flags["listen-client-urls"] == nil, flags["config-file"] == nil {
-      throw Document.Flaw("this unit takes its settings from \(other.trimmingPrefix("-"))")
+      throw Document.Flaw("this systemd unit reads its settings from the file \(other.trimmingPrefix("-"))")
     }
   }
 
