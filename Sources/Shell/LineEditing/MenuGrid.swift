@@ -54,8 +54,7 @@ struct MenuGrid {
   private func entry(for candidate: Completion.Candidate, typed: Substring, dim: Cell.Style) -> [Cell] {
     var cells = Cell.cells(plain: candidate.display.unicodeScalars).truncated(to: labelWidth)
     let wanted = Cell.cells(plain: typed.unicodeScalars).map { $0.text.lowercased() }
-    let hasColors = dim != .plain
-    if hasColors, let match = cells.map({ $0.text.lowercased() }).firstRange(of: wanted) {
+    if let match = cells.map({ $0.text.lowercased() }).firstRange(of: wanted) {
       for index in match { cells[index].style = Self.matched }
     }
     if let description = candidate.description, !description.isEmpty {

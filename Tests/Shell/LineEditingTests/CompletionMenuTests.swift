@@ -34,13 +34,11 @@ struct CompletionMenuTests {
     names.map { Completion.Candidate(insertion: $0) }
   }
 
-  @Test("The typed part of the last segment is bold, unless colours are off")
+  @Test("The typed part of the last segment is bold")
   func matchedText() {
     var menu = CompletionMenu(Completion(replacing: 0..<0, candidates: plain("web", "myWeb")), word: word("/app/we"))
-    for (dim, expected) in [(Cell.Style("2"), "weWe"), (.plain, "")] {
-      let cells = menu.rows(in: .init(columns: 80, rows: 5), dim: dim).joined()
-      #expect(cells.filter { $0.style == "1" }.map(\.text).joined() == expected)
-    }
+    let cells = menu.rows(in: .init(columns: 80, rows: 5), dim: "2").joined()
+    #expect(cells.filter { $0.style == "1" }.map(\.text).joined() == "weWe")
   }
 
   @Test("Candidates without descriptions are shown in columns")

@@ -73,7 +73,7 @@ struct MenuKeyTests {
   @Test("Moving cancels a slow preview, and output appears above the menu")
   func previews() throws {
     let terminal = try demo(environment: ["NO_COLOR": "1"])
-    try type("get pod/\t\t\t", at: terminal, shows: "demo> get pod/db", pods, "value of pod/db")
+    try type("get pod/\t\t\t", at: terminal, shows: "demo> get pod/db", pods, "= value of pod/db")
     #expect(terminal.output.contains("\u{1b}[0;7mdb"))
     try type("\t", at: terminal, shows: "demo> get pod/hung", pods)
     try type("\t", at: terminal, shows: "preview cancelled", "demo> get pod/Web-1", pods, "= value of pod/Web-1")
