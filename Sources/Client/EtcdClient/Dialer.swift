@@ -10,7 +10,7 @@ struct Dialer: Sendable {
   let timeout: Duration
   let keepAlive: GRPCKeepAlive
   let tls: TLSSetup
-  let remedyForTLS: @Sendable () -> String?
+  let improveRemedy: RemoteEtcd.Configuration.RemedyImprover
 
   /// For TLS and the server's first response, as in gRPC's own clients. Callers wait no longer than for their command.
   private static let handshakeTimeout = Duration.seconds(20)
@@ -34,9 +34,7 @@ struct Dialer: Sendable {
       }
     } catch {
       var failure = await explain(error, endpoint)
-      if failure.kind == .certificate || failure.kind == .protocolMismatch, let remedy = remedyForTLS() {
-        failure.remedy = "\(remedy); or \(failure.remedy)"
-      }
+      failure.remedy = improveRemedy(failure.kind, endpoint.text, failure.remedy)
       throw failure
     }
   }

@@ -30,8 +30,11 @@ extension RemoteEtcd {
     package var roster: MemberRoster?
     /// Carries every connection, so that addresses mean what they mean on the SSH host.
     package var tunnel: SSHTunnel?
-    /// Returns an easier remedy to offer first if the TLS settings don't match the server's. Called on any thread.
-    package var remedyForTLS: @Sendable () -> String? = { nil }
+    /// Returns the remedy to show for a failed connection. Called on any thread.
+    package var improveRemedy: RemedyImprover = { _, _, remedy in remedy }
+
+    package typealias RemedyImprover =
+      @Sendable (EtcdError.ConnectionProblem, _ endpoint: String, _ remedy: String) -> String
 
     public init(endpoints: [String] = ["127.0.0.1:2379"]) { self.endpoints = endpoints }
   }

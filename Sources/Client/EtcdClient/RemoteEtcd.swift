@@ -57,7 +57,7 @@ public final class RemoteEtcd: Etcd {
       loop: Self.loop, executor: Self.executor, timeout: configuration.dialTimeout,
       keepAlive: GRPCKeepAlive(
         interval: max(configuration.keepAliveInterval, .seconds(10)), timeout: configuration.keepAliveTimeout),
-      tls: tls, remedyForTLS: configuration.remedyForTLS)
+      tls: tls, improveRemedy: configuration.improveRemedy)
     let hasCredentials = configuration.user != nil || configuration.token != nil
     let memberDialer =
       shared ?? MemberDialer(dialer, given: parsed, hasCredentials: hasCredentials, roster: configuration.roster)

@@ -56,7 +56,7 @@ struct LocalFlagTests {
     let second = try machine.write("ETCD_LISTEN_CLIENT_URLS=\(unusedURL)", to: "/etc/default/etcd")
     try await expectRefusal(saying: "found 2", first, second, "--local=FILE")
     try await expectRefusal(["--local", first], saying: "--local=\(first)")
-    try await expectRefusal(["--local=", "get", "a"], saying: "names no file")
+    try await expectRefusal(["--local=", "get", "a"], saying: "must be followed by a file name")
     try await expectRefusal(["--local", "--nodes", "1"], saying: "cannot be combined")
     try await expectRefusal(["--ssh", "", "-c", "echo"], saying: "not a valid SSH destination")
 
@@ -95,6 +95,39 @@ struct LocalFlagTests {
       try terminal.wait(for: expected)
       try terminal.wait(for: "> ")
     }
+  }
+
+  @Test("If the machine's own member is down, the error leads to another")
+  func stoppedMember() async throws {
+    let settings = """
+      ETCD_NAME=cp1
+      ETCD_LISTEN_CLIENT_URLS=\(unusedURL)
+      ETCD_INITIAL_CLUSTER=cp1=https://127.0.0.3:2380,cp2=https://127.0.0.2:2380
+      """
+    try machine.write(settings, to: "/etc/etcd.env")
+    let other = unusedURL.replacing("127.0.0.1", with: "127.0.0.2")
+    let output = try await machine.etch(["--local", "get", "a"])
+    #expect(output.errorText.contains("add `--endpoints \(other)`"), "\(output)")
+    let terminal = try machine.prompt(["--local"])
+    try terminal.wait(for: "type `connect \(other)`")
+    try terminal.wait(for: "local:")
+  }
+
+  @Test("kubeadm's certificates are found after the manifests were moved away", .needsOpenSSL)
+  func withoutManifests() async throws {
+    let server = try await startSecureServer()
+    defer { server.kill() }
+    let pki = "/etc/kubernetes/pki/etcd"
+    try machine.install(ca: "\(pki)/ca.crt", TestCertificates.shared.client, as: "\(pki)/healthcheck-client")
+    let output = try await machine.etch(["--local", "--endpoints", server.clientURL, "put", "a", "1"])
+    #expect(output.text == "OK\n", "\(output)")
+  }
+
+  @Test("Wrong guesses at how to save the flags are corrected")
+  func guesses() async throws {
+    try await expectRefusal(["-c", "context add prod --local"], saying: "omit `add`")
+    let output = try await machine.etch(["-c", "echo"], variables: ["ETCH_LOCAL": "1"])
+    #expect(output.errorText.contains("ETCH_LOCAL is ignored; pass --local"), "\(output)")
   }
 
   @Test("The file's user logs in, and a suggested command repeats --local instead of what it found")

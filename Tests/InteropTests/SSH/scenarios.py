@@ -155,7 +155,7 @@ def refused_connection() -> None:
 
 def questions() -> None:
     """A jump host's questions are answered at the terminal, also after the tunnel was lost."""
-    expect(etch("asks", "--local", "get", "a", fails=True), "ssh needs an answer", "authenticity of host")
+    expect(etch("asks", "--local", "get", "a", fails=True), "ssh cannot log in", "authenticity of host")
     with Terminal("--ssh", "behind-asks", "--local") as terminal:
         terminal.after("(yes/no", "yes\r")
         terminal.after("password:")
@@ -181,7 +181,10 @@ def errors() -> None:
         return etch(host, *flags, "get", "a", fails=True)
     expect(error("ssh://cp1:23", "--local"), "ssh: connect to host 192.0.2.2 port 23: Connection refused")
     expect(error("restricted", "--local"), "does not allow forwarding", "AllowTcpForwarding")
-    expect(error("guest@cp1", "--local"), "sudo")
+    expect(error("guest@cp1", "--local"), "ssh -t guest@cp1 sudo etch --local")
+    expect(error("cp1", "--cacert=/etc/kubernetes/pki/etcd/ca.crt"), "does not exist on this machine", "with --local")
+    with Terminal("--ssh", "cp1") as terminal:
+        terminal.after("connect --local")
     expect(error("cp1", "--endpoints=127.0.0.1:1"), "connection refused")
     expect(error("bastion", "--endpoints=nowhere:2379"), "the SSH host bastion can't connect")
     # The member's certificate doesn't list the name of the SSH host.
@@ -196,7 +199,26 @@ def unusual_path() -> None:
     etch("cp1", f"--local={file}", "member", "list")
 
 
-SCENARIOS = [health, large_transfers, killed_tunnel, rolling_defragmentation, refused_connection, questions, errors, unusual_path]
+def stopped_member() -> None:
+    """The host's member is listed once, although etch knows two addresses for it. This leaves cp1 stopped."""
+    moved = "/etc/kubernetes/etcd.yaml"
+    with Terminal("--ssh", "cp1", "--local") as terminal:
+        terminal.after("> ", "health\r")
+        terminal.after("cluster is")
+        machines["cp1"].run(f"mv {control_plane.MANIFEST} {moved}")
+        terminal.after("failed over")
+        wait_until(lambda: ":2380" not in machines["cp1"].run("ss -Hltn"), lambda: "etcd is still running")
+        terminal.after("", f"status -w json > {STAGE}/status\r")
+        wait_until(lambda: (STAGE / "status").exists() and (STAGE / "status").read_text(), terminal.read)
+    report = json.loads((STAGE / "status").read_text())
+    assert [member.get("name") for member in report["members"] if member["state"] == "down"] == ["cp1"], report
+    expect(etch("cp1", "--local", "get", "a", fails=True), "start etcd on cp1", "another node")
+    expect(etch("cp1", f"--local={moved}", "get", "a", fails=True), "--endpoints https://10.0.0.2:2379")
+    etch("cp1", "--local", "--endpoints=https://10.0.0.2:2379", "get", "a")
+
+
+SCENARIOS = [health, large_transfers, killed_tunnel, rolling_defragmentation, refused_connection, questions, errors, unusual_path,
+             stopped_member]
 
 if __name__ == "__main__":
     by_name = {scenario.__name__: scenario for scenario in SCENARIOS}

@@ -377,6 +377,12 @@ struct Launch: Sendable {
   ) throws(ShellError) -> FlagValues {
     let prefix = "ETCDCTL_"
     var flags = isVersion2 ? try V2GlobalFlags.read(environment) : FlagValues()
+    for flag in GlobalFlags.host where program == .etch {
+      let variable = "ETCH_\(flag.name.uppercased())"
+      guard environment[variable] != nil else { continue }
+      warnings.append(
+        "warning: \(variable) is ignored; pass --\(flag.name), or put it in a context and set ETCDCTL_CONTEXT")
+    }
     for variable in environment.keys.filter({ $0.hasPrefix(prefix) }).sorted() {
       guard let flag = GlobalFlags.withVariable.first(where: { $0.variable == variable }) else {
         let isKnown = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"].contains(variable)

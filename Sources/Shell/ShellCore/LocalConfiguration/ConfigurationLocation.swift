@@ -18,11 +18,21 @@ struct ConfigurationLocation {
   }
 
   private static let openShiftCertificates = "/etc/kubernetes/static-pod-resources/etcd-certs"
+  private static let kubeadmCertificates = "/etc/kubernetes/pki/etcd"
   private static let kineSocket = "/var/lib/rancher/k3s/server/kine.sock"
 
   static let all: [Self] = [
     Self(distribution: "kubeadm", path: "/etc/kubernetes/manifests/etcd.yaml"),
     Self(distribution: "kubeadm", path: "/etc/kubernetes/manifests/kube-apiserver.yaml"),
+    // People move the manifests away to stop the control plane.
+    Self(
+      distribution: "kubeadm without manifests", path: "\(kubeadmCertificates)/healthcheck-client.crt",
+      fixedFlags: [
+        "etcd-servers": "https://127.0.0.1:2379",
+        "etcd-cafile": "\(kubeadmCertificates)/ca.crt",
+        "etcd-certfile": "\(kubeadmCertificates)/healthcheck-client.crt",
+        "etcd-keyfile": "\(kubeadmCertificates)/healthcheck-client.key",
+      ], mayBeStale: true),
     Self(distribution: "kops", path: "/etc/kubernetes/manifests/kube-apiserver.manifest"),
     Self(distribution: "k3s", path: "/var/lib/rancher/k3s/server/db/etcd/config"),
     Self(

@@ -17,6 +17,8 @@ struct ConfiguredCluster {
   /// The URLs of the member on the host, with the most direct one first.
   private(set) var memberURLs: [String]
   let metricsURLs: [String]
+  /// Only for advice, because they are guessed.
+  let otherMemberURLs: [String]
   private(set) var caFile: String?
   let serverCertificateFile: String?
   /// The key pairs of etcdctl and of the API server.
@@ -44,6 +46,7 @@ struct ConfiguredCluster {
     // etch can connect without these two settings, so an unknown variable in them is not an error.
     memberURLs += (try? values.listenURLs(file[etcdFlag: "advertise-client-urls"])) ?? []
     metricsURLs = Array(((try? values.listenURLs(file[etcdFlag: "listen-metrics-urls"])) ?? []).prefix(1))
+    otherMemberURLs = memberURLs.last.map(values.otherMemberURLs) ?? []
     if clientEndpoints.isEmpty, memberURLs.isEmpty { clientEndpoints = Connection.defaultEndpoints }
 
     let trustedCA = file[etcdFlag: "trusted-ca-file"]

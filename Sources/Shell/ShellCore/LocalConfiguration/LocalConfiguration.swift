@@ -24,6 +24,7 @@ package struct LocalConfiguration: Sendable, Equatable {
   /// The endpoints, and the other URLs of the member on the host.
   let urls: [String]
   let metricsURLs: [String]
+  let otherMemberURLs: [String]
   package private(set) var ca: File?
   package private(set) var certificate: File?
   private(set) var key: File?
@@ -32,6 +33,7 @@ package struct LocalConfiguration: Sendable, Equatable {
   init(_ cluster: ConfiguredCluster, for connection: Connection, reader: any HostFileReader) async throws {
     urls = cluster.urls
     metricsURLs = cluster.metricsURLs
+    otherMemberURLs = cluster.otherMemberURLs
     endpoints = cluster.clientEndpoints.isEmpty ? [cluster.memberURLs[0]] : cluster.clientEndpoints
     let usedURLs = connection.endpoints.isEmpty ? urls : connection.endpoints
     if usedURLs.allSatisfy(Self.isPlaintext) { return }

@@ -24,6 +24,9 @@ extension Connection {
     connection.caFile = caFile.map(absolute)
     connection.certificateFile = certificateFile.map(absolute)
     connection.keyFile = keyFile.map(absolute)
+    if case .file(let path) = localSource, sshDestination == nil, !path.hasPrefix("~/") {
+      connection.localSource = .file(absolute(path))
+    }
     if let user, let password { connection.user = "\(user):\(password)" }
     let endpointsFlag = "--\(GlobalFlags.endpoints.flag.name)"
     var flags = connection.flags.filter { $0[0] != endpointsFlag }

@@ -1,5 +1,6 @@
 import EtcdClient
 import Keyspace
+import Platform
 import ShellLanguage
 import ShellTerminal
 
@@ -94,10 +95,11 @@ extension Connection {
     for case let file? in [found.ca, found.certificate, found.key] { tls.filesInMemory[file.name] = file.contents }
   }
 
-  /// Points to `--local` if a connection to the host's own etcd has failed without it.
-  var remedyWithLocal: String? {
-    guard localSource == nil, !followsEtcdctl, endpoints.allSatisfy(ClusterIdentity.isLocal) else { return nil }
-    guard sshDestination != nil || mayFindLocalConfiguration else { return nil }
-    return "use --local to find etcd's address and certificates on \(sshDestination ?? "this machine")"
+  /// This machine's name, without its domain.
+  static var localHostName: String {
+    var name = [CChar](repeating: 0, count: 256)
+    gethostname(&name, name.count - 1)
+    let bytes = name.map { UInt8(truncatingIfNeeded: $0) }.prefix { $0 != 0 && $0 != UInt8(ascii: ".") }
+    return String(decoding: bytes, as: UTF8.self)
   }
 }

@@ -75,7 +75,7 @@ extension Connection {
     configuration.token = token
     configuration.roster = roster
     configuration.tunnel = try sshDestination.map(SSHTunnel.to)
-    configuration.remedyForTLS = { remedyWithLocal }
+    configuration.improveRemedy = { remedy(for: $0, at: $1, insteadOf: $2) }
     configuration.waitsForFirstServer = followsEtcdctl
     if reportsProblems {
       configuration.waitObserver = RemoteEtcd.WaitObserver { failure in
@@ -93,6 +93,7 @@ extension Connection {
       // etcdctl exits with status 128 for an unusable file, and with 1 for an unreachable address.
       var refusal = ShellError(error)
       if meansTLS { refusal.status = ExitStatus.badArguments }
+      explainMissingTLSFile(in: &refusal)
       throw refusal
     }
     for warning in etcd.tlsWarnings where Self.shownWarnings.withLock({ $0.insert(warning).inserted }) {
@@ -112,9 +113,9 @@ extension Connection {
   private var promptLabel: String {
     if let context { return context }
     let addresses = endpoints.count > 1 ? "\(endpoints[0]) (\(endpoints.count))" : endpoints[0]
-    guard let sshHost else { return addresses }
-    let isHostsOwnCluster =
-      endpoints == Self.defaultEndpoints || (localSource == .knownLocations && usesConfiguredEndpoints)
+    let wasFoundOnHost = localSource == .knownLocations && usesConfiguredEndpoints
+    guard let sshHost else { return wasFoundOnHost ? "local:\(Self.localHostName)" : addresses }
+    let isHostsOwnCluster = endpoints == Self.defaultEndpoints || wasFoundOnHost
     return isHostsOwnCluster ? "ssh:\(sshHost)" : "ssh:\(sshHost) \(addresses)"
   }
 }

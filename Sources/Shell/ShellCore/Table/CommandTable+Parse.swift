@@ -270,6 +270,9 @@ extension CommandTable.Parsed {
     } else {
       error.usage = command.usage
       if !command.parameters.isEmpty { error.remedy = "quote any argument that contains spaces" }
+      if command.place == .session, words.count == 2, ["add", "create", "new", "set"].contains(words[0].text) {
+        error.remedy = "omit `\(words[0].text)`, because \(command.name) has no subcommands"
+      }
     }
     return error
   }

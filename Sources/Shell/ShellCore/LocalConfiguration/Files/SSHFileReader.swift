@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 import EtcdClient
 import ShellLanguage
 
@@ -48,11 +49,22 @@ struct SSHFileReader: HostFileReader {
     let files = lines.filter { $0.hasPrefix(Self.marker) }.compactMap(Self.file)
     if files.count == paths.count { return files }
     let errors = result.errors.split(whereSeparator: \.isNewline).suffix(3).joined(separator: "; ")
-    let account = usesSudo ? "root or a user who can run sudo without a password" : "a user who can run `sh`"
+    var remedy = """
+      log in as a user who can run `sh`, or copy the certificates to this machine and replace --local with --cacert, \
+      --cert and --key
+      """
+    var commands: [SuggestedCommand] = []
+    if usesSudo {
+      remedy = """
+        log in as root or as a user who can run sudo without a password. Or, if etch is installed on the host, run it \
+        there, where sudo can ask for your password
+        """
+      commands = [.system("ssh -t \(hostName) sudo etch --local")]
+    }
     throw ShellError.badArguments(
       "cannot read etcd's configuration on \(hostName)",
       cause: errors.isEmpty ? "the host did not return the files" : errors.escapingControls,
-      remedy: "log in as \(account), or replace --local with --cacert, --cert and --key")
+      remedy: remedy, run: commands)
   }
 
   private static func file(from line: Substring) -> HostFile? {
