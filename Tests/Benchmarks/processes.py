@@ -1,5 +1,6 @@
 """Runs programs, and reads what they cost. Linux only."""
 
+import contextlib
 import ctypes
 import os
 import pathlib
@@ -31,6 +32,8 @@ class Run:
     seconds: float
     cpu_seconds: float
     seconds_to_output: float
+    # In MB; 0 if the program ended by itself.
+    peak_when_killed: float = 0
 
     def require_count(self, text: bytes, count: int) -> None:
         found = self.output.count(text)
@@ -56,6 +59,10 @@ def run(command: Command, stdin: pathlib.Path | None = None, timeout: float = 18
                         first = first or time.perf_counter() - begun
                         lines += chunks[-1].count(b"\n") if until else 0
                         is_ended = not chunks[-1]
+                peak = 0.0
+                # A program that has just exited has no memory figures.
+                with contextlib.suppress(IndexError):
+                    peak = 0 if is_ended else resident_megabytes(process.pid, "VmHWM")
             finally:
                 if not is_ended:
                     os.killpg(process.pid, signal.SIGKILL)
@@ -66,7 +73,7 @@ def run(command: Command, stdin: pathlib.Path | None = None, timeout: float = 18
         said = errors.read()
     reason = " ".join(said.decode(errors="replace").split())[-300:]
     require(process.returncode == 0 or not is_ended, f"status {process.returncode}: {title}: {reason}")
-    return Run(b"".join(chunks), said, seconds, usage.ru_utime + usage.ru_stime, first)
+    return Run(b"".join(chunks), said, seconds, usage.ru_utime + usage.ru_stime, first, peak)
 
 
 def run_with_peak(command: Command, stdin: pathlib.Path | None = None) -> tuple[Run, float]:
@@ -83,7 +90,7 @@ def cpu_seconds(pid: int) -> float:
     return time.clock_gettime(clock.value)
 
 
-def resident_megabytes(pid: int) -> float:
+def resident_megabytes(pid: int, field: str = "VmRSS") -> float:
     return status_megabytes(pid, "VmRSS")
 
 

@@ -42,7 +42,7 @@ def rows(section: Section) -> Iterator[list[Row]]:
         command = [*programs.client(client, link()), "watch", "--rev", 1, "--prefix", PREFIX]
         done = run(command, until=lambda lines: lines >= 3 * events)
         done.require_count(PREFIX.encode(), events)
-        return {SECONDS: done.seconds}
+        return {SECONDS: done.seconds, PEAK: done.peak_when_killed}
 
     def get(client: str, link: Callable[[], str], *flags: str) -> Figures:
         done, peak = run_with_peak([*programs.client(client, link()), "get", *flags, "--prefix", PREFIX])
@@ -50,9 +50,9 @@ def rows(section: Section) -> Iterator[list[Row]]:
         return {SECONDS: done.seconds, PEAK: peak}
 
     etcd, etch = mixed_values(section, "etcd", events), mixed_values(section, "etch", events)
-    for job, trial, columns in (("`snapshot save`", snapshot, [SECONDS, PEAK]), ("`watch --rev 1`", watch, [SECONDS])):
+    for job, trial in (("`snapshot save`", snapshot), ("`watch --rev 1`", watch)):
         title, baseline = f"{job} of {events:,} values of mixed sizes", partial(trial, "etcdctl", etcd)
-        yield [Row(FAR, f"{title} vs. etcdctl", columns, partial(trial, "etch", etcd), baseline),
+        yield [Row(FAR, f"{title} vs. etcdctl", [SECONDS, PEAK], partial(trial, "etch", etcd), baseline),
                Row(FAR, f"{title} with etcdctl, from an etch server vs. etcd", [SECONDS],
                    partial(trial, "etcdctl", etch), baseline)]
 
