@@ -31,8 +31,9 @@ final class SSHChannelHandler: ChannelDuplexHandler {
     static let proxyResponse: UInt32 = 0x8000_000f
   }
 
-  /// Large enough to leave flow control to HTTP/2.
-  private static let receiveWindow = 64 << 20
+  /// Limits the data that can pile up in ssh, which copies its whole buffer for each packet by which the buffer grows.
+  /// With 16 MiB in flight, that took ten seconds of CPU time.
+  private static let receiveWindow = 4 << 20
   /// The size that every SSH implementation must accept.
   private static let packetLimit = 32 << 10
 
