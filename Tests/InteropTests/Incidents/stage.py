@@ -148,6 +148,9 @@ class Relay:
                     target.sendall(data)
         except OSError:
             pass
+        # Deliver the delayed data before closing, or the end of a response would be lost.
+        if pending := call.get(is_request):
+            pending.join()
         self.end(source, target)
 
     @staticmethod
