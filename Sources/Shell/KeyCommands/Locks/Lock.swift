@@ -114,6 +114,7 @@ private struct Contender {
     as title: String, timeToLive: Int64, _ wait: (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
     then begin: (Turn, KeptLease) async throws -> Use
   ) async throws {
+    invocation.session.warnIfNodeIsPrivate(for: invocation.command.name)
     let lease = try await KeptLease(
       invocation.etcd, timeToLive: timeToLive, endsWhenInDoubt: invocation.session.mode == .prompt)
     let use: Use
