@@ -86,9 +86,11 @@ package struct Diagnosis: Sendable {
     let causes = findings.filter { $0.severity >= .degraded }
     let hasDelays =
       causes.contains { $0.code == .slowAnswers } || observation.reached.contains(where: causes.explainDelays)
+    let hasLongWaits = findings.contains { $0.code == .longWaits }
     return findings.filter { finding in
       // etcd counts a read that waited for other members as a slow request.
       if hasDelays, finding.code == .slowRequests { return false }
+      if hasLongWaits, finding.code == .slowRequests, finding.severity == .note { return false }
       return !causes.contains { $0.member == finding.member && effects[$0.code, default: []].contains(finding.code) }
     }
   }

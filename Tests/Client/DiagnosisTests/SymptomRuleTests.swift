@@ -172,7 +172,8 @@ struct SymptomRuleTests {
     }
     #expect(scene(crashes: 0).ratings == [])
     #expect(scene(crashes: 1).ratings == ["note: member-restarted c"])
-    #expect(scene(crashes: 5).ratings == ["warning: disconnections c", "note: member-restarted c"])
+    #expect(scene(crashes: 4).diagnosis.severity == .note)
+    #expect(scene(crashes: 8).ratings == ["warning: disconnections c", "note: member-restarted c"])
   }
 
   @Test("Members that disagree about users or members get a warning, unless a change is in progress")
@@ -216,6 +217,9 @@ struct SymptomRuleTests {
   func load() {
     #expect(growing(requests(9000, "Put", "OK")).ratings == ["note: heavy-load b"])
     #expect(growing("etcd_debugging_server_lease_expired_total 500").ratings == ["note: heavy-load b"])
+    let watches = "grpc_server_msg_received_total{grpc_method=\"Watch\"} 40\n"
+    #expect(growing(watches).ratings == ["note: heavy-load b"])
+    #expect(growing(watches, "etcd_debugging_mvcc_events_total 20").ratings == [])
     #expect(growing("process_resident_memory_bytes 2e9").ratings == ["note: high-memory b"])
     #expect(growing("process_resident_memory_bytes 2e8").ratings == [])
   }

@@ -570,7 +570,7 @@ def wrong_peer_scheme() -> None:
 def slow_crash_loop() -> None:
     start()
     member = follower()
-    for _ in range(5):
+    for _ in range(9):
         member.kill()
         member.start()
         member.await_service()

@@ -34,6 +34,15 @@ extension Rules {
   }
 }
 
+extension MetricsPage {
+  /// etcd has no metric for rejected watches. These requests led to neither a new watcher nor an event.
+  fileprivate var unproductiveWatchRequests: Double {
+    let requests = sum(.messagesReceived) { $0["grpc_method"] == "Watch" }
+    // A client that waits for one event sends two requests: one to create the watch, and one to cancel it.
+    return requests - abs(sum(.watchers)) - 2 * sum(.watchEvents)
+  }
+}
+
 /// A metric whose rate of growth shows one kind of load.
 private struct LoadSignal: Sendable {
   var amount: @Sendable (MetricsPage) -> Double
@@ -48,9 +57,12 @@ private struct LoadSignal: Sendable {
       amount: { $0.sum(.requests) }, limit: 1000, unit: "requests", phrase: { "handles \($0) requests" },
       advice: "use `top` to see the requests by type"),
     LoadSignal(
-      amount: { $0.sum(.messagesReceived) { $0["grpc_method"] == "Watch" } }, limit: 10, unit: "requests",
+      amount: { $0.unproductiveWatchRequests }, limit: 2, unit: "requests",
       phrase: { "receives \($0) watch requests" },
-      advice: "look for a client that keeps retrying a watch, such as at a compacted revision or with an old auth token"
+      advice: """
+        look for a client that keeps retrying a watch at a compacted revision or with an old auth token, because these \
+        watches deliver no events
+        """
     ),
     LoadSignal(
       amount: { $0.sum(.watchEvents) }, limit: 10_000, unit: "events", phrase: { "sends \($0) watch events" },

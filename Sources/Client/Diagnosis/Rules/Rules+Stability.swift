@@ -3,7 +3,7 @@ import EtcdAPI
 // Rules about members that work at the moment, but keep dropping out or are drifting away from the others.
 extension Rules {
   /// A crash loop and an unreliable network look the same to the other members.
-  static func disconnections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+  static func disconnections(_ observation: Observation, _: SamplingWindow) -> [Finding] {
     var reportedLinks: Set<Link> = []
     let counts = observation.members.filter(observation.works).map { member in
       (member: member, reports: observation.serving.compactMap { Disconnections(from: member, at: $0, observation) })
@@ -11,7 +11,7 @@ extension Rules {
     // Both ends count a lost connection. The member that more of its peers have lost is the likelier cause.
     return counts.sorted { $0.reports.count > $1.reports.count }.compactMap { member, reports in
       let unreported = reports.filter { reportedLinks.insert($0.link).inserted }
-      guard let worst = unreported.max(of: \.measure.figure) else { return nil }
+      guard let worst = unreported.max(of: \.severity) else { return nil }
       var remedy = "check both members' logs for crashes, and any firewall or proxy that closes their connections"
       if let uptime = observation.probe(of: member).flatMap(observation.uptimeAfterRecentRestart) {
         remedy = """
@@ -19,7 +19,7 @@ extension Rules {
           system log for crashes, failed liveness probes and out-of-memory kills
           """
       }
-      return Finding(.disconnections, .warning, of: member.title, worst.text, worst.measure, remedy: remedy)
+      return Finding(.disconnections, worst.severity, of: member.title, worst.text, worst.measure, remedy: remedy)
     }
   }
 
@@ -87,6 +87,7 @@ extension Rules {
 /// One member's report that it has often lost its connection to another.
 private struct Disconnections {
   var link: Link
+  var severity = Finding.Severity.warning
   var text: String
   var measure: Finding.Measure
 
@@ -100,6 +101,8 @@ private struct Disconnections {
     if count < limit {
       count = metrics.sum(.disconnections, of: member.id)
       limit = Limits.recurrences(in: uptime)
+      // etcd may count a planned restart twice, once for each of its streams.
+      if count < 2 * limit { severity = .note }
       period = "in the last \(durationText(uptime))"
     }
     guard count >= limit else { return nil }
