@@ -21,7 +21,7 @@ package struct Diagnosis: Sendable {
     Rules.largeReads, Rules.logins, Rules.watchers, Rules.slowWatchers, Rules.leases, Rules.hotKey, Rules.history,
     Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases, Rules.recentStarts,
     Rules.failedRequests,
-    Rules.clientURLs, Rules.peerURLs, Rules.disconnections, Rules.recentRestarts, Rules.stuckLearners,
+    Rules.clientURLs, Rules.peerURLs, Rules.disconnections, Rules.stuckLearners,
     Rules.differingState, Rules.heavyLoad, Rules.memory,
     Rules.differingClocks, Rules.overdueLeases,
   ]

@@ -167,13 +167,13 @@ struct SymptomRuleTests {
   @Test("A crash loop is found between two crashes, and a single restart is only a note")
   func crashLoop() {
     func scene(crashes: Int) -> Scene {
-      let peer = uptime(600) + "etcd_network_disconnected_peers_total{Remote=\"c\"} \(crashes)"
+      let peer = uptime(30) + "etcd_network_disconnected_peers_total{Remote=\"c\"} \(crashes)"
       return steady(["a": peer, "b": peer, "c": uptime(20)])
     }
     #expect(scene(crashes: 0).ratings == [])
-    #expect(scene(crashes: 1).ratings == ["note: member-restarted c"])
+    #expect(scene(crashes: 1).ratings == ["note: recent-start c"])
     #expect(scene(crashes: 4).diagnosis.severity == .note)
-    #expect(scene(crashes: 8).ratings == ["warning: disconnections c", "note: member-restarted c"])
+    #expect(scene(crashes: 8).ratings == ["warning: disconnections c", "note: recent-start c"])
   }
 
   @Test("Members that disagree about users or members get a warning, unless a change is in progress")

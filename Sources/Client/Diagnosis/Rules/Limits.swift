@@ -64,8 +64,6 @@ package enum Limits {
   static func recurrences(in uptime: Double) -> Double { recurrences * max(1, uptime / recurrencePeriod) }
   /// Members that start within this many seconds of each other are considered to have started together.
   static let simultaneousStart = 1.5
-  /// In seconds.
-  static let recentRestart = 5.0 * 60
   /// In seconds. etcd logs a warning about a larger difference.
   static let clockDifference = 1.0
   /// The memory that etcd is expected to use at most: a fixed number of bytes, plus a multiple of its database size.

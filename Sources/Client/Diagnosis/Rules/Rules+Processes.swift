@@ -116,11 +116,7 @@ extension Rules {
     guard let earliest = observation.reached.compactMap(\.startTime).min() else { return [] }
     let now = observation.time.timeIntervalSince1970
     return observation.reached.compactMap { probe in
-      guard let start = probe.startTime, !window.hasRestarted(probe) else { return nil }
-      let uptime = now - start
-      guard uptime > 0, uptime < Limits.recentStart, start - earliest > max(uptime, Limits.startSpread) else {
-        return nil
-      }
+      guard !window.hasRestarted(probe), let uptime = observation.uptimeAfterRecentStart(of: probe) else { return nil }
       return Finding(
         .recentStart, .note, of: probe.name,
         """
@@ -145,6 +141,20 @@ extension Rules {
 }
 
 extension Observation {
+  /// Nil unless the member started recently, and not together with the rest of the cluster.
+  func uptimeAfterRecentStart(of probe: Probe) -> Double? {
+    guard let id = probe.id, let seconds = uptime(of: probe), seconds > 0, seconds < Limits.recentStart else {
+      return nil
+    }
+    let startedSeparately = reached.contains { other in
+      guard let otherSeconds = uptime(of: other), let metrics = other.metrics else { return false }
+      // A lost connection shows that this was not the member's first start.
+      let wasDisconnected = metrics.sum(.disconnections, of: id) > 0
+      return otherSeconds - seconds > (wasDisconnected ? Limits.simultaneousStart : max(seconds, Limits.startSpread))
+    }
+    return startedSeparately ? seconds : nil
+  }
+
   /// The names of the members that are unavailable because they are defragmenting.
   var defragmentingMembers: [String] {
     probesWithMetrics.filter { probe in

@@ -13,22 +13,13 @@ extension Rules {
       let unreported = reports.filter { reportedLinks.insert($0.link).inserted }
       guard let worst = unreported.max(of: \.severity) else { return nil }
       var remedy = "check both members' logs for crashes, and any firewall or proxy that closes their connections"
-      if let uptime = observation.probe(of: member).flatMap(observation.uptimeAfterRecentRestart) {
+      if let uptime = observation.probe(of: member).flatMap(observation.uptimeAfterRecentStart) {
         remedy = """
           \(member.title) started only \(durationText(uptime)) ago. Unless you restarted it, check its log and the \
           system log for crashes, failed liveness probes and out-of-memory kills
           """
       }
       return Finding(.disconnections, worst.severity, of: member.title, worst.text, worst.measure, remedy: remedy)
-    }
-  }
-
-  static func recentRestarts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
-    observation.reached.filter { !window.hasRestarted($0) }.compactMap { probe in
-      guard let uptime = observation.uptimeAfterRecentRestart(of: probe) else { return nil }
-      return Finding(
-        .memberRestarted, .note, of: probe.name, "\(probe.name) restarted \(durationText(uptime)) ago",
-        remedy: "if the restart was not intentional, check the member's log")
     }
   }
 
@@ -109,14 +100,5 @@ private struct Disconnections {
     link = [id, member.id]
     text = "\(probe.name) lost its connection to \(member.title) \(whole(count)) times \(period)"
     measure = Finding.Measure(count, limit: limit, "disconnections")
-  }
-}
-
-extension Observation {
-  /// Nil unless the member started recently, and an older member has seen it disconnect.
-  fileprivate func uptimeAfterRecentRestart(of probe: Probe) -> Double? {
-    guard let id = probe.id, let seconds = uptime(of: probe), seconds < Limits.recentRestart else { return nil }
-    let older = reached.filter { (uptime(of: $0) ?? 0) > seconds + Limits.simultaneousStart }
-    return older.contains { ($0.metrics?.sum(.disconnections, of: id) ?? 0) > 0 } ? seconds : nil
   }
 }
