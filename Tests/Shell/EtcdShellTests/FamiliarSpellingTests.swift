@@ -40,6 +40,10 @@ struct FamiliarSpellingTests {
       \q => exit
       .. => cd ..
       cd ~ => cd
+      ls /a|wc -l => ls /a | wc -l
+      cat /a |grep 'x y' | head => get /a | grep 'x y' | head
+      cat /a 2>/dev/null => get /a
+      get /a --print-value => get /a --print-value-only
       echo -n two words > /a => put /a 'two words'
       echo -5 | put /a => put -- /a -5
       put /a two words --ttl 5 => put /a 'two words' --ttl 5
@@ -75,7 +79,8 @@ struct FamiliarSpellingTests {
 
   @Test(arguments: [
     "history 5", "get pods", "set a b", "ls -h", "put a 'b;'", "put a -f", "nope", "less a b", "get a b",
-    "del a b", "del '/t/*'", "del --prefix /t/*", "put a=b c", "put a=b < file", "echo a '>' b",
+    "del a b", "get a|b", "get 'a|wc'", "put a b|wc", "del '/t/*'", "del --prefix /t/*", "put a=b c", "put a=b < file",
+    "echo a '>' b",
   ])
   func leavesOtherLinesAlone(_ line: String) throws { #expect(spellings.meaning(of: try statement(line)) == nil) }
 

@@ -58,10 +58,12 @@ struct FirstGuessTests {
 
   @Test("Reads and cd add a missing slash, unless the name exists or is quoted")
   func missingSlash() async throws {
-    let prompt = try await Prompt(keys: ["/app/x", "/both/x", "both/y", "/registry/pods/a/b"])
+    let prompt = try await Prompt(keys: ["/app/x", "/both/x", "both/y", "/name", "/registry/pods/a/b"])
     let cases: KeyValuePairs = [
       "get app/x": "/app/x\n1\n", "get /app": "/app/x\n1\n", "get app": "/app/x\n1\n", "ls app": "/app/x\n",
       "grep 1 app": "/app/x:1\n", "tree app": "/app/\n  x\n", "ls both": "both/y\n", "del app/x": "deleted 0 keys\n",
+      "get --prefix ap": "/app/x\n1\n", "ls app/*": "/app/x\n", "grep 1 /app /both": "/app/x:1\n/both/x:1\n",
+      "get /nmae": "key /nmae not found; did you mean /name?",
       "get pods": "/registry/pods/a/b\n", "get jobs": "key jobs not found", "cd app; pwd; cd": "/app/\n",
       "cd both; pwd; cd": "both/\n", "cd 'app'; pwd; cd": "app/\n", "cd /; find x; cd": "/app/x\n/both/x\n",
     ]

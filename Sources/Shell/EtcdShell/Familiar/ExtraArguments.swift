@@ -22,11 +22,24 @@ enum ExtraArguments {
       return [Word("rm")] + words.dropFirst()
     case "get", "cat", "mget":
       return flags.isEmpty ? transaction(arguments.map { [Word("get"), $0] }) : nil
+    case "exists" where flags.isEmpty:
+      return transaction(arguments.map { [Word("get"), Word("--keys-only"), $0] })
     case "mset" where arguments.count.isMultiple(of: 2) && flags.isEmpty:
       return transaction(stride(from: 0, to: arguments.count, by: 2).map { [Word("put")] + arguments[$0...$0 + 1] })
     default:
       return nil
     }
+  }
+
+  /// One command for each directory of `du -sh /a /b` or `grep TEXT /a /b`. Any other statement is returned alone.
+  static func commandPerDirectory(_ statement: Statement) -> [Statement] {
+    let words = statement.words
+    guard statement.tail == nil, !statement.isBackground, ["tree", "du", "grep"].contains(where: words[0].isKeyword)
+    else { return [statement] }
+    var arguments = words.dropFirst().drop(while: \.looksLikeFlag)
+    if words[0].text == "grep" { arguments = arguments.dropFirst() }
+    guard arguments.count > 1, arguments.allSatisfy({ $0.text.hasPrefix("/") }) else { return [statement] }
+    return arguments.map { Statement(words: words[..<arguments.startIndex] + [$0]) }
   }
 
   private static func transaction(_ requests: [[Word]]) -> [Word] {

@@ -24,6 +24,7 @@ struct FamiliarSpellings: Sendable {
 
   /// What a statement was meant to do. Nil if it is valid as typed, or if no spelling matches.
   func meaning(of statement: Statement) -> Meaning? {
+    if let separated = statement.separatingOperators { return meaning(of: separated) ?? .command(separated) }
     if let meaning = MisreadCommand.meaning(of: statement.withoutTrailingSemicolon) { return meaning }
     if isValid(statement) { return nil }
     let statement = statement.withoutTrailingSemicolon

@@ -64,7 +64,10 @@ private struct FlagTranslator {
     let name = String(word.text.prefix { $0 != "=" })
     let value = equals.map { word.part($0 + 1..<word.bytes.count) }
     if reader.flags.contains(where: { "--\($0.name)" == name }), value == nil { return takeOwnFlag(name, nil) }
-    return [name, "-" + name].contains { takeSpelling($0, value) || takeOwnFlag($0, value) }
+    if [name, "-" + name].contains(where: { takeSpelling($0, value) || takeOwnFlag($0, value) }) { return true }
+    // GNU programs and git accept the unambiguous start of a long flag.
+    let longNames = reader.flags.map { "--\($0.name)" }.filter { $0.hasPrefix(name) }
+    return longNames.count == 1 && takeOwnFlag(longNames[0], value)
   }
 
   /// Reads `-laR` and `-n5`, either completely or not at all.

@@ -14,8 +14,9 @@ enum MisreadCommand {
   private static func translate(_ name: String, _ arguments: [Word]) -> [Word]? {
     let only = arguments.count == 1 ? arguments[0] : nil
     switch name {
-    case "cd" where only?.text == "~":
-      return [Word("cd")]
+    case "cd", "ls":
+      guard only?.isKeyword("~") == true else { return nil }
+      return name == "cd" ? [Word("cd")] : [Word("ls"), Word("/")]
     case "find" where only?.text == ".":
       return [Word("ls"), Word("-r")]
     case "find":

@@ -77,7 +77,7 @@ extension Word {
   }
 
   /// Quoted words stay quoted, so that they don't become operators or patterns.
-  fileprivate var sourceText: String {
+  var sourceText: String {
     if template == .json || template == .jsonWithGaps { return text }
     return variableParts.isEmpty ? Quoting.quoted(bytes, always: origin != .bare) : Quoting.quoted(self)
   }

@@ -30,6 +30,7 @@ struct PromptInterpreter: Sendable {
 
   func run(_ typed: Statement) async throws {
     let commands = CommandList(typed, session.table, session.settings).commands
+      .flatMap(ExtraArguments.commandPerDirectory)
     guard commands.count > 1 else { return try await run(command: typed) }
     guard let mistake = commands.first(where: { !spellings.understands($0) }) else {
       return try await run(list: commands)
@@ -153,7 +154,7 @@ struct PromptInterpreter: Sendable {
       reason = "the trailing semicolon was removed; quote it if it is part of the argument"
     } else if original.words.first?.text == "echo" {
       reason = "`put` writes a key; to write a file instead, use `!echo …`"
-    } else if original.words.first?.text == "del", statement.words.first?.text == "rm" {
+    } else if original.words.first?.text.lowercased() == "del", statement.words.first?.text == "rm" {
       reason = "`del` takes one exact key, and `rm` takes patterns and several keys"
     }
     return Correction(text: statement.text, reason: reason)

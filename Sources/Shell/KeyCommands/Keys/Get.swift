@@ -74,6 +74,10 @@ extension Command {
       throw await invocation.missingKey(Data(invocation.words[0].bytes), at: response.header.revision)
     }
     if invocation.audience == .person, response.count == 0, !request.rangeEnd.isEmpty {
+      if invocation[Scope.prefix] {
+        let intended = try await invocation.addingLeadingSlash()
+        if intended.words != invocation.words { return try await readKeys(intended) }
+      }
       reader.noteEmptyRange()
       await invocation.warnOfWildcard(in: request.key)
     }

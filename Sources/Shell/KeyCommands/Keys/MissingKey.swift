@@ -38,6 +38,8 @@ extension Invocation {
       error.message += "; \(hint.matchableText)"
       error.plainMessage? += "; \(hint.text)"
       error.commands = hint.commands
+    } else if !isDirectory, let other = await misspelledKey(for: key) {
+      error.plainMessage? += "; did you mean \(Quoting.quoted(other))?"
     }
     return error
   }
