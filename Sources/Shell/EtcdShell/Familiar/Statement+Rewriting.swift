@@ -27,6 +27,8 @@ extension Statement {
     if last.isKeyword(";") { return statement }
     var shortened = last.part(last.bytes.indices.dropLast())
     shortened.verbatim?.removeLast()
+    // In `'a;';`, the remaining semicolon is quoted.
+    shortened.endsBare = last.origin == .bare
     statement.words.append(shortened)
     return statement
   }

@@ -81,7 +81,7 @@ extension Etcd {
 
 extension Plan {
   fileprivate func carryOut(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
-    guard isPreviewed else { return try await invocation.etcd.deleteRange(request) }
+    guard isPreviewed || isWide else { return try await invocation.etcd.deleteRange(request) }
     let response = try await carryOut(.with { $0.success = [.with { $0.requestDeleteRange = request }] }) {
       let deleted = try await invocation.etcd.deleteRange(request)
       return .with {
