@@ -31,13 +31,20 @@ enum ExtraArguments {
     }
   }
 
-  /// One command for each directory of `du -sh /a /b` or `grep TEXT /a /b`. Any other statement is returned alone.
-  static func commandPerDirectory(_ statement: Statement) -> [Statement] {
+  /// One command for each name in `cat a b`, `du -sh /a /b` or `grep TEXT /a /b`. Other statements are returned alone.
+  static func commandPerName(_ statement: Statement, _ settings: Settings) -> [Statement] {
     let words = statement.words
-    guard statement.tail == nil, !statement.isBackground, ["tree", "du", "grep"].contains(where: words[0].isKeyword)
+    let name = words[0].text
+    guard statement.tail == nil, !statement.isBackground, statement.separatingOperators == nil,
+      settings.aliases[name] == nil
     else { return [statement] }
+    // A transaction, which a pipe needs, would not report a missing key.
+    if ["get", "cat"].contains(name), translate(words) != nil {
+      return words.dropFirst().map { Statement(words: [Word("get"), $0]) }
+    }
+    guard ["tree", "du", "grep"].contains(name) else { return [statement] }
     var arguments = words.dropFirst().drop(while: \.looksLikeFlag)
-    if words[0].text == "grep" { arguments = arguments.dropFirst() }
+    if name == "grep" { arguments = arguments.dropFirst() }
     guard arguments.count > 1, arguments.allSatisfy({ $0.text.hasPrefix("/") }) else { return [statement] }
     return arguments.map { Statement(words: words[..<arguments.startIndex] + [$0]) }
   }

@@ -30,7 +30,7 @@ struct PromptInterpreter: Sendable {
 
   func run(_ typed: Statement) async throws {
     let commands = CommandList(typed, session.table, session.settings).commands
-      .flatMap(ExtraArguments.commandPerDirectory)
+      .flatMap { ExtraArguments.commandPerName($0, session.settings) }
     guard commands.count > 1 else { return try await run(command: typed) }
     guard let mistake = commands.first(where: { !spellings.understands($0) }) else {
       return try await run(list: commands)
