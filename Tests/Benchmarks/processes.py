@@ -62,7 +62,7 @@ def run(command: Command, stdin: pathlib.Path | None = None, timeout: float = 18
                 peak = 0.0
                 # A program that has just exited has no memory figures.
                 with contextlib.suppress(IndexError):
-                    peak = 0 if is_ended else resident_megabytes(process.pid, "VmHWM")
+                    peak = 0 if is_ended else peak_megabytes(process.pid)
             finally:
                 if not is_ended:
                     os.killpg(process.pid, signal.SIGKILL)
@@ -90,7 +90,7 @@ def cpu_seconds(pid: int) -> float:
     return time.clock_gettime(clock.value)
 
 
-def resident_megabytes(pid: int, field: str = "VmRSS") -> float:
+def resident_megabytes(pid: int) -> float:
     return status_megabytes(pid, "VmRSS")
 
 
