@@ -86,7 +86,7 @@ extension Command {
   }
 
   package static let memberUpdate = Command(
-    "member update", group: .members, summary: "Changes the peer URLs of a member",
+    "member update", group: .members, summary: "Changes the peer URLs that a member advertises",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url, optional: true)],
     flags: [peerURLs],
     details: """

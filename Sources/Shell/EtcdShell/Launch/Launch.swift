@@ -187,7 +187,7 @@ struct Launch: Sendable {
     if rest.first?.text == "serve" {
       throw .badArguments(
         "`serve` must come first, followed by its flags",
-        remedy: "move the flags after it, as in `etch serve --data-dir DIR`")
+        remedy: "move the flags after `serve`, as in `etch serve --data-dir DIR`")
     }
     if rest.map(\.text) == ["manual"] {
       mode = .manual

@@ -52,7 +52,7 @@ extension Launch {
     let message = "there is no data directory at \(folder)"
     if opensPrompt || command?.allEffects.contains(.judgesHealth) == true {
       throw ShellError(
-        message, remedy: "check the path; etch creates a data directory only for a session that can write")
+        message, remedy: "check the path; read-only commands and dry runs never create a data directory")
     }
     // A script may read before its first write, or be tried with --dry-run before its first run.
     console.writeErrorLine("warning: \(message), so etch is using an empty in-memory node")

@@ -151,7 +151,7 @@ struct PromptInterpreter: Sendable {
   private func correction(of original: Statement, to statement: Statement) -> Correction {
     var reason = Self.differentForm
     if statement == original.withoutTrailingSemicolon {
-      reason = "the trailing semicolon was removed; quote it if it is part of the argument"
+      reason = "the trailing semicolon was removed; to keep it, put the argument in quotes"
     } else if original.words.first?.text == "echo" {
       reason = "`put` writes a key; to write a file instead, use `!echo …`"
     } else if original.words.first?.text.lowercased() == "del", statement.words.first?.text == "rm" {
@@ -168,15 +168,15 @@ struct PromptInterpreter: Sendable {
   }
 
   private var identity: String {
-    if session.node.isEmbedded { return "no user; the embedded node (\(session.node.name)) needs no login" }
+    if session.node.isEmbedded { return "not logged in; the embedded node (\(session.node.name)) needs no login" }
     let connection = session.connection
     var user = connection.user ?? "no user"
     if connection.token != nil {
-      user = "the user of the JWT"
+      user = "the user named in the JWT"
     } else if connection.user == nil,
       let file = connection.certificateFile ?? connection.localConfiguration?.certificate?.name
     {
-      user = "the user of the certificate \(file)"
+      user = "the user named in the certificate \(file)"
     }
     let context = connection.context.map { " (context \($0))" } ?? ""
     return "\(user), connected to \(session.etcd.endpoints.joined(separator: ","))\(connection.routeText)\(context)"

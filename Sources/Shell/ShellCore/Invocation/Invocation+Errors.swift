@@ -43,7 +43,7 @@ extension Invocation {
         cause: "the history was compacted while \(command.name) was reading it",
         remedy: command.effects.writes
           ? "run the command again"
-          : "run the command again; if it was paused in a pager, redirect its output to a file")
+          : "run the command again; redirect long output to a file instead of reading it in a pager")
     }
     // etcd's error doesn't name the oldest revision, so ask for it.
     let key = firstKey.flatMap { $0.isEmpty ? nil : $0 } ?? KeyRange.all.key

@@ -57,7 +57,7 @@ extension Session {
     script[\.nodeWithEnvironmentWarning] = node.name
     let remedy =
       node.isEmbedded
-      ? "to give programs the embedded node, start them with `etch -- PROGRAM`"
+      ? "to connect a program to the embedded node, start it with `etch -- PROGRAM`"
       : "pass this session's connection flags to the program"
     let warning = ShellError(
       "external programs may connect to a different cluster", cause: other, remedy: remedy)

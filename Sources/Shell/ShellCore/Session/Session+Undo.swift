@@ -52,7 +52,7 @@ extension Session {
       case .tooLarge: return withWriteLog { $0.isLimitAnnounced } ? nil : journal.limitWarning
       case .discardedOlderValues:
         return
-          "the memory for `undo` is full, so this session's oldest writes can be undone only until the next compaction"
+          "`undo` has reached its memory limit: after the next compaction, you can no longer undo your oldest writes"
       }
     } catch let error as EtcdError where error.code == .permissionDenied {
       // A user who can write these keys but not read them can never undo, and need not be told after every write.

@@ -133,7 +133,7 @@ package enum GlobalFlags {
   package static let batch = Flag.bool(
     "batch", "speed up a script by sending consecutive `put` and `del` commands in batches")
   package static let stay = Flag.bool(
-    "stay", "after the script, open a prompt; without a terminal, serve --listen until a signal arrives")
+    "stay", "open a prompt after the script; without a terminal, keep serving clients at the --listen address")
 
   package static let alsoForSingleCommands = Flag.list(strict, atomic)
   package static let onlyForScripts = Flag.list(echo, check, dryRun, runsKeptPrograms, atomic, batch)

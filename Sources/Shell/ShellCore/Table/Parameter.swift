@@ -129,7 +129,7 @@ extension Parameter {
       _ = try Numbers.integer(word.text) { refuse($0.rawValue) }
     case .watch:
       guard let number = Int64(word.text), number > 0 else {
-        throw refuse("expected a job number, as listed by `watches`")
+        throw refuse("expected the number of a watch")
       }
     case .lease:
       guard Numbers.lease(word.text) != nil else {
