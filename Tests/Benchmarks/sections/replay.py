@@ -29,7 +29,7 @@ def row(section: Section, megabytes: int) -> Row:
         return member
 
     def etch() -> Figures:
-        done, peak = run_with_peak([programs.etch, "--replay", stopped_member().folder, "get", "-", "--rev", 2])
+        done, peak = run_with_peak([programs.etch, "--replay", stopped_member().folder, "get", "--prefix", "none", "--rev", 2])
         require(f"revisions 1 to {puts + 1}\n".encode() in done.errors, f"the replay is incomplete: {done.errors!r}")
         return {SECONDS: done.seconds, PEAK: peak}
 

@@ -91,7 +91,7 @@ import WAL
     #expect(try keys(replay()) == "abc")
     #expect(try keys(replay(), at: 2) == "a")
     #expect(try keys(replay(until: 5), at: 2) == "a")
-    #expect(try replay(until: 5).notes == ["replayed 4 revisions; the history covers revisions 1 to 5"])
+    #expect(try replay(until: 5).notes == ["replayed 4 revisions into a copy, which covers revisions 1 to 5"])
   }
 
   @Test("The last revision must lie between the backup and the end of the WAL")

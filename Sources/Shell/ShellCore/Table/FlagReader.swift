@@ -105,6 +105,13 @@ package struct FlagReader {
     if startsEtch, let remedy = LaunchAdvice.remedy(forFlag: name) {
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
+    let selectsCopy = Flag.list(GlobalFlags.snapshot, GlobalFlags.replay, GlobalFlags.until).contains {
+      $0.name == name
+    }
+    if commandName != nil, selectsCopy {
+      let remedy = "--\(name) is a flag for starting etch, so put it before the command; see `etch --help`"
+      return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
+    }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name
     return ShellError("unknown flag: \(shown)", remedy: remedy(meant: synonym(of: name) ?? near), at: word)
   }

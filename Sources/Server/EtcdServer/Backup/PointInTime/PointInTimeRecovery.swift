@@ -142,7 +142,7 @@ public struct PointInTimeRecovery {
   private func spanNote(of state: ClusterState) -> String {
     let count = counted(Int(state.store.revision - start.state.store.revision), "revision")
     let oldest = max(1, state.store.compactedRevision)
-    return "replayed \(count); the history covers revisions \(oldest) to \(state.store.revision)"
+    return "replayed \(count) into a copy, which covers revisions \(oldest) to \(state.store.revision)"
   }
 
   private static func unverifiedWarning(_ fingerprint: Result<DatabaseFingerprint?, EtcdError>) -> String {
