@@ -15,7 +15,7 @@ struct EmbeddedBoot {
   func start(_ start: LocalNodes.Start) async throws -> LocalNodes.Node {
     do {
       var node = try await boot(start)
-      node.monitor = node.urls.isEmpty ? nil : ports.monitor
+      node.monitor = ports.monitor
       return node
     } catch let error as EtcdError where error.code == .failedPrecondition {
       if case .copy = start { throw error }

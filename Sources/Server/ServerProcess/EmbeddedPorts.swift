@@ -15,13 +15,16 @@ public final class EmbeddedPorts: Sendable {
     var reservations: [String: PortReservation] = [:]
   }
 
-  /// Receives the calls at all of these ports.
-  public let monitor = CallMonitor()
+  /// Receives the calls at all of these ports; nil if there are none.
+  public let monitor: CallMonitor?
   private let requestedURLs: [String]
   private let state = Mutex(State())
 
   /// - Parameter addresses: URLs without TLS, `HOST:PORT`, `:PORT` or `PORT`. The default host is 127.0.0.1.
-  public init(_ addresses: [String]) { requestedURLs = addresses.map(Self.url(from:)) }
+  public init(_ addresses: [String]) {
+    requestedURLs = addresses.map(Self.url(from:))
+    monitor = addresses.isEmpty ? nil : CallMonitor()
+  }
 
   /// A single node listens on all addresses.
   public func urlsOfSingleNode() throws(EtcdError) -> [String] { try reserve(requestedURLs, forNode: 0) }

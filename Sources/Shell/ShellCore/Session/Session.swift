@@ -250,7 +250,10 @@ package final class Session: Sendable {
   /// Keeps a client other than the session's own from writing while writes are held back.
   package func guarded(_ other: any Etcd) -> any Etcd { settings.writes.isHeldBack ? ReadOnlyEtcd(other) : other }
 
-  var overlay: OverlayEtcd? { etcd as? OverlayEtcd }
+  var overlay: OverlayEtcd? {
+    // The first cast that fails searches all protocol conformances, which is a large part of a short script's time.
+    type(of: etcd) == OverlayEtcd.self ? etcd as? OverlayEtcd : nil
+  }
 
   /// Lays an overlay on the node in use, if writes are to be held back.
   func holdWritesBack() {

@@ -48,7 +48,8 @@ package final class Console: Sendable {
     self.isRedirected = isRedirected
     self.replacedFile = replacedFile
     self.passesControls = passesControls
-    result = sink as? KeptResult
+    // A cast that fails would slow down every start.
+    result = type(of: sink) == KeptResult.self ? sink as? KeptResult : nil
     self.isPlain = isPlain || result != nil
   }
 
