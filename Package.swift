@@ -306,7 +306,8 @@ let package = Package(
           "LineEditing", "GoText", "Documents", "TestSupport", protobuf,
         ],
         exclude: [
-          "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Launch/LaunchStories.txt",
+          "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Launch/IsolationStories.txt",
+          "Launch/LaunchStories.txt", "Scripts/ChildProgramStories.txt",
           "Released.txt",
           "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt",
         ])
