@@ -689,7 +689,8 @@ def defragment_during_a_backup() -> None:
     if member.metric("go_goroutines") == 0:
         print("skipped, because a backup doesn't block etch's server")
         return
-    add_history()
+    for _ in range(30):
+        until(lambda: member.put("/history", "x" * 1_000_000))
     # The response is too large for the buffers on its way, so the backup stalls.
     with contextlib.closing(member.connect(60)) as backup:
         backup.request("POST", "/v3/maintenance/snapshot", "{}")

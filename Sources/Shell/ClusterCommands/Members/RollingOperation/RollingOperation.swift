@@ -155,7 +155,7 @@ final class RollingOperation: Sendable {
     guard let resumePoint else { return error }
     let session = invocation.session
     var failure = ShellError(any: Task.isCancelled ? CancellationError() : error)
-    let firstStep = failure.remedy ?? "check the cluster with `status`"
+    let firstStep = failure.remedy ?? "check the cluster with `health`"
     failure.remedy = "\(firstStep); then resume the operation"
     failure.commands.append(resumePoint.command.suggestion(after: invocation))
     for index in failure.commands.indices { failure.commands[index].endpoints = endpointsForResuming }
