@@ -181,7 +181,7 @@ def errors() -> None:
         return etch(host, *flags, "get", "a", fails=True)
     expect(error("ssh://cp1:23", "--local"), "ssh: connect to host 192.0.2.2 port 23: Connection refused")
     expect(error("restricted", "--local"), "does not allow forwarding", "AllowTcpForwarding")
-    expect(error("guest@cp1", "--local"), "ssh -t guest@cp1 sudo etch --local")
+    expect(error("guest@cp1", "--local"), "ssh -t 'guest@cp1' sudo etch --local")
     expect(error("cp1", "--cacert=/etc/kubernetes/pki/etcd/ca.crt"), "does not exist on this machine", "with --local")
     with Terminal("--ssh", "cp1") as terminal:
         terminal.after("connect --local")
@@ -211,7 +211,7 @@ def stopped_member() -> None:
         terminal.after("", f"status -w json > {STAGE}/status\r")
         wait_until(lambda: (STAGE / "status").exists() and (STAGE / "status").read_text(), terminal.read)
     report = json.loads((STAGE / "status").read_text())
-    assert [member.get("name") for member in report["members"] if member["state"] == "down"] == ["cp1"], report
+    assert [member.get("name") for member in report if member["state"] == "down"] == ["cp1"], report
     expect(etch("cp1", "--local", "get", "a", fails=True), "start etcd on cp1", "another node")
     expect(etch("cp1", f"--local={moved}", "get", "a", fails=True), "--endpoints https://10.0.0.2:2379")
     etch("cp1", "--local", "--endpoints=https://10.0.0.2:2379", "get", "a")
