@@ -22,10 +22,7 @@ extension Command {
       `--bump-revision 1000000000 --mark-compacted`. These flags keep the revision from going backwards and force the
       clients to restart their watches. For Kubernetes data, --member implies them unless you pass `--bump-revision 0`.
       """,
-    examples: [
-      "snapshot save backup.db", "snapshot restore backup.db --member default",
-      "snapshot restore backup.db --data-dir restored.etcd",
-    ],
+    examples: ["snapshot save backup.db", "snapshot restore backup.db --member default --data-dir restored.etcd"],
     effects: .writesFiles, place: .offline, wordsMessage: "snapshot restore requires exactly one argument",
     checkForm: { _ = try restoration(from: $0) }
   ) { invocation in
