@@ -43,7 +43,7 @@ TABLES = {
     RECOVERY: "In the failover test, 8 clients write to the followers. Each retries after an error or a timeout of 200 ms.",
     REPLAY: "`etch --replay` reads the WAL of an etcd member, checks the result against that member's database, and exits. etcd "
             "starts with the same WAL and no database, and is timed until it serves the last revision. Unlike etch, etcd writes "
-            "the result to disk.",
+            "the result to disk. These tests run at most three rounds.",
     MEMORY: "",
     LARGE_JOBS: "",
     SHELL: "",

@@ -52,7 +52,8 @@ def row(section: Section, megabytes: int) -> Row:
             member.kill()
             shutil.rmtree(member.folder)
 
-    return Row(REPLAY, f"{puts * ENTRY_SIZE / 1e6:.3g} MB of WAL, with {puts:,} puts of 1 kB", [SECONDS, PEAK], etch, etcd)
+    return Row(REPLAY, f"{puts * ENTRY_SIZE / 1e6:.3g} MB of WAL, with {puts:,} puts of 1 kB", [SECONDS, PEAK], etch, etcd,
+               rounds=min(3, section.rounds))
 
 
 def rows(section: Section) -> Iterator[list[Row]]:
