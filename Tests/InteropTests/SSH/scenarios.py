@@ -214,7 +214,7 @@ def stopped_member() -> None:
     assert [member.get("name") for member in report if member["state"] == "down"] == ["cp1"], report
     expect(etch("cp1", "--local", "get", "a", fails=True), "start etcd on cp1", "another node")
     expect(etch("cp1", f"--local={moved}", "get", "a", fails=True), "--endpoints https://10.0.0.2:2379")
-    etch("cp1", "--local", "--endpoints=https://10.0.0.2:2379", "get", "a")
+    etch("cp1", "--local", "--endpoints=https://10.0.0.2:2379", "member", "list")
 
 
 SCENARIOS = [health, large_transfers, killed_tunnel, rolling_defragmentation, refused_connection, questions, errors, unusual_path,
