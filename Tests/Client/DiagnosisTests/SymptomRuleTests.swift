@@ -148,6 +148,8 @@ struct SymptomRuleTests {
     #expect(scene.ratings == [])
     scene.ports[0].state = .open(nil)
     #expect(scene.ratings == ["warning: advertised-url b"])
+    scene.window?.schedulingDelay.add([.milliseconds(100)])
+    #expect(scene.ratings == [])
   }
 
   @Test("A peer URL with the wrong scheme is corrected, but never to plain text in a TLS cluster")

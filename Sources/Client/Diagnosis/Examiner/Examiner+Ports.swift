@@ -55,6 +55,14 @@ extension Examiner {
     }
   }
 
+  /// Retries the ports that didn't respond, because a single timeout may be just a stall of either machine.
+  func retryingSilent(_ ports: [MemberPort], until deadline: ContinuousClock.Instant) async -> [MemberPort] {
+    await askAll(ports) { port in
+      guard case .silent = port.state, .now < deadline else { return port }
+      return await check([port], within: deadline - .now).first ?? port
+    }
+  }
+
   /// Retries the ports that refused a connection, because their members may have started since.
   func retryingRefused(_ ports: [MemberPort], within timeout: Duration) async -> [MemberPort] {
     guard let remote else { return ports }

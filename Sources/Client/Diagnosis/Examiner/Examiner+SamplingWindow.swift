@@ -47,8 +47,9 @@ extension Examiner {
       return observation
     }
     var window = SamplingWindow(startingWith: first, duration: duration)
-    async let ports = checkPorts(of: first, within: timeout)
-    async let otherPorts = checkOtherPorts(of: first, within: min(timeout, duration))
+    async let ports = retryingSilent(checkPorts(of: first, within: timeout), until: start + duration)
+    async let otherPorts = retryingSilent(
+      checkOtherPorts(of: first, within: min(timeout, duration)), until: start + duration)
     // Leave time for sampling even if the first observation was slow.
     let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
     // Heartbeats are counted from the first metrics, so the time for fetching those must not shorten the window.

@@ -58,7 +58,7 @@ extension Rules {
       if !isLoadBalancer { return (probe.endpoint, failureReason(probe, observation)) }
     }
     for port in window.otherPorts where port.use == .server && port.member == member.title {
-      if let problem = port.problem { return (port.url, problem) }
+      if let problem = port.problem(during: window) { return (port.url, problem) }
     }
     return nil
   }
@@ -82,7 +82,7 @@ extension Rules {
       }
       let shouldWork = isSingle ? observation.canReachAdvertisedURLs : ports.contains(where: \.isOpen)
       guard shouldWork, let port = ports.first(where: { $0.member == member.title && !$0.isOpen }),
-        let problem = port.problem
+        let problem = port.problem(during: window)
       else { return nil }
       return finding("\(member.title) is running, but its peer URL \(port.url) does not work from here: \(problem)")
     }
@@ -126,13 +126,14 @@ extension Observation {
 }
 
 extension MemberPort {
-  /// Nil if the port is open.
-  fileprivate var problem: String? {
+  /// Nil if the port is open, or if this machine is too busy for a timeout to mean anything.
+  fileprivate func problem(during window: SamplingWindow) -> String? {
     switch state {
     case .open: nil
     case .refused: "connection refused"
     case .failsHandshake: "the TLS handshake fails"
     case .wrongScheme(let serverUsesTLS): "the member listens with \(serverUsesTLS ? "https" : "http")"
+    case .silent where window.isClientBusy: nil
     case .silent: "the host is unknown or does not respond"
     }
   }
