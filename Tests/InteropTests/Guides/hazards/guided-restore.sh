@@ -6,6 +6,7 @@ all=$(client n1),$(client n2),$(client n3)
 everywhere() { ETCDCTL_ENDPOINTS=$all "$@"; }
 restore() {
   refuse 'never overwrites' etch snapshot restore survivor.db --member "$1" --data-dir "$1"
+  # shellcheck disable=SC2154 # `refuse` sets output.
   eval "$(sed -n 's/^ *run: *//p' <<<"$output")"
   expect 'Remaining steps' etch snapshot restore survivor.db --member "$1" --data-dir "$1"
 }
