@@ -2,6 +2,7 @@
 
 import os
 import pty
+import re
 import select
 import subprocess
 import termios
@@ -35,7 +36,8 @@ class Prompt:
         begun, shown, times = time.perf_counter(), b"", []
         os.write(self.terminal, keys.encode())
         for text in texts:
-            while text.encode() not in shown:
+            # The menu changes the style in the middle of a label.
+            while text.encode() not in shown and text.encode() not in re.sub(rb"\x1b\[[0-9;]*m", b"", shown):
                 require(select.select([self.terminal], [], [], 30)[0], f"the prompt shows {shown[-300:]!r} instead of {text!r}")
                 shown += os.read(self.terminal, 1 << 16)
             times.append(time.perf_counter() - begun)

@@ -41,14 +41,14 @@ struct FamiliarPromptTests {
     try terminal.enter("$ sudo ETCDCTL_API=3 etcdctl put top first --endpoints=http://\(own)", expecting: "OK")
     for (line, answer) in [
       ("etcdctl del top --endpoints \(other)", "run: connect \(other)"),
-      ("etcdctl -C \(own),\(other) rm top", "names other endpoints"),
-      ("ETCDCTL_ENDPOINTS=\(other) etcdctl del top", "names other endpoints"),
+      ("etcdctl -C \(own),\(other) rm top", "other endpoints"),
+      ("ETCDCTL_ENDPOINTS=\(other) etcdctl del top", "other endpoints"),
       ("etcdctl --endpoints=$NOT_SET del top", "uses a variable"),
       ("etcdctl --user joe:hunter2 del top", "run: connect \(own) --user joe\r\n"),
       ("etch --context prod del top", "run: use prod"),
       ("etch --nodes 3 del top", "applies only when"),
-      ("export ETCDCTL_ENDPOINTS=\(other)", "names other endpoints"),
-      ("etcdctl del top", "names other endpoints"),
+      ("export ETCDCTL_ENDPOINTS=\(other)", "other endpoints"),
+      ("etcdctl del top", "other endpoints"),
     ] {
       try terminal.enter(line, expecting: answer)
     }

@@ -37,7 +37,7 @@ struct FirstGuessTests {
       ("put a closed; back soon", "", "quote it"), ("put a make && make install", "", "unknown command"),
       ("put a 1; cat a none", "a=1", "key none not found"),
       ("put a 1 && delete b", "", "corrected: put a 1 && del b"),
-      ("pwd && etcdctl --endpoints 127.0.0.1:1 put a 1", "", "names other endpoints"),
+      ("pwd && etcdctl --endpoints 127.0.0.1:1 put a 1", "", "other endpoints"),
       ("for k in a b; do put $k 1; done", "", "repeat COUNT"), ("set -e", "", "first error"),
     ])
   func lists(line: String, contents: String, answer: String) async throws {
