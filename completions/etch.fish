@@ -6,7 +6,7 @@ function __etch_words
     for word in (commandline -opc)[2..]
         if test $skip = 1
             set skip 0
-        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --max-delete --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --new-user-password --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
+        else if contains -- $word --file -f --command -c --data-dir --from-snapshot --replay --until --nodes --listen --variable -v --write-out -w --command-timeout --endpoints --context --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --max-request-bytes --max-recv-bytes --discovery-srv -d --discovery-srv-name --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --max-delete --into --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --watch-time --new-user-password --member --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --config-file --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output
             set skip 1
         else if not string match -q -- '-*' $word
             echo $word
@@ -37,12 +37,14 @@ complete -c etch -l readonly -d 'reject all commands that could modify the clust
 complete -c etch -l data-dir -r -F -d 'start an embedded node that stores its data in this directory'
 complete -c etch -l from-snapshot -r -F -d 'start an embedded node from a copy of a snapshot or data directory'
 complete -c etch -l salvage -d 'read the intact parts of a damaged snapshot or data directory'
+complete -c etch -l replay -r -F -d 'recover compacted history by replaying a member\'s WAL onto the copy from --from-snapshot, if any'
+complete -c etch -l until -x -d 'stop --replay at this revision'
 complete -c etch -l version -d 'print the version'
 complete -c etch -l nodes -x -d 'start an embedded cluster of 1, 3, 5 or 7 nodes'
 complete -c etch -l listen -x -d 'let other clients connect to the embedded node at this URL, HOST:PORT or port'
 complete -c etch -s v -l variable -x -d 'set a script variable; without =VALUE, copy the environment variable NAME; may be repeated'
 complete -c etch -l strict -d 'treat warnings as errors; in a script, also expand variables in JSON strings and here-documents'
-complete -c etch -l stay -d 'after the script, open a prompt; without a terminal, serve --listen until a signal arrives'
+complete -c etch -l stay -d 'open a prompt after the script; without a terminal, keep serving clients at the --listen address'
 complete -c etch -l echo -d 'print each line of a script on standard error before it runs'
 complete -c etch -l check -d 'check a script for errors without running it or connecting to a cluster'
 complete -c etch -l dry-run -d 'show the changes that a script would make, without making them'
@@ -112,7 +114,7 @@ complete -c etch -n '__etch_after' -a 'member' -d 'list, add, remove, update, pr
 complete -c etch -n '__etch_after member' -a 'list' -d 'Lists the members with their addresses'
 complete -c etch -n '__etch_after member' -a 'add' -d 'Adds a member and prints its startup settings'
 complete -c etch -n '__etch_after member' -a 'remove' -d 'Permanently removes a member from the cluster'
-complete -c etch -n '__etch_after member' -a 'update' -d 'Changes the peer URLs of a member'
+complete -c etch -n '__etch_after member' -a 'update' -d 'Changes the peer URLs that a member advertises'
 complete -c etch -n '__etch_after member' -a 'promote' -d 'Promotes a learner to a voting member'
 complete -c etch -n '__etch_after member' -a 'replace' -d 'Replaces a member with a new one that starts empty'
 complete -c etch -n '__etch_after member' -a 'restart' -d 'Performs a rolling restart or upgrade of the members'
@@ -289,7 +291,7 @@ complete -c etch -n '__etch_at get' -l min-create-rev -x -d 'omit keys created b
 complete -c etch -n '__etch_at get' -l max-create-rev -x -d 'omit keys created after this revision'
 complete -c etch -n '__etch_at get' -l print-value-only -d 'print only the values, without their keys (requires -w simple)'
 complete -c etch -n '__etch_at get' -l missing-ok -d 'do not treat a missing key as an error'
-complete -c etch -n '__etch_at get' -l stream -d 'ask the server to stream the result (etcd 3.7); a range without sorting, limits or filters is always read in parts, on any release'
+complete -c etch -n '__etch_at get' -l stream -d 'ask the server to stream the result (etcd 3.7); not needed for a plain range, which etch already reads in pages'
 complete -c etch -n '__etch_at get' -s r -l recursive -d 'apply to all keys under the specified directory'
 complete -c etch -n '__etch_at get' -l rev -x -d 'read the keys as they were at this revision (-3 means three revisions ago)'
 complete -c etch -n '__etch_at put' -l lease -x -d 'attach the key to the lease with this hexadecimal ID, so that it is deleted when the lease expires'
@@ -452,6 +454,7 @@ complete -c etch -n '__etch_at member replace' -l metrics-urls -x -d 'comma-sepa
 complete -c etch -n '__etch_at member restart' -l dry-run -d 'print the planned steps without running them'
 complete -c etch -n '__etch_at member restart' -s y -l yes -d 'do not ask for confirmation'
 complete -c etch -n '__etch_at member restart' -l wait-timeout -x -d 'maximum time to wait for each member to become ready'
+complete -c etch -n '__etch_at member restart' -l watch-time -x -d 'how long the first member must stay up; later members need a third of this'
 complete -c etch -n '__etch_at member restart' -l metrics-urls -x -d 'comma-separated metrics URLs of the members, if different from their client URLs'
 complete -c etch -n '__etch_at status' -l metrics-urls -x -d 'comma-separated metrics URLs of the members, if different from their client URLs'
 complete -c etch -n '__etch_at health' -l metrics-urls -x -d 'comma-separated metrics URLs of the members, if different from their client URLs'
@@ -496,6 +499,7 @@ complete -c etch -n '__etch_at defrag' -l timeout -x -d 'how long to wait for an
 complete -c etch -n '__etch_at defrag' -l metrics-urls -x -d 'comma-separated metrics URLs of the members, if different from their client URLs'
 complete -c etch -n '__etch_at snapshot save' -F
 complete -c etch -n '__etch_at snapshot status' -F
+complete -c etch -n '__etch_at snapshot restore' -l member -x -d 'the member to restore, using the names and peer URLs in the snapshot'
 complete -c etch -n '__etch_at snapshot restore' -l data-dir -r -F -d 'the data directory to create; defaults to the member\'s name followed by .etcd'
 complete -c etch -n '__etch_at snapshot restore' -l wal-dir -r -F -d 'write the WAL to this directory instead of the data directory'
 complete -c etch -n '__etch_at snapshot restore' -l name -x -d 'the name of the restored member'
@@ -576,7 +580,7 @@ complete -c etch -n '__etch_at bench txn' -l val-size -x -d 'size of each value 
 complete -c etch -n '__etch_at bench txn' -l prefix -x -d 'prefix for the test keys; no existing key may have this prefix'
 complete -c etch -n '__etch_at bench txn' -s y -l yes -d 'do not ask for confirmation'
 complete -c etch -n '__etch_after completion' -a 'bash zsh fish powershell'
-complete -c etch -n '__etch_after help' -a 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes connecting developing contexts time-travel files kubernetes access fault-lab serving clusters incidents recovery etcd-tools compatibility glossary metrics promises changes benchmarks'
+complete -c etch -n '__etch_after help' -a 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell scripts unattended results recipes connecting developing contexts time-travel files kubernetes access fault-lab serving clusters incidents error-messages recovery replay etcd-tools compatibility glossary metrics promises changes benchmarks'
 complete -c etch -n '__etch_at set' -l ttl -x -d 'make the key expire after this time, by attaching it to a new lease'
 complete -c etch -n '__etch_at set' -l swap-with-value -x -d 'write only if the key has this value'
 complete -c etch -n '__etch_at set' -l swap-with-index -x -d 'write only if the key was last modified at this revision'
