@@ -76,6 +76,8 @@ struct EveryFormatTests {
     // Help and scripts for completion have tests of their own.
     if output.utf8.count > 1500, !command.measures { output = output.prefix(20) + "…" }
     var errors = outcome.errors.replacing(#/script:\d+:\d+: /#, with: "").replacing(format.rawValue, with: "FORMAT")
+    // This step of a restore depends on who runs the tests.
+    errors.replace(#/.*The restored files belong to root.*\n/#, with: "")
     if outcome.status != 0 { errors = errors.lines().filter { !$0.hasPrefix("  ") }.joined(separator: "\n") }
     return (outcome.status == 0 ? "" : "[\(outcome.status)] ")
       + command.steady(output + (errors.isEmpty ? "" : "⚠ " + errors))
