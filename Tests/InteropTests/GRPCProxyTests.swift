@@ -39,7 +39,8 @@ import Testing
     for (command, status) in [(["status"], 5), (["health", "0.1s"], 3), (["cluster-health"], 5)] {
       let report = try await etch(["--endpoints", address] + command)
       #expect(report.status == status && report.text.contains("the cluster's health is unknown"), "\(report)")
-      #expect((report.text + report.errorText).contains("a proxy hides the members"), "\(report)")
+      let reason = command == ["cluster-health"] ? "a proxy hides the members" : "the endpoint is a proxy"
+      #expect((report.text + report.errorText).contains(reason), "\(report)")
     }
     // The proxy's advertised address is verified like a member's.
     let alias = address.replacing("127.0.0.1", with: "localhost")

@@ -6,8 +6,10 @@ extension Diagnosis {
     guard verdict != .unhealthy, let bestCase = observation.faultTolerance(assumingUncheckedLinksWork: true) else {
       return nil
     }
+    let areAllVotersWorking = observation.voters?.working == observation.voterCount
     let tolerance =
       switch bestCase {
+      case 0 where areAllVotersWorking: "the cluster cannot tolerate any member failure"
       case 0: "the cluster cannot tolerate another member failure"
       case 1: "the cluster can tolerate 1 more failure"
       default: "the cluster can tolerate \(bestCase) more failures"

@@ -21,7 +21,7 @@ struct FaultToleranceTests {
     let scene = scene(of: 3, cut: [["b", "c"]])
     #expect(
       scene.findings == ["link-down b"]
-        && scene.diagnosis.faultToleranceText == "the cluster cannot tolerate another member failure")
+        && scene.diagnosis.faultToleranceText == "the cluster cannot tolerate any member failure")
     #expect(scene.members.map { scene.observation.objection(toStopping: $0) != nil } == [true, false, false])
   }
 

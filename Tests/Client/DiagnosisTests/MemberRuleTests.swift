@@ -116,7 +116,7 @@ struct MemberRuleTests {
     }
     #expect(
       cutOff.observation.removalImpact(ofMember: 0xc)
-        == "c is up, but knows no leader; after the removal, quorum will require 2 of 2 members")
+        == "c is up, but has no leader; after the removal, quorum will require 2 of 2 members")
     #expect(cutOff.observation.removalImpact(ofMember: 1) == nil)
   }
 

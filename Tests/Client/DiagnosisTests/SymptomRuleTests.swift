@@ -37,7 +37,7 @@ struct SymptomRuleTests {
   func rejectedWrites() {
     let scene = growing(requests(61, "Put", "Unauthenticated"), requests(4000, "Range", "OK"))
     #expect(scene.ratings == ["warning: failing-requests b"] && scene.diagnosis.verdict == .healthy)
-    #expect(scene.diagnosis.text.contains("61 of 61 Put requests with the gRPC code Unauthenticated"))
+    #expect(scene.diagnosis.text.contains("61 of 61 Put requests returned the gRPC code Unauthenticated"))
     #expect(scene.advice.contains("log in again"))
   }
 

@@ -46,7 +46,7 @@ struct ChainExpiryTests {
     try write(chain(intermediateExpiringIn: -60).signed().shown, to: "peer.pem")
     let status = try await cluster.etch(client + ["status"], until: "expired on")
     #expect(
-      status.status == 5 && status.text.contains("the cluster cannot tolerate another member failure"), "\(status)")
+      status.status == 5 && status.text.contains("the cluster cannot tolerate any member failure"), "\(status)")
     let restart = try await cluster.etch(client + ["member", "restart", "--dry-run"])
     #expect(restart.status == 1 && restart.errorText.contains(/'intermediate 1' .* expired on/), "\(restart)")
   }

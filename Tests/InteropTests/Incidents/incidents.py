@@ -525,7 +525,7 @@ def stale_auth_token() -> None:
     cluster.options = ["--user", "root:secret"]
     cluster.headers = {"Authorization": "forgotten.1"}
     with repeating(lambda: member.put("/key"), 0.05):
-        expect_warning("health 1s", "failing-requests", member, "Put requests with the gRPC code Unauthenticated")
+        expect_warning("health 1s", "failing-requests", member, "Put requests returned the gRPC code Unauthenticated")
     is_mended("failing-requests", "health 0.1s")
 
 

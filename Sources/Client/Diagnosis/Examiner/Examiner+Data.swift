@@ -85,8 +85,8 @@ extension Examiner {
       throw EtcdError(
         .resourceExhausted,
         """
-        each member would have to read \(sizeText(size)); to compare the members anyway, use `endpoint hashkv \
-        --cluster --rev \(revision)`
+        each member would have to read \(sizeText(size)) to hash its data; to run the check anyway, use `endpoint \
+        hashkv --cluster --rev \(revision)`
         """)
     }
     var hasSeenMismatch = false

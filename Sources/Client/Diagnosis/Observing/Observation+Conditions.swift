@@ -84,8 +84,17 @@ extension Observation {
   /// True if the member is serving, or if this client can't reach it but its peers can.
   package func works(_ member: Member) -> Bool { [.serving, .unreachable].contains(condition(of: member)) }
 
-  /// The rest of a sentence that begins with the member's name. Scripts see this text in the steps of a dry run.
+  /// The rest of a sentence that begins with the member's name.
   package func state(of member: Member) -> String {
+    switch condition(of: member) {
+    case .foreign: "cannot be reached, because a member of another cluster is using its address"
+    case .leaderless: "is up, but has no leader"
+    default: stateInPlan(of: member)
+    }
+  }
+
+  /// The wording of ``state(of:)`` for the steps of a dry run, which scripts may match.
+  package func stateInPlan(of member: Member) -> String {
     switch condition(of: member) {
     case .down, .unknown: "does not answer"
     case .unstarted: "has not been started"
@@ -94,7 +103,7 @@ extension Observation {
     case .leaderless: "is up, but knows no leader"
     case .stalled: "is up, but can't serve reads"
     case .refusing: "is up"
-    case .serving where alarms?.isEmpty == false: "is up, with an alarm"
+    case .serving where alarms?.isEmpty == false: "is up, but the cluster has an active alarm"
     case .serving where leader?.id == member.id: "is up and healthy, and is the leader"
     case .serving: "is up and healthy"
     }

@@ -36,7 +36,7 @@ extension Observation {
     guard let voters, !serving.isEmpty else {
       if condition(of: member) == .down { return nil }
       // A surviving member can still provide a snapshot, but responds to nothing if it is restarted without quorum.
-      return "the cluster has no quorum, so \(member.title) would not be able to rejoin"
+      return "the cluster has no quorum, so \(member.title) could not rejoin after a restart"
     }
     if acceptsPause { return nil }
     // A member that seems stalled or down may still be casting the deciding vote, unless the others have quorum.

@@ -50,7 +50,7 @@ package struct PeerURLWarning: Sendable {
     else { return [] }
     let text = """
       the new peer URL \(list(urls)) uses \(new.rawValue), but the other members use \(usual.rawValue). If the new \
-      member listens with \(usual.rawValue) too, specify a peer URL that starts with \(usual.rawValue)://
+      member listens with \(usual.rawValue) like the others, specify a peer URL that starts with \(usual.rawValue)://
       """
     return [PeerURLWarning(text: text)]
   }

@@ -104,8 +104,8 @@ package struct Replacement: Sendable {
     if nameOrID.count >= idLengthMin, UInt64(nameOrID, radix: 16) != nil {
       warnings.append(
         """
-        the new member will be named after the old member's ID, because the cluster no longer knows the old name; to \
-        keep the old name, specify it instead of the ID
+        the old member's name is no longer known, so its ID will be used as the new member's name; to avoid this, \
+        specify the old name instead of the ID
         """)
     }
     return warnings
@@ -130,7 +130,7 @@ package struct Replacement: Sendable {
     if isURLGiven, isIntact, condition == .serving {
       throw Self.refusal(
         "\(member.title) is at \(Self.text(urls)) already, and works",
-        plainly: "\(member.title) is already at \(Self.text(urls)) and is healthy",
+        plainly: "nothing to replace: \(member.title) is healthy and already has the peer URL \(Self.text(urls))",
         remedy: "to discard the member's data and replace it anyway, omit the URL",
         run: ["member replace \(observation.commandArgument(for: member))"])
     }
@@ -178,7 +178,7 @@ package struct Replacement: Sendable {
         """)
     }
     if removesFirst, !old.isLearner, otherVoters.count <= 2 {
-      warnings.append("the cluster cannot tolerate another failure until the new member is promoted")
+      warnings.append("the cluster will have no fault tolerance until the new member is promoted")
     }
   }
 

@@ -45,7 +45,7 @@ extension Rules {
     // The clients of a single member have no reason to discover other addresses.
     return Finding(
       .advertisedURL, observation.members.count > 1 ? .warning : .note, of: member.title,
-      "\(member.title) advertises the client URL \(url), which leads each client to its own machine",
+      "\(member.title) advertises the client URL \(url), which clients on other machines cannot use",
       remedy: "restart the member with its own host name or IP address in --advertise-client-urls")
   }
 

@@ -69,6 +69,7 @@ extension Rules {
       return [
         Finding(
           .dataDiffers, .unhealthy, "the members' data differ, and no majority agrees: \(evidence)",
+          plainly: "the members have different data, and no copy is shared by a majority: \(evidence)",
           remedy: """
             save a snapshot of each member, and restore the cluster from the snapshot that has the correct data; see \
             `help incidents`

@@ -7,7 +7,10 @@ extension Rules {
       if observation.condition(of: probe) == .stalled {
         return Finding(
           .backupRunning, .degraded, of: probe.name,
-          "\(text), and is not responding; a defragmentation blocks a member until its backups end",
+          """
+          \(text) and is not responding. It may be blocked by a defragmentation that is waiting for the backup to \
+          finish
+          """,
           remedy: "wait for the backup to finish, or stop the client that is saving it")
       }
       return Finding(

@@ -129,7 +129,7 @@ extension Certificate {
         copies too and restart them
         """
     }
-    if isIssuer { return "renew the CA certificate, and install the new chain in the \(flags) files" }
-    return "install a new certificate and key in the \(flags) files"
+    if isIssuer { return "renew the CA certificate, and install the new chain in the files named by \(flags)" }
+    return "install a new certificate and key in the files named by \(flags)"
   }
 }

@@ -71,7 +71,7 @@ extension Rules {
         \(leaf.title) is served without its intermediate CA '\(leaf.issuer)', so clients that trust only the root CA \
         can't connect
         """,
-        remedy: "append the intermediate CA's certificate to the --cert-file file; no restart is needed")
+        remedy: "append the intermediate CA's certificate to the file named by --cert-file; no restart is needed")
     }
   }
 

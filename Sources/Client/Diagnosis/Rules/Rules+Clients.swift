@@ -123,8 +123,8 @@ extension Rules {
       Finding(
         .leaseLeak, .warning,
         """
-        there are \(leases.count) leases, and \(leases.withoutKeys) of \(leases.sampled) sampled leases have no keys \
-        attached
+        there are \(leases.count) leases, and many appear to be unused: \(leases.withoutKeys) of \(leases.sampled) \
+        sampled leases have no keys attached
         """,
         .init(Double(leases.count), limit: Double(Limits.leases), "leases"),
         remedy: """

@@ -38,7 +38,7 @@ extension Rules {
   ) -> Finding? {
     guard let worst = failures.first else { return nil }
     let counts = failures.prefix(listedFailuresMax).map {
-      "\(whole($0.count)) of \(whole($0.total)) \($0.method) requests with the gRPC code \($0.code)"
+      "\(whole($0.count)) of \(whole($0.total)) \($0.method) requests returned the gRPC code \($0.code)"
     }
     return Finding(
       .failingRequests, severity, of: probe.name, "requests to \(probe.name) failed \(period): \(proseList(counts))",
@@ -105,7 +105,10 @@ extension RequestFailures {
       again, or restart it
       """
     case "PermissionDenied":
-      "a client's user lacks a permission. Find the client by the errors in its log, and check the user's roles"
+      """
+      a client is being denied access. Search the clients' logs for permission errors, and check the roles of the \
+      affected user
+      """
     case "InvalidArgument":
       """
       check the clients' logs for the error. The requests may exceed --max-request-bytes or --max-txn-ops, have no \

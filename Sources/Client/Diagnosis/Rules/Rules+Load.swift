@@ -60,8 +60,8 @@ private struct LoadSignal: Sendable {
       amount: { $0.unproductiveWatchRequests }, limit: 2, unit: "requests",
       phrase: { "receives \($0) watch requests" },
       advice: """
-        look for a client that keeps retrying a watch at a compacted revision or with an old auth token, because these \
-        watches deliver no events
+        look for a client that keeps retrying a failed watch. The watches deliver no events, so they may be using a \
+        compacted revision or an old auth token
         """
     ),
     LoadSignal(
@@ -69,7 +69,7 @@ private struct LoadSignal: Sendable {
       advice: "use `hotkeys` to find a busy key that many clients may be watching"),
     LoadSignal(
       amount: { $0.sum(.expiredLeases) }, limit: 10, unit: "leases", phrase: { "expires \($0) leases" },
-      advice: "look for clients that fail to renew their leases, because their keys are being deleted"),
+      advice: "find the clients that are not renewing their leases. When a lease expires, its keys are deleted"),
     LoadSignal(
       amount: { $0.sum(.sizeInUse) }, limit: 1e6, unit: "bytes", phrase: { "grows by \(sizeText($0))" },
       advice: "use `hotkeys` and `bigkeys` to see what clients are writing"),

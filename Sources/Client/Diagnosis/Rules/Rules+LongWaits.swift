@@ -38,8 +38,8 @@ extension Rules {
     let paused = probes.filter { (observation.latencies(at: $0)?.network.maximum ?? 0) > comparable }.map(\.name)
     if !paused.isEmpty {
       return """
-        even requests served from memory stalled on \(proseList(paused)), so check for CPU throttling, swapping and \
-        packet loss
+        requests to \(proseList(paused)) stalled even when they needed no disk access, so check for CPU throttling, \
+        swapping and packet loss
         """
     }
     func members(where isAffected: (MetricsPage) -> Bool) -> [String] {
@@ -56,7 +56,9 @@ extension Rules {
         disk for throttling and for other programs that use it
         """
     }
-    if window.hasLeaderChange { return "the leader changed during this check, and requests wait for a new leader" }
+    if window.hasLeaderChange {
+      return "the leader changed during this check, so requests probably had to wait for the election"
+    }
     return """
       the cause is unknown. Check the network between the members for packet loss, and search their logs for \"took \
       too long\" to find large requests and compactions

@@ -28,6 +28,7 @@ extension Rules {
     return [
       Finding(
         .behindProxy, .unknown, "a proxy hides the members, so they can't be checked",
+        plainly: "the endpoint is a proxy, so etch cannot check individual members",
         remedy: "bypass the proxy by passing a member's own client URL with --endpoints")
     ]
   }
@@ -163,6 +164,7 @@ extension Rules {
       """
       \(probe.name) is cut off from the leader: it reports no leader, although the cluster is working through \(others)
       """,
+      plainly: "\(probe.name) is cut off from the leader: it reports no leader, but requests to \(others) succeed",
       remedy: "check the peer certificates, and the network between \(list(probe.peerURLs)) and the other members",
       run: observation.labHealCommands)
   }

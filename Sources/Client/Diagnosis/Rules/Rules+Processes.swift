@@ -70,8 +70,8 @@ extension Rules {
       var finding = Finding(
         .memberPauses, .degraded, of: probe.name,
         """
-        \(probe.name) keeps pausing: even requests that it serves from memory are delayed by \
-        \(millisecondsText(delay)). There is no such delay on \(steadyNames)
+        \(probe.name) keeps pausing: even requests that need no disk access are delayed by \(millisecondsText(delay)). \
+        There is no such delay on \(steadyNames)
         """,
         .milliseconds(fromSeconds: delay, limit: Limits.excessLatency),
         remedy: "check the member's host for CPU throttling, a lack of CPU or memory, and packet loss")
@@ -134,6 +134,7 @@ extension Rules {
       if let read = probe.successfulRead, read.latency < .seconds(1) { return nil }
       return Finding(
         .memberBehind, .degraded, of: probe.name, "\(probe.name) is \(lag) entries behind",
+        plainly: "\(probe.name) is \(lag) Raft entries behind",
         .init(Double(lag), limit: Double(Limits.lag), "entries"),
         remedy: "if the member does not catch up soon, check its log for the cause")
     }

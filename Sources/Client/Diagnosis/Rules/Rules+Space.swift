@@ -154,7 +154,7 @@ extension Rules {
     return [
       Finding(
         .uncompactedHistory, .warning,
-        "the history \(problem): \(revisions) revisions use \(sizeText(used)), but the store has only \(keys)",
+        "the history \(problem): \(revisions) revisions take up \(sizeText(used)), but the store has only \(keys)",
         .init(revisionsPerKey, limit: Double(Limits.revisionsPerKey), "revisions per key"),
         remedy: """
           enable automatic compaction with --auto-compaction-retention. To free space now, discard all but the last \

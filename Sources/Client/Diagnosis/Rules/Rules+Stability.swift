@@ -32,7 +32,10 @@ extension Rules {
       else { return nil }
       return Finding(
         .memberBehind, .warning, of: probe.name,
-        "\(probe.name) is \(lag) entries behind, and applied none in the last \(durationText(window.seconds))",
+        """
+        \(probe.name) is \(lag) Raft entries behind, and has made no progress in the last \
+        \(durationText(window.seconds))
+        """,
         remedy: "check the learner's log, its disk and its connection to the leader")
     }
   }
@@ -66,7 +69,9 @@ extension Rules {
         .stateDiffers, .warning, "the members disagree about \(subject): \(values.joined(separator: "; "))",
         remedy: "save a snapshot, and use `member replace NAME` on each member that differs from the majority")
     }
-    let auth = finding("the revision of users and roles") { $0.number(.authRevision).map { "\($0)" } }
+    let auth = finding("the auth revision (which counts changes to users and roles)") {
+      $0.number(.authRevision).map { "\($0)" }
+    }
     let compaction = finding("the compacted revision") { $0.number(.compactedRevision).map { "\(max(0, $0))" } }
     let membership = finding("the member list") { probe in
       probe.members.isEmpty ? nil : list(probe.members.map { observation.name(of: $0.id) }.sorted())

@@ -126,13 +126,13 @@ extension Rules {
     var sentences = [suspectedCause(among: findings)]
     if !fastDisks.isEmpty { sentences.append("WAL fsyncs are fast on \(proseList(fastDisks))") }
     if !fastLinks.isEmpty {
-      sentences.append("The fastest round trip to other members is short on \(proseList(fastLinks))")
+      sentences.append("The minimum network latency from \(proseList(fastLinks)) to other members is normal")
     }
     if !jittery.isEmpty {
       sentences.append(
         """
-        Even requests served from memory are slow on \(proseList(jittery)), so check the CPU load and the network path \
-        from this machine
+        Requests to \(proseList(jittery)) are slow even when they need no disk access, so check the CPU load and the \
+        network path from this machine
         """)
     }
     if !unmeasured.isEmpty { sentences.append("No metrics could be read from \(proseList(unmeasured))") }

@@ -160,7 +160,7 @@ struct MemberReplacement {
 
   private func removalStep(of old: Member, _ cluster: Observation) -> String {
     var text = "remove \(old.title) at \(old.peerUrls.joined(separator: ","))"
-    if !cluster.works(old) { text += ", which \(cluster.state(of: old))" }
+    if !cluster.works(old) { text += ", which \(cluster.stateInPlan(of: old))" }
     return text
   }
 
