@@ -110,7 +110,7 @@ import Testing
       (["--replay", data, "--nodes", "3"], "--replay and --nodes cannot"),
       (["--replay", data, "--endpoints", "127.0.0.1:1"], "--replay and --endpoints cannot"),
       (["--replay", data, "--data-dir", data], "not empty"),
-      (["--replay", data, "-c", "log a --until 2"], "put it before the command"),
+      (["--replay", data, "-c", "log a --until 2"], "before any command"),
       (["--replay", folder.path], "try \(data)"),
     ] {
       let output = try await etch(flags + ["-c", "get a"])

@@ -26,7 +26,10 @@ extension ConnectionFailure {
   static func unidentified(at endpoint: Endpoint) -> ConnectionFailure {
     unverified(
       endpoint,
-      because: "the server at this address can't be verified, because it reports its cluster ID only after a login")
+      because: """
+        the server requires a login before it reports its cluster ID, so etch can't confirm that it belongs to \
+        this cluster
+        """)
   }
 
   static func unproven(at endpoint: Endpoint) -> ConnectionFailure {

@@ -106,6 +106,7 @@ extension EtcdError {
         remedy: "pass a new token with --auth-jwt-token")
     }
     if self.is(.downgradeUnsupported) { return .downgradeUnsupported }
+    if self.is(.leaseNotFound) { return .leaseNotFound }
     if self.is(.noSpace) {
       return .quotaExceeded(
         cause: "the database reached its quota (--quota-backend-bytes), so the cluster accepts no more writes")
@@ -190,9 +191,6 @@ extension EtcdError {
     tooManyOps.message: (
       "transactions are limited by the server's --max-txn-ops, 128 operations by default",
       "raise the server's --max-txn-ops, or split the transaction if it doesn't have to be atomic"
-    ),
-    leaseNotFound.message: (
-      "the lease expired, was revoked, or never existed", "use `lease list` to see the existing leases"
     ),
     authNotEnabled.message: ("authentication is disabled in this cluster", "omit --user"),
     invalidAuthToken.message: (

@@ -91,7 +91,8 @@ final class TLSSetup: Sendable {
     if options?.skipsVerification != true, let trusted = contents.authorities {
       verifier = CertificateVerifier(of: "the server", for: .serverAuth, trusting: trusted)
       verifier?.host = expectedName(of: endpoint)
-      verifier?.remedyForHost = "use a host name that the certificate lists, in the endpoint or with --server-name"
+      verifier?.remedyForHost =
+        "connect to a host name that the certificate lists, or pass that name with --server-name"
     }
     target.tls = TLSSide(http == .two ? contents.context : TLSSetup.made(configuration), verifier: verifier)
     target.serverHostname = nameToSend(to: endpoint)

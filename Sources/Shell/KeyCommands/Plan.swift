@@ -211,8 +211,8 @@ struct Plan: Sendable {
         if let revisions, revisions.count > 1 {
           invocation.console.writeErrorLine(
             """
-            written in revisions \(revisions.lowerBound) to \(revisions.upperBound), since the keys did not fit into \
-            one transaction
+            the changes did not fit into one transaction, so they were written in revisions \(revisions.lowerBound) \
+            to \(revisions.upperBound)
             """
           )
         }
@@ -256,7 +256,9 @@ struct Plan: Sendable {
     }
     if isUntouched { return invocation.failure(error, leaving: "nothing was written") }
     var progress = "\(keyCount(writer.writtenCount)) had been \(done)"
-    if writer.unknownCount > 0 { progress += ", and perhaps \(writer.unknownCount) more, which etcd has not confirmed" }
+    if writer.unknownCount > 0 {
+      progress += "; etcd did not confirm \(writer.unknownCount) more, which may also have been \(done)"
+    }
     // A revision such as -1 or 5m means another one by now.
     let isRepeatable =
       !invocation.isGiven(Revision.start) && !invocation.command.parameters.contains { $0.kind == .pastKey }

@@ -11,7 +11,9 @@ extension EtcdError {
   public static let noSpace = EtcdError(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
   public static let invalidSortOption = EtcdError(.invalidArgument, "etcdserver: invalid sort option")
 
-  public static let leaseNotFound = EtcdError(.notFound, "etcdserver: requested lease not found")
+  public static let leaseNotFound = EtcdError(
+    .notFound, "etcdserver: requested lease not found", cause: "the lease expired, was revoked, or never existed",
+    remedy: "use `lease list` to see the existing leases")
   public static let leaseExists = EtcdError(.failedPrecondition, "etcdserver: lease already exists")
   public static let leaseTTLTooLarge = EtcdError(.outOfRange, "etcdserver: too large lease TTL")
 

@@ -42,7 +42,7 @@ struct MemberVerificationTests {
       stranger.memberID += 1
       try await server.enableAuthentication(rootPassword: "secret")
       let causes = [
-        (nil, "only after a login"), (stranger, "not in the cluster's member list"),
+        (nil, "requires a login"), (stranger, "not in the cluster's member list"),
         (twin, "a different cluster with the same IDs"),
       ]
       for (identity, cause) in causes {

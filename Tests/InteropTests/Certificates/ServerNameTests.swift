@@ -15,7 +15,7 @@ import Testing
     }
     let refused = try await put([])
     #expect(refused.status != 0)
-    #expect(refused.errorText.contains("or with --server-name"), "\(refused)")
+    #expect(refused.errorText.contains("pass that name with --server-name"), "\(refused)")
     #expect(try await put(["--server-name", "elsewhere.example"]).text == "OK\n")
     #expect(try await put([], ["ETCDCTL_SERVER_NAME": "elsewhere.example"]).text == "OK\n")
     #expect(try await put(["--server-name", "nowhere.example"]).errorText.contains("not for 'nowhere.example'"))

@@ -63,7 +63,7 @@ struct LocalFlagTests {
     try machine.write("ETCDCTL_ENDPOINTS=\(unusedURL)", to: "/etc/etcd.env", mode: 0o606)
     try await expectRefusal(saying: "other users can write")
     try machine.write("ETCDCTL_ENDPOINTS=$(touch \(machine.root.file("ran")))", to: "/etc/etcd.env")
-    try await expectRefusal(saying: "depends on a command")
+    try await expectRefusal(saying: "it runs a command")
     #expect(!FileManager.default.fileExists(atPath: machine.root.file("ran")))
   }
 
@@ -84,7 +84,7 @@ struct LocalFlagTests {
     let pki = machine.root.file("etc/kubernetes/pki/etcd")
     let steps = [
       ("sudo etch --local member list", "run:"),
-      ("connect --local", "appears to match context node"),
+      ("connect --local", "the read-only context node"),
       ("sudo etch --local member list", "node-a"),
       ("etcdctl --cacert \(pki)/ca.crt --cert \(pki)/server.crt --key \(pki)/server.key member list", "node-a"),
       ("etch --ssh cp1.invalid --local member list", "connect --ssh cp1.invalid --local"),

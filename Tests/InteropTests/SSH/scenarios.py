@@ -155,7 +155,7 @@ def refused_connection() -> None:
 
 def questions() -> None:
     """A jump host's questions are answered at the terminal, also after the tunnel was lost."""
-    expect(etch("asks", "--local", "get", "a", fails=True), "ssh cannot log in", "authenticity of host")
+    expect(etch("asks", "--local", "get", "a", fails=True), "ssh needs an answer", "authenticity of host")
     with Terminal("--ssh", "behind-asks", "--local") as terminal:
         terminal.after("(yes/no", "yes\r")
         terminal.after("password:")

@@ -268,7 +268,7 @@ struct BrowserTests {
     let screen = try await BrowsedScreen("/app", of: session)
     #expect(screen.lines[0].hasPrefix("test (read-only)  /app/"))
     await screen.type("d")
-    #expect(screen.text.contains("del may write, and this session is read-only"))
+    #expect(screen.text.contains("del can modify the cluster, but this session is read-only"))
     await screen.type("j")
     #expect(!screen.text.contains("del may write"))
     #expect(try await etcd.range(.with { $0.key = "/app/db/host".data }).count == 1)

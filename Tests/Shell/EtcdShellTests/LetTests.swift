@@ -60,7 +60,7 @@ struct LetTests {
     #expect(output == "OK\n$X${Y}$Z\nOK\n")
     #expect(
       errors == """
-        warning: script:1:8: $X is not expanded because the script has not set any variables
+        warning: script:1:8: $X is not expanded, because etch expands variables only after one is set with `let` or -v
           remedy: start etch with `-v X=VALUE`; to keep the text as typed, use single quotes
         script:5:8: there is no variable ids
           remedy: did you mean $id? For a literal $, write `'$ids'`

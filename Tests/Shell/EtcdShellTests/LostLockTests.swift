@@ -50,7 +50,7 @@ struct LostLockTests {
       return (try? terminal.wait(for: "runs 23", seconds: 20)) != nil
     }
     etcd.freeze()
-    try terminal.wait(for: "the lock is lost: stopping sh", seconds: 120)
+    try terminal.wait(for: "stopping sh, because the lock was lost", seconds: 120)
     try terminal.wait(for: "the lock was lost while sh was running", seconds: 120)
   }
 }

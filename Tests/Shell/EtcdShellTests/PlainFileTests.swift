@@ -214,7 +214,8 @@ struct PlainFileTests {
   func losses() async throws {
     let etcd = try EtcdNode.boot()
     #expect(try await run("put a 1 --ttl 1h\nexport a --format yaml", on: etcd).contains("1 key would never expire"))
-    #expect(try await run("put key 1\nexport key --format json", on: etcd).contains("--format json when you import"))
+    #expect(
+      try await run("put key 1\nexport key --format json", on: etcd).contains("import this file with --format json"))
     let error = await #expect(throws: ShellError.self) {
       try await run("put b $'\\xff'\nexport b --format json", on: etcd)
     }

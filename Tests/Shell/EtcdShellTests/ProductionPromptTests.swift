@@ -20,11 +20,11 @@ struct ProductionPromptTests {
       context dev --endpoints \(dev.clientAddress)
       """, to: ".etchrc")
     let terminal = try prompt(["--context", "prod"], home: home)
-    let refused = "put may write, and this session is read-only"
+    let refused = "put can modify the cluster, but this session is read-only"
     for (line, answer) in [
       ("put /x 1", refused), (":set readonly off\rput /y 1", "OK"), ("use prod\rput /x 1", refused),
       ("use dev", "no longer read-only"), ("put /x 1", "OK"),
-      ("use again", "read-only because this cluster appears to match context prod"), ("put /x 1", refused),
+      ("use again", "the read-only context prod"), ("put /x 1", refused),
       ("use dev\rconnect \(other)\rput /x 1", refused), ("txn get /y", "SUCCESS"),
       ("use dev\rmake-mirror \(other) -y", "read-only"), ("set readonly on", "run: :set readonly on"),
       (":set readonly on\ruse prod\ruse dev\rput /x 2", refused),

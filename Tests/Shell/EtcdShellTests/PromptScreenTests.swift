@@ -153,7 +153,7 @@ struct PromptScreenTests {
       #"\#(Program.etch) --endpoints \#(address) \#(Self.patience.joined(separator: " ")) put /j '{"host":"b","port":80,"tls":true}' >/dev/null"#
     try display.home.write("\(ScriptedEditor.command(sed: "s/81/81,/")) $1; \(theirs)", to: "editor")
     try display.type("\r", until: "in revision 3: host a → b")
-    try display.wait(for: "with the new value and edit again? [Y/n] ")
+    try display.wait(for: "with the key's current value and edit again? [Y/n] ")
     try display.home.write("true", to: "editor")
     try display.type("\r", until: "~ /j port 80 → 81\r\n")
     try display.type("get /j\r", until: #"{"host":"b","port":81,"tls":true}"#)

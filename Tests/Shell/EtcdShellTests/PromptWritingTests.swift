@@ -69,7 +69,7 @@ struct PromptWritingTests {
     try home.write("\(Program.etch) --endpoints \(address) put /a theirs; echo ours >$1", to: "editor")
     terminal.type("edit /a\r")
     try terminal.wait(for: "the key was changed in the meantime, in revision 3")
-    try terminal.wait(for: "merge your changes with the new value and edit again? [Y/n] ")
+    try terminal.wait(for: "merge your changes with the key's current value and edit again? [Y/n] ")
     terminal.type("n\r")
     try terminal.wait(for: "nothing was written; your text is in ")
     let file = try terminal.wait(for: "\r\n").trimmingCharacters(in: .whitespacesAndNewlines)

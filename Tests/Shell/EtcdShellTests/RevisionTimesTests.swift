@@ -107,7 +107,7 @@ struct RevisionTimesTests {
     }
     _ = try await run("put /a/1 old\nput /a/1 new")
     let error = await #expect(throws: ShellError.self) { try await run("at 5m") }
-    #expect(error?.cause == "etcd does not store timestamps, and this session has not recorded any revision times yet")
+    #expect(error?.cause == "etcd does not store timestamps, and etch has not recorded the time of any revision yet")
     captured.session.noteRevision(2, at: .now - 400)
     captured.session.noteRevision(2, at: .now - 290)
     captured.session.noteRevision(3, at: .now - 280)

@@ -166,7 +166,8 @@ struct TimeTravelTests {
   @Test(
     "A revert uses one revision if it fits into a transaction, and otherwise reports that it used several",
     arguments: [
-      (128, 131, ""), (301, 306, "written in revisions 304 to 306, since the keys did not fit into one transaction\n"),
+      (128, 131, ""),
+      (301, 306, "the changes did not fit into one transaction, so they were written in revisions 304 to 306\n"),
     ])
   func large(count: Int, revision: Int, note: String) async throws {
     let shell = Shell()

@@ -204,7 +204,9 @@ final class SSHChannelHandler: ChannelDuplexHandler {
 
   private func openingError(code: Int, reason: String) -> any Error {
     let connectFailed = 2
-    guard case .connection = purpose else { return SSHFailure.commandFailed("the server refused a session: \(reason)") }
+    guard case .connection = purpose else {
+      return SSHFailure.commandFailed("the SSH server refused to open a session: \(reason)")
+    }
     guard code == connectFailed else { return SSHFailure.forwardingProhibited }
     // The protocol has no code for this.
     if reason.lowercased().contains("connection refused") { return GRPCConnectionError.refused }

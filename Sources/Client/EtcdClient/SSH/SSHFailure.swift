@@ -46,8 +46,9 @@ extension ConnectionFailure {
       self.init(cause: message.hasPrefix("ssh: ") ? message : "ssh: \(message)", remedy: trySSH, kind: .tunnel)
     case .needsAnswer(let question):
       self.init(
-        cause: "ssh cannot log in without asking this question: \(question)",
-        remedy: "connect again at a terminal, or set up keys so that `ssh \(host)` asks no questions", kind: .tunnel)
+        cause: "ssh needs an answer to this prompt before it can log in: \(question)",
+        remedy: "connect from a terminal, or set up SSH keys so that `ssh \(host)` logs in without a prompt",
+        kind: .tunnel)
     case .loginTimedOut, .cancelled:
       self.init(cause: "ssh did not log in to \(host) in time", remedy: trySSH, kind: .tunnel)
     case .lost:

@@ -57,7 +57,7 @@ package final class SSHTunnel: Tunnel, Equatable {
     }
     if !destination.hasPrefix(scheme), host.count(where: { $0 == ":" }) == 1 {
       throw EtcdError(
-        .invalidArgument, message, cause: "ssh accepts a port only in a URL",
+        .invalidArgument, message, cause: "a destination that includes a port must be an ssh:// URL",
         remedy: "use \(scheme)\(destination) to set the SSH port, or --endpoints to set etcd's port")
     }
   }

@@ -57,7 +57,10 @@ package struct GuardedWrites: Sendable {
     }
     if size > Self.bytesMax {
       throw .requestTooLarge.explained(
-        cause: "the script read more than \(conditions.count) keys, and the transaction needs a condition for each key")
+        cause: """
+          the script read more than \(conditions.count) keys, too many for one transaction to check that they are \
+          unchanged
+          """)
     }
     try rights.check(conditions: conditions, operations: operations)
     try await rights.checkLeases(of: operations, on: overlay.base)

@@ -57,7 +57,7 @@ enum Rights: Sendable {
         // The lease has a key that the user may not read. Only the server can tell whether it may be written.
         guard writable.allSatisfy(readable.cover) else { continue }
       }
-      throw Self.refusal(of: user, "writing all keys of lease \(String(lease, radix: 16))")
+      throw Self.refusal(of: user, "writing every key that is attached to lease \(String(lease, radix: 16))")
     }
   }
 

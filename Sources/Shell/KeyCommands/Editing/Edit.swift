@@ -152,7 +152,7 @@ private struct Editing {
     }
     guard let current else { return try await askAgain(Question("edit again and recreate the key?", facts: [message])) }
     let facts = invocation.lines(of: KeyChange(key: key, old: old, new: current), after: message + ":")
-    try await askAgain(Question("merge your changes with the new value and edit again?", facts: facts))
+    try await askAgain(Question("merge your changes with the key's current value and edit again?", facts: facts))
     do {
       let theirs = try invocation.edited(current)
       let merged = try EditedFile(

@@ -53,7 +53,7 @@ struct DeletionLimit {
     guard deletions.count > allowedCount else { return }
     throw ShellError(
       "--prune would delete \(share), which exceeds --max-delete \(invocation[Self.flag])",
-      cause: "these are missing from the source: \(deletions.listed)",
+      cause: "the source does not contain \(deletions.listed)",
       remedy: "nothing was changed; check that the source is complete, or raise --max-delete",
       status: ExitStatus.invalidInput)
   }

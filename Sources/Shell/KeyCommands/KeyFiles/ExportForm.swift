@@ -20,7 +20,10 @@ struct ExportForm {
   var renaming = Renaming(strip: Data(), into: Data())
 
   static let recordWarning =
-    "`import` could mistake these key names for the fields of a record; pass --format json when you import this file"
+    """
+    import this file with --format json; otherwise `import` could mistake its key names for fields such as \
+    'key' and 'value'
+    """
 
   /// True if each key is written as it comes. Such a format holds any name.
   var isStreamed: Bool { nesting == nil && format != .env && format != .folder }

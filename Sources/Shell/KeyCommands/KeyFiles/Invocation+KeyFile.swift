@@ -16,13 +16,19 @@ enum KeyFileFlags {
   static let strip = Flag.key("strip", "remove this directory from the start of each key name")
   static let into = Flag.key("into", "import the keys under this directory")
   static let prunes = Flag.bool(
-    "prune", "delete keys that are not in the source; limited to the --into directory or the keys that you name")
+    "prune", "delete keys that are not in the source, but only under --into or the key names listed after the source")
   static let allowsEmpty = Flag.bool(
     "allow-empty",
-    "allow --prune even if the source is empty, lacks a Git submodule or has no key in common with the target")
+    """
+    allow --prune even if the source is empty, has none of the existing keys, or has a Git submodule that \
+    is not checked out
+    """)
   static let allowsIncomplete = Flag.bool(
     "allow-incomplete",
-    "do not fail if the file has no keys or, in strict mode, if it is incomplete or lacks a requested key")
+    """
+    accept a file that has no keys; in strict mode, also accept a file that is incomplete or lacks a \
+    requested key
+    """)
   static let remedyForGap = "add --allow-incomplete to use the file anyway"
 
   static let ofMaps = Flag.list(depth, spreadsLists)
@@ -42,7 +48,10 @@ enum KeyFileFlags {
       allowsEmpty,
       Flag.bool(
         "allow-incomplete",
-        "do not fail if the file has no keys or, with --exit-code, if it is incomplete or lacks a requested key"),
+        """
+        accept a file that has no keys; with --exit-code, also accept a file that is incomplete or lacks a \
+        requested key
+        """),
       GlobalFlags.salvage)
 }
 

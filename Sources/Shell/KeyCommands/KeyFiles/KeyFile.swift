@@ -117,10 +117,13 @@ struct KeyFile: KeyPages {
     }
     if warnsOfRelativeNames, let name = keys.first(where: isRelative)?.key {
       // --into would also move the names that are whole keys.
-      let advice = keys.allSatisfy(isRelative) ? "; add `--into .` if you intend this" : ""
+      let advice = keys.allSatisfy(isRelative) ? "; add `--into .` to silence this warning" : ""
       let newName = Quoting.quoted(directory + name)
       text.warnOfWhole(
-        "\(Quoting.quoted(name)) in \(text.name) becomes \(newName), relative to the current directory\(advice)",
+        """
+        \(Quoting.quoted(name)) in \(text.name) is relative to the current directory, so it becomes \
+        \(newName)\(advice)
+        """,
         kind: "cd")
     }
     return keys.map { isRelative($0) ? KeyValue(directory + $0.key, $0.value) : $0 }

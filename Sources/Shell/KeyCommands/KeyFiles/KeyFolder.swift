@@ -81,7 +81,9 @@ struct KeyFolder {
         guard lstat("\(path)/\(name)", &status) == 0 else { throw DiskError(.open, "\(path)/\(name)", errno: errno) }
         if status.st_mode & S_IFMT == S_IFLNK {
           guard followsLinks else {
-            throw refusal(name, "is a link", remedy: "remove the symbolic link, or export to another directory")
+            throw refusal(
+              name, "is a link", plainly: "is a symbolic link",
+              remedy: "remove the symbolic link, or export to another directory")
           }
           real = PosixDisk.withoutLinks(real)
           guard stat(real, &status) == 0, real.utf8.starts(with: "\(root)/".utf8), !parents.contains(real) else {
@@ -117,7 +119,7 @@ struct KeyFolder {
           remedy: "run the export again, because files may be missing or out of date")
       }
       if let name = listing.files.first(where: { name in Self.leftoverSuffixes.contains { name.hasSuffix($0) } }) {
-        warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a leftover file, but is treated as a key")
+        warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a backup or system file, but is treated as a key")
       }
       // git keeps no empty folder, except for a submodule that is not checked out.
       if let name = listing.empty.first { warn("the subdirectory \(Quoting.quoted(name.utf8)) in \(path) is empty") }
@@ -234,7 +236,8 @@ struct KeyFolder {
       // Some file systems ignore case, or change the spelling of accents.
       let found = try listing(followsLinks: false).files.map { Array($0.utf8) }
       if let lost = Set(keys.map { Array($0.key) }).subtracting(found).min(by: { $0.lexicographicallyPrecedes($1) }) {
-        throw Self.invalidFileName(lost, cause: "the file system stored the file under a different name")
+        throw Self.invalidFileName(
+          lost, cause: "the file system changed the name; some file systems ignore case or normalize accents")
       }
       try disk.remove(mark)
     } catch let error as DiskError {
@@ -300,7 +303,7 @@ struct KeyFolder {
     }
     if parts.contains(where: { $0.first == UInt8(ascii: ".") }) {
       throw invalidFileName(
-        name, cause: "a path segment that begins with a dot would be hidden or point outside the directory")
+        name, cause: "part of the key starts with a dot, so its file would be hidden or outside the directory")
     }
     if name.contains(0) || String(validating: name, as: UTF8.self) == nil {
       throw invalidFileName(name, cause: "the key contains a zero byte or is not valid UTF-8")

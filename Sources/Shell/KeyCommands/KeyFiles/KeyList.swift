@@ -23,12 +23,14 @@ struct KeyList {
     }
     if keys[first.index].value == value { return }
     let what = "gives \(Quoting.shown(Array(key))) a second value"
+    let problem = "repeats the key \(Quoting.shown(Array(key))) with a different value"
     guard lastWins else {
       throw text.flaw(
-        what, cause: first.line.map { "the first value is on line \($0)" }, remedy: "remove one of the two entries",
+        what, plainly: problem, cause: first.line.map { "the first value is on line \($0)" },
+        remedy: "remove one of the two entries",
         line: line)
     }
-    text.warn("\(what); the last value is used", kind: what, line: line)
+    text.warn("\(problem); the last value is used", kind: what, line: line)
     keys[first.index].value = value
   }
 }

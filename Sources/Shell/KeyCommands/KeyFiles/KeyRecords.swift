@@ -48,7 +48,9 @@ struct KeyRecords {
 
   mutating func keys(in value: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     let records = value.items ?? [value]
-    guard records.allSatisfy({ $0.members != nil }) else { throw text.flaw("holds no keys", line: value.place?.line) }
+    guard records.allSatisfy({ $0.members != nil }) else {
+      throw text.flaw("holds no keys", plainly: "contains JSON that is not a key-value record", line: value.place?.line)
+    }
     try detectEncoding(of: records, &text)
     var keys: [KeyValue] = []
     for record in records {
@@ -76,7 +78,7 @@ struct KeyRecords {
       throw text.flaw(
         "could be text or Base64", plainly: "is ambiguous: the data could be plain text or Base64",
         cause:
-          "the fields were reordered, so etch cannot tell whether etcdctl (Base64) or `export` (text) wrote the file")
+          "etcdctl writes Base64 and `export` writes plain text, but the order of the fields matches neither")
     }
     // Any word of four or eight letters is valid Base64, but it rarely decodes to printable text.
     let looksEncoded = couldBeBase64 && records.allSatisfy { $0["key"]?.base64?.isPrintable == true }
@@ -136,7 +138,9 @@ struct KeyRecords {
       if value.isJSONNull { return flags == nil ? nil : Data() }
       guard encoded != nil || isBase64 else { return try value.storedValue(in: file) }
       guard let bytes = value.base64 else {
-        throw file.flaw("has a \(name)\(encoded == nil ? "" : "_base64") that is not Base64", line: line)
+        throw file.flaw(
+          "has a \(name)\(encoded == nil ? "" : "_base64") that is not Base64",
+          plainly: "has invalid Base64 in the field \(name)\(encoded == nil ? "" : "_base64")", line: line)
       }
       return bytes
     }

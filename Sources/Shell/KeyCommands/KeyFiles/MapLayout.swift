@@ -45,7 +45,8 @@ struct MapLayout: Equatable {
       }
       if document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?.members != nil {
         throw text.flaw(
-          "begins a Kubernetes manifest", cause: "each field of the manifest would become a separate key",
+          "begins a Kubernetes manifest", plainly: "is the start of a Kubernetes manifest, which cannot be imported",
+          cause: "each field of the manifest would become a separate key",
           remedy: "use `kubectl apply` for manifests; to copy stored Kubernetes objects, use `export` without --format",
           line: line)
       }
@@ -153,7 +154,9 @@ extension Document {
       return Data(try json().utf8)
     } catch {
       throw text.flaw(
-        "has a \(items == nil ? "map" : "list") that can't be stored", cause: error.text, line: error.place?.line)
+        "has a \(items == nil ? "map" : "list") that can't be stored",
+        plainly: "has a \(items == nil ? "map" : "list") that cannot be converted to JSON", cause: error.text,
+        line: error.place?.line)
     }
   }
 
@@ -173,7 +176,8 @@ extension Document {
       if ["true", "false"].contains(word.lowercased()) { return .plain(word.lowercased()) }
       if (try? json()) != word {
         text.warn(
-          "has \(word), which is not a JSON literal and is stored as a string", kind: "word", line: place?.line)
+          "has the value \(word), which is not valid JSON, so it is stored as a quoted string", kind: "word",
+          line: place?.line)
       }
       return self
     }

@@ -90,7 +90,7 @@ extension Command {
         (error as? ExitAfterReport).map { $0.message ?? "exit status \($0.status)" }
         ?? String(failure.message.trimmingWhitespace())
       guard let expected = invocation.given(failsWith) else {
-        invocation.console.writeErrorLine("failed as asserted: \(message)")
+        invocation.console.writeErrorLine("failed as expected: \(message)")
         return nil
       }
       if message.lowercased().contains(expected.lowercased()), !expected.isEmpty { return nil }

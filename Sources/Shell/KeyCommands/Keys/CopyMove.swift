@@ -7,7 +7,7 @@ import ShellOutput
 
 extension Command {
   fileprivate static let replacedRevision = Flag.integer(
-    "if-rev", "overwrite only keys that were last modified at or before this revision; 0 never overwrites a key")
+    "if-rev", "overwrite a key only if it has not changed after this revision; use 0 to never overwrite")
   private static let places = [Parameter("key", .key), Parameter("new_key", .key)]
 
   package static let cp = Command(
@@ -130,7 +130,10 @@ private struct Transfer {
     if invocation[DryRun.flag] { start = "\(start) --dry-run" }
     throw ShellError(
       "\(Quoting.quoted(name)) is a directory",
-      remedy: "add --if-rev 0 to create a key with this name, or add a slash to put the key in the directory",
+      remedy: """
+        to create a key with the same name as the directory, add --if-rev 0; to put the key inside the \
+        directory, add a slash
+        """,
       run: [invocation.suggestion(start, keys: keys)], status: ExitStatus.badFeature,
       at: invocation.words[1])
   }

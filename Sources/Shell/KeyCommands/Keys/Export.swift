@@ -14,7 +14,7 @@ extension Command {
   private static let nests = Flag.bool(
     "nested", "write each directory as a nested JSON or YAML map (implied by --depth and --spread-lists)")
   private static let prunes = Flag.bool(
-    "prune", "with --format folder, delete files under the prefix that no longer correspond to a key")
+    "prune", "with --format folder, delete the files of keys that no longer exist under the prefix")
   private static let allowsEmpty = Flag.bool(
     "allow-empty", "allow an empty export to overwrite a file, and allow --prune to delete every existing file")
 
@@ -23,7 +23,12 @@ extension Command {
     parameters: [.prefix(), Parameter("file", .file, optional: true)],
     flags: Flag.list(
       format, KeyFileFlags.strip, nests,
-      Flag.integer("depth", "nest key names at most this many levels deep, and expand JSON values at the last level"),
+      Flag.integer(
+        "depth",
+        """
+        nest maps at most this many levels deep; at the deepest level, write JSON values as maps and lists \
+        instead of strings
+        """),
       Flag.bool("spread-lists", "write the keys NAME/0, NAME/1 and so on as a JSON or YAML list"), prunes, allowsEmpty,
       DeletionLimit.flag,
       DryRun.described(

@@ -78,7 +78,7 @@ struct FolderExport {
     if !allowsEmpty, !invocation.asks, let intended = intendedSubdirectory(among: files) {
       throw .badArguments(
         "--prune would delete most files in \(shown), including an earlier export in \(Quoting.quoted(intended.utf8))",
-        cause: "the trailing slash may come from an unset variable, as in ./$DIR",
+        cause: "the path ends with a slash, so a variable after the slash may be unset, as in ./$DIR",
         remedy: "check the local directory; if it is correct, remove the trailing slash", at: destination)
     }
     try limit.check(files.sample, of: files.matching.count + files.others.count, noun: "file")

@@ -10,8 +10,8 @@ extension Command {
   private static let isStreamed = Flag.bool(
     "stream",
     """
-    ask the server to stream the result (etcd 3.7); not needed for a plain range, which etch already reads in \
-    pages
+    ask the server to stream the result (etcd 3.7); rarely needed, because etch already reads most ranges \
+    in pages
     """
   )
 
@@ -177,6 +177,7 @@ extension Invocation {
     if high > 0, low > high {
       throw ShellError(
         "--\(lowest.flag.name) \(low) is above --\(highest.flag.name) \(high)",
+        plainly: "--\(lowest.flag.name) \(low) is greater than --\(highest.flag.name) \(high)",
         remedy: "swap the two values, because no key can match both limits", status: ExitStatus.badFeature,
         at: word(of: lowest))
     }

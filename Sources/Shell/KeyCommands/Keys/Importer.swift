@@ -41,7 +41,7 @@ struct Importer {
     if refusesEmptyTarget, renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
       throw .badArguments(
         "--into is empty", cause: "the keys would keep their original names, and could overwrite existing keys",
-        remedy: "specify a directory, or omit --into to keep the names", at: word)
+        remedy: "give --into a directory such as /restored, or omit --into to keep the original key names", at: word)
     }
   }
 
@@ -62,7 +62,7 @@ struct Importer {
     let into = invocation[KeyFileFlags.into]
     if into.isEmpty, names.isEmpty || !renaming.strip.isEmpty {
       throw .badArguments(
-        "--prune needs a target",
+        "--prune needs a target", plainly: "--prune needs to know which keys it may delete",
         remedy: "specify the directory to prune with --into"
           + (renaming.strip.isEmpty ? ", or list the key names after the source" : ""),
         at: invocation.word(of: KeyFileFlags.prunes))
@@ -71,6 +71,7 @@ struct Importer {
     if let word, word.bytes.isEmpty || word.text == "--into=" {
       throw .badArguments(
         "--prune needs a target, and --into is empty",
+        plainly: "--prune needs a directory to delete keys from, but --into is empty",
         remedy: "specify a directory, such as `--into .` for the current directory", at: word)
     }
     if names.isEmpty, into == Data([DirectoryPath.separator]) {
@@ -85,13 +86,11 @@ struct Importer {
     if !invocation.asks, let target = targets.first(where: { $0.bytes.last == DirectoryPath.separator }) {
       throw .badArguments(
         "with --prune, \(names.isEmpty ? "--into" : "a name") must not end in a slash",
-        cause: """
-          a trailing slash can come from an unset variable, as in /env/$NAME, and the whole parent directory would be \
-          pruned
-          """,
+        cause: "if $NAME is unset, /env/$NAME becomes /env/, and --prune would apply to that whole directory",
         remedy: names.isEmpty
           ? "to prune \(Quoting.quoted(into)), remove the trailing slash"
-          : "to prune the whole directory, write \(Quoting.quoted(target.bytes + "*".utf8, always: true))", at: target)
+          : "to prune the whole directory, specify it as \(Quoting.quoted(target.bytes + "*".utf8, always: true))",
+        at: target)
     }
   }
 
@@ -288,7 +287,10 @@ struct Importer {
     }
     if !renaming.strip.isEmpty, keys.leased.count > 0 {
       invocation.warn(
-        "these keys will expire with the original keys, because they use the same leases: \(keys.leased.listed)")
+        """
+        these keys share their leases with the keys that they were copied from, and will expire at the same \
+        time: \(keys.leased.listed)
+        """)
     }
     if let key = keys.doubled, let name = renaming.newName(of: key) {
       invocation.warn(

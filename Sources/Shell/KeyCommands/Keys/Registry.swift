@@ -28,8 +28,8 @@ enum Registry {
     guard let path = object.path, !key.reversed().starts(with: "/\(path)".utf8.reversed()) else { return nil }
     return
       """
-      the object at \(name) is named \(path), so deleting this key later would make the API server drop the real \
-      \(path) from its lists
+      the key \(name) does not match its object's name, \(path); if you later delete this key, the API server \
+      will stop listing the real \(path)
       """
   }
 }

@@ -21,6 +21,7 @@ extension Command {
     guard kv.lease != 0 else {
       throw ShellError(
         "\(word.shown) has no lease: it stays until it is deleted",
+        plainly: "\(word.shown) has no lease, so it does not expire",
         remedy: "to make a key expire, use `put KEY VALUE --ttl DURATION`",
         status: ExitStatus.badFeature, at: word)
     }

@@ -104,7 +104,10 @@ extension Command {
         try await invocation.etcd.leaseKeepAlive(.with { $0.id = id })
       }
       if response.ttl <= 0 {
-        throw ShellError(EtcdError.leaseNotFound.message, status: ExitStatus.badConnection, at: invocation.words[0])
+        let error = EtcdError.leaseNotFound
+        throw ShellError(
+          error.message, cause: error.cause, remedy: error.remedy, status: ExitStatus.badConnection,
+          at: invocation.words[0])
       }
       try await invocation.show(.leaseKeepAlive(response))
       if invocation.isBackground, !invocation[once] {

@@ -207,7 +207,7 @@ private struct Contender {
       guard (try? await lease.lost()) != nil else { return false }
       if stopsAtLoss {
         // The program may take long to end.
-        if session.mode == .prompt { session.console.writeErrorLine("the lock is lost: stopping \(name)") }
+        if session.mode == .prompt { session.console.writeErrorLine("stopping \(name), because the lock was lost") }
         running.cancel()
       } else {
         warnOfLoss(while: name)

@@ -37,7 +37,7 @@ extension Command {
     if let obstacle = write.obstacle, !invocation[isPartial] {
       let remedy =
         write.commits.isEmpty
-        ? "skip this command, so that the next `undo` applies to the previous command"
+        ? "leave this command's changes in place, so that the next `undo` applies to the command before it"
         : "undo only the key changes that etcd confirmed"
       let partial: SuggestedCommand = invocation[DryRun.flag] ? "undo --partial --dry-run" : "undo --partial"
       if obstacle == .irreversible {

@@ -16,7 +16,7 @@ extension Command {
     "progress-notify", "ask the server to report its current revision periodically while no keys change")
   fileprivate static let settle = Flag.duration(
     "settle",
-    "run the program at startup and after changes, but first wait until no key has changed for this long")
+    "run the program at startup, and again after changes once no key has changed for this long")
 
   package static let watch = Command(
     "watch", group: .watches, summary: "Shows changes to keys as they happen",

@@ -73,21 +73,28 @@ extension Invocation {
     guard let (revision, lastSeen) = times.revision(at: time) else {
       if let (revision, renewed) = await KubernetesClock(of: etcd)?.renewal(before: time) {
         let note =
-          "using revision \(revision) from \(renewed), the last Kubernetes lease renewal at or before \(time)"
+          """
+          using revision \(revision), written at \(renewed) by the last Kubernetes lease renewal at or before \
+          \(time)
+          """
         console.writeErrorLine(note)
         return revision
       }
       throw ShellError(
         "no revision is known for \(time)",
         cause: times.start.map {
-          "etcd does not store timestamps, and this session has recorded revision times only since \($0)"
+          """
+          etcd does not store timestamps, so etch can only look up times after \($0), when it began recording \
+          them
+          """
         }
-          ?? "etcd does not store timestamps, and this session has not recorded any revision times yet",
+          ?? "etcd does not store timestamps, and etch has not recorded the time of any revision yet",
         remedy: "specify a revision number instead; `log KEY` lists the revisions of a key", at: word)
     }
     if let lastSeen {
       throw ShellError(
-        "no revision is known for \(time)", cause: "the cluster was not responding to this session at that time",
+        "no revision is known for \(time)",
+        cause: "etch could not record the revision at that time, because it got no response from the cluster",
         remedy: "use revision \(revision), which was current at \(lastSeen), or find a later revision with `log KEY`",
         at: word)
     }

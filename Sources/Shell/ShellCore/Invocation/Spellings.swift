@@ -109,8 +109,8 @@ extension Invocation {
       if await exists(word.data, as: parameter, at: revision) { return (word.data, nil) }
       console.writeErrorLine(
         """
-        warning: the @ suffix of \(word.shown) comes from a variable and is treated as a revision; to make this \
-        explicit, write $key@$revision
+        warning: the text after @ in \(word.shown) is treated as a revision, although the @ comes from a \
+        variable; if you intend this, write $key@$revision
         """
       )
     }

@@ -141,7 +141,7 @@ extension LintWarning {
       \(isSecret() ? "this argument" : word.shown) is treated as text, not as a \
       \(sign == "|" ? "pipe" : "redirection")
       """,
-      remedy: (isKnown ? "add a space after the \(sign)" : "put the redirection on the command line that starts etch")
+      remedy: (isKnown ? "add a space after the \(sign)" : "redirect the whole etch command in your system shell")
         + ", or quote the argument to keep it as typed", at: word)
   }
 
@@ -210,7 +210,7 @@ extension LintWarning {
     // The name may be a part of a password.
     let name = definedName ?? (isSecret() ? "NAME" : first)
     self.init(
-      "$\(name) is not expanded because the script has not set any variables",
+      "$\(name) is not expanded, because etch expands variables only after one is set with `let` or -v",
       remedy:
         """
         start etch with `-v \(name)\(definedName == nil ? "=VALUE" : "")`; to keep the text as typed, use single \

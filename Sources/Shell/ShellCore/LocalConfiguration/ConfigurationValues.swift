@@ -79,7 +79,7 @@ struct ConfigurationValues {
   private func literal(_ value: String?) throws(Document.Flaw) -> String? {
     guard let value, !value.isEmpty else { return nil }
     if value.contains(where: "$`".contains) {
-      throw Document.Flaw("\(value) depends on a command, or on a variable that the file does not set")
+      throw Document.Flaw("cannot evaluate \(value): it runs a command, or uses a variable that the file does not set")
     }
     return value
   }

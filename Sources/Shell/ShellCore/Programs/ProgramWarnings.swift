@@ -22,8 +22,8 @@ package struct ProgramWarnings {
       if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }
       // The value may contain a password.
       warn(
-        "the program inherits \(name), which may name another cluster",
-        remedy: "unset it, or set it from $ETCH_ENDPOINTS inside the program")
+        "the program inherits the environment variable \(name), which may point to another cluster",
+        remedy: "unset the variable, or set it to $ETCH_ENDPOINTS inside the program")
     }
   }
 
@@ -31,10 +31,12 @@ package struct ProgramWarnings {
     let wasSignalled = status > 128
     if wasSignalled { return }
     if session.script[\.place] == nil, Self.hasUnreadInput {
-      warn("the program did not read its standard input", remedy: "to run the input as a seed script, add `-f -`")
+      warn(
+        "the program did not read its standard input",
+        remedy: "if the input contains etch commands to run before the program, add `-f -`")
     }
     guard session.node.monitor?.hasSeenRequest == false else { return }
-    var remedy = "connect to $ETCH_ENDPOINTS"
+    var remedy = "make the program connect to $ETCH_ENDPOINTS"
     if !session.isReached(at: Connection.defaultEndpoints) { remedy += ", or start etch with `--listen 2379`" }
     warn("the program never used the embedded node; it may have used another etcd", remedy: remedy)
   }

@@ -34,7 +34,7 @@ package struct HeldWrites {
       if script.leftOut.writes(file.text) { throw unwritten(file.shown, at: file) }
       guard script.leftOut.hasPrograms else { continue }
       let message =
-        "the dry run reads the current contents of \(file.shown), but skipped a program that might change the file"
+        "\(file.shown) may be out of date, because the dry run skipped a program that might change the file"
       try session.warnOrThrow(LintWarning(message, remedy: nil, at: file, refusal: .never), isCounted: false)
     }
     return false
@@ -83,6 +83,10 @@ package struct HeldWrites {
       \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot change its cluster or user after it has \
       used keys
       """,
+      plainly: """
+        \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot switch to another cluster or user \
+        after it has accessed keys
+        """,
       remedy: "move this line to the beginning of the script", status: ExitStatus.badFeature)
   }
 
@@ -164,14 +168,18 @@ package struct HeldWrites {
         \(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") has changed since the script began to \
         read
         """,
+        plainly: """
+          \(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") changed in the cluster while the \
+          script was running
+          """,
         remedy: "run the script again", status: ExitStatus.badFeature)
     case .tooLarge(let error):
       ShellError(
         "\(Self.nothingWritten): \(error.message)",
         cause:
           """
-          \(writes.count) writes and \(writes.conditionCount) comparisons (which guard the keys that the script read) \
-          do not fit into one transaction
+          \(writes.count) writes and \(writes.conditionCount) comparisons do not fit into one transaction; the \
+          comparisons detect changes to the keys that the script read
           """,
         remedy: "split the script, or run it without --atomic")
     case .refused(let error): ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }

@@ -124,7 +124,10 @@ extension Session {
   package func warnIfNodeIsPrivate(for command: String) {
     guard script[\.isNodeUnasked], node.isInMemory else { return }
     let warning = ShellError(
-      "no cluster was specified, so \(command) does not exclude other processes",
+      """
+      no cluster was specified, so \(command) uses a temporary in-memory node and does not block other \
+      processes
+      """,
       remedy: "pass --endpoints or --context, or `--nodes 1` for an in-memory node")
     console.writeErrorLine("warning: \(describe(warning))")
   }
@@ -133,7 +136,8 @@ extension Session {
   func checkScriptMayLeaveNode() throws(ShellError) {
     guard script[\.isSeed] else { return }
     throw .badArguments(
-      "a seed script cannot connect to another cluster", cause: "the embedded node must keep running after the script",
+      "a script that sets up the embedded node cannot connect to another cluster",
+      cause: "the embedded node must keep running after the script",
       remedy: "remove this line; to copy a cluster's keys, use `import context:NAME`")
   }
 

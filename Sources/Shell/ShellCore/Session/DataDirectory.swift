@@ -52,6 +52,6 @@ extension Guards {
     throw .badArguments(
       "\(parsed.command.name) would replace \(file) with an empty backup",
       cause: "no key has ever been written to the data directory \(directory.path)",
-      remedy: "check the path after --data-dir; to save the empty node anyway, remove \(file) first")
+      remedy: "check the path after --data-dir; if you want an empty backup, remove \(file) first")
   }
 }

@@ -102,7 +102,8 @@ package struct Guards {
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)"
       if session.usesNodeOfParent, environmentVariable(LabSocket.variable) == nil {
         throw ShellError(
-          message, remedy: "add --nodes to the outer command, as in `etch --nodes 3 -- PROGRAM`",
+          message,
+          remedy: "add --nodes to the etch command that started this program, as in `etch --nodes 3 -- PROGRAM`",
           status: ExitStatus.badFeature)
       }
       throw ShellError(
@@ -191,7 +192,7 @@ package struct Guards {
     guard effects.contains(.backsUp) || !replaced.isEmpty else { return }
     throw ShellError.badArguments(
       "\(parsed.command.name) would save nothing", plainly: "\(parsed.command.name) has no keys to save", cause: fact,
-      remedy: "pass --endpoints or --context to select a cluster, or `--nodes 1` to save the empty node anyway")
+      remedy: "pass --endpoints or --context to select a cluster; to back up an empty in-memory node, pass `--nodes 1`")
   }
 }
 

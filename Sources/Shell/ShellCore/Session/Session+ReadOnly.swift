@@ -11,7 +11,7 @@ extension Session {
     change { $0.isReadOnly = $0.staysReadOnly || context != nil }
     if let context, context != connection.context {
       console.writeErrorLine(
-        "the session is read-only because this cluster appears to match context \(context)")
+        "the session is read-only, because this appears to be the cluster of the read-only context \(context)")
     } else if wasReadOnly, !settings.isReadOnly, conventions.givesAdvice {
       console.writeErrorLine("the session is no longer read-only")
     }

@@ -42,7 +42,9 @@ package enum WriteBan: Sendable {
     switch self {
     case .imposed(let refusal): return refusal
     case .readOnly:
-      error = ShellError("\(name) may write, and this session is read-only")
+      error = ShellError(
+        "\(name) may write, and this session is read-only",
+        plainly: "\(name) can modify the cluster, but this session is read-only")
       if mode == .oneShot {
         error.remedy = "to allow writes, use `etch … -c ':set readonly off' -c '\(name) …'`"
       } else {

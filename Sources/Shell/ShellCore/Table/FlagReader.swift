@@ -109,7 +109,10 @@ package struct FlagReader {
       $0.name == name
     }
     if commandName != nil, selectsCopy {
-      let remedy = "--\(name) is a flag for starting etch, so put it before the command; see `etch --help`"
+      let remedy = """
+        --\(name) applies to the whole session, so pass it when you start etch, before any command; see `etch \
+        --help`
+        """
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
     let near = NearMiss.best(for: name, among: flags.map(\.name)) ?? V2GlobalFlags.successor(of: name)?.name

@@ -102,7 +102,7 @@ package enum GlobalFlags {
   ).withPlaceholder("PATH")
   package static let salvage = Flag.bool("salvage", "read the intact parts of a damaged snapshot or data directory")
   package static let replay = Flag.file(
-    "replay", "recover compacted history by replaying a member's WAL onto the copy from --from-snapshot, if any"
+    "replay", "recover compacted history by replaying a member's WAL; add --from-snapshot to start from a backup"
   ).withPlaceholder("DATA-DIR")
   package static let until = Flag.integer("until", "stop --replay at this revision").withPlaceholder("REV")
   package static let version = Flag.bool("version", "print the version")
@@ -128,7 +128,7 @@ package enum GlobalFlags {
     "check", "check a script for errors without running it or connecting to a cluster")
   package static let dryRun = DryRun.described("show the changes that a script would make, without making them")
   package static let runsKeptPrograms = Flag.bool(
-    "run-let", "with --dry-run, still run external programs whose output is assigned by `let`")
+    "run-let", "run the external programs in `let` lines even during --dry-run")
   package static let atomic = Flag.bool("atomic", "apply all writes of a script or command in a single transaction")
   package static let batch = Flag.bool(
     "batch", "speed up a script by sending consecutive `put` and `del` commands in batches")

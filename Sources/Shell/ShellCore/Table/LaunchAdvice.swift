@@ -10,10 +10,10 @@ package enum LaunchAdvice {
   /// For an unknown flag before the command.
   static func remedy(forFlag name: String) -> String? {
     switch name {
-    case "port": "use `--listen PORT` to serve, or `--endpoints HOST:PORT` to connect"
+    case "port": "use `--listen PORT` to accept clients, or `--endpoints HOST:PORT` to connect to a cluster"
     case "seed", "init", "script", "fixture": "use `-f FILE` for a script, or `-c 'import FILE'` for a data file"
     case "snapshot", "restore": "did you mean --from-snapshot?"
-    case "verbose": "use --echo for script lines, or `-c 'monitor &'` for client calls"
+    case "verbose": "use --echo to print each script line, or `-c 'monitor &'` to print each client request"
     default: nil
     }
   }

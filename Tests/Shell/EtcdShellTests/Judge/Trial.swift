@@ -163,7 +163,7 @@ struct Trial {
     if message.contains("nothing was written") { return hasChangedStore ? "it has written" : nil }
     // A move counts its two halves as one key.
     let count = writes.count / (line.text.hasPrefix("mv") ? 2 : 1)
-    if let account = message.firstMatch(of: /(\d+) keys? had been [^,;\n]*(?:, and perhaps (\d+) more)?/) {
+    if let account = message.firstMatch(of: /(\d+) keys? had been [^,;\n]*(?:; etcd did not confirm (\d+) more)?/) {
       let (certain, doubtful) = (Int(account.1)!, account.2.flatMap { Int($0) } ?? 0)
       let changed = certain + doubtful
       return count <= changed && certain <= count ? nil : "it has written \(count) keys"
