@@ -12,7 +12,7 @@ package struct Diagnosis: Sendable {
     Rules.snapshots, Rules.closedLinks, Rules.missedHeartbeats, Rules.lag, Rules.corruption, Rules.differingData,
     Rules.fullDatabase, Rules.quotaUsage, Rules.fragmentation, Rules.descriptors, Rules.certificateValidity,
     Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.incompleteChains, Rules.differingCAs, Rules.peerPorts,
-    Rules.storageFailures, Rules.peerSchemes, Rules.backups,
+    Rules.storageFailures, Rules.peerSchemes, Rules.peerURLsAtClientPorts, Rules.lastMember, Rules.backups,
   ]
   /// Rules that run only after the cluster has been sampled for a while, as `health` does.
   private static let samplingRules: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [

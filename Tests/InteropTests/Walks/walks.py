@@ -378,6 +378,18 @@ def restart_when_the_next_member_fails() -> None:
 
 
 @walk
+def restart_with_too_small_a_quota() -> None:
+    start(has_writer=False)
+    first, second = followers()
+    run = Run("member", "restart", first.name, second.name).until(f"restart {first.name} on")
+    restart(first, "--quota-backend-bytes", "8000")
+    expect(second.name not in run.ends(1, "its quota is now").restarted, run.text)
+    restart(first, "--quota-backend-bytes", "0")
+    first.await_service()
+    start_writer()
+
+
+@walk
 def restart_without_the_data() -> None:
     member = start(size=1, has_writer=False).members[0]
     member.put("/lost")

@@ -93,7 +93,7 @@ extension Observation {
     peersOnly.certificates.removeAll { $0.use != .peer }
     let rules = [
       Rules.certificateValidity, Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.peerPorts,
-      Rules.peerSchemes,
+      Rules.peerSchemes, Rules.peerURLsAtClientPorts,
     ]
     return rules.flatMap { $0(peersOnly) }.filter { finding in
       finding.severity >= .degraded && workingVoters.contains { $0.title == finding.member }

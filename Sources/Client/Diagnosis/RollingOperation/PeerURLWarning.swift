@@ -11,7 +11,18 @@ package struct PeerURLWarning: Sendable {
   /// - Parameter members: the members that the new member has to connect to.
   package static func all(forAdding urls: [String], to members: [Member]) -> [PeerURLWarning] {
     if members.isEmpty { return [] }
-    return loopbackWarnings(urls, members) + schemeWarnings(urls, members)
+    return loopbackWarnings(urls, members) + schemeWarnings(urls, members) + clientURLWarnings(urls, members)
+  }
+
+  /// Warnings about the peer URLs that a member also advertises to clients.
+  package static func clientURLWarnings(_ urls: [String], _ members: [Member]) -> [PeerURLWarning] {
+    urls.compactMap { url in
+      // Unix sockets have no host and port to compare.
+      guard url.hasPrefix("http"), let owner = members.first(where: { $0.hasAddress(url) }) else { return nil }
+      return PeerURLWarning(
+        text: "the peer URL \(url) is also the client URL of \(owner.title); a client port does not accept Raft traffic"
+      )
+    }
   }
 
   private static func loopbackWarnings(_ urls: [String], _ members: [Member]) -> [PeerURLWarning] {

@@ -88,6 +88,26 @@ extension Rules {
     }
   }
 
+  static func peerURLsAtClientPorts(_ observation: Observation) -> [Finding] {
+    guard observation.members.count > 1, !observation.isLab, !observation.isBehindProxy else { return [] }
+    return observation.members.compactMap { member in
+      guard let warning = PeerURLWarning.clientURLWarnings(member.peerUrls, observation.members).first else {
+        return nil
+      }
+      // The client URL may be the wrong one instead. A peer port also serves gRPC, but it has no metrics.
+      let clientAddresses = observation.reached.filter { $0.metrics != nil }.map {
+        ClusterIdentity.address($0.endpoint)
+      }
+      let hasNoPeerPort = member.peerUrls.allSatisfy { clientAddresses.contains(ClusterIdentity.address($0)) }
+      return Finding(
+        .peerPortClosed, hasNoPeerPort ? .degraded : .warning, of: member.title, warning.text,
+        remedy: """
+          use `member update \(observation.commandArgument(for: member)) --peer-urls URL` with the port in the \
+          member's --listen-peer-urls, usually 2380. If the peer URL is right, correct --advertise-client-urls
+          """)
+    }
+  }
+
   static func peerSchemes(_ observation: Observation) -> [Finding] {
     guard observation.members.count > 1 else { return [] }
     return observation.ports.compactMap { port in

@@ -2,6 +2,24 @@ import EtcdAPI
 
 // Rules about the number of voters and learners.
 extension Rules {
+  /// etcd keeps no record of its former size that a client can read, so the user's endpoints are the only evidence.
+  static func lastMember(_ observation: Observation) -> [Finding] {
+    let stale = observation.probes(.down).filter { $0.member == nil }
+    guard stale.count >= 2, let member = observation.members.only, observation.works(member),
+      !observation.isBehindProxy
+    else { return [] }
+    return [
+      Finding(
+        .staleEndpoint, .warning,
+        "\(member.title) is the cluster's only member, and \(stale.count) other endpoints are not responding",
+        remedy: """
+          if you expect more members, check whether \(member.title) was started with --force-new-cluster, which \
+          removes all others. Remove that flag, keep a copy of the other members' data, and add them again with \
+          `member add NAME URL --wait`
+          """)
+    ]
+  }
+
   static func membership(_ observation: Observation, _: SamplingWindow) -> [Finding] {
     guard let voters = observation.voters, !observation.serving.isEmpty else { return [] }
     let isEven = voters.count.isMultiple(of: 2)

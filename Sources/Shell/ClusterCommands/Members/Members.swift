@@ -102,6 +102,11 @@ extension Command {
   ) { invocation in
     let urls = try invocation.peerURLs()
     let id = try await invocation.member(at: 0)
+    if invocation.session.conventions.helpsWithMembers,
+      let members = try? await invocation.etcd.memberList(MemberListRequest()).members
+    {
+      invocation.warn(of: PeerURLWarning.clientURLWarnings(urls, members))
+    }
     let response = try await invocation.etcd.memberUpdate(
       .with {
         $0.id = id

@@ -6,7 +6,7 @@ import ShellOutput
 extension Command {
   static let history = Command(
     "history", group: .session, summary: "Lists the commands previously entered at the prompt",
-    parameters: [Parameter("count", .integer, optional: true)],
+    parameters: [Parameter("count", .integer, optional: true, remedy: "for the history of a key, use `log KEY`")],
     details: """
       Lists commands from this session and earlier ones, oldest first. Press Ctrl-R to search the history, or the Up
       arrow to recall commands that contain what you have typed. The Up arrow does not recall commands that other

@@ -84,7 +84,17 @@ public struct Shell: Sendable {
       case .prompt, .script: await runPrompt(node, launch, console, environment, after: readers)
       }
     }
+    if status == ExitStatus.success, Self.discardsWrites(launch) {
+      console.writeErrorLine("note: changes to this temporary copy are discarded; no cluster was changed")
+    }
     return node.exitStatus(after: status)
+  }
+
+  /// True for a single command that writes to a copy in memory. A script or a prompt can still save its changes.
+  private static func discardsWrites(_ launch: Launch) -> Bool {
+    guard case .copy(_, nil) = launch.node, case .oneShot(let words) = launch.mode, let name = words.first?.text
+    else { return false }
+    return launch.table[launch.table.fullFirst(name)]?.effects.contains(.writesKeys) == true
   }
 
   private func runScript(

@@ -94,10 +94,11 @@ extension CommandTable {
         "\(name) needs one of: \(names.joined(separator: ", "))",
         plainly: "\(name) needs a subcommand: \(names.joined(separator: ", "))", at: first)
     }
+    let advice = SnapshotAdvice.remedy(forSubcommand: second.text, of: name)
     let near = NearMiss.best(for: second.text, among: names)
     return ShellError(
       "unknown command \"\(name) \(second.shown)\"",
-      remedy: near.map { "did you mean \(name) \($0)?" }
+      remedy: advice ?? near.map { "did you mean \(name) \($0)?" }
         ?? "the subcommands of \(name) are: \(names.joined(separator: ", "))", at: second)
   }
 }

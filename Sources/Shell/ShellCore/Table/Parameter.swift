@@ -4,6 +4,8 @@ import ShellLanguage
 package struct Parameter: Sendable {
   package let name: String
   package let kind: Kind
+  /// The advice for an argument of the wrong kind.
+  private let remedy: String?
   package let isOptional: Bool
   /// Takes all remaining words, at least one unless it is optional. Only the last parameter may be repeated.
   package let isRepeated: Bool
@@ -58,11 +60,12 @@ package struct Parameter: Sendable {
     case text
   }
 
-  package init(_ name: String, _ kind: Kind, optional: Bool = false, repeated: Bool = false) {
+  package init(_ name: String, _ kind: Kind, optional: Bool = false, repeated: Bool = false, remedy: String? = nil) {
     self.name = name
     self.kind = kind
     self.isOptional = optional
     self.isRepeated = repeated
+    self.remedy = remedy
   }
 
   package static func account(_ name: String) -> Parameter {
@@ -122,7 +125,7 @@ extension ShellError {
 extension Parameter {
   package func check(_ word: Word) throws(ShellError) {
     func refuse(_ reason: String) -> ShellError {
-      ShellError("bad \(name) \"\(word.shown)\": \(reason)", at: word)
+      ShellError("bad \(name) \"\(word.shown)\": \(reason)", remedy: remedy, at: word)
     }
     switch kind {
     case .integer:
