@@ -35,7 +35,7 @@ struct PastValues: Sendable, Equatable {
 
   mutating func add(_ kv: KeyValue?) {
     if let kv { values.append(kv) }
-    if kv == nil || kv?.version == 1 { end = "key created; `log` may show more" }
+    if kv == nil || kv?.version == 1 { end = "key created; try `log` for more" }
   }
 
   mutating func endAtCompaction() { end = "older revisions were compacted" }

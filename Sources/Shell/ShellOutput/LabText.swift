@@ -63,7 +63,7 @@ extension LabEvent.Kind {
     case .removed(let node): "\(node) stopped because it was removed from the cluster"
     case .failed(let node, let reason): "\(node) failed: \(reason)"
     // The prompt itself shows how many members are left.
-    case .quorumLost: "the quorum is lost"
+    case .quorumLost: "the cluster has lost quorum"
     case .done, .campaigns, .commits: nil
     }
   }

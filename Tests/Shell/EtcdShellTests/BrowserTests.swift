@@ -159,7 +159,7 @@ struct BrowserTests {
     #expect(screen.lines.contains { $0.hasSuffix("│ +three") })
     await screen.type("j")
     #expect(screen.lines.contains { $0.hasSuffix("│ -two") } && screen.lines.contains { $0.hasSuffix("│ +2") })
-    #expect(screen.text.contains("key created; `log` may show more"))
+    #expect(screen.text.contains("key created; try `log` for more"))
     _ = try await etcd.compact(.with { $0.revision = 4 })
     await screen.type("qh")
     #expect(screen.text.contains("older revisions were compacted"))

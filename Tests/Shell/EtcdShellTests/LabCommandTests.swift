@@ -146,7 +146,10 @@ import Testing
       (.campaigns("node-3", term: 5), "node-3 campaigns for term 5", nil),
       (.leads("node-3", term: 5), "node-3 leads term 5", "node-3 leads term 5"),
       (.commits(7...7), "entry 7 is committed", nil), (.commits(7...9), "entries 7 to 9 are committed", nil),
-      (.quorumLost(quorum), "no quorum: 2 of 5 members are up and connected, 3 are needed", "the quorum is lost"),
+      (
+        .quorumLost(quorum), "no quorum: 2 of 5 members are up and connected, 3 are needed",
+        "the cluster has lost quorum"
+      ),
       (.removed("node-3"), removal, "node-3 stopped because it was removed from the cluster"),
     ]
     for (kind, text, notice) in kinds {

@@ -437,7 +437,7 @@ struct PromptTests {
         && screen.lines.contains { $0.contains(" leads term ") }
     }
     terminal.type("\u{15}lab kill \(others[0])\r")
-    try terminal.waitForScreen { line($0) == "etch:no quorum 1/3>" && $0.lines.contains("the quorum is lost") }
+    try terminal.waitForScreen { line($0) == "etch:no quorum 1/3>" && $0.lines.contains("the cluster has lost quorum") }
     terminal.type("put a 1\r")
     try terminal.waitForScreen { screen in
       screen.lines.contains("Error: no quorum: 1 of 3 members are up and connected, 2 are needed")

@@ -19,7 +19,7 @@ extension Command {
       Prompts for the password without echoing it. You can instead specify the user as NAME:PASSWORD or pass
       --new-user-password. Commands that contain a password are not saved in the history.
 
-      A script or a single command can also read the password from a pipe. Send it twice, as you would type it:
+      A script or a single command can also read the password from a pipe. Send the password twice, to confirm it:
       `printf 'pw\\npw\\n' | etch user add alice`.
       """,
     examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,

@@ -34,8 +34,9 @@ extension Command {
       Prints one line per endpoint with its address, member ID, version, database size, whether it is the leader,
       whether it is a learner, Raft term, Raft index, applied index and errors.
 
-      An embedded node keeps its data in memory, and periodically saves it to a database file (a checkpoint). The node
-      reports either the file's size or the total size of its keys and values, whichever is larger.
+      An embedded node keeps its data in memory, and periodically saves it to a database file (a checkpoint). As its
+      database size, the node reports either the file's size or the total size of its keys and values, whichever is
+      larger.
 
       If a node fails to save its database file, the failure is listed under errors. No data is lost, because the WAL
       keeps all writes until the file is saved successfully.

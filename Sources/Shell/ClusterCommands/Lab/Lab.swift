@@ -104,7 +104,7 @@ extension Command {
       additional group. A new partition replaces the previous partition. Use `lab heal` to reconnect all nodes.
 
       You can also separate groups with spaces if you list every node, as in `lab partition a,b c,d,e`. At the prompt,
-      this also works for some of the nodes, as long as one group contains a comma.
+      you don't have to list every node if at least one group contains a comma.
       """,
     examples: ["lab partition node-1,node-2|node-3", "lab partition node-1"], place: .lab
   ) { invocation in
@@ -255,6 +255,7 @@ private struct LabControl {
     if name == "leader" { return try await leader(at: word) }
     throw ShellError(
       "no node \"\(Quoting.shown(Array(name.utf8)))\"",
+      plainly: "there is no node named \"\(Quoting.shown(Array(name.utf8)))\"",
       remedy: NearMiss.best(for: name, among: names).map { "did you mean \($0)?" }
         ?? "the nodes are \(names.joined(separator: ", "))", at: word)
   }

@@ -38,8 +38,8 @@ extension GuidedRestore {
       steps.append(
         Step(
           text: """
-            Copy the snapshot to each member that is not restored yet, and restore it there. Each must report cluster \
-            \(clusterID).
+            Copy the snapshot to each member that is not restored yet, and restore it there. Check that every restore \
+            prints the cluster ID \(clusterID).
             """,
           commands: others.map { command(restoring: $0, invocation) }))
     }
@@ -52,7 +52,7 @@ extension GuidedRestore {
     var start = "Start \(restore.name) with its usual flags and `\(flag.text)`."
     if !others.isEmpty {
       let quorum = restore.initialMembers.count / 2 + 1
-      start += " Start the others without waiting, because the cluster responds only once \(quorum) members are up."
+      start += " Then start the others right away: the cluster does not respond until \(quorum) members are up."
     }
     steps += [Step(text: start), Step(text: "Check the cluster with etch's `health` command.")]
     if hasKubernetesData {
@@ -64,7 +64,7 @@ extension GuidedRestore {
   private static func step(adding member: Member) -> Step {
     let urls = member.peerUrls.joined(separator: ",")
     let subject = member.name.isEmpty ? "The unstarted member" : "The learner \(member.name)"
-    return Step(text: "\(subject) at \(urls) was left out. If you still need it, add it again with `member add`.")
+    return Step(text: "\(subject) at \(urls) is not in the new cluster. If you still need it, use `member add`.")
   }
 
   /// The command that was just run, for another member.

@@ -48,8 +48,9 @@ struct GuidedRestore {
     if voters.isEmpty { throw ShellError("\(restore.snapshot) lists no voting members", remedy: listMembers) }
     guard Set(names).count == names.count, Set(urls).count == urls.count else {
       throw ShellError(
-        "the members in \(restore.snapshot) are ambiguous",
-        cause: "some have the same name or peer URL: \(voters.map(\.text).joined(separator: ", "))", remedy: listMembers
+        "cannot use the member list in \(restore.snapshot)",
+        cause: "some members have the same name or peer URL: \(voters.map(\.text).joined(separator: ", "))",
+        remedy: listMembers
       )
     }
     guard names.contains(restore.name) else {

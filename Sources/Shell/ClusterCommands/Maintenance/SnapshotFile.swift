@@ -93,7 +93,7 @@ extension SnapshotFile {
     guard isVerified || size.isMultiple(of: Self.sectorSize) else {
       throw ShellError(
         "\(path) is truncated or has extra data at the end",
-        cause: "a snapshot consists of whole database pages and a checksum, which can't add up to \(size) bytes",
+        cause: "\(size) bytes is not a valid size for a snapshot, which consists of whole pages and a checksum",
         remedy: "copy the file again, or save a new snapshot under another name")
     }
     let version = try Self.storageVersion(of: reader)

@@ -111,8 +111,9 @@ private func warning(about restore: SnapshotRestore, reusesIDs: Bool, _ invocati
   }
   guard reusesIDs else { return nil }
   return """
-    the restored cluster has the same IDs as the old one, so a member that starts with its old data can join and halt \
-    it. To get new IDs, restore every member with a new --initial-cluster-token, or with just `--member NAME`
+    the restored cluster has the same IDs as the old one, so a member that starts with its old data can join it and \
+    cause an outage. To get new IDs, restore every member with a new --initial-cluster-token, or with just `--member \
+    NAME`
     """
 }
 

@@ -84,7 +84,7 @@ extension Command {
     {
       invocation.console.writeErrorLine(
         "warning: the member at \(endpoints[0]) has no leader, so the snapshot may lack recent writes; "
-          + "`status` shows whether other members have them")
+          + "use `status` to see whether another member is more up to date")
     }
     if isStandardOutput { return }
     // This reads the file again, so it is left to the formats that print it.

@@ -6,7 +6,8 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  private static let listsClients = Flag.bool("clients", "list the open connections and their watches instead")
+  private static let listsClients = Flag.bool(
+    "clients", "list the open connections and their watches instead of showing calls")
 
   package static let monitor = Command(
     "monitor", group: .watches, summary: "Shows each call that clients make to the embedded node",

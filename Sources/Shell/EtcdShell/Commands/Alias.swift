@@ -31,7 +31,9 @@ extension Command {
     }
     guard words.count > 1 else {
       guard let expansion = aliases[name.text] else {
-        throw ShellError("no alias \(name.shown)", remedy: "define it with `alias NAME COMMAND`", at: name)
+        throw ShellError(
+          "no alias \(name.shown)", plainly: "there is no alias named \(name.shown)",
+          remedy: "define it with `alias NAME COMMAND`", at: name)
       }
       return show(name.text, expansion)
     }

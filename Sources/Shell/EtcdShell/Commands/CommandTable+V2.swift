@@ -86,7 +86,7 @@ extension Command {
     ("user", "then use `etcdctl user`"), ("role", "then use `etcdctl role`"), ("auth", "then use `etcdctl auth`"),
   ].map { (name: String, advice: String?) in
     Command(
-      name, group: .keys, summary: "Is not supported with ETCDCTL_API=2",
+      name, group: .keys, summary: "Not supported with ETCDCTL_API=2",
       parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: [name], syntax: .literal
     ) { _ in
       throw ShellError(

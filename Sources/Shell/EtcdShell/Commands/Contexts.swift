@@ -120,6 +120,8 @@ extension ShellError {
     } else {
       remedy = "use one of the defined contexts: \(names.joined(separator: ", "))"
     }
-    return ShellError("no context \(word.shown)", cause: contexts.failure?.message, remedy: remedy, at: word)
+    return ShellError(
+      "no context \(word.shown)", plainly: "there is no context named \(word.shown)", cause: contexts.failure?.message,
+      remedy: remedy, at: word)
   }
 }

@@ -278,7 +278,7 @@ extension CommandSpelling {
     Self("set|put <key> <value> px <n>", advice: "a TTL is in whole seconds; use `put KEY VALUE --ttl SECONDS`"),
     Self(
       "grep -v|-w|-o|-x|-F|-A|-B|-C",
-      advice: "for this flag, pipe the values to the system's grep: `get --prefix PREFIX | grep …`"),
+      advice: "to use this flag, pipe the values to the system's grep: `get --prefix PREFIX | grep …`"),
     Self("client|clients", advice: "etcd does not list its clients; use `top` to see the load on each member"),
     Self("select", advice: "read keys with `get --prefix PREFIX`, or search their values with `grep PATTERN`"),
     Self("insert", advice: "write a key with `put KEY VALUE`"),

@@ -69,7 +69,7 @@ extension Launch {
       try Self.reject(
         Flag.list(GlobalFlags.dryRun, GlobalFlags.check), in: flags, with: "-- PROGRAM",
         cause: "with this flag, the script writes no keys for the program to use",
-        remedy: "omit the program to try out the script")
+        remedy: "to test only the script, omit `-- PROGRAM`")
       followUp = .program(program)
       // Standard input belongs to the program.
       mode = .script(sources)
@@ -81,7 +81,7 @@ extension Launch {
         remedy: "omit one of the two flags")
       try stay(after: sources)
     } else if sources.isEmpty, !listenURLs.isEmpty, hasNoInput {
-      warnings.append("warning: there are no commands to read, so etch exits; add --stay to keep serving")
+      warnings.append("warning: etch is exiting because it has no commands to run; add --stay to keep serving")
     }
   }
 
@@ -92,7 +92,8 @@ extension Launch {
     }
     guard !listenURLs.isEmpty else {
       throw .badArguments(
-        "--stay requires a terminal or --listen", cause: "standard input is not a terminal, so there can be no prompt",
+        "--stay requires a terminal or --listen",
+        cause: "standard input is not a terminal, so etch cannot open a prompt",
         remedy: "add `--listen 127.0.0.1:2379` to serve other clients")
     }
     followUp = .serve

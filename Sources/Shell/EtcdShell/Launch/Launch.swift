@@ -381,7 +381,7 @@ struct Launch: Sendable {
       let variable = "ETCH_\(flag.name.uppercased())"
       guard environment[variable] != nil else { continue }
       warnings.append(
-        "warning: \(variable) is ignored; pass --\(flag.name), or put it in a context and set ETCDCTL_CONTEXT")
+        "warning: \(variable) is ignored; pass --\(flag.name), or add the flag to a context and set ETCDCTL_CONTEXT")
     }
     for variable in environment.keys.filter({ $0.hasPrefix(prefix) }).sorted() {
       guard let flag = GlobalFlags.withVariable.first(where: { $0.variable == variable }) else {

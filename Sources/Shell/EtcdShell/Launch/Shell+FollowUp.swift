@@ -52,13 +52,13 @@ extension Shell {
     let exists = program.contains("/") && access(program, F_OK) == 0
     error.status = exists ? 126 : 127
     if exists {
-      error.remedy = "check that the file is executable, and that a script begins with a valid #! line"
+      error.remedy = "check that the file is executable and, if it is a script, that it begins with a valid #! line"
     } else if table.beginsCommand(program) {
       error.remedy = "to run etch's own \(program) command, omit --"
     } else if program.contains(where: " =".contains) {
       error.remedy = "to run a shell command line, use `etch -- sh -c 'LINE'`"
     } else {
-      error.remedy = "check the program's name, and PATH"
+      error.remedy = "check that the program's name is correct and that its directory is in PATH"
     }
     return error
   }

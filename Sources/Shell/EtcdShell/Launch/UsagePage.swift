@@ -12,7 +12,7 @@ struct UsagePage {
   private static let waysToRun: [HelpLayout.Row] = [
     ("etch", "open a prompt on a new in-memory node, or on the cluster in ETCDCTL_ENDPOINTS if that is set"),
     ("etch --endpoints A,B,C", "open a prompt on a running cluster"),
-    ("etch [--ssh HOST] --local", "open a prompt on this machine's etcd, or HOST's"),
+    ("etch [--ssh HOST] --local", "open a prompt on etcd on this machine or on HOST"),
     ("etch --data-dir DIR", "open a prompt on a node that stores its data in DIR"),
     ("etch --nodes 5", "open a prompt on an embedded five-node cluster"),
     ("etch --listen URL", "open a prompt on a node that other clients can use"),

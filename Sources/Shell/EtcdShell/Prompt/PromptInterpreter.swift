@@ -40,7 +40,7 @@ struct PromptInterpreter: Sendable {
     guard !spellings.isValid(typed), spellings.meaning(of: typed) == nil, case .failure(var error) = line.command else {
       return try await run(command: typed)
     }
-    error.cause = "none of the line's \(commands.count) commands was run; if ; or && is meant as text, quote it"
+    error.cause = "none of the line's \(commands.count) commands was run; to use a literal ; or &&, put it in quotes"
     throw line.masked(error, session.table)
   }
 
@@ -155,7 +155,7 @@ struct PromptInterpreter: Sendable {
     } else if original.words.first?.text == "echo" {
       reason = "`put` writes a key; to write a file instead, use `!echo …`"
     } else if original.words.first?.text.lowercased() == "del", statement.words.first?.text == "rm" {
-      reason = "`del` takes one exact key, and `rm` takes patterns and several keys"
+      reason = "`del` takes one exact key; use `rm` for a pattern or several keys"
     }
     return Correction(text: statement.text, reason: reason)
   }

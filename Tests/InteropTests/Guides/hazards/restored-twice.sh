@@ -15,7 +15,7 @@ etcdctl snapshot save first.db
 lose n1
 
 restore_with_etcdctl "$(peer n2)"
-refuse 'are ambiguous' etch snapshot restore second.db --member n1 --data-dir n1
+refuse 'cannot use the member list' etch snapshot restore second.db --member n1 --data-dir n1
 
 restore_with_etcdctl "$(peer n1)"
 etch snapshot restore second.db --member n1 --data-dir n1

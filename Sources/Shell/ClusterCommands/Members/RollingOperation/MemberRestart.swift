@@ -28,8 +28,8 @@ extension Command {
       with only one or two members is unavailable during each restart.
 
       To keep a faulty release or configuration from reaching every member, etch checks that the first member stays
-      up for 30 seconds, and each later member for a third of that time. Use --watch-time to change the duration, or
-      set it to 0s to skip the check. In an embedded cluster, the default is 0s.
+      up for 30 seconds, and that each later member stays up for a third of that time. Use --watch-time to change the
+      duration, or set it to 0s to skip the check. In an embedded cluster, the default is 0s.
 
       If a member fails, a member comes back without its data, or you press Ctrl-C, etch stops and prints a command
       that restarts the remaining members.
@@ -43,7 +43,8 @@ extension Command {
 
 private struct MemberRestart {
   static let watchTime = Flag.duration(
-    "watch-time", default: .seconds(30), "how long the first member must stay up; later members need a third of this")
+    "watch-time", default: .seconds(30),
+    "how long to watch the first restarted member for crashes; later members are watched a third as long")
   /// Short, so that a quick restart is not missed.
   private static let downtimePollInterval = Duration.milliseconds(20)
 

@@ -119,7 +119,9 @@ final class RollingOperation: Sendable {
       _ = try await invocation.etcd.call(RPCs.hashKV, .with { $0.revision = .max }, at: endpoint)
     } catch {
       if error.isDenial {
-        throw ShellError("only root may \(action)", remedy: "authenticate as root, for example with `--user root`")
+        throw ShellError(
+          "only root may \(action)", plainly: "you need the root role to \(action)",
+          remedy: "authenticate as root, for example with `--user root`")
       }
     }
   }
