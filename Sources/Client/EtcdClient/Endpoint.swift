@@ -96,6 +96,11 @@ struct Endpoint: Sendable, Hashable {
         .invalidArgument, "'\(text[...colon])***\(text[at...])' is not a valid endpoint",
         cause: "an endpoint can't contain a user name and password", remedy: "pass the credentials with --user")
     }
+    if text.hasPrefix("ssh://") {
+      return EtcdError(
+        .invalidArgument, "'\(text)' is not a valid endpoint", cause: cause,
+        remedy: "to connect through SSH, use `--ssh \(rest.contains(":") ? text : String(rest)) --local`")
+    }
     return EtcdError(
       .invalidArgument, "'\(text)' is not a valid endpoint", cause: cause,
       remedy: """

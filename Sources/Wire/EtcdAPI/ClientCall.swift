@@ -13,6 +13,27 @@ public struct ClientCall: Sendable {
     }
   }
 
+  /// The `if`, `then` or `else` part of a transaction.
+  public struct Clause: Sendable {
+    /// A comparison such as `create=0`, or a request such as `put`. A nested transaction has no keys.
+    public typealias Step = (text: String, keys: Keys?)
+
+    public let keyword: String
+    public let steps: [Step]
+
+    public init(_ keyword: String, _ steps: [Step]) {
+      self.keyword = keyword
+      self.steps = steps
+    }
+
+    /// `then(put, del, put, +2)`
+    public func text(describing describe: (Step) -> String) -> String {
+      var shown = steps.prefix(3).map(describe)
+      if steps.count > shown.count { shown.append("+\(steps.count - shown.count)") }
+      return "\(keyword)(\(shown.joined(separator: ", ")))"
+    }
+  }
+
   /// When the node responded.
   public var time = Date.now
   public var client: String
@@ -20,6 +41,8 @@ public struct ClientCall: Sendable {
   /// `/etcdserverpb.KV/Range`
   public var path: String
   public var keys: [Keys] = []
+  /// Empty unless the call is a transaction.
+  public var clauses: [Clause] = []
   /// The request's other arguments, such as `limit=10`.
   public var arguments: [String] = []
   /// `3 keys`, or the message of an error.

@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterator
+from dataclasses import replace
 
 from key_files import write_keys
 from page import MILLISECONDS, SHELL
@@ -17,7 +18,7 @@ def rows(section: Section) -> Iterator[list[Row]]:
 
     def embedded() -> Figures:
         done = run([programs.etch, "-f", seed(), "--", "true"])
-        done.require_count(b"OK\n", KEYS)
+        replace(done, output=done.errors).require_count(b"OK\n", KEYS)
         return {MILLISECONDS: 1000 * done.seconds}
 
     def etcd() -> Figures:

@@ -108,9 +108,46 @@ struct LocalFlagTests {
     let other = unusedURL.replacing("127.0.0.1", with: "127.0.0.2")
     let output = try await machine.etch(["--local", "get", "a"])
     #expect(output.errorText.contains("add `--endpoints \(other)`"), "\(output)")
+    let health = try await machine.etch(["--local", "health"])
+    #expect(health.status != 0 && health.text.contains("health is unknown"), "\(health)")
     let terminal = try machine.prompt(["--local"])
     try terminal.wait(for: "type `connect \(other)`")
     try terminal.wait(for: "local:")
+  }
+
+  @Test("Another member stands in for a stopped one only if TLS verifies it", .needsOpenSSL)
+  func fallback() async throws {
+    let server = try await startSecureServer()
+    defer { server.kill() }
+    try machine.install(ca: "/ca.crt", TestCertificates.shared.client, as: "/client")
+    let settings = """
+      ETCD_NAME=cp1
+      ETCD_LISTEN_CLIENT_URLS=\(server.clientURL.replacing("127.0.0.1", with: "127.0.0.3"))
+      ETCD_INITIAL_CLUSTER=cp1=https://127.0.0.3:2380,cp2=https://127.0.0.2:2380,cp3=https://127.0.0.1:2380
+      ETCDCTL_CACERT=/ca.crt
+      ETCDCTL_CERT=/client.crt
+      ETCDCTL_KEY=/client.key
+      """
+    try machine.write(settings, to: "/etc/etcd.env")
+    let output = try await machine.etch(["--local", "put", "a", "1"])
+    #expect(output.text == "OK\n" && output.errorText.contains("using \(server.clientURL)"), "\(output)")
+    for words in [["defrag"], ["endpoint", "health"], ["-c", "defrag"], ["--insecure-skip-tls-verify", "del", "a"]] {
+      let output = try await machine.etch(["--local", "--command-timeout", "1s"] + words)
+      #expect(output.status != 0 && !output.errorText.contains("using https"), "\(output)")
+    }
+  }
+
+  @Test(
+    "A wrong guess gets the right line",
+    arguments: [
+      ("--local context save prod", "`context prod --local`"), ("--local context prod", "`context prod --local`"),
+      ("context use prod", "`use prod`"), ("--local status", "--ssh HOST"), ("-J bastion", "ProxyJump"),
+      ("--endpoints ssh://cp1 get a", "--ssh cp1"), ("--trace -- true", "monitor &"),
+      ("snapshot save a --keep 2", "help recipes"),
+    ])
+  func remedy(line: String, expected: String) async throws {
+    let output = try await machine.etch(line.split(separator: " ").map(String.init))
+    #expect(output.status != 0 && output.errorText.contains(expected), "\(output)")
   }
 
   @Test("kubeadm's certificates are found after the manifests were moved away", .needsOpenSSL)
@@ -126,7 +163,8 @@ struct LocalFlagTests {
   @Test("Wrong guesses at how to save the flags are corrected")
   func guesses() async throws {
     try await expectRefusal(["-c", "context add prod --local"], saying: "omit `add`")
-    let output = try await machine.etch(["-c", "echo"], variables: ["ETCH_LOCAL": "1"])
+    let output = try await machine.etch(["-c", "echo"], variables: ["ETCH_LOCAL": "1", "ETCDCTL_SSH": "cp1"])
+    #expect(output.errorText.contains("ETCDCTL_SSH is ignored; pass --ssh"), "\(output)")
     #expect(output.errorText.contains("ETCH_LOCAL is ignored; pass --local"), "\(output)")
   }
 

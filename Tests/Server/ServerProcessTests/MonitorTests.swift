@@ -28,7 +28,7 @@ import Testing
     for expected in [
       "Put /app/port size=4 -> OK", "Range /app/prot -> not found", "Range /a../c count-only -> 1 found",
       "Range /app/port rev=99 -> error: etcdserver: mvcc: required revision is a future revision",
-      "Txn /other /app/x if(version=7) then(put) -> comparison failed", "DeleteRange /app/* -> 1 deleted",
+      "Txn if(/other version=7) then(put /app/x) -> comparison failed", "DeleteRange /app/* -> 1 deleted",
     ] {
       #expect(matches.contains { $0.2 == expected }, "\(expected): \(output)")
     }

@@ -34,6 +34,8 @@ package struct Examiner: Sendable {
   let metricsURLs: [String]
   /// The names that the user gave to new members, by ID. etcd learns a member's name only when the member starts.
   package var addedNames: [UInt64: String] = [:]
+  /// True if the endpoint is just one machine's member, so that its failure says nothing about the others.
+  package var knowsOnlyOneMember = false
   private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
 
   /// - Parameters:
@@ -146,6 +148,7 @@ package struct Examiner: Sendable {
       observation = Observation(given: given)
     }
     observation.addedNames = addedNames
+    observation.knowsOnlyOneMember = knowsOnlyOneMember
     observation.isAtPrompt = remote?.roster != nil
     let others = observation.members.filter { member in !observation.probes.contains { $0.member?.id == member.id } }
     observation.probes += await askAll(others) { member in

@@ -21,6 +21,8 @@ package struct Observation: Sendable {
   var hasReachedAdvertisedURL = false
   /// At a prompt, a lost connection may only mean that a port forward ended. For scripts and monitors, it is a failure.
   var isAtPrompt = false
+  /// See ``Examiner/knowsOnlyOneMember``.
+  var knowsOnlyOneMember = false
   /// See ``Examiner/addedNames``.
   var addedNames: [UInt64: String] = [:]
   var ports: [MemberPort] = []

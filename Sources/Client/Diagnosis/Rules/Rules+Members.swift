@@ -67,7 +67,8 @@ extension Rules {
 
   private static func noResponse(_ probe: Probe, _ observation: Observation) -> Finding {
     // A server that this client can't talk to may be part of a healthy cluster.
-    let mayBeHealthy = observation.isAtPrompt || observation.probes.contains(where: \.isInaccessible)
+    let mayBeHealthy =
+      observation.isAtPrompt || observation.knowsOnlyOneMember || observation.probes.contains(where: \.isInaccessible)
     let severity: Finding.Severity = mayBeHealthy ? .unknown : .unhealthy
     return unresponsive(
       .noAnswer, severity, probe, reason: failureReason(probe, observation), remedy: probe.failure?.remedyWithCommands)

@@ -21,7 +21,8 @@ extension ClientCall {
       let request = try TxnRequest(message)
       var seen = Set<Keys>()
       keys = request.keys.filter { seen.insert($0).inserted }
-      arguments = request.outline
+      clauses = request.outline
+      arguments = clauses.map { clause in clause.text { $0.text } }
     case RPCs.compact.path: add("rev", try CompactionRequest(message).revision)
     case RPCs.leaseRevoke.path: add(lease: try LeaseRevokeRequest(message).id)
     case RPCs.authenticate.path: arguments = ["user=\(GoValue.quoted(try AuthenticateRequest(message).name))"]

@@ -1,19 +1,12 @@
 import EtcdAPI
 
 extension TxnRequest {
-  /// The comparisons and the kinds of requests, without keys or values: `if(create=0) then(put) else(get)`.
-  var outline: [String] {
+  /// The comparisons and requests, without their values.
+  var outline: [ClientCall.Clause] {
     [
-      Self.clause("if", compare.map(\.outline)), Self.clause("then", success.compactMap(\.commandName)),
-      Self.clause("else", failure.compactMap(\.commandName)),
-    ].compactMap { $0 }
-  }
-
-  private static func clause(_ keyword: String, _ items: [String]) -> String? {
-    if items.isEmpty { return nil }
-    var shown = items.prefix(3)
-    if items.count > shown.count { shown.append("+\(items.count - shown.count)") }
-    return "\(keyword)(\(shown.joined(separator: ",")))"
+      ClientCall.Clause("if", compare.map { ($0.outline, ClientCall.Keys($0.key, to: $0.rangeEnd)) }),
+      ClientCall.Clause("then", success.compactMap(\.step)), ClientCall.Clause("else", failure.compactMap(\.step)),
+    ].filter { !$0.steps.isEmpty }
   }
 }
 
@@ -39,12 +32,12 @@ extension Compare {
 }
 
 extension RequestOp {
-  fileprivate var commandName: String? {
+  fileprivate var step: ClientCall.Clause.Step? {
     switch request {
-    case .requestRange: "get"
-    case .requestPut: "put"
-    case .requestDeleteRange: "del"
-    case .requestTxn: "txn"
+    case .requestRange(let range): ("get", ClientCall.Keys(range.key, to: range.rangeEnd))
+    case .requestPut(let put): ("put", ClientCall.Keys(put.key))
+    case .requestDeleteRange(let delete): ("del", ClientCall.Keys(delete.key, to: delete.rangeEnd))
+    case .requestTxn: ("txn", nil)
     case nil: nil
     }
   }

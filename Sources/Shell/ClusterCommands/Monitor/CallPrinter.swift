@@ -11,7 +11,6 @@ import ShellOutput
 struct CallPrinter: Sendable {
   /// At a terminal. More would keep the user from typing.
   static let linesPerSecond = 200
-  private static let keysPerLine = 3
 
   private let invocation: Invocation
 
@@ -59,12 +58,22 @@ struct CallPrinter: Sendable {
     var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(fraction)", client]
     if invocation.session.node.lab != nil { words.append(call.node) }
     words.append(call.method)
-    words += call.keys.prefix(Self.keysPerLine).map(\.text)
-    if call.keys.count > Self.keysPerLine { words.append("and \(call.keys.count - Self.keysPerLine) more") }
-    words += call.arguments
+    if call.keys.count > 1, !call.clauses.isEmpty {
+      words += call.clauses.map(textWithKeys)
+    } else {
+      words += call.keys.map(\.text) + call.arguments
+    }
     words += ["->", call.hasFailed ? "error: \(call.result)" : call.result]
     if let duration = call.duration { words.append("(\(Timing.text(duration)))") }
     return words.joined(separator: " ")
+  }
+
+  /// `if(/a version=7)`, `then(put /b, del /c)`
+  private func textWithKeys(of clause: ClientCall.Clause) -> String {
+    clause.text { step in
+      guard let keys = step.keys?.text else { return step.text }
+      return clause.keyword == "if" ? "\(keys) \(step.text)" : "\(step.text) \(keys)"
+    }
   }
 
   private func fields(of call: ClientCall) -> Record {

@@ -19,7 +19,8 @@ extension Command {
       "context prod --endpoints 10.0.1.1:2379 --readonly --color red",
     ], place: .session
   ) { invocation in
-    let context = try Connection(context: invocation.flags, at: invocation.words[0])
+    let current = invocation.session.node.isEmbedded ? nil : invocation.session.connection
+    let context = try Connection(context: invocation.flags, at: invocation.words[0], suggesting: current)
     invocation.session.change { $0.contexts[invocation.words[0].text] = context }
   }
 
@@ -72,7 +73,7 @@ private enum ContextFlags {
 
 extension Connection {
   /// Reads the flags of a `context` command.
-  init(context flags: FlagValues, at name: Word) throws(ShellError) {
+  init(context flags: FlagValues, at name: Word, suggesting current: Connection? = nil) throws(ShellError) {
     self.init()
     try apply(flags)
     define(asContext: name.text)
@@ -80,7 +81,9 @@ extension Connection {
     color = flags[ContextFlags.color]
     if !namesNodes {
       throw .badArguments(
-        "the context \(name.shown) has no endpoint", remedy: "add --endpoints, --local or --ssh to its definition",
+        "the context \(name.shown) has no endpoint",
+        remedy: current.map { ContextAdvice.saving($0, as: name) }
+          ?? "add --endpoints, --local or --ssh to its definition",
         at: name)
     }
   }
@@ -94,6 +97,7 @@ extension Connection {
     var connection = self
     connection.localRoot = session.connection.localRoot
     connection = try await connection.withHostAccess(reportingTo: session.console)
+    if session.isAttended { await connection.fallBackToAnotherMember(reportingTo: session.console) }
     connection.takePassword(from: session.credentials)
     if let user = connection.user, connection.password == nil {
       connection.password = try await session.input.nextSecret(prompt: "Password for \(user): ")

@@ -12,6 +12,8 @@ extension Launch {
     case serve
   }
 
+  static let freeLoopbackURL = "http://127.0.0.1:0"
+
   var runsProgram: Bool { if case .program? = followUp { true } else { false } }
 
   /// Removes `-- PROGRAM…` from the words, and returns the program. A `--` after a command belongs to that command.
@@ -73,7 +75,7 @@ extension Launch {
       followUp = .program(program)
       // Standard input belongs to the program.
       mode = .script(sources)
-      if listenURLs.isEmpty { listenURLs = ["http://127.0.0.1:0"] }
+      if listenURLs.isEmpty { listenURLs = [Self.freeLoopbackURL] }
     } else if flags[GlobalFlags.stay] {
       try Self.reject(
         Flag.list(GlobalFlags.dryRun, GlobalFlags.check, GlobalFlags.atomic), in: flags, with: "--stay",

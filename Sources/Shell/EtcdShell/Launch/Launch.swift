@@ -25,6 +25,10 @@ struct Launch: Sendable {
   var mode = Mode.prompt
   /// Nil if etch exits after the script.
   var followUp: FollowUp?
+  /// The descriptor that the program of `-- PROGRAM` gets as its standard output.
+  var programOutput: Int32?
+  /// True if external programs get the embedded node instead of the cluster that the environment names.
+  var isNodeDefaultForPrograms = false
   var node = Node.memory
   /// The path through which `lab` commands reach the cluster of `etch -- PROGRAM`.
   var labSocket: String?
@@ -129,6 +133,9 @@ struct Launch: Sendable {
     labSocket = inheritedLabSocket(environment)
     try chooseNode(flags)
     try applyScriptFlags(flags, variables, environment)
+    try rejectSavingContext(flags)
+    isNodeDefaultForPrograms = isIsolated
+    if isIsolated, listenURLs.isEmpty { listenURLs = [Self.freeLoopbackURL] }
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
     if !opensPrompt { connection.reportsProblems = true }
   }
@@ -369,6 +376,24 @@ struct Launch: Sendable {
       || parsed.command.place == .nodeOrFile && parsed.effects.usesFiles
   }
 
+  /// False if the commands may be meant for the member at the endpoint, as those of a script may be.
+  var acceptsAnyMember: Bool {
+    if case .prompt = mode { return true }
+    guard let name = command?.command.name else { return false }
+    return name != "defrag" && !name.hasPrefix("endpoint ")
+  }
+
+  /// Answers `etch --ssh cp1 --local context save prod` with the line to save, before anyone has to log in.
+  private func rejectSavingContext(_ flags: FlagValues) throws(ShellError) {
+    guard case .oneShot(let words) = mode, words.first?.text == "context",
+      GlobalFlags.host.contains(where: flags.isGiven)
+    else { return }
+    let names = words.dropFirst().drop { ContextAdvice.savingVerbs.contains($0.text) }
+    guard names.count == 1, let name = names.first, !name.looksLikeFlag else { return }
+    throw .badArguments(
+      "a context cannot be saved from the command line", remedy: ContextAdvice.saving(connection, as: name))
+  }
+
   // MARK: Variables
 
   /// Reads every ETCDCTL_ variable as the flag that it stands for.
@@ -377,11 +402,13 @@ struct Launch: Sendable {
   ) throws(ShellError) -> FlagValues {
     let prefix = "ETCDCTL_"
     var flags = isVersion2 ? try V2GlobalFlags.read(environment) : FlagValues()
+    var environment = environment
     for flag in GlobalFlags.host where program == .etch {
-      let variable = "ETCH_\(flag.name.uppercased())"
-      guard environment[variable] != nil else { continue }
-      warnings.append(
-        "warning: \(variable) is ignored; pass --\(flag.name), or add the flag to a context and set ETCDCTL_CONTEXT")
+      for variable in ["ETCH_\(flag.name.uppercased())", flag.variable] {
+        guard environment.removeValue(forKey: variable) != nil else { continue }
+        warnings.append(
+          "warning: \(variable) is ignored; pass --\(flag.name), or put it in a context and set ETCDCTL_CONTEXT")
+      }
     }
     for variable in environment.keys.filter({ $0.hasPrefix(prefix) }).sorted() {
       guard let flag = GlobalFlags.withVariable.first(where: { $0.variable == variable }) else {

@@ -2,6 +2,7 @@ import Platform
 import ShellCore
 import ShellLanguage
 import ShellTerminal
+import Synchronization
 
 // `-- PROGRAM` and `--stay`.
 extension Shell {
@@ -11,8 +12,18 @@ extension Shell {
     for name in environment.keys where Launch.isConnectionVariable(name) { unsetenv(name) }
   }
 
+  /// Sends all further output to standard error, including that of the seed's jobs and programs.
+  ///
+  /// - Returns: the original standard output; nil if it is closed.
+  static func reserveStandardOutput() -> Int32? {
+    let original = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1)
+    guard original >= 0 else { return nil }
+    dup2(STDERR_FILENO, STDOUT_FILENO)
+    return original
+  }
+
   /// Runs the program of `etch -- PROGRAM`, and returns its exit status.
-  func runProgram(_ words: [String], in session: Session) async throws(ShellError) -> Int32 {
+  func runProgram(_ words: [String], output: Int32?, in session: Session) async throws(ShellError) -> Int32 {
     let socket = session.node.lab == nil ? nil : try LabSocket(serving: labSession(beside: session))
     defer { socket?.remove() }
     var variables = session.endpointVariables
@@ -20,13 +31,17 @@ extension Shell {
     let warnings = ProgramWarnings(in: session)
     warnings.programWillStart()
     session.console.flush()
+    let wasSignalled = Atomic(false)
+    let status: Int32
     do {
-      let status = try await ChildProcess.runForwardingSignals(words, adding: variables)
-      warnings.programDidExit(with: status)
-      return status
+      status = try await ChildProcess.runForwardingSignals(words, adding: variables, output: output) {
+        wasSignalled.store(true, ordering: .relaxed)
+      }
     } catch {
       throw Self.startFailure(error, of: words[0], session.table)
     }
+    try warnings.programDidExit(with: status, afterSignal: wasSignalled.load(ordering: .relaxed))
+    return status
   }
 
   /// Serves other clients until the task is cancelled.

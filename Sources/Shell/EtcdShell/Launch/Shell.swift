@@ -22,14 +22,21 @@ public struct Shell: Sendable {
   /// - Parameter arguments: starts with the program's name. They are bytes, because a key need not be text.
   /// - Returns: the exit status.
   public func run(arguments: [[UInt8]], environment: [String: String]) async -> Int32 {
-    let terminal = Terminal(environment: environment)
     let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
-    let console = Console(
-      sink: FileSink(), isTerminal: terminal.isOutputTerminal, isColored: terminal.isColored,
-      passesControls: program != .etch)
+    func makeConsole(for terminal: Terminal) -> Console {
+      Console(
+        sink: FileSink(), isTerminal: terminal.isOutputTerminal, isColored: terminal.isColored,
+        passesControls: program != .etch)
+    }
+    let terminal = Terminal(environment: environment)
+    var console = makeConsole(for: terminal)
     do {
-      let launch = try Launch(
+      var launch = try Launch(
         arguments: arguments, environment: environment, isInteractive: terminal.isInputTerminal)
+      if launch.runsProgram {
+        launch.programOutput = Self.reserveStandardOutput()
+        console = makeConsole(for: Terminal(environment: environment))
+      }
       for warning in launch.warnings { console.writeErrorLine(warning) }
       return try await run(launch, console, environment)
     } catch {
@@ -53,7 +60,7 @@ public struct Shell: Sendable {
     _ launch: Launch, _ console: Console, _ environment: [String: String]
   ) async throws -> Int32 {
     var launch = launch
-    if launch.runsProgram { Self.removeConnectionVariables(in: environment) }
+    if launch.isNodeDefaultForPrograms { Self.removeConnectionVariables(in: environment) }
     launch.connection.localRoot = environment["ETCH_LOCAL_ROOT"] ?? ""
     // All files are opened first: one that is missing must not leave half of the work done.
     let readers =
@@ -68,11 +75,12 @@ public struct Shell: Sendable {
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withHostAccess(reportingTo: console)
         .withPassword(isInputTaken: launch.readsStandardInput).withDiscoveredEndpoints()
+      if launch.acceptsAnyMember { await launch.connection.fallBackToAnotherMember(reportingTo: console) }
       if launch.opensPrompt { launch.connection = launch.connection.followingMembers() }
     }
     var node = try await open(launch, console)
     node.launchArguments = launchArguments
-    node.isDefaultForPrograms = launch.runsProgram
+    node.isDefaultForPrograms = launch.isNodeDefaultForPrograms
     // A fault cannot be held back like a write.
     if !node.isEmbedded, !launch.settings.writes.isHeldBack { node.labSocket = launch.labSocket }
     let status = await withTaskExecutorPreference(node.executor) { [launch, node] in
@@ -105,7 +113,7 @@ public struct Shell: Sendable {
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
     let followUp: Script.FollowUp?
     switch launch.followUp {
-    case .program(let words): followUp = { try await runProgram(words, in: session) }
+    case .program(let words): followUp = { try await runProgram(words, output: launch.programOutput, in: session) }
     case .serve: followUp = { await Self.serve(session) }
     case .prompt, nil: followUp = nil
     }

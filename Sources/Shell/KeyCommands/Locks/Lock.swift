@@ -38,6 +38,11 @@ extension Command {
     let contender = Contender(invocation: invocation)
     let timeToLive = invocation[timeToLive]
     let program = invocation.words.dropFirst().map(\.text)
+    if program.isEmpty, invocation.wordsBeforeDashes == 1, invocation.session.program == .etch {
+      let warning = ShellError(
+        "no program follows --, so etch only holds the lock", remedy: "add the program, or omit --")
+      invocation.console.writeErrorLine("warning: \(invocation.session.describe(warning))")
+    }
     if !program.isEmpty { invocation.session.warnIfProgramUsesAnotherCluster(program.joined(separator: " ")) }
     try await invocation.untilInterrupted {
       try await contender.acquire(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in

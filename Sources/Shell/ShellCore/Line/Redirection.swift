@@ -64,7 +64,7 @@ package final class Redirection: Sendable {
     _ invoke: @escaping @Sendable (Console?) async throws -> Void
   ) async throws {
     let variables = try session.programVariables(for: line)
-    if !line.isOnlyFile { session.warnIfProgramUsesAnotherCluster(line.text) }
+    if !line.isOnlyFile { session.warnIfProgramUsesAnotherCluster(line.text, isFilter: true) }
     let isStrict = session.settings.isStrict
     let check = isStrict ? line.makePipelineCheck() : nil
     defer { check?.removeFiles() }

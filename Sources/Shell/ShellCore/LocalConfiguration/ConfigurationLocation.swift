@@ -10,6 +10,8 @@ struct ConfigurationLocation {
   var mayBeEmpty = false
   /// True if the file stays behind when the machine moves to another configuration.
   var mayBeStale = false
+  /// How to restart a member, if it is not an ordinary service.
+  var restartAdvice: String?
 
   /// A directory or file that has another path inside a container.
   struct Mount {
@@ -22,7 +24,9 @@ struct ConfigurationLocation {
   private static let kineSocket = "/var/lib/rancher/k3s/server/kine.sock"
 
   static let all: [Self] = [
-    Self(distribution: "kubeadm", path: "/etc/kubernetes/manifests/etcd.yaml"),
+    Self(
+      distribution: "kubeadm", path: "/etc/kubernetes/manifests/etcd.yaml",
+      restartAdvice: "move etcd.yaml out of /etc/kubernetes/manifests, and back when etcd has stopped"),
     Self(distribution: "kubeadm", path: "/etc/kubernetes/manifests/kube-apiserver.yaml"),
     // People move the manifests away to stop the control plane.
     Self(

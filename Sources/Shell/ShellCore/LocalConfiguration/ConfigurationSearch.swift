@@ -27,7 +27,7 @@ struct ConfigurationSearch {
       throw ShellError.badArguments(
         "found no etcd configuration on \(reader.hostName)",
         cause: "none of these files exists:" + locations.map { Self.listIndent + $0.path }.joined(),
-        remedy: "specify the file with --local=FILE, use --endpoints, or try another control plane node")
+        remedy: "specify the file with --local=FILE, or a control plane node with `--ssh HOST`")
     }
     if clusters.count > 1 {
       let list = clusters.map { "\(Self.listIndent)\($0.location.path) (\($0.urls[0].escapingControls))" }

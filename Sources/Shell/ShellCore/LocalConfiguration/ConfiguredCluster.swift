@@ -17,7 +17,7 @@ struct ConfiguredCluster {
   /// The URLs of the member on the host, with the most direct one first.
   private(set) var memberURLs: [String]
   let metricsURLs: [String]
-  /// Only for advice, because they are guessed.
+  /// These are guessed, so etch uses one by itself only if TLS verifies it.
   let otherMemberURLs: [String]
   private(set) var caFile: String?
   let serverCertificateFile: String?

@@ -24,7 +24,10 @@ package struct LocalConfiguration: Sendable, Equatable {
   /// The endpoints, and the other URLs of the member on the host.
   let urls: [String]
   let metricsURLs: [String]
+  package let restartAdvice: String?
   let otherMemberURLs: [String]
+  /// The other member that etch has chosen because the host's own is down.
+  var fallbackEndpoints: [String]?
   package private(set) var ca: File?
   package private(set) var certificate: File?
   private(set) var key: File?
@@ -32,6 +35,7 @@ package struct LocalConfiguration: Sendable, Equatable {
   /// Reads only those certificates and keys that the connection's own flags don't replace.
   init(_ cluster: ConfiguredCluster, for connection: Connection, reader: any HostFileReader) async throws {
     urls = cluster.urls
+    restartAdvice = cluster.location.restartAdvice
     metricsURLs = cluster.metricsURLs
     otherMemberURLs = cluster.otherMemberURLs
     endpoints = cluster.clientEndpoints.isEmpty ? [cluster.memberURLs[0]] : cluster.clientEndpoints

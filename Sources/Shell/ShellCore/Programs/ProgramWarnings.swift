@@ -1,22 +1,18 @@
 import EtcdAPI
 import Platform
 import ShellLanguage
+import ShellTerminal
 
 /// Warns if the program of `etch -- PROGRAM` may have missed the embedded node or its seed.
 package struct ProgramWarnings {
-  /// Where applications and client libraries commonly look for etcd. Their formats differ, so etch can't set them.
-  private static let addressVariables = [
-    "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "ETCD_HOSTS", "ETCD_HOST", "ETCD_URLS", "ETCD_URL", "ETCD_SERVERS", "ETCD_ADDR",
-    "ETCD_ADDRESS",
-  ]
-
   private let session: Session
 
   package init(in session: Session) { self.session = session }
 
   package func programWillStart() {
     session.node.monitor?.hasSeenRequest = false
-    for name in Self.addressVariables {
+    let names = ChildProcess.environment(adding: []).map { String($0.prefix { $0 != "=" }) }
+    for name in names.filter(Self.isAddressVariable).sorted() {
       guard let value = environmentVariable(name), !value.isEmpty else { continue }
       let endpoints = Connection.endpoints(in: value)
       if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }
@@ -27,9 +23,13 @@ package struct ProgramWarnings {
     }
   }
 
-  package func programDidExit(with status: Int32) {
-    let wasSignalled = status > 128
-    if wasSignalled { return }
+  /// In strict mode, throws if the program has succeeded without using the node.
+  package func programDidExit(with status: Int32, afterSignal: Bool) throws(ShellError) {
+    let wasKilled = status > 128
+    if wasKilled { return }
+    if afterSignal {
+      session.console.writeErrorLine("note: a signal interrupted the program, which then exited with status \(status)")
+    }
     if session.script[\.place] == nil, Self.hasUnreadInput {
       warn(
         "the program did not read its standard input",
@@ -38,7 +38,18 @@ package struct ProgramWarnings {
     guard session.node.monitor?.hasSeenRequest == false else { return }
     var remedy = "make the program connect to $ETCH_ENDPOINTS"
     if !session.isReached(at: Connection.defaultEndpoints) { remedy += ", or start etch with `--listen 2379`" }
-    warn("the program never used the embedded node; it may have used another etcd", remedy: remedy)
+    let message = "the program never used the embedded node; it may have used another etcd"
+    if session.settings.isStrict, status == ExitStatus.success { throw ShellError(message, remedy: remedy) }
+    warn(message, remedy: remedy)
+  }
+
+  /// True for names such as ETCD3_HOST and APP_ETCD_ENDPOINTS. Their formats differ, so etch can't set them.
+  private static func isAddressVariable(_ name: String) -> Bool {
+    let words = name.uppercased().split(separator: "_").map(String.init)
+    guard words.contains(where: ["ETCD", "ETCD3", "ETCDV3"].contains), let last = words.last else { return false }
+    let configuresServer = words.contains(where: ["LISTEN", "ADVERTISE", "DOWNLOAD"].contains)
+    let endings = ["ETCD", "ENDPOINT", "HOST", "URL", "URI", "SERVER", "ADDR", "NODES", "PEERS"]
+    return !configuresServer && endings.contains { last.hasPrefix($0) }
   }
 
   private func warn(_ message: String, remedy: String) {

@@ -9,7 +9,7 @@ func environmentVariable(_ name: String) -> String? { getenv(name).map { String(
 extension Session {
   private static let endpointsVariable = "ETCH_ENDPOINTS"
 
-  /// The environment variables that give programs an embedded node's client URLs. Only `etch -- PROGRAM` sets
+  /// The environment variables that give programs an embedded node's client URLs. Only `-- PROGRAM` and `--stay` set
   /// ETCDCTL_ENDPOINTS, because etcdctl rejects that together with `--endpoints`.
   package var endpointVariables: [(String, String)] {
     let urls = node.urls
@@ -47,9 +47,14 @@ extension Session {
     try variables.forPrograms(in: line.text) + endpointVariables
   }
 
-  /// Warns, once for each cluster, if an etch or etcdctl that a program runs would not reach this session's cluster.
-  package func warnIfProgramUsesAnotherCluster(_ commandLine: String) {
-    guard program == .etch, !node.isDefaultForPrograms, script[\.nodeWithEnvironmentWarning] != node.name,
+  /// Warns if an etch or etcdctl that a program runs would not reach this session's cluster.
+  ///
+  /// - Parameter isFilter: true after a pipe. Filters rarely use etcd, so they get one warning for each cluster.
+  package func warnIfProgramUsesAnotherCluster(_ commandLine: String, isFilter: Bool = false) {
+    if isFilter, script[\.nodeWithEnvironmentWarning] == node.name, !commandLine.contains(/\b(etch|etcdctl)\s/) {
+      return
+    }
+    guard program == .etch, !node.isDefaultForPrograms,
       let other = otherCluster(usedBy: commandLine),
       !commandLine.contains(
         /--(endpoints|context|local|ssh|data-dir|from-snapshot|replay|nodes)\b|ETCDCTL_(ENDPOINTS|CONTEXT)=/)

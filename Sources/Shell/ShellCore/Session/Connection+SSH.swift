@@ -52,6 +52,11 @@ extension Connection {
 
   /// What is known about the cluster without contacting it.
   var clusterIdentity: ClusterIdentity {
+    // A read-only context must still be recognised.
+    if let localConfiguration, endpoints == localConfiguration.fallbackEndpoints {
+      return ClusterIdentity(
+        addresses: localConfiguration.endpoints + endpoints, sshHost: sshHost, configuration: localArgument)
+    }
     var addresses = endpoints
     // A context that hasn't been used has no endpoints yet, but most distributions use the default.
     if addresses.isEmpty, discovery.domain.isEmpty, localSource == nil || localSource == .knownLocations {

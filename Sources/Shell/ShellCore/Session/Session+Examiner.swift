@@ -5,6 +5,8 @@ extension Session {
   /// Looks at this session's cluster through a client.
   package func examiner(through etcd: any Etcd, metricsURLs: [String] = []) -> Examiner {
     let urls = metricsURLs.isEmpty ? connection.metricsURLs : metricsURLs
-    return Examiner(etcd, lab: node.lab, logsIn: !node.isEmbedded && connection.user != nil, metricsURLs: urls)
+    var examiner = Examiner(etcd, lab: node.lab, logsIn: !node.isEmbedded && connection.user != nil, metricsURLs: urls)
+    examiner.knowsOnlyOneMember = connection.usesConfiguredEndpoints && connection.endpoints.count == 1
+    return examiner
   }
 }

@@ -273,6 +273,9 @@ extension CommandTable.Parsed {
       if command.place == .session, words.count == 2, ["add", "create", "new", "set"].contains(words[0].text) {
         error.remedy = "omit `\(words[0].text)`, because \(command.name) has no subcommands"
       }
+      if command.name == "context", let remedy = ContextAdvice.remedy(forVerb: words[0].text, name: extra) {
+        error.remedy = remedy
+      }
     }
     return error
   }

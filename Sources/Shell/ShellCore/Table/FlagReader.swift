@@ -48,6 +48,8 @@ package struct FlagReader {
 
   private typealias Visitor = (Flag, _ inlineValue: ArraySlice<UInt8>?) throws(ShellError) -> Void
 
+  private var startsEtch: Bool { commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name } }
+
   private func isLongFlag(_ word: Word) -> Bool { word.bytes[1] == UInt8(ascii: "-") }
 
   private func forEachFlag(in word: Word, _ visit: Visitor) throws(ShellError) {
@@ -101,8 +103,11 @@ package struct FlagReader {
         remedy: "pass the flag when you start etch" + otherWay,
         at: word)
     }
-    let startsEtch = commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name }
     if startsEtch, let remedy = LaunchAdvice.remedy(forFlag: name) {
+      return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
+    }
+    if commandName == "snapshot save", ["keep", "retain", "retention", "rotate"].contains(name) {
+      let remedy = "to keep only recent backups, see the backup script in `help recipes`"
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
     let selectsCopy = Flag.list(GlobalFlags.snapshot, GlobalFlags.replay, GlobalFlags.until).contains {
@@ -124,6 +129,7 @@ package struct FlagReader {
   private func remedy(forUnknownShorthand letter: Character, in word: Word) -> String? {
     let name = String(word.text.dropFirst().prefix { $0 != "=" })
     if flags.contains(where: { $0.name == name }) { return remedy(meant: name) }
+    if startsEtch, let remedy = LaunchAdvice.remedy(forFlag: name) { return remedy }
     // In `put KEY -foo`, the f is not a flag.
     return remedy(meant: takesValue ? nil : synonym(of: name) ?? synonym(of: String(letter)))
   }

@@ -13,7 +13,9 @@ package enum LaunchAdvice {
     case "port": "use `--listen PORT` to accept clients, or `--endpoints HOST:PORT` to connect to a cluster"
     case "seed", "init", "script", "fixture": "use `-f FILE` for a script, or `-c 'import FILE'` for a data file"
     case "snapshot", "restore": "did you mean --from-snapshot?"
-    case "verbose": "use --echo to print each script line, or `-c 'monitor &'` to print each client request"
+    case "J", "jump", "proxy-jump", "bastion": "for --ssh through a jump host, set ProxyJump in ~/.ssh/config"
+    case "verbose", "trace", "monitor":
+      "use --echo to print each script line, or `-c 'monitor &'` to print each client request"
     default: nil
     }
   }

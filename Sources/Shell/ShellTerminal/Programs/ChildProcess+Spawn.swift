@@ -61,7 +61,7 @@ extension ChildProcess {
   }
 
   /// This process's environment with the added variables, which replace those of the same name.
-  static func environment(adding variables: [(String, String)]) -> [String] {
+  package static func environment(adding variables: [(String, String)]) -> [String] {
     var result = variables.map { "\($0)=\($1)" }
     var pointer = environ
     while let entry = pointer.pointee {

@@ -53,9 +53,10 @@ package final class ChildProcess: Sendable {
   ///     process's own input then. It is stopped if the console becomes full.
   ///   - withErrors: whether the console gets standard error, too.
   ///   - input: the program's standard input.
+  ///   - descriptor: the program's standard output if there is no console; closed here.
   package static func start(
     _ words: [String], adding variables: [(String, String)], printingOn console: Console? = nil,
-    withErrors: Bool = true, input: Input = .own, policy: StopPolicy = .standard
+    withErrors: Bool = true, input: Input = .own, output descriptor: Int32? = nil, policy: StopPolicy = .standard
   ) throws(ShellError) -> ChildProcess {
     Termination.watch(SIGTERM, SIGHUP)
     // If etch's parent ignored this signal, the system would discard the program's status.
@@ -68,7 +69,8 @@ package final class ChildProcess: Sendable {
     let environment = environment(adding: variables + [(ProcessTree.tagVariable, outerTags + tag)])
     do {
       let child = try running.withLock { running throws(ShellError) in
-        let id = try spawn(words, environment: environment, output: output?.write, withErrors: withErrors, input: input)
+        let id = try spawn(
+          words, environment: environment, output: output?.write ?? descriptor, withErrors: withErrors, input: input)
         let child = ChildProcess(id: id, tag: tag, policy: policy)
         running.append(child)
         return child
@@ -90,9 +92,9 @@ package final class ChildProcess: Sendable {
 
   /// Runs a program as if in etch's place: it gets the standard streams, and the signals that would end etch. Returns
   /// its status when none of its processes is left.
-  package static func runForwardingSignals(_ words: [String], adding variables: [(String, String)])
-    async throws(ShellError) -> Int32
-  {
+  package static func runForwardingSignals(
+    _ words: [String], adding variables: [(String, String)], output: Int32?, willForward: @escaping @Sendable () -> Void
+  ) async throws(ShellError) -> Int32 {
     let (signals, arrivals) = AsyncStream.makeStream(of: Int32.self)
     defer { arrivals.finish() }
     return try await Termination.handling {
@@ -100,11 +102,14 @@ package final class ChildProcess: Sendable {
     } during: { () async throws(ShellError) in
       InterruptOrigin.startRecording()
       let orphans = Orphans.adopt()
-      let child = try start(words, adding: variables, policy: .leavingNothing)
+      let child = try start(words, adding: variables, withErrors: false, output: output, policy: .leavingNothing)
       orphans.startReaping()
       Task {
         // The terminal sends Ctrl-C to the program as well, and an interactive program continues after it.
-        for await number in signals where number != SIGINT || !InterruptOrigin.isTerminal { child.stop(with: number) }
+        for await number in signals where number != SIGINT || !InterruptOrigin.isTerminal {
+          willForward()
+          child.stop(with: number)
+        }
       }
       let status = await child.waitOrStop()
       await orphans.stop(gracePeriod: gracePeriod)

@@ -69,7 +69,7 @@ struct ProgramLaunchTests {
     let read = #""$ETCH" get /run --print-value-only --command-timeout 60s --dial-timeout 60s"#
     var seed = ["-c", "put /run \(number)"]
     var program = "\(read); sleep 600 & "
-    var expectedOutput = "OK\n\(number)\n"
+    var expectedOutput = "\(number)\n"
     let expectedStatus: Int32
     switch number % 7 {
     case 0, 1, 2:
@@ -80,7 +80,7 @@ struct ProgramLaunchTests {
       expectedStatus = 128 + signal
     case 3:
       seed += ["-c", "!sleep 600 & kill $ETCH_PID; wait"]
-      expectedOutput = "OK\n"
+      expectedOutput = ""
       expectedStatus = 128 + SIGTERM
     case 4:
       // The node must still serve while the program cleans up.

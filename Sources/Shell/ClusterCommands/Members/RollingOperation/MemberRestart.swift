@@ -79,7 +79,11 @@ private struct MemberRestart {
       } step: { member, now in
         let remaining = members.filter { $0 != member && !done.contains($0) }
         let before = done.isEmpty ? "" : "restarted \(done.titles); "
-        operation.resumePoint?.done = before + "began restarting \(member.title), which may still be down"
+        let progress =
+          program.isEmpty && operation.lab == nil
+          ? "asked you to restart \(member.title); no completed restart was seen"
+          : "began restarting \(member.title), which may still be down"
+        operation.resumePoint?.done = before + progress
         let recovery = try await restart(member, after: now, isLast: remaining.isEmpty, on: operation)
         done.append(member)
         // Restarting a member that is down risks nothing, so that repair is not delayed.
@@ -214,6 +218,9 @@ private struct MemberRestart {
       wasDown.set()
     } else if program.isEmpty {
       invocation.console.writeErrorLine("restart \(member.title) on \(member.host) now")
+      if let advice = invocation.session.connection.localConfiguration?.restartAdvice {
+        invocation.console.writeErrorLine("  \(advice)")
+      }
     }
     // A restarted member serves no requests until the cluster has quorum, so waiting for it would never end.
     if !isLast, let voters = cluster.voters, voters.up + 1 < voters.quorum {

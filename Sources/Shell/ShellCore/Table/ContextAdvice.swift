@@ -1,0 +1,19 @@
+import ShellLanguage
+
+/// Remedies for people who expect `context` to have subcommands, as in Docker and kubectl.
+package enum ContextAdvice {
+  package static let savingVerbs = ["save", "add", "create", "new", "set"]
+
+  package static func saving(_ connection: Connection, as name: Word) -> String {
+    let words = ([name.text] + connection.flags.joined()).map { Quoting.quoted($0.utf8) }
+    return "to save this connection, add `context \(words.joined(separator: " "))` to ~/.etchrc"
+  }
+
+  static func remedy(forVerb verb: String, name: Word) -> String? {
+    switch verb {
+    case "use", "switch": "type `use \(name.shown)` at the prompt, or start etch with `--context \(name.shown)`"
+    case "save": "add `context \(name.shown)`, followed by the connection flags, to ~/.etchrc"
+    default: nil
+    }
+  }
+}
