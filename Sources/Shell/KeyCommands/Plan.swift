@@ -147,6 +147,10 @@ struct Plan: Sendable {
   private func confirm(_ survey: Survey, of transaction: TransactionPreview? = nil) async throws {
     guard survey.summary.stepCount > 0 else { return }
     var question = await survey.question("\(survey.summary.text)?", by: invocation)
+    let withoutLease = survey.summary.withoutLease
+    if withoutLease.count > 0 {
+      question.facts.append("these keys will never expire, because their lease has ended: \(withoutLease.listed)")
+    }
     if try await exceedsUndoLimit(survey, of: transaction) {
       question.facts.append(invocation.session.announceUndoLimit())
     }
@@ -229,8 +233,9 @@ struct Plan: Sendable {
   }
 
   private func showRemarks(of summary: ChangeSet.Summary) {
+    let verb = isDryRun ? "would be" : "were"
     for (keys, remark) in [
-      (summary.withoutLease, "these keys were written without a lease, because their lease expired or was revoked"),
+      (summary.withoutLease, "these keys \(verb) written without a lease, because their lease expired or was revoked"),
       (summary.leftOut, "skipped"),
     ]
     where keys.count > 0 {

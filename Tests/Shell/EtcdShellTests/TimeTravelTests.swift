@@ -182,6 +182,13 @@ struct TimeTravelTests {
     await shell.captured.session.end()
   }
 
+  @Test("The confirmation names the keys that will lose their lease")
+  func lostLeaseInConfirmation() async throws {
+    let prompt = try await ConsentTests.Prompt()
+    try await prompt.type("let id = lease grant 600\nput lock 1 --lease $id\nlease revoke $id", answering: "y")
+    #expect(try await prompt.type("revert --prefix '' --rev 2").contains("their lease has ended: lock"))
+  }
+
   @Test("A reverted key gets its lease back unless that has ended")
   func leases() async throws {
     let shell = Shell()

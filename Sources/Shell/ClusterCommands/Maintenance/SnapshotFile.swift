@@ -144,6 +144,15 @@ extension SnapshotFile {
         message, cause: "\(path) is truncated: it ends in the middle of a database page, after \(size) bytes",
         remedy: "copy the whole file again")
     }
+    do {
+      _ = try BoltReader(file)
+    } catch .damaged(_, _, let problem) {
+      throw ShellError(
+        message, cause: "\(path) is truncated or damaged: \(problem)",
+        remedy: "copy the whole file again, or use another snapshot")
+    } catch {
+      throw ShellError(message, cause: error.description, remedy: error.remedy)
+    }
     throw ShellError(
       message, cause: "\(path) has no SHA-256 checksum; it may be a database file copied from a data directory",
       remedy: "to restore it anyway, pass --skip-hash-check; recent writes that are only in the WAL will be missing")

@@ -110,6 +110,9 @@ package struct FlagReader {
       let remedy = "to keep only recent backups, see the backup script in `help recipes`"
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
     }
+    if let remedy = SnapshotAdvice.remedy(forFlag: name, of: commandName) {
+      return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
+    }
     let selectsCopy = Flag.list(GlobalFlags.snapshot, GlobalFlags.replay, GlobalFlags.until).contains {
       $0.name == name
     }

@@ -31,8 +31,8 @@ extension Command {
       up for 30 seconds, and that each later member stays up for a third of that time. Use --watch-time to change the
       duration, or set it to 0s to skip the check. In an embedded cluster, the default is 0s.
 
-      If a member fails, a member comes back without its data, or you press Ctrl-C, etch stops and prints a command
-      that restarts the remaining members.
+      If a member fails, comes back without its data, or has a new serious problem such as an exceeded quota, etch
+      stops. It also stops if you press Ctrl-C. It then prints a command that restarts the remaining members.
       """,
     examples: ["member restart --dry-run"], effects: [.administers, .runsPrograms],
     except: { .runsPrograms.when($0.wordsBeforeDashes == nil || $0.flags[RollingOperation.dryRun]) },
@@ -87,10 +87,13 @@ private struct MemberRestart {
         let recovery = try await restart(member, after: now, isLast: remaining.isEmpty, on: operation)
         done.append(member)
         // Restarting a member that is down risks nothing, so that repair is not delayed.
-        guard let recovery, watchDuration > .zero, remaining.allSatisfy(recovery.works) else { return }
+        guard let recovery, remaining.allSatisfy(recovery.works) else { return }
         operation.resumePoint?.done = "restarted \(done.titles)"
         do {
+          try await operation.checkForRegression(of: member, since: now)
+          guard watchDuration > .zero else { return }
           try await operation.watch(member, since: recovery, for: watchDuration)
+          try await operation.checkForRegression(of: member, since: now)
         } catch {
           // After Ctrl-C, unlike after a failure, this member needs no second restart.
           if Task.isCancelled { operation.resumePoint = resumePoint(done: done, remaining: remaining, cluster) }

@@ -318,6 +318,19 @@ final class RollingOperation: Sendable {
     }
   }
 
+  /// Throws if a restarted member has a new serious problem, which further restarts might spread to the others.
+  func checkForRegression(of member: Member, since earlier: Observation) async throws {
+    let baseline = Diagnosis(earlier)
+    func regression() async throws -> Finding? {
+      let cluster = await client.examiner.examine()
+      try Task.checkCancellation()
+      return Diagnosis(remember(cluster)).regression(of: member, since: baseline)
+    }
+    // One failed probe of a member that has just started is not enough evidence.
+    guard try await regression() != nil, let finding = try await regression() else { return }
+    throw ShellError("\(member.title) has a new problem after its restart", cause: finding.text, remedy: finding.remedy)
+  }
+
   private func checkWatchedMembers(in cluster: Observation) throws(ShellError) {
     for earlier in state.withLock({ $0.watchedProbes }) {
       guard let member = earlier.member, cluster.probe(of: member)?.isRestarted(since: earlier) == true else {
