@@ -8,7 +8,7 @@ import ShellLanguage
 extension Invocation {
   /// Reads the argument `app` as `/app`, and `app/*` as `/app/*`, if only the latter selects any keys.
   func addingLeadingSlash(at index: Int = 0) async throws(EtcdError) -> Invocation {
-    guard audience == .person, let name = correctableName(at: index), name.first != DirectoryPath.separator,
+    guard let name = correctableName(at: index), name.first != DirectoryPath.separator,
       viewpoint.directory.isEmpty
     else { return self }
     let pattern = KeyPattern(wholeKey: Array(name), in: [])

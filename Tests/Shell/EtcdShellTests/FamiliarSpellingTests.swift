@@ -33,6 +33,11 @@ struct FamiliarSpellingTests {
       member ls -o wide => member list
       consul kv get -recurse a => get -r a
       git log -n5 /a => log --limit 5 /a
+      git log -1 /a => log --limit 1 /a
+      lease grant --ttl 30 => lease grant 30
+      kill -9 %1 %2 => unwatch 1 2
+      fg %1 => fg 1
+      cp /a{,.bak} => cp /a /a.bak
       history /a => log /a
       ttl /a => lease of /a
       kubectl get pods -n shop => ls -r /registry/pods/shop/

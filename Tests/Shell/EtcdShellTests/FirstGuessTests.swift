@@ -21,7 +21,7 @@ struct FirstGuessTests {
     do {
       try await interpreter.run(try #require(try Tokenizer.firstStatement(in: line)))
     } catch let correction as PromptInterpreter.Correction {
-      ending = "corrected: \(correction.text)"
+      ending = "corrected: \(correction.text) (\(correction.reason))"
     } catch let error as ShellError {
       ending = error.text(forPerson: true)
     }
@@ -64,6 +64,7 @@ struct FirstGuessTests {
       "get app/x": "/app/x\n1\n", "get /app": "/app/x\n1\n", "get app": "/app/x\n1\n", "ls app": "/app/x\n",
       "grep 1 app": "/app/x:1\n", "tree app": "/app/\n  x\n", "ls both": "both/y\n", "del app/x": "deleted 0 keys\n",
       "get --prefix ap": "/app/x\n1\n", "ls app/*": "/app/x\n", "grep 1 /app /both": "/app/x:1\n/both/x:1\n",
+      "find app -name x": "/app/x\n", "ls app | grep -q /app/x": "",
       "get /nmae": "key /nmae not found; did you mean /name?",
       "get pods": "/registry/pods/a/b\n", "get jobs": "key jobs not found", "cd app; pwd; cd": "/app/\n",
       "cd both; pwd; cd": "both/\n", "cd 'app'; pwd; cd": "app/\n", "cd /; find x; cd": "/app/x\n/both/x\n",
@@ -71,6 +72,58 @@ struct FirstGuessTests {
     for (line, expected) in cases { #expect(try await enter(line, at: prompt) == expected, "\(line)") }
     #expect(try await enter("log /app", at: prompt).contains("/app/x@2 PUT"))
     #expect(try await enter("let v = get app/x", at: prompt).contains("not found"))
+  }
+
+  @Test(
+    "A line that cannot run as typed says why, and changes nothing",
+    arguments: [
+      ("put k hello world", "needs quotes"), ("put k = 5", "not with ="), ("rm -f k", "does not take -f"),
+      ("delete k", "`del` here instead of `delete`"), ("cp k{,.bak}", "braces"), ("redo", "revert KEY"),
+      ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
+      ("cat k | jq '.port=1' | put k", "put KEY < FILE"), ("keys | xargs -n 1 del", "with a pattern"),
+      ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "env ls"),
+    ])
+  func explanations(line: String, answer: String) async throws {
+    let prompt = try await Prompt(keys: ["k"])
+    #expect(try await enter(line, at: prompt).contains(answer))
+    #expect(try await prompt.contents == ["k=1"])
+  }
+
+  @Test(arguments: ["grep 'a; rm b' | diff - f", "cat > log 2>&1 && env rm f", "cat > f && cat f; echo done"])
+  func systemProgramsMayFollowAPipe(text: String) { #expect(MisplacedCommand(in: text, .standard, Settings()) == nil) }
+
+  @Test(arguments: [("ls -t", "bca"), ("ls -ltr", "acb"), ("ll -S", "cab"), ("ls -Sr", "bac")])
+  func sortedListings(command: String, names: String) async throws {
+    let prompt = try await Prompt()
+    try await prompt.type("put /d/a 22\nput /d/c 333\nput /d/b 1")
+    #expect(try await enter("\(command) /d", at: prompt).matches(of: /\/d\/(.)/).map(\.1).joined() == names)
+  }
+
+  @Test func killStopsTheWatchOfADirectory() async throws {
+    let prompt = try await Prompt(keys: ["/d/a"])
+    #expect(try await prompt.type("watch /d/ &") == "[1] watching /d/ from revision 3\n")
+    try await enter("kill %1", at: prompt)
+    #expect(prompt.captured.session.jobs.all.isEmpty)
+  }
+
+  @Test(arguments: ["/d", "/d/a"])
+  func forcedRemovalAsksOnce(name: String) async throws {
+    let prompt = try await Prompt(keys: ["/d/a"])
+    prompt.person.answers.withLock { $0 = ["y"] }
+    try await enter("rm -rf \(name)", at: prompt)
+    #expect(prompt.person.questions.withLock { $0.count } == 1)
+    #expect(try await prompt.contents.isEmpty)
+  }
+
+  @Test(arguments: [
+    (#"{"port":8080,"log":"info","db":{"host":"pg.example.com","pool":10}}"#, false), ("db:5432", false),
+    (#"{"password":"x"}"#, true), ("postgres://joe:x@db", true),
+  ])
+  func undoMasksOnlySecrets(value: String, isMasked: Bool) async throws {
+    let prompt = try await Prompt()
+    _ = try await prompt.etcd.put(PutRequest("k", value))
+    try await prompt.type("put k {}\nget k")
+    #expect(try await prompt.type("undo").contains("k ***") == isMasked)
   }
 
   @Test func scriptsStayExact() async throws {

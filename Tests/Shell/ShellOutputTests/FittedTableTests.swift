@@ -23,6 +23,17 @@ import Testing
     #expect(try lines(table, width: 37, format: .table).last == "ip-10-0-12-34.ec2.internal  up")
   }
 
+  @Test func allFalseColumnGoesFirst() throws {
+    let records = Records(["name", "learner", "version"], rows: [[.text("a"), .text("false"), .text("3.5.30")]])
+    #expect(try lines(.records(records), width: 15)[0] == "NAME  VERSION")
+  }
+
+  @Test func typedDirectoryGoesBeforeTheName() throws {
+    let records = Records(["entry"], rows: [[.text("/services/payments/" + Self.names[0])]])
+    let table = records.laidOut(TableLayout(["entry": .key(in: "/services/payments/")]))
+    #expect(try lines(.records(table), width: 30)[1] == "…/" + Self.names[0])
+  }
+
   @Test("Low-priority columns go first, then cells are shortened, and then other columns go")
   func priorities() throws {
     let row: [Records.Field] = [.text(Self.names[0]), .text("1234567890123"), .text("3.5.30"), .text("up")]

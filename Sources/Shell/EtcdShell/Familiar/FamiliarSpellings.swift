@@ -106,6 +106,12 @@ struct FamiliarSpellings: Sendable {
     for _ in 0..<Self.leadingWordLimit {
       guard let first = command.first, settings.aliases[first.text] == nil else { break }
       if let translated = KubectlSpelling.translate(command) ?? Self.assignment(command) { add(translated) }
+      if let translated = UnixSpelling.translate(command) {
+        // No other spelling may read a job's number as the name of a node.
+        add(translated)
+        break
+      }
+      if let advice = UnixSpelling.advice(for: command) { found.append(.advice(advice)) }
       for spelling in CommandSpelling.all {
         guard let match = spelling.match(command) else { continue }
         switch spelling.result {

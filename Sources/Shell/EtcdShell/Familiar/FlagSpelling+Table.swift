@@ -4,10 +4,12 @@ extension FlagSpelling {
   /// `rm -f` is not translated to --yes, because people type it out of habit and should still be asked to confirm.
   static let all: [Self] = [
     Self("-o=wide -s", of: "ls", .flags("-l")),
-    Self("-a -A -1 -F -G -C -h -p -t -S --all --sort --keys-only --quorum", of: "ls", .ignored),
-    Self("-a -C -F -f -d -h", of: "tree", .ignored),
+    Self("-a -A -1 -F -G -C -h -p --all --sort --keys-only --quorum", of: "ls", .ignored),
+    // `Translation` turns these into the order of the listing.
+    Self("-t -S", of: "ls", .ignored),
+    Self("-a -C -F -f -h", of: "tree", .ignored),
     Self("--level= --max-depth=", of: "tree", .flags("-L")),
-    Self("-s -h -a -k -m -b -d=0 -d=1 --max-depth=0 --max-depth=1 --summarize --human-readable", of: "du", .ignored),
+    Self("-s -h -k -m -b -d=0 -d=1 --max-depth=0 --max-depth=1 --summarize --human-readable", of: "du", .ignored),
     Self("-name= -iname= -path= --name=", of: "find", .firstArgument),
     Self("-type=f -print", of: "find", .ignored),
     Self("-n -H -E -I -a -s --line-number", of: "grep", .ignored),

@@ -53,7 +53,7 @@ private struct FlagTranslator {
   mutating func translate() -> [Word] {
     while let word = remaining.popFirst() {
       if word.text == "--" { return translated + [word] + remaining }
-      if !word.looksLikeFlag || !(takeFlag(word) || takeShorthands(word)) { translated.append(word) }
+      if !word.looksLikeFlag || !(takeFlag(word) || takeCount(word) || takeShorthands(word)) { translated.append(word) }
     }
     return translated
   }
@@ -68,6 +68,12 @@ private struct FlagTranslator {
     // GNU programs and git accept the unambiguous start of a long flag.
     let longNames = reader.flags.map { "--\($0.name)" }.filter { $0.hasPrefix(name) }
     return longNames.count == 1 && takeOwnFlag(longNames[0], value)
+  }
+
+  /// Reads the number in `git log -3`.
+  private mutating func takeCount(_ word: Word) -> Bool {
+    guard command.name == "log", UInt(word.text.dropFirst()) != nil else { return false }
+    return takeSpelling("-n", word.part(1..<word.bytes.count))
   }
 
   /// Reads `-laR` and `-n5`, either completely or not at all.

@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import EtcdClient
+import KeyCommands
 import Keyspace
 import ShellCore
 import ShellLanguage
@@ -13,8 +14,6 @@ struct PromptInterpreter: Sendable {
     let text: String
     let reason: String
   }
-
-  private static let differentForm = "this command has a different form in etch"
 
   private let session: Session
   private let runbook: PastedCommandRunner
@@ -46,14 +45,18 @@ struct PromptInterpreter: Sendable {
 
   /// Stops at the first failure, as pasted lines do. If a command needs approval, the whole list waits for it.
   private func run(list commands: [Statement]) async throws {
-    let corrected = commands.map { command in
-      guard case .command(let translated)? = spellings.meaning(of: command), needsApproval(translated) else {
-        return command
-      }
-      return translated
+    var corrected = commands
+    var reasons: [String] = []
+    for (index, command) in commands.enumerated() {
+      try refuseMisplacedCommand(in: spellings.translation(of: command) ?? command)
+      guard case .command(let translated)? = spellings.meaning(of: command) else { continue }
+      let translation = translation(of: command, to: translated)
+      guard needsApproval(translation) else { continue }
+      corrected[index] = translation.statement
+      if !reasons.contains(translation.reason) { reasons.append(translation.reason) }
     }
-    if corrected != commands {
-      throw Correction(text: corrected.map(\.text).joined(separator: " && "), reason: Self.differentForm)
+    if !reasons.isEmpty {
+      throw Correction(text: corrected.map(\.text).joined(separator: " && "), reason: reasons.joined(separator: "; "))
     }
     for (index, command) in commands.enumerated() {
       try Task.checkCancellation()
@@ -73,6 +76,9 @@ struct PromptInterpreter: Sendable {
     var statement = original
     let meaning = spellings.meaning(of: original)
     if case .command(let translated)? = meaning { statement = translated }
+    let translation = translation(of: original, to: statement)
+    statement = translation.statement
+    try refuseMisplacedCommand(in: statement)
     if let pasted { try await runbook.verify(pasted, as: statement) }
 
     switch meaning {
@@ -80,17 +86,22 @@ struct PromptInterpreter: Sendable {
       throw ShellError("etch has no equivalent of this command", remedy: advice)
     case .identity?:
       return session.console.writeLine(identity.escapingControls)
-    case .command? where needsApproval(statement):
+    case .command? where needsApproval(translation):
       // In the edit buffer, a pasted line's keys would become relative to the current directory.
       guard pasted == nil || session.viewpoint.directory.isEmpty else { return try await runbook.run(original) }
-      throw correction(of: original, to: statement)
+      throw Correction(text: statement.text, reason: translation.reason)
     case .command?:
-      showTranslation(statement)
+      showTranslation(statement, order: translation.order)
     case nil:
       break
     }
     try await restoreTunnel(for: statement)
-    guard pasted == nil else { return try await runbook.run(statement) }
+    try await ListingOrder.$current.withValue(translation.order) {
+      if pasted == nil { try await run(statement, typedAs: typed) } else { try await runbook.run(statement) }
+    }
+  }
+
+  private func run(_ statement: Statement, typedAs typed: Statement) async throws {
     do {
       try await session.run(statement)
     } catch let error as ShellError where error.status == ExitStatus.badFeature {
@@ -148,23 +159,30 @@ struct PromptInterpreter: Sendable {
     }
   }
 
-  private func correction(of original: Statement, to statement: Statement) -> Correction {
-    var reason = Self.differentForm
-    if statement == original.withoutTrailingSemicolon {
-      reason = "the trailing semicolon was removed; to keep it, put the argument in quotes"
-    } else if original.words.first?.text == "echo" {
-      reason = "`put` writes a key; to write a file instead, use `!echo …`"
-    } else if original.words.first?.text.lowercased() == "del", statement.words.first?.text == "rm" {
-      reason = "`del` takes one exact key; use `rm` for a pattern or several keys"
+  private func needsApproval(_ translation: Translation) -> Bool {
+    !translation.isUnambiguous && needsApproval(translation.statement)
+  }
+
+  private func layers(of statement: Statement) -> [CommandTable.Parsed] {
+    (try? session.line(statement).command.get().layers) ?? []
+  }
+
+  private func translation(of typed: Statement, to statement: Statement) -> Translation {
+    Translation(of: typed, to: statement, commandName: layers(of: statement).last?.command.name)
+  }
+
+  private func refuseMisplacedCommand(in statement: Statement) throws(ShellError) {
+    for text in layers(of: statement).compactMap({ $0.redirection?.systemText }) {
+      if let command = MisplacedCommand(in: text, session.table, session.settings) { throw command.error }
     }
-    return Correction(text: statement.text, reason: reason)
   }
 
   /// Some translations are approximate, so the user needs to see which command produced the output.
-  private func showTranslation(_ statement: Statement) {
+  private func showTranslation(_ statement: Statement, order: ListingOrder? = nil) {
     guard (try? session.line(statement).command.get())?.command.needsNode == true else { return }
     let style = TerminalStyle(color: session.console.isColored && session.settings.isColored)
-    session.console.writeError(style.paint("running: \(statement.text)".escapingControls, TerminalStyle.dim) + "\n")
+    let text = "running: \(statement.text)" + (order.map { " (\($0.text))" } ?? "")
+    session.console.writeError(style.paint(text.escapingControls, TerminalStyle.dim) + "\n")
   }
 
   private var identity: String {

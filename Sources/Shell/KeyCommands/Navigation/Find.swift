@@ -32,6 +32,8 @@ extension Command {
       text = Array(name)
       prefix = Data(invocation.viewpoint.directory(invocation.words[0].bytes))
       if invocation[Scope.directory] || !invocation[Scope.prefix] { prefix = DirectoryPath.prefix(of: prefix) }
+    } else {
+      prefix = try await invocation.addingLeadingSlash(at: 1).prefix(at: 1)
     }
     var listing = Listing(["key"], by: invocation)
     let search = NameSearch(text: text, prefix: prefix, ignoresCase: invocation[ignoresCase])

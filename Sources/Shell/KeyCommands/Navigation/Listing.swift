@@ -10,6 +10,7 @@ struct Listing {
   private let invocation: Invocation
   private let hasLines: Bool
   private let isLong: Bool
+  private let order = ListingOrder.current
   private var records: Records
   private(set) var isEmpty = true
 
@@ -28,16 +29,36 @@ struct Listing {
 
   mutating func add(_ record: [Records.Field], _ look: (Invocation) -> Void) {
     isEmpty = false
-    if hasLines { look(invocation) } else { records.rows.append(record) }
+    if hasLines, order == nil { look(invocation) } else { records.rows.append(record) }
   }
 
   func end() async throws {
-    if !hasLines { try invocation.show(isLong ? try await longRecords() : records) }
+    guard isLong || order != nil else {
+      if !hasLines { try invocation.show(records) }
+      return
+    }
+    let ages = invocation.knownAges
+    var entries = try await readEntries(ages: ages)
+    if order != nil {
+      entries.sort { $0.rank < $1.rank }
+      if entries.contains(where: \.isDirectory) {
+        invocation.console.writeErrorLine("directories are not sorted; add -R to sort the keys in them")
+      }
+    }
+    if isLong { return try invocation.show(longRecords(of: entries, hasAges: ages != nil)) }
+    guard hasLines else { return try invocation.show(Records(records.names, rows: entries.map { [.key($0.key)] })) }
+    for entry in entries { invocation.reportRow(key: invocation.nameHere(entry.key)) }
   }
 
-  private func longRecords() async throws -> Records {
-    let ages = invocation.knownAges
-    var long = Records(["size", "revision", "lease"] + (ages == nil ? [] : ["age"]) + records.names)
+  private struct Entry {
+    let key: Data
+    let details: [Records.Field]
+    let rank: Int64
+    let isDirectory: Bool
+  }
+
+  private func readEntries(ages: RevisionTimes?) async throws -> [Entry] {
+    var entries: [Entry] = []
     var rest = records.rows[...]
     var batch = ValueBatch()
     while !rest.isEmpty {
@@ -54,10 +75,21 @@ struct Listing {
           kv.flatMap { $0.lease == 0 ? nil : .text(leaseText($0.lease)) } ?? .nothing,
         ]
         if let ages { row.append(kv.flatMap { ages.age(of: $0.modRevision) }.map { .text($0) } ?? .nothing) }
-        long.rows.append(row + [.key(invocation.format == .simple ? invocation.nameHere(key) : key)])
+        entries.append(Entry(key: key, details: row, rank: order?.rank(of: kv) ?? 0, isDirectory: kv == nil))
       }
     }
-    return long.laidOut(TableLayout(["size": .number, "revision": .number]))
+    return entries
+  }
+
+  private func longRecords(of entries: [Entry], hasAges: Bool) -> Records {
+    var long = Records(["size", "revision", "lease"] + (hasAges ? ["age"] : []) + records.names)
+    long.rows = entries.map { $0.details + [.key(invocation.format == .simple ? invocation.nameHere($0.key) : $0.key)] }
+    var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
+    if invocation.words.count == 1 {
+      let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
+      columns[records.names[0]] = .key(in: String(decoding: directory, as: UTF8.self))
+    }
+    return long.laidOut(TableLayout(columns))
   }
 }
 

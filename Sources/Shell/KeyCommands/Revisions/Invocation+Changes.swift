@@ -28,7 +28,7 @@ extension Invocation {
     let isSecret = [change.key, change.old?.value, change.new?.value].compactMap(\.self).contains { bytes in
       let text = String(decoding: bytes, as: UTF8.self)
       return text.split(separator: "=").contains { SecretDetector.isSecretName(String($0)) }
-        || PasswordMask([Array(bytes)], table: session.table).applied(to: text) != text
+        || SecretDetector.isAddressWithPassword(text)
     }
     if isSecret { return ["\(head) \(PasswordMask.mask)"] }
     guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }

@@ -51,7 +51,7 @@ extension Command {
     except: { $0.flags[watchesInteractively] ? [] : [.readsInput, .runsPrograms.when($0.wordsBeforeDashes == nil)] },
     output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments"
   ) { typed in
-    let invocation = try await typed.expandingStar()
+    let invocation = try await typed.expandingDirectory()
     let watch = Watch(invocation: invocation)
     if invocation[watchesInteractively] {
       try watch.refuseSettling()
@@ -75,7 +75,8 @@ extension Command {
     }
 
     let start = request.startRevision == 0 ? created.header.revision + 1 : request.startRevision
-    let title = "watching \(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
+    let scope = request.lacksPrefix && invocation.session.isAttended ? "only the key " : ""
+    let title = "watching \(scope)\(Quoting.quoted(invocation.words[0].bytes)) from revision \(start)"
     if invocation.audience == .person, request.rangeEnd.isEmpty, program.isEmpty || !request.lacksPrefix {
       await invocation.warnOfDirectory(request.key)
     }

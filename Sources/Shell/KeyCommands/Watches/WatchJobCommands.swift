@@ -18,6 +18,9 @@ extension Command {
         invocation.console.writeLine("[\(job.number)] \(job.title)")
       }
     }
+    if let last = jobs.last, invocation.session.isAttended, invocation.audience == .person {
+      invocation.console.writeErrorLine("use `unwatch \(last.number)` to stop job \(last.number)")
+    }
   }
 
   package static let foreground = Command(

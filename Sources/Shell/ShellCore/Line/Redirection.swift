@@ -21,6 +21,9 @@ package final class Redirection: Sendable {
     self.output = (output, sign)
   }
 
+  /// The line that the system shell runs; nil if only the input is redirected.
+  package var systemText: String? { output?.line.text }
+
   var effects: Effects {
     var effects = Effects.readsFiles.when(input != nil)
     if output != nil { effects.insert(isPipe ? .runsPrograms : .writesFiles) }

@@ -129,7 +129,7 @@ package struct SecretDetector: Sendable {
   }
 
   /// `http://name:secret@host`
-  private static func isAddressWithPassword(_ word: String) -> Bool {
+  package static func isAddressWithPassword(_ word: String) -> Bool {
     word.split(separator: "://").dropFirst().contains { $0.drop { $0 != ":" }.contains("@") }
   }
 

@@ -7,11 +7,13 @@ import ShellLanguage
 ///     https://10.0.12.34:2379             10.0.12.34:2379
 enum Abbreviation: Sendable, Equatable {
   case text, hostName, address
+  /// The user typed the directory, so it is the first part to go.
+  case key(directory: String)
 
   /// Cells up to this width, such as numbers, IDs and IPv4 addresses, are never cut.
   var minimumWidth: Int {
     switch self {
-    case .text: 24
+    case .text, .key: 24
     case .hostName: 16
     case .address: 21
     }
@@ -19,6 +21,9 @@ enum Abbreviation: Sendable, Equatable {
 
   /// Returns nil if the cells can't be told apart at this width.
   func shorten(_ cells: [String], to width: Int) -> [String]? {
+    if case .key(let directory) = self {
+      return Self.text.shorten(cells.map { Self.key($0, without: directory) }, to: width)
+    }
     let distinctCount = Set(cells).count
     let texts = self == .address ? cells.map(Self.withoutSchemes) : cells
     let sharedCount = Self.sharedWordsLength(of: texts.filter { $0.columnCount > width })
@@ -34,6 +39,12 @@ enum Abbreviation: Sendable, Equatable {
       if Set(shortened).count == distinctCount { return shortened }
     }
     return nil
+  }
+
+  private static func key(_ key: String, without directory: String) -> String {
+    let mark = "…/"
+    guard directory.count > mark.count, key.trimmingPrefix("'").hasPrefix(directory) else { return key }
+    return key.replacing(directory, with: mark, maxReplacements: 1)
   }
 
   private static func withoutSchemes(_ urls: String) -> String {

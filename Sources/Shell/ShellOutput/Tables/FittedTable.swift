@@ -2,8 +2,8 @@ import ShellLanguage
 
 /// A table for a terminal, with one row for each item.
 ///
-/// If the table is too wide, it first drops its low-priority columns, then shortens long cells, and then drops more
-/// columns in order of priority. A note below the table says what is missing, and how to see it.
+/// If the table is too wide, it first drops its all-false and low-priority columns, then shortens long cells, and then
+/// drops more columns in order of priority. A note below the table says what is missing, and how to see it.
 package struct FittedTable {
   /// A part of a line.
   package struct Span {
@@ -28,6 +28,9 @@ package struct FittedTable {
     }
 
     var minimumWidth: Int { min(width, max(heading.columnCount, rule.abbreviation.minimumWidth)) }
+
+    /// An important column is informative even if it is false in every row: no member is the leader.
+    var isUninformative: Bool { rule.priority < .high && !cells.isEmpty && cells.allSatisfy { $0 == "false" } }
 
     private static func width(of cells: [String], under heading: String) -> Int {
       cells.reduce(heading.columnCount) { max($0, $1.columnCount) }
@@ -55,6 +58,9 @@ package struct FittedTable {
         Column(position: position, heading: name.uppercased(), rule: records.rule(at: position), cells: cells))
     }
     if total(\.width) <= limit { return }
+    while total(\.width) > limit, columns.count > 1, let index = columns.lastIndex(where: \.isUninformative) {
+      hidden.insert(columns.remove(at: index), at: 0)
+    }
     dropColumns(upTo: .low, measuring: \.width)
     dropColumns(upTo: .high, measuring: \.minimumWidth)
     shortenCells()
@@ -93,7 +99,8 @@ package struct FittedTable {
 
   /// Dropping or shortening a wide column may have made room for a narrow one that was dropped earlier.
   private mutating func restoreColumnsThatFit() {
-    while let index = hidden.firstIndex(where: { total(\.width) + Self.gap + $0.width <= limit }) {
+    while let index = hidden.firstIndex(where: { !$0.isUninformative && total(\.width) + Self.gap + $0.width <= limit })
+    {
       columns.append(hidden.remove(at: index))
     }
     columns.sort { $0.position < $1.position }

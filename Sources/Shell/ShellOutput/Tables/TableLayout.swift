@@ -21,6 +21,9 @@ package struct TableLayout: Sendable, Equatable {
     package static let essential = Column(priority: .essential)
     package static let number = Column(priority: .high, isRightAligned: true)
     package static let memberName = Column(priority: .essential, abbreviation: .hostName)
+    package static func key(in directory: String) -> Column {
+      Column(priority: .essential, abbreviation: .key(directory: directory))
+    }
     package static func address(_ priority: Priority) -> Column { Column(priority: priority, abbreviation: .address) }
   }
 
