@@ -123,7 +123,8 @@ struct GuidedRestoreTests {
       etch --nodes 1 -c 'member add new http://new:2380 --learner' -c 'snapshot save lab.db' >/dev/null
       etch snapshot restore lab.db --member node-1
       """)
-    #expect(text.contains("http://new:2380 was left out") && !text.contains("Copy the snapshot"), "\(text)")
+    #expect(
+      text.contains("http://new:2380 is not in the new cluster") && !text.contains("Copy the snapshot"), "\(text)")
   }
 
   @Test("snapshot status lists the members only at a terminal")
