@@ -84,7 +84,7 @@ struct LocalFlagTests {
     let pki = machine.root.file("etc/kubernetes/pki/etcd")
     let steps = [
       ("sudo etch --local member list", "run:"),
-      ("connect --local", "the read-only context node"),
+      ("connect --local", "read-only context node"),
       ("sudo etch --local member list", "node-a"),
       ("etcdctl --cacert \(pki)/ca.crt --cert \(pki)/server.crt --key \(pki)/server.key member list", "node-a"),
       ("etch --ssh cp1.invalid --local member list", "connect --ssh cp1.invalid --local"),

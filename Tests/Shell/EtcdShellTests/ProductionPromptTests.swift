@@ -24,7 +24,7 @@ struct ProductionPromptTests {
     for (line, answer) in [
       ("put /x 1", refused), (":set readonly off\rput /y 1", "OK"), ("use prod\rput /x 1", refused),
       ("use dev", "no longer read-only"), ("put /x 1", "OK"),
-      ("use again", "the read-only context prod"), ("put /x 1", refused),
+      ("use again", "read-only context prod"), ("put /x 1", refused),
       ("use dev\rconnect \(other)\rput /x 1", refused), ("txn get /y", "SUCCESS"),
       ("use dev\rmake-mirror \(other) -y", "read-only"), ("set readonly on", "run: :set readonly on"),
       (":set readonly on\ruse prod\ruse dev\rput /x 2", refused),

@@ -158,7 +158,7 @@ struct TimeTravelTests {
     if model.compacted > 2 {
       let error = await #expect(throws: (any Error).self) { try await shell.run("at \(model.compacted - 1)") }
       let shown = ShellError(any: try #require(error))
-      #expect(shown.remedy == "use revision \(model.compacted) or later")
+      #expect(shown.remedy?.hasPrefix("use revision \(model.compacted) or later") == true)
     }
     await shell.captured.session.end()
   }

@@ -107,7 +107,7 @@ struct PruneTests {
       ("/app/a: 2\n/app/b: 1", "--into /app", "`--strip /app/` to keep"),
       ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
       ("a: 9", "--into /app/", "must not end in a slash"), ("a: 9", "/app --salvage", "cannot be combined"),
-      ("/app/a: 9", "/app/", "write '/app/*'"), ("a: 9", "a --into /app", "such as /app/a"),
+      ("/app/a: 9", "/app/", "specify it as '/app/*'"), ("a: 9", "a --into /app", "such as /app/a"),
       ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"),
       ("a: 9", "--into /", "keys in every directory"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
