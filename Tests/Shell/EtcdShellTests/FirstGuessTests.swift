@@ -34,7 +34,7 @@ struct FirstGuessTests {
       ("put a 1 && put b 2", "a=1 b=2", "OK"), ("cd /d; put a 'x;'; cat a;", "/d/a=x;", "x;"),
       ("let v = echo 5 && put a $v", "a=5", "OK"), ("put a '&&' ; txn put b 1 ; put c 2", "a=&& b=1 c=2", "SUCCESS"),
       ("put a 1; get none; put b 2", "a=1", "the rest of the line was not run"),
-      ("put a closed; back soon", "", "quote it"), ("put a make && make install", "", "unknown command"),
+      ("put a closed; back soon", "", "in quotes"), ("put a make && make install", "", "unknown command"),
       ("put a 1; cat a none", "a=1", "key none not found"),
       ("put a 1 && delete b", "", "corrected: put a 1 && del b"),
       ("pwd && etcdctl --endpoints 127.0.0.1:1 put a 1", "", "other endpoints"),
