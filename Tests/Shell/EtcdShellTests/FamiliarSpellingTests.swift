@@ -34,6 +34,8 @@ struct FamiliarSpellingTests {
       consul kv get -recurse a => get -r a
       git log -n5 /a => log --limit 5 /a
       git log -1 /a => log --limit 1 /a
+      git log /a -1 => log --limit 1 /a
+      log /a -2 -o yaml => log /a -2 -w yaml
       lease grant --ttl 30 => lease grant 30
       kill -9 %1 %2 => unwatch 1 2
       fg %1 => fg 1

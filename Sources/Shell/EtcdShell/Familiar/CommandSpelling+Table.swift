@@ -209,6 +209,7 @@ extension CommandSpelling {
   private static let history: [Self] = [
     Self("log|logs -f|--follow <key>", "watch --prefix <key>"),
     Self("history|hist|logs|blame|versions|revisions|changes <key>", "log <key>"),
+    Self("git log <key> <-n>", "log <-n> <key>"),
     Self("rollout history", "log"),
     Self("logs|reflog|changes|events <end>", "log --prefix ''"),
     Self("git diff|show <end>", "diff --prefix '' -1"),

@@ -70,9 +70,10 @@ private struct FlagTranslator {
     return longNames.count == 1 && takeOwnFlag(longNames[0], value)
   }
 
-  /// Reads the number in `git log -3`.
+  /// Reads the number in `git log -3 KEY`. After a key, it is a relative revision.
   private mutating func takeCount(_ word: Word) -> Bool {
-    guard command.name == "log", UInt(word.text.dropFirst()) != nil else { return false }
+    let followsKey = translated.dropFirst().contains { !$0.looksLikeFlag && !$0.bytes.isEmpty }
+    guard command.name == "log", !followsKey, UInt(word.text.dropFirst()) != nil else { return false }
     return takeSpelling("-n", word.part(1..<word.bytes.count))
   }
 
