@@ -35,7 +35,8 @@ struct ProductionPromptTests {
     for arguments in [["--context", "prod", "--endpoints", other], ["--readonly", "--endpoints", other]] {
       let output = try await Program.run(
         Program.etch, arguments + ["put", "/x", "1"], environment: ["HOME": home.path])
-      #expect(output.status == 4 && output.errorText.contains(refused), "\(output)")
+      #expect(
+        output.status == 4 && output.errorText.contains("put may write, and this session is read-only"), "\(output)")
     }
     #expect(try await prod.etcdctl("get", "--prefix", "").text == "/y\n1\n")
   }
