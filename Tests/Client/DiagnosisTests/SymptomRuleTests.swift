@@ -81,6 +81,26 @@ struct SymptomRuleTests {
     #expect(steady(["b": uptime(600) + requests(9, "Txn", "InvalidArgument")]).ratings == ["note: failing-requests b"])
   }
 
+  @Test("One earlier failure of a defragmentation or a backup gets a note")
+  func earlierMaintenance() {
+    for (method, type, advice) in [("Defragment", "unary", "data directory"), ("Snapshot", "server_stream", "backup")] {
+      let successes = uptime(600) + requests(5, method, "OK", type: type)
+      #expect(steady(["b": successes]).ratings == [])
+      let scene = steady(["b": successes + requests(1, method, "Unknown", type: type)])
+      #expect(scene.ratings == ["note: failing-requests b"] && scene.advice.contains(advice))
+    }
+  }
+
+  @Test("A watch that is reopened once a second gets a note, even if other watchers receive events")
+  func reopenedWatches() throws {
+    let count = Int(try #require(healthy.window).seconds)
+    let opened = "grpc_server_started_total{grpc_method=\"Watch\"} \(count)\n"
+    let closed = requests(count, "Watch", "Canceled", type: "bidi_stream")
+    let scene = growing(opened, closed, "etcd_debugging_mvcc_events_total 200")
+    #expect(scene.ratings == ["note: heavy-load b"] && scene.diagnosis.text.contains("1 watch request per second"))
+    #expect(growing(opened).ratings == [] && growing(closed).ratings == [])
+  }
+
   // MARK: Stalls
 
   private func delayingWrites(_ count: Int, by milliseconds: Int) -> Scene {

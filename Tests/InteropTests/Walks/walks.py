@@ -544,6 +544,7 @@ def replace_under_a_corrupt_leader() -> None:
         run = Run(*line, *BRIEFLY).ends(1, "which may be corrupt")
         expect("member replace m3" in run.text, run.text)
     Run("member", "replace", "m3", "--dry-run").ends()
+    Run("member", "restart", "--dry-run").ends(0, "warning: the data on m3 differs")
     expect_voters()
 
 

@@ -101,6 +101,19 @@ struct GuidedRestoreTests {
     }
   }
 
+  @Test("No command is suggested for moving the data of a running member")
+  func runningMember() async throws {
+    let text = try await run(
+      "etch --data-dir live -c 'put a 1' -c 'snapshot restore backup.db --member a --data-dir live'", status: 1)
+    #expect(text.contains("still running") && commands(in: text).isEmpty, "\(text)")
+  }
+
+  @Test("The restored revision is shown, with the flags that would increase it")
+  func restoredRevision() async throws {
+    let text = try await run("etch snapshot restore backup.db --member a")
+    #expect(text.contains("at revision 2.") && text.contains("--bump-revision"), "\(text)")
+  }
+
   @Test("Bad input is explained, and creates nothing")
   func badInput() async throws {
     let cases: [(arguments: String, status: Int32, text: String)] = [

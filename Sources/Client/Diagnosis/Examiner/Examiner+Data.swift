@@ -6,8 +6,8 @@ import Keyspace
 // The checks that read the members' data. They are expensive, so they run once, at the end of a sampling window.
 extension Examiner {
   /// Larger databases aren't hashed, because a member has to read its whole database for that.
-  private static let hashedBytesMax: Int64 = 512 << 20
-  private static let hashTimeout = Duration.seconds(30)
+  static let hashedBytesMax: Int64 = 512 << 20
+  static let hashTimeout = Duration.seconds(30)
   /// A compaction can invalidate an attempt to hash or to replay the history.
   private static let hashAttempts = 6
   private static let replayAttempts = 3

@@ -4,11 +4,20 @@ import EtcdAPI
 extension Examiner {
   /// Adds the voters' hashes. There is no size limit, because a new member is about to copy the whole database anyway.
   package func comparingData(in observation: Observation) async -> Observation {
+    await comparingData(in: observation, bytesMax: .max, timeout: SpaceRepair.timeout)
+  }
+
+  /// Adds the voters' hashes within the limits of `health`, so that an urgent restart isn't delayed for long.
+  package func comparingDataBeforeRestart(in observation: Observation) async -> Observation {
+    await comparingData(in: observation, bytesMax: Self.hashedBytesMax, timeout: Self.hashTimeout)
+  }
+
+  private func comparingData(in observation: Observation, bytesMax: Int64, timeout: Duration) async -> Observation {
     guard observation.serving.count > 1 else { return observation }
     var window = SamplingWindow(seconds: 0, isBrief: true)
     do {
-      window.hashes = try await CommandTimeout.$current.withValue(SpaceRepair.timeout) {
-        try await hashes(of: observation.serving, bytesMax: .max)
+      window.hashes = try await CommandTimeout.$current.withValue(timeout) {
+        try await hashes(of: observation.serving, bytesMax: bytesMax)
       }
     } catch {
       window.omissions = [Omission(.hashes, Self.omissionReason(for: error))]

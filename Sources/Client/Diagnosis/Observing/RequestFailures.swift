@@ -6,6 +6,8 @@ struct RequestFailures {
   ]
   /// These wait until the client gives up, as streams do.
   private static let blockingMethods: Set = ["Lock", "Campaign"]
+  /// These are rare and important, so even one failure is worth knowing about, whichever side caused it.
+  private static let maintenanceMethods: Set = ["Defragment", "Snapshot"]
   /// Depending on the release, etcd records one of these when a client stops waiting.
   static let abandonmentCodes: Set = ["Canceled", "DeadlineExceeded", "Unavailable", "Unknown"]
   /// Errors that correct clients expect, such as for revoking a lease that has already expired.
@@ -22,6 +24,8 @@ struct RequestFailures {
 
   var share: Double { count / total }
 
+  var areMaintenance: Bool { Self.maintenanceMethods.contains(method) }
+
   /// Health checks by users without the root role end like this. A request without a user gets InvalidArgument.
   var areDeniedReads: Bool { method == "Range" && ["PermissionDenied", "InvalidArgument"].contains(code) }
 
@@ -33,7 +37,7 @@ struct RequestFailures {
         let total = totals[method], !monitoringMethods.contains(method), expectedCodes[method] != code
       else { return nil }
       let waitsForClient = labels["grpc_type"] != "unary" || blockingMethods.contains(method)
-      if waitsForClient, abandonmentCodes.contains(code) { return nil }
+      if waitsForClient, abandonmentCodes.contains(code), !maintenanceMethods.contains(method) { return nil }
       return RequestFailures(method: method, code: code, count: count, total: total)
     }
     return failures.sorted { (-$0.count, $0.method, $0.code) < (-$1.count, $1.method, $1.code) }

@@ -11,12 +11,14 @@ extension Observation {
     return observation
   }
 
+  /// Why the members' hashes couldn't be compared; nil if they were compared, or if no attempt was made.
+  package var hashFailure: String? { window?.omissions.first { $0.check == .hashes }?.reason }
+
   /// A warning for an operation that copies the leader's data; nil if that data was compared with another member's.
   package var uncomparedDataWarning: String? {
     guard voterCount > 1 else { return nil }
     if let id = leader?.id, window?.hashes?.byMember[id] != nil { return nil }
-    let failure = window?.omissions.first { $0.check == .hashes }
-    let reason = failure?.reason ?? "not all voting members can be reached from this machine"
+    let reason = hashFailure ?? "not all voting members can be reached from this machine"
     return "the new member will copy the leader's data, which could not be checked for corruption: \(reason)"
   }
 

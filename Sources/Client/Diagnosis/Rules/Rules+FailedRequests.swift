@@ -29,7 +29,9 @@ extension Rules {
   /// Finds clients that retry too rarely to fail during the window. The problem may be over, so this is only a note.
   private static func earlierFailures(at probe: Probe, _ observation: Observation) -> Finding? {
     guard let metrics = probe.metrics, let uptime = observation.uptime(of: probe) else { return nil }
-    let failures = RequestFailures.all(in: metrics).filter { $0.areFrequent && !$0.areDeniedReads }
+    let failures = RequestFailures.all(in: metrics).filter {
+      $0.areMaintenance || ($0.areFrequent && !$0.areDeniedReads)
+    }
     return finding(for: failures, .note, at: probe, period: "since it started \(durationText(uptime)) ago")
   }
 
@@ -125,6 +127,10 @@ extension RequestFailures {
       "check the member's log. The database may be full, or writes may arrive faster than the member can apply them"
     case "Canceled", "DeadlineExceeded":
       "clients are giving up before the member responds. Check their timeouts, and the member's log for slow requests"
+    case _ where method == "Defragment":
+      "search the member's log for \"defrag\". Check that its data directory still exists, and that the disk isn't full"
+    case _ where method == "Snapshot":
+      "a backup failed or was interrupted. Check the log of your backup job, and verify your latest snapshot"
     default: "check the logs of the member and its clients for the failed requests"
     }
   }

@@ -11,7 +11,7 @@ extension Rules {
       }
       guard let (name, rate) = rates.max(of: \.rate), rate > signal.limit else { return nil }
       return Finding(
-        .heavyLoad, .note, of: name, "\(name) \(signal.phrase(whole(rate))) per second",
+        .heavyLoad, .note, of: name, "\(name) \(signal.phrase(whole(rate.rounded()))) per second",
         .init(rate, limit: signal.limit, "\(signal.unit) per second"), remedy: "if this is unusual, \(signal.advice)")
     }
   }
@@ -36,10 +36,21 @@ extension Rules {
 
 extension MetricsPage {
   /// etcd has no metric for rejected watches. These requests led to neither a new watcher nor an event.
-  fileprivate var unproductiveWatchRequests: Double {
+  private var unproductiveWatchRequests: Double {
     let requests = sum(.messagesReceived) { $0["grpc_method"] == "Watch" }
     // A client that waits for one event sends two requests: one to create the watch, and one to cancel it.
     return requests - abs(sum(.watchers)) - 2 * sum(.watchEvents)
+  }
+
+  /// Streams that were closed and opened again. Events for other watchers can't hide these.
+  private var reopenedWatchStreams: Double {
+    let opened = sum(.requestsStarted) { $0["grpc_method"] == "Watch" }
+    return min(opened, requests["Watch"] ?? 0)
+  }
+
+  fileprivate var repeatedWatchRequests: Double {
+    let count = max(unproductiveWatchRequests, reopenedWatchStreams)
+    return count >= Limits.repeatedEvents ? count : 0
   }
 }
 
@@ -56,12 +67,13 @@ private struct LoadSignal: Sendable {
     LoadSignal(
       amount: { $0.sum(.requests) }, limit: 1000, unit: "requests", phrase: { "handles \($0) requests" },
       advice: "use `top` to see the requests by type"),
+    // A client that pauses for a second between attempts makes slightly less than one per second.
     LoadSignal(
-      amount: { $0.unproductiveWatchRequests }, limit: 2, unit: "requests",
-      phrase: { "receives \($0) watch requests" },
+      amount: { $0.repeatedWatchRequests }, limit: 0.7, unit: "requests",
+      phrase: { "receives \($0) watch \($0 == 1 ? "request" : "requests")" },
       advice: """
-        look for a client that keeps retrying a failed watch. The watches deliver no events, so they may be using a \
-        compacted revision or an old auth token
+        look for a client that keeps opening and cancelling watches. It may be retrying a watch that fails because \
+        of a compacted revision or an old auth token
         """
     ),
     LoadSignal(

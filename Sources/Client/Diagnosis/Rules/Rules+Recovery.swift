@@ -23,12 +23,13 @@ extension Rules {
     let restore = "`etch snapshot restore FILE --member \(observation.commandArgument(for: member)) --data-dir DIR`"
     var remedy = """
       start \(member.name). If the cluster was restored, first restore the same snapshot on that machine with \
-      \(restore), because a member with its old data directory can't join
+      \(restore), because a member with its old data directory can't join. If \(member.name) is already running, \
+      search its log for "cluster ID mismatch", which means that it has old data or was restored from another snapshot
       """
     if probe.mayRespondLater {
       remedy = """
         a server is listening at \(probe.endpoint), so check its log. If the cluster was restored, \(member.name) may \
-        be using its old data directory: stop it, and restore the same snapshot with \(restore)
+        be using its old data directory or another snapshot: stop it, and restore the same snapshot with \(restore)
         """
     }
     return Finding(

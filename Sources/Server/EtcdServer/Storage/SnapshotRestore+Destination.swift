@@ -14,6 +14,14 @@ extension SnapshotRestore {
       throw notEmptyError(
         cause: error.description, remedy: "specify a new or empty directory that you can write to with --data-dir")
     }
+    if let path = lockedFile(on: disk) {
+      throw notEmptyError(
+        cause: "a member is still running, or another process is using its data: \(path) is locked",
+        remedy: """
+          stop the member and try again. Do not move its data while it runs, because it could then overwrite the \
+          restored files
+          """)
+    }
     if names.contains("member"), Self.dataDirectoryEntries.isSuperset(of: names) {
       throw notEmptyError(
         cause: "the directory contains a member's data, which a restore never overwrites",
@@ -37,6 +45,17 @@ extension SnapshotRestore {
       .failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read",
       plainly: "cannot restore into \(folder)"
     ).explained(cause: cause, remedy: remedy, run: commands)
+  }
+
+  /// A running etch locks its lock file, and a running etcd locks its database. Both lock their WAL.
+  private func lockedFile(on disk: any Disk) -> String? {
+    guard (try? disk.exists("\(folder)/member")) == true else { return nil }
+    let segments = ((try? disk.list(walDirectory)) ?? []).filter { $0.hasSuffix(".wal") }
+    let paths = [FolderStorage.lockPath(folder)] + segments.map { "\(walDirectory)/\($0)" }
+    if let path = paths.first(where: FileLockProbe.hasRecordLock) { return path }
+    // The member may keep its WAL in a directory that this restore doesn't know.
+    let database = FolderStorage.checkpointPath(folder)
+    return FileLockProbe.hasDatabaseLock(database) ? database : nil
   }
 
   /// Leaves out what a new file system contains.

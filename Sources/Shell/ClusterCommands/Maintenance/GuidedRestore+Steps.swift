@@ -19,6 +19,12 @@ extension GuidedRestore {
         increased the revision by \(restore.revisionBump) and marked the history as compacted, so that \(clients) \
         reload their caches
         """)
+    } else {
+      lines.append(
+        """
+        the restored data is at revision \(snapshotRevision). Clients that have watched later revisions can miss \
+        changes, so restart them, or restore every member with `--bump-revision 1000000000 --mark-compacted`
+        """)
     }
     lines += ["", "Members of the new cluster:"] + restore.initialMembers.map { "  \($0.text)" }
     lines += ["", "Remaining steps:"]

@@ -10,6 +10,7 @@ struct GuidedRestore {
 
   private(set) var restore: SnapshotRestore
   let hasKubernetesData: Bool
+  let snapshotRevision: Int64
   /// The learners and unstarted members in the snapshot, which the new cluster doesn't have.
   private(set) var omittedMembers: [Member] = []
 
@@ -22,6 +23,7 @@ struct GuidedRestore {
       omittedMembers = members.filter { !$0.isRestorable }
       restore.initialMembers = try Self.initialMembers(from: members, for: given)
     }
+    snapshotRevision = try file.revision()
     hasKubernetesData = try file.hasKubernetesData()
     if hasKubernetesData, !invocation.isGiven(RestoreFlags.revisionBump) {
       restore.revisionBump = Self.kubernetesRevisionBump

@@ -15,6 +15,23 @@ extension SnapshotFile {
     return Array(String(checksum).utf8)
   }
 
+  /// The revision at which a server starts with this file. A compaction may have removed the newest record.
+  func revision() throws -> Int64 {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    let reader = try BoltReader(file)
+    var latest: Int64 = 1
+    func include(_ revision: UnsafeRawBufferPointer) throws {
+      try Task.checkCancellation()
+      if revision.count >= 8 { latest = max(latest, Int64(bigEndian: revision.loadUnaligned(as: Int64.self))) }
+    }
+    try reader.forEach(in: "key") { key, _ in try include(key) }
+    try reader.forEach(in: "meta") { key, value in
+      if key.elementsEqual("finishedCompactRev".utf8) { try include(value) }
+    }
+    return latest
+  }
+
   /// Looks for a namespace that every API server creates. The prefix `/registry/` would prove nothing: it can be
   /// changed, and service registries use it too.
   func hasKubernetesData() throws -> Bool {

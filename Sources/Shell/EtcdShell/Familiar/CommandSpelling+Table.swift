@@ -101,7 +101,7 @@ extension CommandSpelling {
     Self("partition|isolate", "lab partition"),
     Self("heal", "lab heal"),
     Self("timeline", "lab timeline"),
-    Self("restart|reboot", "member restart"),
+    Self("restart|reboot|rolling-restart", "member restart"),
   ]
 
   private static let leasesAndAccess: [Self] = [

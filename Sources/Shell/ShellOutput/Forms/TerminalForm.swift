@@ -26,6 +26,7 @@ struct TerminalForm: KeyLines {
     case .records(let records): write(records, to: &out)
     case .endpointHealth, .endpointStatus, .endpointHashKV, .snapshotStatus, .fileHash:
       if let table = OutputTable(output) { write(table.forTerminal, to: &out) }
+    case .moveLeader(let from, let to, _) where from == to: out.line("Member \(memberText(to)) is already the leader")
     case .roleGet(let name, let response):
       RolePage(name: name.escapingControls, permissions: response.perm, terminal: style).write(to: &out)
     default:

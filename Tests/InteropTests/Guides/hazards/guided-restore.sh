@@ -17,6 +17,10 @@ agree
 crash n2 n3
 await_refusal 'snapshot restore survivor.db --member NAME' etch status --command-timeout 1s
 etch snapshot save survivor.db
+for wal in n1/member/wal elsewhere; do
+  refuse 'still running' etch snapshot restore survivor.db --member n1 --data-dir n1 --wal-dir $wal
+  [[ $output != *run:* ]] || fail "a command is suggested for a running member: $output"
+done
 crash n1
 
 restore n1

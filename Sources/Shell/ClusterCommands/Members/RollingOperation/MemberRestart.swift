@@ -67,10 +67,12 @@ private struct MemberRestart {
   }
 
   func run() async throws {
-    let cluster = try await RollingOperation.preflight(for: invocation, to: "restart members")
+    let preflight = try await RollingOperation.preflight(for: invocation, to: "restart members")
     try invocation.checkHasMemberProcesses()
-    let members = try selectedMembers(in: cluster)
-    try check(members, cluster)
+    let members = try selectedMembers(in: preflight)
+    try check(members, preflight)
+    let cluster = await invocation.examiner(through: invocation.etcd).comparingDataBeforeRestart(in: preflight)
+    try Task.checkCancellation()
     try await RollingOperation.run(plan(for: members, cluster), for: invocation, after: cluster) { operation in
       var done: [Member] = []
       var watchDuration = firstWatchDuration
@@ -140,6 +142,7 @@ private struct MemberRestart {
       }
     }
     plan.warnings += Diagnosis(cluster).restartWarnings
+    if let reason = cluster.hashFailure { plan.warnings.append("the members' data was not compared: \(reason)") }
     if cluster.needsEveryVoter, members.contains(where: { !$0.isLearner && cluster.works($0) }) {
       plan.warnings.append("the cluster needs every member for quorum, so it will be unavailable during each restart")
     }
