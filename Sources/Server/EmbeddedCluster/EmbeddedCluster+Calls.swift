@@ -5,7 +5,7 @@ extension EmbeddedCluster {
   /// Passes a request to a node.
   typealias CallStart<Response> = (EtcdNode, @escaping EtcdNode.Completion<Response>) -> Void
 
-  private static let defaultTimeout = Duration.seconds(5)
+  static let defaultTimeout = Duration.seconds(5)
   private var timeout: Duration { CommandTimeout.current ?? Self.defaultTimeout }
 
   /// Makes a call through the leader, and repeats it if ``RetryPolicy`` allows that.

@@ -82,7 +82,18 @@ public final class EmbeddedCluster: Sendable {
       await cluster.close()
       throw error
     }
+    // An existing cluster may lack quorum, and must start promptly all the same.
+    if found == nil, !cluster.urls.isEmpty { await cluster.waitUntilURLsArePublished() }
     return cluster
+  }
+
+  /// Clients that discover their endpoints from the member list need every member's client URLs.
+  private func waitUntilURLsArePublished() async {
+    let deadline = runtime.now + Self.defaultTimeout
+    for process in board.read({ $0.slots.compactMap(\.process) }) {
+      // If a node fails instead, the first command reports why.
+      try? await process.calls.wait(until: deadline) { complete in process.node.whenReady { complete(.success(())) } }
+    }
   }
 
   /// The number of nodes, running or not.
