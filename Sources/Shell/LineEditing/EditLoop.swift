@@ -270,6 +270,7 @@ final class EditLoop {
     isRepeatingChange = false
     restoreLongLine()
     let needsReview = start?.isEntered == false
+    let isOffer = start?.isOffer == true
     let isEntered = insertStart()
     prepareForKey()
     narrowMenu()
@@ -296,6 +297,7 @@ final class EditLoop {
           ending = .interrupted
           return nil
         }
+        if isOffer, case .scalar(let scalar) = key, scalar.properties.isAlphabetic { replaceLine(with: []) }
         if !passToSearch(key), !passToMenu(key), let character = character(for: key) {
           keepForUndo(before: character)
           return character

@@ -29,10 +29,19 @@ public struct LineStart: Sendable, Equatable {
   /// True if the line is entered at once, as if the user had pressed Enter. Otherwise the user can edit it, and keys
   /// that were typed before it appeared can't enter it.
   public var isEntered: Bool
+  /// True if the user did not ask for this text, and so may begin another command without noticing it.
+  private(set) var isOffer = false
 
   public init(_ text: String, isEntered: Bool) {
     self.text = text
     self.isEntered = isEntered
+  }
+
+  /// Text that the user can enter or edit. If the first key is a letter, it replaces the text.
+  public static func offer(_ text: String) -> LineStart {
+    var start = LineStart(text, isEntered: false)
+    start.isOffer = true
+    return start
   }
 }
 

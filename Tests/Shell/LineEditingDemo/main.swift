@@ -116,7 +116,7 @@ reading: while true {
     let words = line.split(separator: " ")
     switch words.first {
     case "quit": break reading
-    case "offer": start = LineStart("put offered", isEntered: false)
+    case "offer": start = .offer("put offered")
     case "exit":
       Task.detached {
         try? await Task.sleep(for: .milliseconds(100))

@@ -10,4 +10,14 @@ struct LineStartTests {
     try terminal.wait(for: "put offered")
     try enter(terminal, "!", reads: "put offered!")
   }
+
+  @Test(
+    "Typing a new command replaces an offered line, and other keys edit it",
+    arguments: [("ls", "ls"), (" -y", "put offered -y"), ("\u{7f}s", "put offeres")])
+  func offer(keys: String, line: String) throws {
+    let terminal = try demo()
+    terminal.type("offer\r")
+    try terminal.wait(for: "put offered")
+    try enter(terminal, keys, reads: line)
+  }
 }

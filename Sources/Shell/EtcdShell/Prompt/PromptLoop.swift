@@ -100,7 +100,7 @@ struct PromptLoop {
         suggestions.learn(text, hasFailed: !wasInterrupted && !(error is ExitAfterReport))
         let count = reader.unreadLineCount
         if count > 0 { session.console.writeErrorLine("\(count) \(count == 1 ? "line was" : "lines were") not run") }
-        return (error as? PromptInterpreter.Correction).map { LineStart($0.text, isEntered: false) }
+        return (error as? PromptInterpreter.Correction).map { .offer($0.text) }
       }
     }
   }
