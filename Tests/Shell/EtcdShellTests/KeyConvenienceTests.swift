@@ -94,7 +94,8 @@ struct KeyConvenienceTests {
     "put asks only before invalid JSON",
     arguments: [
       ("1", #"{"a":1,}"#, true), ("{}", "{a:1}", true), ("[1]", "[1,2", true), ("1", "[::1]:80", false),
-      ("1", "{{name}}", false), ("{}", #"{"a":1}"#, false), ("{}", "off", false),
+      ("1", "{{name}}", false), ("{}", #"{"a":1}"#, false), ("{}", "off", false), ("{}", "port=1", true),
+      ("1", "port=1", false),
     ])
   func json(old: String, new: String, asks: Bool) async throws {
     let prompt = try await Prompt()

@@ -14,10 +14,11 @@ extension Invocation {
   }
 
   /// Describes the syntax error in a value that is meant as JSON. Brackets alone, as in `[::1]:80` or `{{name}}`, show
-  /// that intent only if the current value is JSON.
+  /// that intent only if the current value is JSON. So does `port=9090`, which is an attempt to change one field.
   private func jsonProblem(of put: PutRequest) async -> String? {
     let value = put.value
-    guard value.hasOuterBracket, let error = value.jsonError, !value.isJSONLines else { return nil }
+    let mayMeanJSON = value.hasOuterBracket || value.contains(UInt8(ascii: "="))
+    guard mayMeanJSON, let error = value.jsonError, !value.isJSONLines else { return nil }
     if !value.beginsLikeJSON {
       guard let old = await localCopy(of: put.key)?.value, old.hasOuterBracket, old.jsonError == nil else { return nil }
     }
