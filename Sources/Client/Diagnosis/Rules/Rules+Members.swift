@@ -144,8 +144,8 @@ extension Rules {
     if probe.isLearner {
       let urls = probe.peerURLs.joined(separator: ",")
       remedy = """
-        start the new member; `member add NAME \(urls) --wait` prints its startup settings and promotes it when it is \
-        ready
+        resume with `member add NAME \(urls) --wait`, then start the new member with the printed settings; etch \
+        promotes the member once it has caught up
         """
     }
     if !observation.serving.isEmpty {

@@ -52,7 +52,7 @@ struct Translation {
       if !foreign.isEmpty { return "this command does not take \(foreign.joined(separator: " or ")) in etch" }
     }
     guard let (old, new) = zip(typed.operands, statement.operands).first(where: { $0 != $1 }) else {
-      return "`\(typed.name)` takes other arguments in etch"
+      return "`\(typed.name)` has a different syntax in etch"
     }
     if statement.name == "let", typed.name != "let" { return "etch sets variables with `let`" }
     return "etch uses `\(new)` here instead of `\(old)`"

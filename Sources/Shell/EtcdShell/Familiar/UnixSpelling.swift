@@ -8,7 +8,8 @@ enum UnixSpelling {
   static func advice(for words: [Word]) -> String? {
     for flag in Statement(words: words).flagNames {
       switch (words[0].text, flag) {
-      case ("find", "-delete"): return "use `rm` with a pattern, as in `rm /tmp/lock*`; it asks before it deletes"
+      case ("find", "-delete"):
+        return "use `rm` with a pattern for each depth, as in `rm /tmp/lock* /tmp/*/lock*`; it asks before it deletes"
       case ("find", "-exec"): return "pass a pattern to the command, as in `get /app/*/port` or `rm /tmp/lock*`"
       case ("tree", "-d"): return "use `du DIRECTORY` to see directories, or limit the depth with `tree -L DEPTH`"
       case ("du", "-a"), ("du", "-ah"): return "use `ls -lRS DIRECTORY` to see the size of every key"

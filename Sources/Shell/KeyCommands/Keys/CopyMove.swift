@@ -131,8 +131,7 @@ private struct Transfer {
     throw ShellError(
       "\(Quoting.quoted(name)) is a directory",
       remedy: """
-        to create a key with the same name as the directory, add --if-rev 0; to put the key inside the \
-        directory, add a slash
+        add a slash to put the key inside the directory (or --if-rev 0 to create a key with the directory's name)
         """,
       run: [invocation.suggestion(start, keys: keys)], status: ExitStatus.badFeature,
       at: invocation.words[1])

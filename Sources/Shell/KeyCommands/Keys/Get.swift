@@ -10,7 +10,7 @@ extension Command {
   private static let isStreamed = Flag.bool(
     "stream",
     """
-    ask the server to stream the result (etcd 3.7); rarely needed, because etch already reads most ranges \
+    ask the server to stream the result (etcd 3.7); rarely needed, because most ranges are already read \
     in pages
     """
   )

@@ -38,10 +38,9 @@ extension Command {
       Use --settle to run the program once after each burst of changes, instead of once per event. The program also
       runs when the watch starts, and after a cluster outage or restore. Only one instance runs at a time.
 
-      With --settle, events are neither printed nor passed to the program. To read the keys, the program can run
-      `etch --endpoints "$ETCH_ENDPOINTS"`, which inherits the watch's certificates and login. If the keys never stop
-      changing, the program runs after \(Bursts.lengthMax) times the --settle duration. The watch stops if the program
-      fails.
+      With --settle, events are neither printed nor passed to the program. The program can read keys with
+      `etch --endpoints "$ETCH_ENDPOINTS" get KEY`, which uses the watch's certificates and login. Constant changes
+      delay a run by at most \(Bursts.lengthMax) settle periods. The watch stops if the program fails.
 
       With -i, commands are read from standard input: a line such as `watch --prefix /app/` starts a watch, and
       `progress` asks every watch to report its current revision.
