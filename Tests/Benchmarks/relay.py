@@ -15,9 +15,13 @@ def start_relay_to(host: str, port: int, round_trip: float) -> str:
     loop = asyncio.new_event_loop()
 
     async def forward(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        def deliver(data: bytes) -> None:
+            if not writer.is_closing():
+                writer.write(data)
+
         try:
             while data := await reader.read(1 << 16):
-                loop.call_later(round_trip / 2, writer.write, data)
+                loop.call_later(round_trip / 2, deliver, data)
         except ConnectionError:
             pass
         loop.call_later(round_trip / 2, writer.close)

@@ -213,7 +213,7 @@ def stopped_member() -> None:
     report = json.loads((STAGE / "status").read_text())
     assert [member.get("name") for member in report if member["state"] == "down"] == ["cp1"], report
     expect(etch("cp1", "--local", "get", "a", fails=True), "start etcd on cp1", "another node")
-    expect(etch("cp1", f"--local={moved}", "get", "a", fails=True), "--endpoints https://10.0.0.2:2379")
+    expect(etch("cp1", f"--local={moved}", "member", "list"), "cp1", "cp2", "cp3")
     etch("cp1", "--local", "--endpoints=https://10.0.0.2:2379", "member", "list")
 
 

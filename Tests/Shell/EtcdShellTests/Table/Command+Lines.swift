@@ -58,7 +58,7 @@ extension Command {
     if measures {
       patterns.append((#"\b[0-9a-f]{6,16}\b|[0-9]([0-9.,]*[0-9])?(e-?[0-9]+)?( ?([nµm]?s|[kKMG]?i?B)\b)?"#, "N"))
       // The bars of a histogram.
-      patterns.append(("⏎ N =* ?N", ""))
+      patterns.append(("⏎ ?N =* ?N(?=⏎|$)", ""))
     }
     return patterns.reduce(output.lines().joined(separator: "⏎")) {
       $0.replacingOccurrences(of: $1.0, with: $1.1, options: .regularExpression)
