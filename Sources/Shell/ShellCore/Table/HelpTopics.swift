@@ -22,7 +22,7 @@ package enum HelpTopics {
     ("members nodes", ["member list", "status"]),
     ("leader quorum election", ["status", "move-leader", "elect"]),
     ("node server host replica peer", ["status", "member list", "member add"]),
-    ("upgrade rolling reboot rollout", ["member restart", "defrag"]),
+    ("upgrade rolling rolling-restart reboot rollout", ["member restart", "defrag"]),
     ("count dbsize number many", ["du", "get", "browse"]),
     ("size large big biggest space usage", ["du", "bigkeys", "status"]),
     ("disk full quota nospace", ["fix nospace", "compaction", "defrag", "bigkeys"]),
