@@ -202,7 +202,7 @@ struct RedirectionTests {
   @Test(
     "A line of the history with a pipe is suggested if its command is valid",
     arguments: [
-      ("get /app | cat", true), ("echo a | b", true), ("get /a b c | cat", false), ("export | cat", false),
+      ("get /app | cat", true), ("echo a | b", true), ("get --nope /a | cat", false), ("export | cat", false),
     ])
   func suggestions(line: String, isAllowed: Bool) {
     #expect(SuggestionFilter(table: .standard).allows(line, Settings()) == isAllowed)

@@ -102,15 +102,17 @@ struct ScriptJudgeTests {
     }
   }
 
-  private func judge(expecting wanted: [String], _ body: (inout Case) async throws -> String) async throws {
+  private func judge(expecting wanted: [String], extraSeeds: [UInt64] = [], _ body: (inout Case) async throws -> String)
+    async throws
+  {
     let count = UInt64(TestTier.count(everyday: 50, merge: 150, variable: "ETCH_JUDGE_SESSIONS"))
     let first = TestSeed.make()
     var outcomes: [String: Int] = [:]
-    for seed in first..<first + count {
+    for seed in extraSeeds + (first..<first + count) {
       var trial = try await Case(seed: seed)
       outcomes[try await body(&trial), default: 0] += 1
     }
-    print("\(count) scripts: " + outcomes.sorted { $0.key < $1.key }.map { "\($0) \($1)" }.joined(separator: ", "))
+    print("scripts: " + outcomes.sorted { $0.key < $1.key }.map { "\($0) \($1)" }.joined(separator: ", "))
     for outcome in wanted { #expect(outcomes[outcome] != nil, "\(outcome)") }
   }
 
@@ -166,7 +168,7 @@ struct ScriptJudgeTests {
 
   @Test("An atomic script writes nothing, or at once what it would have written alone at that moment")
   func atomic() async throws {
-    try await judge(expecting: ["committed", "conflict"]) { trial in
+    try await judge(expecting: ["committed", "conflict", "shared lease"], extraSeeds: [420_083_391]) { trial in
       let (etcd, twin) = (try await trial.node(), try await trial.node())
       let atomic = await trial.run(on: etcd, faults: trial.faults) { $0.writes = .atomic }
       let states = etcd.ledger.states
@@ -196,6 +198,9 @@ struct ScriptJudgeTests {
       let before = twin.ledger.now
       let real = await trial.run(on: twin)
       guard atomic.status == 0 || !commits.isEmpty else {
+        // Unlike etcd, the faulty node lets a user attach a key to a lease with keys of others.
+        let hasSharedLease = before.keys.contains { $0.value.lease != 0 && !trial.setting.permits($0.key) }
+        if hasSharedLease, atomic.errors.contains("permission denied") { return "shared lease" }
         let hasReason =
           real.status != 0 || trial.script.contains("lease revoke") || atomic.errors.contains("do not fit")
         #expect(hasReason, trial.report(atomic, real))
