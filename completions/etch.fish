@@ -291,7 +291,7 @@ complete -c etch -n '__etch_at get' -l min-create-rev -x -d 'omit keys created b
 complete -c etch -n '__etch_at get' -l max-create-rev -x -d 'omit keys created after this revision'
 complete -c etch -n '__etch_at get' -l print-value-only -d 'print only the values, without their keys (requires -w simple)'
 complete -c etch -n '__etch_at get' -l missing-ok -d 'do not treat a missing key as an error'
-complete -c etch -n '__etch_at get' -l stream -d 'ask the server to stream the result (etcd 3.7); rarely needed, because etch already reads most ranges in pages'
+complete -c etch -n '__etch_at get' -l stream -d 'ask the server to stream the result (etcd 3.7); rarely needed, because most ranges are already read in pages'
 complete -c etch -n '__etch_at get' -s r -l recursive -d 'apply to all keys under the specified directory'
 complete -c etch -n '__etch_at get' -l rev -x -d 'read the keys as they were at this revision (-3 means three revisions ago)'
 complete -c etch -n '__etch_at put' -l lease -x -d 'attach the key to the lease with this hexadecimal ID, so that it is deleted when the lease expires'
