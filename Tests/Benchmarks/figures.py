@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures etch beside etcd, and writes the manual's benchmarks page and the README's figures. Takes about 20 minutes on 2 cores.
+"""Measures etch beside etcd, and writes the manual's benchmarks page and the README's figures. Takes about 30 minutes on 2 cores.
 
     for product in etch LoadBench; do .ci/build-release --product $product; done
     Tests/Benchmarks/figures.py --etcd "$(.ci/newest-etcd)"
