@@ -25,6 +25,13 @@ public struct ProcessSpawner {
 
   public init() {}
 
+  /// On Linux, makes descendants that lose their parents children of this process instead of init.
+  public static func adoptOrphans() {
+    #if os(Linux)
+      etch_become_subreaper()
+    #endif
+  }
+
   /// - Parameter words: the program, which is looked up in PATH, and its arguments.
   public func spawn(_ words: [String]) throws(Failure) -> pid_t {
     let arguments = words.map { strdup($0) } + [nil]

@@ -9,14 +9,7 @@ struct Orphans: ProcessSet {
 
   /// Adopts the orphans of all programs from now on.
   static func adopt() -> Orphans {
-    #if os(Linux)
-      // Swift doesn't import variadic C functions such as `prctl`.
-      typealias ProcessControl = @convention(c) (Int32, UInt, UInt, UInt, UInt) -> Int32
-      let setChildSubreaper: Int32 = 36
-      if let symbol = dlsym(nil, "prctl") {
-        _ = unsafeBitCast(symbol, to: ProcessControl.self)(setChildSubreaper, 1, 0, 0, 0)
-      }
-    #endif
+    ProcessSpawner.adoptOrphans()
     return Orphans(earlierProcesses: descendants { _ in false })
   }
 
