@@ -37,10 +37,9 @@ private func showMembers(in path: String, _ invocation: Invocation) throws {
   // A snapshot can be restored even if its member list is unreadable.
   guard let members = try? invocation.session.localNodes.members(path), !members.isEmpty else { return }
   let rows = members.map { member -> [Records.Field] in
-    [
-      .text(member.name.isEmpty ? "(unstarted)" : member.name), .text(member.isLearner ? "learner" : "voter"),
-      .text(member.peerUrls.joined(separator: ",")),
-    ]
+    let name = member.name.isEmpty ? "(unstarted)" : member.name
+    let role = member.isLearner ? "learner" : "voter"
+    return [.text(name), .text(role), .text(member.peerUrls.joined(separator: ","))]
   }
   let layout = TableLayout(
     ["member": .essential, "role": .high, "peer addrs": .address(.essential)], sortedBy: "member",
