@@ -69,7 +69,8 @@ struct PastedCommandTests {
     let terminal = try start(["--nodes", "3"])
     try terminal.wait(for: "3/3>")
     terminal.type("lab kill node-3\r")
-    try terminal.wait(for: "2/3>")
+    // If node-3 was the leader, the prompt first shows "no leader 2/3>".
+    try terminal.waitForScreen { ["etch:node-1 2/3>", "etch:node-2 2/3>"].contains($0.lines[$0.cursorRow]) }
     terminal.type("status\r")
     let command = try copySuggestion(from: terminal)
     try terminal.wait(for: "2/3>")

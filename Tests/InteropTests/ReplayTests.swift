@@ -137,7 +137,9 @@ private struct RandomHistory {
   var member: RealEtcd { cluster[0] }
 
   init(_ release: RealEtcd.Release, seed: UInt64) async throws {
-    cluster = try await RealEtcd.startCluster(of: 3, release, .init(arguments: ["--bcrypt-cost", "4"]))
+    // A stall longer than the election timeout aborts a leadership transfer, or fails a write.
+    let flags = ["--bcrypt-cost", "4", "--election-timeout", "5000"]
+    cluster = try await RealEtcd.startCluster(of: 3, release, .init(arguments: flags))
     operations = RandomOperations(seed: seed)
     generator = SeededGenerator(seed: seed)
     let setup = try await cluster[0].etch(

@@ -524,7 +524,8 @@ def replace_corrupt() -> None:
 def start_with_a_corrupt_leader() -> Member:
     """All members have the same revision, but the leader has a different value."""
     global cluster
-    cluster = Cluster(given.etch, [given.etcd])
+    # The corrupt member must remain the leader even if a busy machine stalls it.
+    cluster = Cluster(given.etch, [given.etcd], flags=["--election-timeout", 5000])
     corrupt = cluster.members[2]
     for member in cluster.members:
         value = "wrong" if member is corrupt else "right"

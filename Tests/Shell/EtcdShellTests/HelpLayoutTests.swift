@@ -69,13 +69,16 @@ struct HelpLayoutTests {
   }
 
   @Test("The pager says how to quit, and Ctrl-C returns to the prompt", .enabled(if: ChildProcess.isInstalled("less")))
-  func pager() throws {
+  func pager() async throws {
     let home = TemporaryFolder()
     let terminal = try PromptTests.start(home: home)
     terminal.type("help all\r")
     try terminal.wait(for: "q quits")
-    terminal.type("\u{3}")
-    try terminal.wait(for: "etch:memory")
+    // less misses a Ctrl-C that arrives after it has drawn its prompt, but before it begins to read.
+    try await eventually(orElse: "the pager is still open:\n\(terminal.screen.text)") {
+      terminal.type("\u{3}")
+      return (try? terminal.wait(for: "etch:memory", seconds: 10)) != nil
+    }
     terminal.type("!echo $((20 + 3))\r")
     try terminal.wait(for: "23\r\n")
   }
