@@ -95,6 +95,17 @@ import Testing
     #expect(replayed.text == "e\n1\n" && !replayed.errorText.contains("warning"), "\(replayed)")
   }
 
+  @Test("A replay doesn't overwrite its backup, but a plain copy may")
+  func savingOverBackup() async throws {
+    let (data, backup) = (folder.file("data"), folder.file("backup.db"))
+    try #require(try await etch("--data-dir", data, input: "put a 1\nsnapshot save \(backup)\ndel a").status == 0)
+    let refused = try await etch(
+      "--from-snapshot", backup, "--replay", data, "snapshot", "save", "\(data)/../backup.db")
+    #expect(refused.status != 0 && refused.errorText.contains("cannot overwrite"), "\(refused)")
+    #expect(try await etch("--from-snapshot", backup, "get", "a").text == "a\n1\n")
+    #expect(try await etch("--from-snapshot", backup, "snapshot", "save", backup).status == 0)
+  }
+
   @Test("Errors about compacted history point to --replay, and wrong flags are explained")
   func errors() async throws {
     let data = folder.file("data")
@@ -106,6 +117,8 @@ import Testing
     for (flags, message) in [
       (["--until", "2"], "--until requires --replay"),
       (["--replay", data, "--until", "0"], "a revision of 1 or more"),
+      (["--replay", data, "--until", "5m"], "run `log KEY`"),
+      (["--data-dir", data, "-c", "wal dump data"], "--replay DATA-DIR"),
       (["--replay", data, "--salvage"], "--replay and --salvage cannot"),
       (["--replay", data, "--nodes", "3"], "--replay and --nodes cannot"),
       (["--replay", data, "--endpoints", "127.0.0.1:1"], "--replay and --endpoints cannot"),

@@ -1,3 +1,5 @@
+import EtcdAPI
+import EtcdClient
 import Foundation
 import TestSupport
 import Testing
@@ -16,6 +18,31 @@ import Testing
     let output = try await etcd.etch("snapshot", "save", path)
     try #require(output.status == 0, "\(output)")
     return (path, try await hash("--endpoints", etcd.clientURL))
+  }
+
+  @Test("Saving, restoring and restarting warn about an alarm", .needsEtcd35, arguments: ["NOSPACE", "CORRUPT"])
+  func alarmWarnings(name: String) async throws {
+    let folder = TemporaryFolder()
+    let etcd = try await RealEtcd.start(.v35)
+    var configuration = RemoteEtcd.Configuration(endpoints: [etcd.clientURL])
+    configuration.commandTimeout = testTimeout
+    let client = try RemoteEtcd(configuration)
+    let alarm: AlarmType = name == "NOSPACE" ? .nospace : .corrupt
+    let member = try await client.memberList(.init()).header.memberID
+    _ = try await client.alarm(.with { ($0.action, $0.memberID, $0.alarm) = (.activate, member, alarm) })
+    await client.close()
+
+    let backup = folder.file("backup.db")
+    let saved = try await etcd.etch("--command-timeout", "2m", "snapshot", "save", backup)
+    #expect(saved.status == 0 && saved.errorText.contains("CORRUPT alarm") == (alarm == .corrupt), "\(saved)")
+    for (directory, flags) in [("plain", []), ("guided", ["--member", etcd.name])] {
+      let output = try await etch(["snapshot", "restore", backup, "--data-dir", folder.file(directory)] + flags)
+      #expect(output.status == 0 && output.text.isEmpty && output.errorText.contains("\(name) alarm"), "\(output)")
+      #expect(output.errorText.contains("Clear the snapshot's alarm") == !flags.isEmpty)
+    }
+    guard alarm == .nospace else { return }
+    let plan = try await etcd.etch("--command-timeout", "2m", "member", "restart", "--dry-run")
+    #expect(plan.status == 0 && plan.errorText.contains("refusing writes because of a NOSPACE alarm"), "\(plan)")
   }
 
   /// The hash that `endpoint hashkv` prints.

@@ -86,6 +86,14 @@ struct RollingHazardTests {
     #expect(scene.observation.nextLeader(after: a, preferring: []) == nil)
   }
 
+  @Test("A member counts as removed only if a working cluster no longer lists it")
+  func removedMembers() {
+    let alone = Scene(probes: [Scene.probe("a")], members: [a])
+    #expect(alone.observation.removedMembers(among: [a, b, c]) == [b, c])
+    #expect(alone.with { $0.stop("a") }.observation.removedMembers(among: [a, b, c]).isEmpty)
+    #expect(Scene().with { $0.stop("b") }.observation.removedMembers(among: [a, b, c]).isEmpty)
+  }
+
   @Test("A revision that goes back means lost data")
   func revisionLoss() {
     let before = Scene().observation

@@ -68,7 +68,7 @@ import Testing
     .needsProgram("python3"),
     arguments: [
       "restart-with-a-late-failure", "restart-when-the-next-member-fails", "restart-without-the-data",
-      "restart-with-too-small-a-quota",
+      "restart-with-too-small-a-quota", "restart-as-a-new-cluster",
       "replace-under-a-corrupt-leader", "add-with-the-wrong-scheme", "defragment-during-a-backup",
     ])
   func hazard(scenario: String) async throws { try await walk(on: RealEtcd.newest, [scenario]) }

@@ -401,6 +401,24 @@ def restart_without_the_data() -> None:
 
 
 @walk
+def restart_as_a_new_cluster() -> None:
+    start(has_writer=False)
+    member, second = followers()
+    others = [second, cluster.leader()]
+    run = Run("member", "restart", member.name, second.name, *PROGRAM).until("turn of")
+    # They would exit on learning of their removal.
+    for other in others:
+        other.kill()
+    cluster.members = [member]
+    restart(member, "--force-new-cluster")
+    member.await_service()
+    (cluster.desk / f"{member.name}.done").touch()
+    run.ends(1, "the member list no longer includes")
+    expect("--force-new-cluster" in run.text and "run: " not in run.text, run.text)
+    start_writer()
+
+
+@walk
 def with_a_link_that_drops_packets() -> None:
     """A leadership transfer would cut off the other follower."""
     leader = start(relays=True).leader()

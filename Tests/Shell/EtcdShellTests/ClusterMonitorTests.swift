@@ -14,7 +14,8 @@ struct ClusterMonitorTests {
   /// A session with a monitor, and the notices that it printed.
   private final class Watched: Sendable {
     let session: Session
-    private let sink = CapturedSession.Sink()
+    let sink = CapturedSession.Sink()
+    private let polls: AsyncStream<Void>
     private let monitor: Task<Void, Never>
 
     init(_ endpoints: [String], caFile: String? = nil, pause: Duration = .milliseconds(100)) throws {
@@ -28,13 +29,20 @@ struct ClusterMonitorTests {
         connection: connection
       ) { try $0.open(console) }
       self.session = session
+      let (polls, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(0))
+      self.polls = polls
       monitor = Task {
-        await ClusterMonitor(session: session, announce: console.writeErrorLine, pause: pause, pollsPerConnection: 1)
-          .run()
+        await ClusterMonitor(
+          session: session, announce: console.writeErrorLine, observed: { _, _ in continuation.yield() }, pause: pause,
+          pollsPerConnection: 1
+        ).run()
       }
     }
 
     deinit { monitor.cancel() }
+
+    /// Waits for the poll in progress, and for the next one.
+    func awaitFullPoll() async { for await _ in polls.prefix(2) {} }
 
     /// Waits for a notice after the one that was awaited last.
     func isTold(_ text: String, after last: String = "") async throws {
@@ -91,6 +99,23 @@ struct ClusterMonitorTests {
     let watched = try Watched([members[0].clientURL])
     members[2].kill()
     try await watched.isTold("* \(members[2].clientURL) is not responding: connection refused")
+    await watched.session.end()
+  }
+
+  @Test("An outage during a rolling restart is announced only if it outlasts the restart", .needsEtcd35)
+  func rollingRestart() async throws {
+    let etcd = try await RealEtcd.start(.v35)
+    let watched = try Watched([etcd.clientURL])
+    let restart = Task { try await watched.run("member restart") }
+    defer { restart.cancel() }
+    try await watched.isTold("restart \(etcd.name) on ")
+    etcd.kill()
+    await watched.awaitFullPoll()
+    let notice = "* \(etcd.clientURL) is not responding"
+    #expect(!watched.sink.errors.contains("\(notice): connection refused"))
+    restart.cancel()
+    _ = await restart.result
+    try await watched.isTold(notice)
     await watched.session.end()
   }
 

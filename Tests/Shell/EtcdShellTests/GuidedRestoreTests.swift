@@ -114,6 +114,13 @@ struct GuidedRestoreTests {
     #expect(text.contains("at revision 2.") && text.contains("--bump-revision"), "\(text)")
   }
 
+  @Test("A new token is suggested for a repeated restore, unless one was given")
+  func repeatedRestore() async throws {
+    let restore = "etch snapshot restore backup.db --member"
+    #expect(try await run("\(restore) a").contains("a new --initial-cluster-token"))
+    #expect(try await !run("\(restore) b --initial-cluster-token x").contains("a new --initial-cluster-token"))
+  }
+
   @Test("Bad input is explained, and creates nothing")
   func badInput() async throws {
     let cases: [(arguments: String, status: Int32, text: String)] = [

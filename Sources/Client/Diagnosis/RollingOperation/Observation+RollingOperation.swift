@@ -15,6 +15,12 @@ extension Observation {
   /// A new member connects to its peers and receives their data before it publishes its name.
   package func hasJoined(_ member: Member) -> Bool { !member.name.isEmpty || isConnected(member) == true }
 
+  /// The expected members that the member list lacks. Empty without quorum, because the list may then be out of date.
+  package func removedMembers(among expected: [Member]) -> [Member] {
+    if serving.isEmpty || members.isEmpty { return [] }
+    return expected.filter { member in !members.contains { $0.id == member.id } }
+  }
+
   package func leads(_ member: Member) -> Bool { leader?.member?.id == member.id }
 
   /// True if the cluster is so small that it loses quorum whenever a voter is down.

@@ -10,7 +10,7 @@ extension GuidedRestore {
     var commands: [SuggestedCommand] = []
   }
 
-  func showRemainingSteps(clusterID: String, for invocation: Invocation) {
+  func showRemainingSteps(clusterID: String, hasAlarm: Bool, for invocation: Invocation) {
     var lines: [String] = []
     if restore.revisionBump > 0 {
       let clients = hasKubernetesData ? "Kubernetes controllers" : "clients"
@@ -26,16 +26,21 @@ extension GuidedRestore {
         changes, so restart them, or restore every member with `--bump-revision 1000000000 --mark-compacted`
         """)
     }
+    // An earlier restore leaves no trace in the snapshot, so only the user can know about it.
+    if !invocation.isGiven(RestoreFlags.clusterToken) {
+      lines.append(
+        "if an earlier cluster was restored from this snapshot, start over with a new --initial-cluster-token")
+    }
     lines += ["", "Members of the new cluster:"] + restore.initialMembers.map { "  \($0.text)" }
     lines += ["", "Remaining steps:"]
-    for (index, step) in steps(clusterID: clusterID, invocation).enumerated() {
+    for (index, step) in steps(clusterID: clusterID, hasAlarm: hasAlarm, invocation).enumerated() {
       lines.append("  \(index + 1).  \(step.text)")
       lines += step.commands.map { "      " + invocation.session.formatted($0) }
     }
     for line in lines { invocation.console.writeErrorLine(line) }
   }
 
-  private func steps(clusterID: String, _ invocation: Invocation) -> [Step] {
+  private func steps(clusterID: String, hasAlarm: Bool, _ invocation: Invocation) -> [Step] {
     let directory = PosixDisk.withoutLinks(restore.folder)
     let servers = hasKubernetesData ? "Kubernetes API servers and old members" : "old members"
     var steps = [Step(text: "Stop any \(servers) that are still running.")]
@@ -60,7 +65,9 @@ extension GuidedRestore {
       let quorum = restore.initialMembers.count / 2 + 1
       start += " Then start the others right away: the cluster does not respond until \(quorum) members are up."
     }
-    steps += [Step(text: start), Step(text: "Check the cluster with etch's `health` command.")]
+    steps.append(Step(text: start))
+    if hasAlarm { steps.append(Step(text: "Clear the snapshot's alarm, as described in the warning above.")) }
+    steps.append(Step(text: "Check the cluster with etch's `health` command."))
     if hasKubernetesData {
       steps.append(Step(text: "Start the API servers, and restart the controller managers, schedulers and kubelets."))
     }

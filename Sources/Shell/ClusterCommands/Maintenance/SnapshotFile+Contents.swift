@@ -3,7 +3,7 @@ import DiskIO
 import Essentials
 import EtcdAPI
 
-// What a guided restore needs to know about a snapshot.
+// What a restore needs to know about a snapshot.
 extension SnapshotFile {
   /// Bytes that are equal for copies of one file, and differ between snapshots.
   func fingerprint() throws -> [UInt8] {
@@ -30,6 +30,17 @@ extension SnapshotFile {
       if key.elementsEqual("finishedCompactRev".utf8) { try include(value) }
     }
     return latest
+  }
+
+  /// The alarms that were active when the snapshot was saved.
+  func alarms() throws -> Set<AlarmType> {
+    let file = try disk.open(path, .read)
+    defer { file.close() }
+    var alarms: Set<AlarmType> = []
+    try BoltReader(file).forEach(in: "alarm") { key, _ in
+      alarms.insert(try AlarmMember(serializedBytes: Array(key)).alarm)
+    }
+    return alarms
   }
 
   /// Looks for a namespace that every API server creates. The prefix `/registry/` would prove nothing: it can be

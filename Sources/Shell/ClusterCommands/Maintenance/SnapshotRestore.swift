@@ -88,9 +88,32 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   if let warning = warning(about: restoration, reusesIDs: identity.isReused, invocation) {
     invocation.console.writeErrorLine("warning: \(warning)")
   }
+  // The restore is complete, so an unreadable alarm must not fail the command.
+  let alarms = (try? SnapshotFile(path: path).alarms()) ?? []
+  for warning in warnings(about: alarms) { invocation.console.writeErrorLine("warning: \(warning)") }
   invocation.console.writeErrorLine(
     "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
-  guide?.showRemainingSteps(clusterID: cluster, for: invocation)
+  guide?.showRemainingSteps(clusterID: cluster, hasAlarm: !alarms.isEmpty, for: invocation)
+}
+
+private func warnings(about alarms: Set<AlarmType>) -> [String] {
+  var warnings: [String] = []
+  if alarms.contains(.nospace) {
+    warnings.append(
+      """
+      the snapshot contains a NOSPACE alarm, so the restored cluster will refuse writes. Once it is running, use \
+      `alarm disarm`, or etch's `fix nospace` if the database is still close to its quota
+      """)
+  }
+  if alarms.contains(.corrupt) {
+    warnings.append(
+      """
+      the snapshot contains a CORRUPT alarm, so its data may be wrong, and the restored cluster will refuse writes. \
+      Prefer a snapshot from before the corruption. If you trust this data, use `alarm disarm` once the cluster is \
+      running
+      """)
+  }
+  return warnings
 }
 
 /// The harm that etcdutl's defaults may do. It is not an error, because scripts rely on these defaults.

@@ -1,3 +1,4 @@
+import DiskIO
 import EtcdAPI
 import Keyspace
 import ShellCore
@@ -30,6 +31,12 @@ extension Command {
     if isStandardOutput, invocation.console.isTerminal {
       throw ShellError.badArguments(
         "cannot write a binary snapshot to a terminal", remedy: "specify a file name, or redirect standard output",
+        at: invocation.words[0])
+    }
+    if !isStandardOutput, PosixDisk.withoutLinks(path) == invocation.session.node.replayedBackup {
+      throw ShellError.badArguments(
+        "cannot overwrite \(path), the backup that this replay is based on",
+        cause: "the backup may contain history that the new snapshot lacks", remedy: "choose another file name",
         at: invocation.words[0])
     }
     let revision = invocation.viewpoint.revision
@@ -80,11 +87,18 @@ extension Command {
       throw failure
     }
     if invocation.session.conventions.helpsWithMembers,
-      (try? await invocation.etcd.status(StatusRequest(), at: endpoints[0]))?.leader == 0
+      let status = try? await invocation.etcd.status(StatusRequest(), at: endpoints[0])
     {
-      invocation.console.writeErrorLine(
-        "warning: the member at \(endpoints[0]) has no leader, so the snapshot may lack recent writes; "
-          + "use `status` to see whether another member is more up to date")
+      if status.leader == 0 {
+        invocation.console.writeErrorLine(
+          "warning: the member at \(endpoints[0]) has no leader, so the snapshot may lack recent writes; "
+            + "use `status` to see whether another member is more up to date")
+      }
+      if status.errors.contains(where: { $0.contains("alarm:CORRUPT") }) {
+        invocation.console.writeErrorLine(
+          "warning: the cluster has a CORRUPT alarm, so the snapshot may contain corrupt data; "
+            + "keep your older backups, and use `health` to find the affected member")
+      }
     }
     if isStandardOutput { return }
     // This reads the file again, so it is left to the formats that print it.

@@ -74,19 +74,22 @@ struct ClusterMonitor: Sendable {
     if let user = connection.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
       let wasFreeingSpace = session.isFreeingSpace
+      let wasRestarting = session.isRestartingMembers
       let observation = await examiner.observe(.readOnly, after: pollCount % Self.pollsPerMetrics == 0 ? nil : last)
       if session.connection != connection { break }
       notices.isFreeingSpace = wasFreeingSpace || session.isFreeingSpace
-      report(notices.sentences(after: Diagnosis(observation)))
+      // A rolling restart reports its own progress. The first poll after it announces whatever is still wrong.
+      let isQuiet = wasRestarting || session.isRestartingMembers
+      if !isQuiet { report(notices.sentences(after: Diagnosis(observation))) }
       noteNewest(of: observation.reached.map(\.revision))
       show(notices.outage)
       observed(observation, connection)
       await session.follow(observation, of: connection)
       if session.connection != connection { break }
-      failover = reportFailover(after: failover)
+      if !isQuiet { failover = reportFailover(after: failover) }
       last = observation
       pollCount += 1
-      if pollCount % pollsPerConnection == 0, connection.usesTLS, !observation.reached.isEmpty {
+      if !isQuiet, pollCount % pollsPerConnection == 0, connection.usesTLS, !observation.reached.isEmpty {
         report(notices.sentences(afterNewConnection: await failureOfNewConnection(connection)))
       }
       try? await Task.sleep(for: pause)

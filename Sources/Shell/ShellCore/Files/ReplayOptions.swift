@@ -11,18 +11,22 @@ public struct ReplayOptions: Sendable, Equatable {
 
   /// Nil without `--replay`.
   package init?(_ flags: FlagValues) throws(ShellError) {
-    lastRevision = flags.given(GlobalFlags.until)
+    let until = flags.given(GlobalFlags.until)
+    lastRevision = until.flatMap { Int64($0) }
     hasBackup = flags.isGiven(GlobalFlags.snapshot)
     guard let directory = flags.given(GlobalFlags.replay) else {
-      if lastRevision == nil { return nil }
+      if until == nil { return nil }
       throw .badArguments(
         "--until requires --replay",
         remedy: "add `--replay DATA-DIR`; to read a revision that has not been compacted, use `at` or --rev")
     }
     self.directory = directory
     if directory.isEmpty { throw .badArguments("--replay requires a path, but its value is empty") }
-    if let lastRevision, lastRevision < 1 {
-      throw .badArguments("--until must be a revision of 1 or more", at: flags.word(of: GlobalFlags.until))
+    if until != nil, (lastRevision ?? 0) < 1 {
+      throw .badArguments(
+        "--until must be a revision of 1 or more",
+        remedy: "to find the revision of a change, omit --until and run `log KEY`",
+        at: flags.word(of: GlobalFlags.until))
     }
     if flags[GlobalFlags.salvage] {
       throw .badArguments(

@@ -31,6 +31,8 @@ package final class Session: Sendable {
     package var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.
     package var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
+    /// The resolved path of the backup onto which a WAL was replayed.
+    package var replayedBackup: String?
     package var dataDirectory: DataDirectory?
     /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
     package var labSocket: String?
@@ -80,6 +82,7 @@ package final class Session: Sendable {
     var revisionTimes = RevisionTimes()
     var outage: String?
     var isFreeingSpace = false
+    var isRestartingMembers = false
     var transactionPart: TransactionPart?
   }
 
@@ -215,6 +218,12 @@ package final class Session: Sendable {
   package var isFreeingSpace: Bool {
     get { state.withLock { $0.isFreeingSpace } }
     set { state.withLock { $0.isFreeingSpace = newValue } }
+  }
+
+  /// True while `member restart` runs its steps, so that the prompt doesn't announce them as outages.
+  package var isRestartingMembers: Bool {
+    get { state.withLock { $0.isRestartingMembers } }
+    set { state.withLock { $0.isRestartingMembers = newValue } }
   }
 
   /// The names of members that this session has added. A member reports its name only once it has started.

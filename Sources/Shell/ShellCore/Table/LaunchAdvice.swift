@@ -1,7 +1,7 @@
 import ShellLanguage
 import ShellTerminal
 
-/// Remedies for the ways in which people try to seed a node, or to run their application against it.
+/// Remedies for the ways in which people try to seed a node, to run their application against it, or to read a WAL.
 package enum LaunchAdvice {
   package static let programAfterScript = "to run a program after the script, put -- before the program"
   private static let runningProgram = "to run a program against a new node, use `etch -- PROGRAM`"
@@ -25,6 +25,9 @@ package enum LaunchAdvice {
   /// - Parameter resemblesCommand: true if etch has a command to suggest instead.
   static func remedy(forCommand word: Word, resemblesCommand: Bool) -> String? {
     if word.text == "listen" { return listening }
+    if ["wal", "dump-logs", "etcd-dump-logs"].contains(word.text) {
+      return "to see the changes in a WAL, use `etch --replay DATA-DIR log --prefix ''`; see `help replay`"
+    }
     guard word.isArgument else { return nil }
     if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
     let meansProgram =

@@ -74,6 +74,8 @@ private struct MemberRestart {
     let cluster = await invocation.examiner(through: invocation.etcd).comparingDataBeforeRestart(in: preflight)
     try Task.checkCancellation()
     try await RollingOperation.run(plan(for: members, cluster), for: invocation, after: cluster) { operation in
+      invocation.session.isRestartingMembers = true
+      defer { invocation.session.isRestartingMembers = false }
       var done: [Member] = []
       var watchDuration = firstWatchDuration
       try await operation.forEachMember(members, action: RollingStep.restart, acceptsPause: cluster.needsEveryVoter) {
@@ -142,6 +144,11 @@ private struct MemberRestart {
       }
     }
     plan.warnings += Diagnosis(cluster).restartWarnings
+    if cluster.isRaised(.nospace) {
+      plan.warnings.append(
+        "the cluster is refusing writes because of a NOSPACE alarm, which a restart does not clear; use `fix nospace`, "
+          + "or `alarm disarm` after raising the quota")
+    }
     if let reason = cluster.hashFailure { plan.warnings.append("the members' data was not compared: \(reason)") }
     if cluster.needsEveryVoter, members.contains(where: { !$0.isLearner && cluster.works($0) }) {
       plan.warnings.append("the cluster needs every member for quorum, so it will be unavailable during each restart")

@@ -98,21 +98,35 @@ final class RollingOperation: Sendable {
     try await invocation.accountingForSignals {
       let operation = RollingOperation(invocation, try await ClusterClient(for: invocation, after: cluster), cluster)
       var failure: (any Error)?
-      do { try await steps(operation) } catch { failure = operation.addingResumePoint(to: error) }
+      do { try await steps(operation) } catch { failure = operation.addingNextSteps(to: error) }
       await operation.client.close()
       if let failure { throw failure }
     }
   }
 
-  private func addingResumePoint(to error: any Error) -> any Error {
-    guard let resumePoint else { return error }
+  private func addingNextSteps(to error: any Error) -> any Error {
     let session = invocation.session
     var failure = ShellError(any: Task.isCancelled ? CancellationError() : error)
-    let firstStep = failure.remedy ?? "check the cluster with `health`"
-    failure.remedy = "\(firstStep); then resume the operation"
-    failure.commands.append(resumePoint.command.suggestion(after: invocation))
-    for index in failure.commands.indices { failure.commands[index].endpoints = endpointsForResuming }
-    if let done = resumePoint.done {
+    let removed = state.withLock { $0.lastObservation.removedMembers(among: $0.requiredMembers) }
+    if !removed.isEmpty {
+      // The plan was made for other members, so the operation can't be resumed.
+      let removal = "the member list no longer includes \(removed.titles)"
+      failure.cause = failure.cause.map { "\($0); \(removal)" } ?? removal
+      failure.remedy = """
+        unless someone ran `member remove`, check whether a member was started with --force-new-cluster, which removes \
+        all others. Remove that flag, keep a copy of the removed members' data, and add them again with `member add \
+        NAME URL --wait`
+        """
+      failure.commands = []
+    } else if let resumePoint {
+      let firstStep = failure.remedy ?? "check the cluster with `health`"
+      failure.remedy = "\(firstStep); then resume the operation"
+      failure.commands.append(resumePoint.command.suggestion(after: invocation))
+      for index in failure.commands.indices { failure.commands[index].endpoints = endpointsForResuming }
+    } else {
+      return error
+    }
+    if let done = resumePoint?.done {
       if session.mode == .script, session.settings.showsFrames {
         // A frame has no field for the progress, so programs read it from `cause`.
         failure = ShellError(any: invocation.failure(failure, leaving: done))
