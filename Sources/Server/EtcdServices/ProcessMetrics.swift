@@ -1,4 +1,3 @@
-import Essentials
 import Platform
 import Metrics
 
@@ -42,33 +41,18 @@ public enum ProcessMetrics {
       ] {
         metrics.computed(.gauge, name, help) { Double(openDescriptors().count) }
       }
-      metrics.computed(.gauge, "process_virtual_memory_bytes", "Address space in use.") { stat(23) }
+      metrics.computed(.gauge, "process_virtual_memory_bytes", "Address space in use.") { status(.virtualBytes) }
       metrics.computed(.gauge, "process_resident_memory_bytes", "Physical memory in use.") {
-        stat(24) * Double(sysconf(Int32(_SC_PAGESIZE)))
+        status(.residentPages) * Double(sysconf(Int32(_SC_PAGESIZE)))
       }
-      let started = bootTime() + stat(22) / Double(sysconf(Int32(_SC_CLK_TCK)))
+      let started = ProcessDirectory.own.startTime ?? 0
       metrics.computed(
         .gauge, "process_start_time_seconds", "When the process started, in seconds since 1970."
       ) { started }
     }
 
-    /// A field of /proc/self/stat by its number in proc(5). The second is in parentheses and may hold anything.
-    private static func stat(_ field: Int) -> Double {
-      let text = read("/proc/self/stat")
-      guard let end = text.lastIndex(of: ")") else { return 0 }
-      let fields = text[text.index(after: end)...].split(separator: " ")
-      return fields.count > field - 3 ? Double(fields[field - 3]) ?? 0 : 0
-    }
-
-    /// The time when the machine was started, in seconds since 1970. /proc/stat has it too, but systemd may hide that file.
-    private static func bootTime() -> Double {
-      var uptime = timespec()
-      clock_gettime(CLOCK_BOOTTIME, &uptime)
-      return Date().timeIntervalSince1970 - Double(uptime.tv_sec) - Double(uptime.tv_nsec) / 1e9
-    }
-
-    private static func read(_ path: String) -> String {
-      String(decoding: SystemCalls.contents(of: path, limit: .small) ?? [], as: UTF8.self)
+    private static func status(_ field: ProcessDirectory.StatusField) -> Double {
+      ProcessDirectory.own.status?[field].flatMap { Double($0) } ?? 0
     }
   #endif
 }

@@ -117,29 +117,13 @@ final class PosixFile: DiskFile {
 
   /// Finds another process that has this file open, since the kernel doesn't report the lock's owner.
   private func holder() -> Int? {
-    #if os(Linux)
-      let own = "/proc/self/fd/\(open)"
-      guard let target = linkTarget(own), let processes = try? PosixDisk().list("/proc") else { return nil }
-      for process in processes {
-        guard let processID = Int(process) else { continue }
-        let files = "/proc/\(process)/fd"
-        // The files of other users' processes, and of processes that have just ended, can't be listed.
-        let descriptors = (try? PosixDisk().list(files)) ?? []
-        let isHolder = descriptors.contains { name in
-          linkTarget("\(files)/\(name)") == target && !(processID == Int(getpid()) && Int32(name) == open)
-        }
-        if isHolder { return processID }
+    guard let own = ProcessDirectory.own.openFile(open) else { return nil }
+    let holder = ProcessDirectory.allIDs.first { id in
+      ProcessDirectory(id: id).openFiles.contains { file in
+        file.path == own.path && !file.isDeleted && !(id == getpid() && file.descriptor == own.descriptor)
       }
-    #endif
-    return nil
-  }
-
-  private func linkTarget(_ path: String) -> String? {
-    var buffer = [UInt8](repeating: 0, count: Int(PATH_MAX))
-    let count = buffer.withUnsafeMutableBytes {
-      readlink(path, $0.baseAddress!.assumingMemoryBound(to: CChar.self), $0.count)
     }
-    return count < 0 ? nil : String(decoding: buffer[..<count], as: UTF8.self)
+    return holder.map { Int($0) }
   }
 }
 

@@ -21,13 +21,8 @@ public enum ProcessArguments {
   /// The memory that the system shows. On Linux, `CommandLine` has only a copy.
   private static var first: UnsafeMutablePointer<CChar>? {
     #if os(Linux)
-      // proc(5): the fields after the program's name in parentheses begin with the third, and `arg_start` is the 48th.
-      guard let text = SystemCalls.contents(of: "/proc/self/stat", limit: .small),
-        let end = text.lastIndex(of: UInt8(ascii: ")"))
-      else { return nil }
-      let fields = text[(end + 1)...].split(separator: UInt8(ascii: " "))
-      guard fields.count > 45 else { return nil }
-      return UInt(String(decoding: fields[45], as: UTF8.self)).flatMap { UnsafeMutablePointer(bitPattern: $0) }
+      guard let field = ProcessDirectory.own.status?[.argumentsAddress], let address = UInt(field) else { return nil }
+      return UnsafeMutablePointer(bitPattern: address)
     #else
       return CommandLine.unsafeArgv[0]
     #endif

@@ -43,24 +43,14 @@ enum ProcessTable {
   #else
     private static func allIDs() -> [pid_t] {
       // If /proc belongs to another PID namespace, its numbers mean other processes here.
-      guard file("stat", of: "self")?.starts(with: "\(getpid()) ".utf8) == true, let directory = opendir("/proc")
-      else { return [] }
-      defer { closedir(directory) }
-      var ids: [pid_t] = []
-      while let entry = readdir(directory) {
-        ids.append(
-          withUnsafePointer(to: &entry.pointee.d_name) {
-            atoi(UnsafeRawPointer($0).assumingMemoryBound(to: CChar.self))
-          })
-      }
-      return ids
+      guard ProcessDirectory.own.contents(of: "stat")?.starts(with: "\(getpid()) ".utf8) == true else { return [] }
+      return ProcessDirectory.allIDs
     }
 
     private static func liveEntry(_ id: pid_t) -> Entry? {
-      // The format is `ID (NAME) STATE PARENT …`, and the name may contain any character.
-      guard let line = file("stat", of: id), let nameEnd = line.lastIndex(of: UInt8(ascii: ")")) else { return nil }
-      let fields = String(decoding: line[(nameEnd + 1)...], as: UTF8.self).split(separator: " ", maxSplits: 2)
-      guard fields.count == 3, fields[0] != "Z", let parent = pid_t(fields[1]) else { return nil }
+      guard let status = ProcessDirectory(id: id).status, status[.state] != "Z", let field = status[.parent],
+        let parent = pid_t(field)
+      else { return nil }
       return Entry(id: id, parent: parent)
     }
 
@@ -69,18 +59,15 @@ enum ProcessTable {
       // During `exec`, a process briefly has neither arguments nor an environment.
       let deadline = ContinuousClock.now + .seconds(1)
       var hasArguments = false
-      while let bytes = file("environ", of: id) {
+      let process = ProcessDirectory(id: id)
+      while let bytes = process.contents(of: "environ") {
         if !bytes.isEmpty || hasArguments || .now > deadline { return bytes }
         // A kernel thread or an exiting process has no executable, and will never get arguments.
-        if access("/proc/\(id)/exe", F_OK) != 0 { break }
-        hasArguments = file("cmdline", of: id)?.isEmpty == false
+        if access("\(process.path)/exe", F_OK) != 0 { break }
+        hasArguments = process.contents(of: "cmdline")?.isEmpty == false
         usleep(1000)
       }
       return []
-    }
-
-    private static func file(_ name: String, of process: some CustomStringConvertible) -> [UInt8]? {
-      SystemCalls.contents(of: "/proc/\(process)/\(name)", limit: .standard)
     }
   #endif
 }
