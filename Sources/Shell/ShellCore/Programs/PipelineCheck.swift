@@ -14,11 +14,12 @@ struct PipelineCheck: Sendable {
   ///
   /// Status 141 means SIGPIPE. A closed pipe makes Python exit with 1 or 120, curl with 23, and xargs with 123 or 125.
   /// There is no race: a subshell keeps its end of the pipe open until `etch_read` or `etch_check` has returned.
+  /// `etch_mark` appends, because several commands share one file, which must not be empty even for a moment.
   private static let functions = """
     trap 'exit 1' USR1; \
-    etch_mark() { printf "$2" 2>/dev/null >|"$1" || true; }; \
-    etch_read() { etch_file=$1; shift; etch_status=0; "$@" || etch_status=$?; etch_mark "$etch_file" ''; \
-    return $etch_status; }; \
+    etch_mark() { printf reading 2>/dev/null >>"$1" || true; }; \
+    etch_read() { etch_file=$1; shift; etch_status=0; "$@" || etch_status=$?; \
+    true 2>/dev/null >|"$etch_file" || true; return $etch_status; }; \
     etch_check() { etch_allowed="141 $3"; \
     if [ -n "$4" ] && [ ! -s "$4" ]; then etch_allowed="$etch_allowed 1 23 120 123 125"; fi; \
     case " $etch_allowed " in *" $1 "*) ;; \
@@ -42,7 +43,7 @@ struct PipelineCheck: Sendable {
         if let directory, outline.readerStarts.contains(reader) { markers[reader] = "\(directory)/\(reader)" }
         // Without a file, the reader is assumed to have exited.
         marker = Self.quoted(markers[reader] ?? "/dev/null")
-        opening += "etch_mark \(marker) reading; "
+        opening += "etch_mark \(marker); "
       }
       let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
       let allowed = Self.noMatchStatuses(of: command, followedBy: rest)
