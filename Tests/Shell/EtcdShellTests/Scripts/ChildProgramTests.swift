@@ -1,4 +1,5 @@
 import Foundation
+import Platform
 import TestSupport
 import Testing
 
@@ -41,22 +42,34 @@ struct ChildProgramTests {
   }
 
   @Test("A program reads the terminal, is suspended with etch, and decides what Ctrl-C means")
-  func jobControl() throws {
+  func jobControl() async throws {
     let home = TemporaryFolder()
     let program =
       "trap 'echo interrupted' INT; echo ready; until [ \"$a\" = end ]; do read a && echo \"got $a\"; done; exit 7"
-    try program.write(toFile: home.file("program"), atomically: false, encoding: .utf8)
+    try "echo $$ > ~/pid; \(program)".write(toFile: home.file("program"), atomically: false, encoding: .utf8)
     let terminal = try PseudoTerminal.run(
       "/bin/bash", arguments: ["--norc", "--noediting", "-i"], environment: ["HOME": home.path, "PS1": "bash> "])
-    let steps = [
-      ("'\(Program.etch)' -- sh ~/program\r", "ready"), ("one\r", "got one"), ("\u{1a}", "Stopped"),
-      ("fg; echo status $?\r", "~/program"), ("two\r", "got two"), ("\u{3}", "interrupted"), ("end\r", "status 7"),
-      ("'\(Program.etch)' -- sh -c 'kill -INT $PPID; exec sleep 600'; echo status $?\r", "status 130"),
-    ]
-    for (keys, answer) in steps {
+    func type(_ keys: String, expecting answer: String) throws {
       terminal.type(keys)
       try terminal.wait(for: answer)
     }
+    func waitForProgram(inState state: Substring) async throws {
+      #if os(Linux)
+        let process = ProcessDirectory(id: try #require(pid_t(try home.read("pid").dropLast())))
+        try await eventually { process.status?[.state] == state }
+      #endif
+    }
+    try type("'\(Program.etch)' -- sh ~/program\r", expecting: "ready")
+    try type("one\r", expecting: "got one")
+    try type("\u{1a}", expecting: "Stopped")
+    // bash waits only for etch. Until the program has stopped too, its pending read can take the next key.
+    try await waitForProgram(inState: "T")
+    try type("fg; echo status $?\rtwo\r", expecting: "got two")
+    // sh doesn't notice a signal that arrives just before it begins to read.
+    try await waitForProgram(inState: "S")
+    try type("\u{3}", expecting: "interrupted")
+    try type("end\r", expecting: "status 7")
+    try type("'\(Program.etch)' -- sh -c 'kill -INT $PPID; exec sleep 600'; echo status $?\r", expecting: "status 130")
     withExtendedLifetime(home) {}
   }
 
