@@ -131,7 +131,9 @@ let package = Package(
         ]),
       .target(
         name: "Diagnosis",
-        dependencies: ["Essentials", "Platform", "GoText", "EtcdAPI", "TransportSecurity", "Keyspace", "EtcdClient"])
+        dependencies: [
+          "Essentials", "Platform", "GoText", "ProtobufWire", "EtcdAPI", "TransportSecurity", "Keyspace", "EtcdClient",
+        ])
     ),
     wing(
       "Shell",

@@ -41,6 +41,8 @@ extension Diagnosis {
       }
       if finding.severity <= .warning { text = "\(finding.severity): \(text)" }
       lines.append("  \(text)")
+      // Several members with the same problem share the advice that follows the last of them.
+      if remaining.first?.hasSameAdvice(as: finding) == true { continue }
       lines += finding.advice(formatter: formatter).map { "    \($0)" }
     }
     lines += omissions.sentences.map { "  \($0)" }
@@ -67,7 +69,11 @@ extension Finding {
   }
 
   fileprivate func canBeGrouped(with other: Finding) -> Bool {
-    groupText != nil && groupText == other.groupText && remedy == other.remedy && commands == other.commands
+    groupText != nil && groupText == other.groupText && hasSameAdvice(as: other)
+  }
+
+  fileprivate func hasSameAdvice(as other: Finding) -> Bool {
+    code == other.code && remedy == other.remedy && commands == other.commands
   }
 }
 

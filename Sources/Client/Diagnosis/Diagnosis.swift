@@ -13,17 +13,16 @@ package struct Diagnosis: Sendable {
     Rules.fullDatabase, Rules.quotaUsage, Rules.fragmentation, Rules.descriptors, Rules.certificateValidity,
     Rules.failedHandshakes, Rules.unfitPeerCertificates, Rules.incompleteChains, Rules.differingCAs, Rules.peerPorts,
     Rules.storageFailures, Rules.peerSchemes, Rules.peerURLsAtClientPorts, Rules.lastMember, Rules.backups,
+    Rules.deletedData, Rules.diskSpace, Rules.riskyFlags, Rules.differingFlags, Rules.streamLimits,
   ]
   /// Rules that run only after the cluster has been sampled for a while, as `health` does.
   private static let samplingRules: [@Sendable (Observation, SamplingWindow) -> [Finding]] = [
     Rules.hungDisks, Rules.slowDisks, Rules.pauses, Rules.restarts, Rules.oneWayLinks, Rules.elections,
-    Rules.slowRequests,
-    Rules.largeReads, Rules.logins, Rules.watchers, Rules.slowWatchers, Rules.leases, Rules.hotKey, Rules.history,
-    Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases, Rules.recentStarts,
-    Rules.failedRequests,
-    Rules.clientURLs, Rules.peerURLs, Rules.disconnections, Rules.stuckLearners,
-    Rules.differingState, Rules.heavyLoad, Rules.memory,
-    Rules.differingClocks, Rules.overdueLeases,
+    Rules.slowRequests, Rules.largeReads, Rules.logins, Rules.watchers, Rules.slowWatchers, Rules.leases, Rules.hotKey,
+    Rules.history, Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases,
+    Rules.recentStarts, Rules.failedRequests, Rules.clientURLs, Rules.peerURLs, Rules.disconnections,
+    Rules.stuckLearners, Rules.differingState, Rules.heavyLoad, Rules.memory, Rules.differingClocks,
+    Rules.overdueLeases, Rules.blockedLocks, Rules.rewoundRevision,
   ]
   /// Rules about what clients experience. Each receives the findings so far, which may explain the symptom.
   private static let symptomRules: [@Sendable (Observation, [Finding]) -> [Finding]] = [
@@ -87,10 +86,13 @@ package struct Diagnosis: Sendable {
     let hasDelays =
       causes.contains { $0.code == .slowAnswers } || observation.reached.contains(where: causes.explainDelays)
     let hasLongWaits = findings.contains { $0.code == .longWaits }
+    let hasLostMembers = findings.contains { $0.code == .staleEndpoint && $0.member == nil }
     return findings.filter { finding in
       // etcd counts a read that waited for other members as a slow request.
       if hasDelays, finding.code == .slowRequests { return false }
       if hasLongWaits, finding.code == .slowRequests, finding.severity == .note { return false }
+      // The advice to omit an endpoint would hide that its member is missing.
+      if hasLostMembers, finding.code == .staleEndpoint, finding.severity == .note { return false }
       return !causes.contains { $0.member == finding.member && effects[$0.code, default: []].contains(finding.code) }
     }
   }

@@ -16,6 +16,7 @@ package struct Finding: Sendable, Equatable {
     case corruptAlarm = "corrupt-alarm"
     case dataDiffers = "data-differs"
     case storageFailed = "storage-failed"
+    case dataDeleted = "data-deleted"
     case hungDisk = "hung-disk"
     case backupRunning = "backup-running"
     case defragmenting
@@ -49,6 +50,7 @@ package struct Finding: Sendable, Equatable {
     case largeReads = "large-reads"
     case frequentLogins = "frequent-logins"
     case slowWatchers = "slow-watchers"
+    case diskSpace = "disk-space"
     case uncompactedHistory = "uncompacted-history"
     case quota
     case quotasDiffer = "quotas-differ"
@@ -63,6 +65,11 @@ package struct Finding: Sendable, Equatable {
     case evenVoters = "even-voters"
     case faultyRelease = "faulty-release"
     case mixedVersions = "mixed-versions"
+    case riskyFlag = "risky-flag"
+    case flagsDiffer = "flags-differ"
+    case streamLimit = "stream-limit"
+    case lockWaiters = "lock-waiters"
+    case restored
     case heavyLoad = "heavy-load"
     case highMemory = "high-memory"
     case recentStart = "recent-start"

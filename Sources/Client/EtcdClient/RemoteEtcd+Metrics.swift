@@ -8,10 +8,10 @@ extension RemoteEtcd: MetricsSource {
     try await metricsResponse(at: text).text
   }
 
-  package func metricsResponse(at text: String) async throws(EtcdError) -> MetricsResponse {
+  package func metricsResponse(at text: String) async throws(EtcdError) -> PageResponse {
     let endpoint = try Endpoint(text)
     do {
-      return try await MetricsRequest(dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout).answer()
+      return try await PageRequest(dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout).answer()
     } catch let error as EtcdError {
       throw error
     } catch let error as GRPCConnectionError {

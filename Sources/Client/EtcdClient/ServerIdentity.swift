@@ -79,7 +79,7 @@ struct ServerIdentity {
   }
 
   private func process() async -> (memberID: UInt64, startTime: Substring?)? {
-    let request = MetricsRequest(dialer: dialer, endpoint: endpoint, deadline: .now + timeout)
+    let request = PageRequest(dialer: dialer, endpoint: endpoint, deadline: .now + timeout)
     guard let lines = try? await request.answer().text.split(separator: "\n") else { return nil }
     func text(after prefix: String) -> Substring? { lines.first { $0.hasPrefix(prefix) }?.dropFirst(prefix.count) }
     guard let digits = text(after: #"etcd_server_id{server_id=""#)?.prefix(while: \.isHexDigit),

@@ -54,6 +54,7 @@ struct MisconfigurationTests {
     }
     scene.members.removeLast(2)
     #expect(scene.diagnosis.severity == .warning && scene.advice.contains("--force-new-cluster"))
+    #expect(!scene.advice.contains("omit it"))
     scene.probes.removeLast()
     #expect(scene.diagnosis.severity == .note)
   }

@@ -9,6 +9,7 @@ struct Scene {
   var alarms: [AlarmMember] = []
   var ports: [MemberPort] = []
   var certificates: [Certificate] = []
+  var processes: [UInt64: MemberProcess] = [:]
   var window: SamplingWindow?
   var members = ["a", "b", "c"].map(Scene.member)
 
@@ -104,7 +105,7 @@ struct Scene {
   var observation: Observation {
     Observation(
       probes: probes, members: members, clusterID: 1, alarms: alarms, ports: ports, certificates: certificates,
-      window: window)
+      processes: processes, window: window)
   }
 
   var diagnosis: Diagnosis { Diagnosis(observation) }

@@ -41,6 +41,29 @@ struct SymptomRuleTests {
     #expect(scene.advice.contains("log in again"))
   }
 
+  @Test("The advice for invalid requests omits the causes that can't apply")
+  func invalidRequests() {
+    func causes(_ method: String, bytes: Int, authRevision: Int) -> [String] {
+      let scene = growing(
+        requests(20, method, "InvalidArgument"), "etcd_network_client_grpc_received_bytes_total \(bytes)\n",
+        "etcd_debugging_auth_revision \(authRevision)\n")
+      return ["max-request-bytes", "max-txn-ops", "credentials"].filter { scene.advice.contains($0) }
+    }
+    #expect(causes("Put", bytes: 40_000_000, authRevision: 1) == ["max-request-bytes"])
+    #expect(causes("Txn", bytes: 40_000, authRevision: 1) == ["max-txn-ops"])
+    #expect(causes("Put", bytes: 400, authRevision: 5) == ["credentials"])
+  }
+
+  @Test("A revision above the Raft index reveals a restore, which matters only to earlier watchers")
+  func rewoundRevision() {
+    func findings(index: UInt64 = 10, compacted: Int = -1, watchers: Int = 1, seconds: Double = 900) -> [String] {
+      let lines = "etcd_debugging_mvcc_compact_revision \(compacted)\netcd_debugging_mvcc_watcher_total \(watchers)\n"
+      return steady(["a": uptime(seconds) + lines]).with { $0["a"].status?.raftIndex = index }.findings
+    }
+    #expect(findings() == ["restored"])
+    #expect(findings(index: 49) + findings(compacted: 45) + findings(watchers: 0) + findings(seconds: 9000) == [])
+  }
+
   @Test("A slow client that always fails gets a warning, and a small share of failures only a note")
   func shares() {
     let slowClient = growing(requests(4, "Range", "OutOfRange"), requests(21, "Range", "OK"))

@@ -11,6 +11,7 @@ import Testing
     "nospace", "nospace-with-a-member-down", "nospace-with-a-learner", "nospace-of-live-keys", "one-endpoint-given",
     "member-down-behind-a-forwarded-port", "member-cut-off", "two-clusters", "diverged-data", "quorum-lost-for-good",
     "certificates-end-soon", "stale-auth-token", "wrong-client-url", "wrong-peer-scheme",
+    "leftover-force-new-cluster", "stuck-lock",
   ]
 
   private func run(_ script: String, on release: RealEtcd.Release, _ arguments: [String]) async throws {
@@ -26,6 +27,11 @@ import Testing
   func incident(name: String) async throws {
     try await run("incidents.py", on: RealEtcd.newest, ["--seed", "\(TestSeed.make())", name])
   }
+
+  #if os(Linux)
+    @Test("A member whose data directory was deleted is found, and is not restarted", .needsEtcd35)
+    func deletedDataDirectory() async throws { try await incident(name: "deleted-data-directory") }
+  #endif
 
   @Test("So it is for all incidents", .enabled(if: runsAll), arguments: [RealEtcd.Release.newest, .etch])
   func allIncidents(release: RealEtcd.Release) async throws {

@@ -10,6 +10,7 @@ import contextlib
 import os
 import random
 import re
+import shutil
 import signal
 import sys
 import threading
@@ -555,6 +556,50 @@ def wrong_client_url() -> None:
     for entry in member, others(member)[0]:
         cluster.endpoints = [entry.url]
         expect_warning("health 1s", "advertised-url", member, url)
+
+
+def codes(command: str) -> set[str]:
+    return {finding["code"] for finding in cluster.report(command)["findings"]}
+
+
+@incident
+def deleted_data_directory():
+    if given.etcd_is_etch:
+        return "does not apply: etch checks its own data directory"
+    start()
+    member = follower()
+    assert "data-deleted" not in codes("health 0.1s")
+    shutil.rmtree(member.folder / "member")
+    finding = expect("health 0.1s", "data-deleted", member, "degraded", "member/snap/db")
+
+    def restart_is_refused() -> None:
+        done = cluster.etch("member", "restart", member.name, "--", "false")
+        assert done.returncode != 0 and "instead of restarting it" in done.stderr, done
+
+    until(restart_is_refused)
+    replace(member, finding)
+    is_mended("data-deleted", "health 0.1s")
+
+
+@incident
+def leftover_force_new_cluster():
+    if given.etcd_is_etch:
+        return "does not apply: etch does not publish its command line"
+    member = start(size=1, flags=["--force-new-cluster"]).members[0]
+    expect("health 0.1s", "risky-flag", member, "healthy", "--force-new-cluster")
+
+
+@incident
+def stuck_lock() -> None:
+    start(size=1)
+    leases = [cluster.run("lease", "grant", 3600).split()[1] for _ in range(3)]
+    for lease in leases:
+        cluster.run("put", f"/service/{lease}", "address", "--lease", lease)
+    assert "lock-waiters" not in codes("health 1s")
+    for lease in leases:
+        cluster.run("put", f"/job/{lease}", "", "--lease", lease)
+    finding = expect("health 1s", "lock-waiters", text="2 clients have been waiting for the lock /job")
+    assert "held" in follow(finding)[0]
 
 
 @incident

@@ -11,7 +11,6 @@ extension Examiner {
   /// A compaction can invalidate an attempt to hash or to replay the history.
   private static let hashAttempts = 6
   private static let replayAttempts = 3
-  private static let leasesSampled = 20
   private static let replayedRevisionsMin: Int64 = 20
   private static let replayedRevisionsMax: Int64 = 1000
   private static let replayedBytesMax: Int64 = 8 << 20
@@ -43,7 +42,8 @@ extension Examiner {
       }
     }
     let leader = voters.first { $0.isLeader == true } ?? source
-    window.leases = await attempt(.leases) { try await leases(at: leader.endpoint) }
+    let firstRevision = window.isBrief ? nil : window.initialProbe(for: leader)?.revision
+    window.leases = await attempt(.leases) { try await leases(at: leader, since: firstRevision) }
     if voters.count > 1 {
       window.hashes = await attempt(.hashes) {
         try await CommandTimeout.$current.withValue(Self.hashTimeout) {
@@ -119,25 +119,6 @@ extension Examiner {
       revision = current == lastRevisions[0] ? 0 : current
     }
     throw EtcdError(.aborted, "the history was compacted while the members' hashes were being compared")
-  }
-
-  private func leases(at endpoint: String) async throws(EtcdError) -> SamplingWindow.Leases {
-    let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: endpoint).leases
-    var leases = SamplingWindow.Leases(count: all.count)
-    // The leader lists leases in order of expiry, so the sample includes the one most likely to be overdue.
-    let sample = stride(from: 0, to: all.count, by: max(1, all.count / Self.leasesSampled)).map { all[$0].id }
-    let responses = await askAll(sample) { id in
-      var request = LeaseTimeToLiveRequest()
-      request.id = id
-      request.keys = all.count > Limits.leases
-      return try? await etcd.call(RPCs.leaseTimeToLive, request, at: endpoint)
-    }
-    leases.lowestTTL = responses.compactMap { $0?.ttl }.min()
-    guard all.count > Limits.leases else { return leases }
-    leases.sampled = sample.count
-    // A lease that expired in the meantime has a negative TTL.
-    leases.withoutKeys = responses.compactMap(\.self).count { $0.ttl >= 0 && $0.keys.isEmpty }
-    return leases
   }
 
   /// Replays the most recent revisions to find the key that changes most often.

@@ -33,6 +33,7 @@ extension Examiner {
     guard earlier.canCountHeartbeats else { return earlier }
     try? await Task.sleep(for: MetricsPage.heartbeatWindow)
     var observation = await examine()
+    observation.processes = earlier.processes
     let seconds = MetricsPage.heartbeatWindow / .seconds(1)
     var window = SamplingWindow(seconds: seconds, isBrief: true, initialProbes: earlier.reached)
     window.recordLeaders(from: (earlier.reached + observation.reached).compactMap(\.status))

@@ -50,6 +50,7 @@ extension Examiner {
     async let ports = retryingSilent(checkPorts(of: first, within: timeout), until: start + duration)
     async let otherPorts = retryingSilent(
       checkOtherPorts(of: first, within: min(timeout, duration)), until: start + duration)
+    async let processes = processes(in: first)
     // Leave time for sampling even if the first observation was slow.
     let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
     // Heartbeats are counted from the first metrics, so the time for fetching those must not shorten the window.
@@ -80,6 +81,7 @@ extension Examiner {
     }
     add(await retryingRefused(await ports, within: Self.portRetryTimeout), to: &observation)
     if !window.isBrief { window.otherPorts = await otherPorts }
+    observation.processes = await processes
     window.omissions = uncheckedPorts(of: observation)
     observation = await cancelling(at: deadline + Self.dataCheckOvertime) { [observation, window] in
       await withDataChecks(observation, window)

@@ -27,6 +27,8 @@ package struct Observation: Sendable {
   var addedNames: [UInt64: String] = [:]
   var ports: [MemberPort] = []
   var certificates: [Certificate] = []
+  /// By member ID. Empty unless the processes were inspected.
+  var processes: [UInt64: MemberProcess] = [:]
   /// Nil unless the cluster was sampled over time.
   var window: SamplingWindow?
   /// Measured only if the database is short of space.

@@ -15,6 +15,14 @@ struct SamplingWindow: Sendable {
     var withoutKeys = 0
     /// Among the sampled leases, in seconds. It is -1 for a revoked lease, and lower for one that is overdue.
     var lowestTTL: Int64?
+    var blockedLock: BlockedLock?
+  }
+
+  /// A lock that had the same holder for the whole window.
+  struct BlockedLock: Sendable {
+    var name: Data
+    /// The clients that waited for the whole window.
+    var waiters: Int
   }
 
   /// The key with the most changes in the newest revisions.

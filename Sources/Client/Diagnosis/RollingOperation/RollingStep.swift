@@ -53,7 +53,7 @@ extension Diagnosis {
   /// The findings to warn about during a rolling operation. Most don't stop it, because it may be their repair.
   package var rollingWarnings: [Finding] {
     findings.filter { finding in
-      if finding.code == .backupRunning { return true }
+      if [.backupRunning, .riskyFlag, .diskSpace].contains(finding.code) { return true }
       return finding.severity >= .degraded && !Self.coveredByPlans.contains(finding.code)
     }
   }
@@ -66,10 +66,12 @@ extension Diagnosis {
     case .compact:
       return [.backupRunning, .defragmenting].contains(finding.code) ? .wait : nil
     case .defragment(let member):
+      if finding.code == .dataDeleted, finding.member == member.title { return .refuse }
       if finding.code == .defragmenting { return .wait }
       if finding.code == .backupRunning, finding.member == member.title { return .wait }
       return isDisrupted(finding, byStopping: member) ? .postpone : nil
     case .restart(let member):
+      if finding.code == .dataDeleted, finding.member == member.title { return .refuse }
       return isDisrupted(finding, byStopping: member) ? .postpone : nil
     case .remove(let member):
       // The data of a member that is being removed is discarded, so its own recovery isn't worth waiting for.

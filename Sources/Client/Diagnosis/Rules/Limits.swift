@@ -15,6 +15,8 @@ package enum Limits {
 
   /// The uptime in seconds below which a member's start is recent.
   static let recentStart = 600.0
+  /// A restore is no longer mentioned once a member has been up for this many seconds.
+  static let recentRestore = 3600.0
   /// Members that start within this many seconds of each other were probably started together.
   static let startSpread = 20.0
   /// Above this size, a file with more free space than data is worth defragmenting.
@@ -22,6 +24,8 @@ package enum Limits {
   /// Above this size, history that is never compacted matters.
   static let historySize: Int64 = 64 << 20
   static let revisionsPerKey: Int64 = 10
+  /// etcd allocates its WAL in files of 64 MB. This leaves room for two more.
+  static let freeDiskSpace: Int64 = 128_000_000
 
   // MARK: Latency, in seconds
 
@@ -94,6 +98,8 @@ package enum Limits {
   static let failedRequestShare = 0.05
   static let failedProposalsPerSecond = 5.0
   static let slowRequestShare = 0.01
+  /// No practical --max-request-bytes is lower than this.
+  static let smallRequestBytes = 10_000.0
   /// Fractions of the limit on open files. etcd logs a warning at the first.
   static let openFilesWarning = 0.8
   static let openFilesCritical = 0.95

@@ -151,6 +151,17 @@ extension Rules {
     ]
   }
 
+  static func blockedLocks(_: Observation, _ window: SamplingWindow) -> [Finding] {
+    guard let lock = window.leases?.blockedLock else { return [] }
+    let clients = lock.waiters == 1 ? "1 client has" : "\(lock.waiters) clients have"
+    return [
+      Finding(
+        .lockWaiters, .note,
+        "\(clients) been waiting for the lock \(keyText(lock.name)) for at least \(durationText(window.seconds))",
+        remedy: "if this is unusual, check whether the client that holds the lock is stuck", run: ["locks"])
+    ]
+  }
+
   static func watchers(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.compactMap { probe in
       guard let count = probe.metrics?[.watchers], count > Limits.watchers else { return nil }

@@ -44,7 +44,7 @@ extension Rules {
     }
     return Finding(
       .failingRequests, severity, of: probe.name, "requests to \(probe.name) failed \(period): \(proseList(counts))",
-      .percent(fromFraction: worst.share, limit: Limits.failedRequestShare), remedy: worst.remedy)
+      .percent(fromFraction: worst.share, limit: Limits.failedRequestShare), remedy: worst.remedy(at: probe))
   }
 
   private static func failedProposals(at probe: Probe, _ window: SamplingWindow) -> Finding? {
@@ -96,8 +96,23 @@ extension RequestFailures {
     return count >= Limits.repeatedEvents || share > Limits.mostRequests
   }
 
+  /// The usual causes, without those that the method or the member's metrics rule out.
+  private func invalidArgumentCauses(at probe: Probe) -> String {
+    var causes: [String] = []
+    let averageBytesMax = (probe.metrics?[.bytesFromClients] ?? .infinity) / count
+    if ["Put", "Txn"].contains(method), averageBytesMax > Limits.smallRequestBytes {
+      causes.append("exceed --max-request-bytes")
+    }
+    if method == "Txn" { causes += ["exceed --max-txn-ops", "write one key twice"] }
+    // The revision is 1 until the first user or role is created.
+    if probe.number(.authRevision) != 1 {
+      causes += ["have no credentials", "use an auth token that was issued before users or roles were changed"]
+    }
+    return causes.isEmpty ? "lack a key or another required field" : proseList(causes, conjunction: "or")
+  }
+
   /// The metrics have only the code, so this lists the errors that etcd reports with it.
-  fileprivate var remedy: String {
+  fileprivate func remedy(at probe: Probe) -> String {
     switch code {
     case "InvalidArgument" where method == "Authenticate":
       "find the client that logs in with a wrong user name or password; the member's log names the user"
@@ -112,10 +127,7 @@ extension RequestFailures {
       affected user
       """
     case "InvalidArgument":
-      """
-      check the clients' logs for the error. The requests may exceed --max-request-bytes or --max-txn-ops, have no \
-      credentials, or use an auth token that was issued before users or roles were changed
-      """
+      "check the clients' logs for the error. The requests may \(invalidArgumentCauses(at: probe))"
     case "OutOfRange" where method != "LeaseGrant":
       """
       a client is asking for a revision that has been compacted, or that doesn't exist yet, as happens after a \

@@ -15,6 +15,30 @@ extension Rules {
       run: ["snapshot save survivor.db"])
   }
 
+  /// Every revision takes a Raft entry, and only a restore resets the Raft index.
+  static func rewoundRevision(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    // The revision is read before the index, so that concurrent writes can't put it ahead.
+    guard let leader = observation.leader, let revision = window.initialProbe(for: leader)?.revision,
+      let index = leader.status?.raftIndex, index > 0, let compacted = leader.number(.compactedRevision),
+      let uptime = observation.reached.compactMap(observation.uptime).max(), uptime < Limits.recentRestore,
+      observation.reached.contains(where: { $0.number(.watchers) ?? 0 > 0 })
+    else { return [] }
+    // An embedded node that was loaded from a snapshot had no clients before.
+    if leader.isEtch, observation.members.count == 1 || observation.isLab { return [] }
+    // A restore with --mark-compacted leaves no history from before it.
+    let restoredRevisionMin = revision - Int64(clamping: index)
+    guard restoredRevisionMin > max(1, compacted) else { return [] }
+    return [
+      Finding(
+        .restored, .note,
+        """
+        the cluster was restored from a snapshot without --bump-revision, so watches that began before the restore may \
+        be missing events
+        """,
+        remedy: "restart any client that has been running since before the restore")
+    ]
+  }
+
   /// Nil unless the probe is of a member that has never joined its new or restored cluster.
   static func absentInitialMember(_ probe: Probe, _ observation: Observation) -> Finding? {
     guard let member = probe.member, member.isAbsentInitialMember, !observation.isLab,

@@ -52,14 +52,6 @@ extension Command {
   }
 }
 
-/// The name of the lock that this key is waiting for or holding; nil for other keys of the lease.
-private func lockName(of key: Data, on lease: Int64) -> Data? {
-  guard let slash = key.lastIndex(of: UInt8(ascii: "/")),
-    Numbers.lease(String(decoding: key[(slash + 1)...], as: UTF8.self)) == lease
-  else { return nil }
-  return Data(key[..<slash])
-}
-
 extension Etcd {
   /// The queue of a lock. In etcd that is every key below its name, also those of other locks.
   fileprivate func contenders(in name: Data) async throws(EtcdError) -> [KeyValue] {

@@ -17,7 +17,7 @@ extension RollingOperation {
   ///
   /// - Parameter action: completes "cannot …" in an error message.
   static func preflight(for invocation: Invocation, to action: String) async throws -> Observation {
-    let cluster = await invocation.examiner(through: invocation.etcd).examine()
+    let cluster = await invocation.examiner(through: invocation.etcd).examineWithProcesses()
     try Task.checkCancellation()
     if let finding = blockingFinding(in: cluster) {
       let remedy = finding.commands.isEmpty ? finding.remedy : "use `status` to diagnose the cluster"

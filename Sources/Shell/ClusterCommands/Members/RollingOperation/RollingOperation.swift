@@ -225,7 +225,7 @@ final class RollingOperation: Sendable {
   }
 
   private func examine(before step: RollingStep) async throws -> Observation {
-    var cluster = await client.examiner.examine()
+    var cluster = await client.examiner.examineWithProcesses()
     // The links between followers take seconds to check, and matter only when one of them has to become the leader.
     if let member = step.member, cluster.leads(member) { cluster = await client.examiner.examineLinks(after: cluster) }
     try Task.checkCancellation()

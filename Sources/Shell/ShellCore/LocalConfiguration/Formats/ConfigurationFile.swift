@@ -1,4 +1,5 @@
 import Documents
+import GoText
 
 /// The flags and environment variables that a file sets, whatever its format.
 struct ConfigurationFile {
@@ -26,21 +27,7 @@ struct ConfigurationFile {
       || variables.keys.contains { $0.hasPrefix("ETCD_") || $0.hasPrefix("ETCDCTL_") }
   }
 
-  /// Reads `--flag=value` and `--flag value`, with one dash or two, and skips all other words.
-  mutating func addFlags(in words: [String]) {
-    var rest = words[...]
-    while let word = rest.popFirst() {
-      guard word.hasPrefix("-") else { continue }
-      let flag = word.drop { $0 == "-" }
-      if let separator = flag.firstIndex(where: { $0 == "=" || $0 == " " }) {
-        flags[String(flag[..<separator])] = String(flag[separator...].dropFirst())
-      } else if rest.first?.hasPrefix("-") == false {
-        flags[String(flag)] = rest.removeFirst()
-      } else {
-        flags[String(flag)] = "true"
-      }
-    }
-  }
+  mutating func addFlags(in words: [String]) { flags.merge(GoValue.flags(in: words)) { _, new in new } }
 }
 
 extension ConfigurationFile {

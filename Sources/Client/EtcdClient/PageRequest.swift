@@ -4,14 +4,15 @@ import NIOCore
 import NIOHTTP1
 import Platform
 
-package struct MetricsResponse: Sendable {
+package struct PageResponse: Sendable {
   package var text: String
   /// The `Date` header.
   package var date: String?
 }
 
-/// A request for `/metrics`, over a connection of its own. It carries no password or token.
-struct MetricsRequest {
+/// A request for one of a member's HTTP pages, over a connection of its own. It carries no password or token.
+struct PageRequest {
+  var path = "/metrics"
   let dialer: Dialer
   let endpoint: Endpoint
   let deadline: ContinuousClock.Instant
@@ -20,12 +21,12 @@ struct MetricsRequest {
   private var timeout: Duration { max(.milliseconds(1), min(dialer.timeout, deadline - .now)) }
 
   /// Returns the whole page. A part of it would look like a member that lacks peers.
-  func answer() async throws -> MetricsResponse {
+  func answer() async throws -> PageResponse {
     let target = try dialer.tls.target(for: endpoint, over: .one)
     let head = HTTPRequestHead(
-      version: .http1_0, method: .GET, uri: "/metrics", headers: ["Host": endpoint.authority, "Accept": "text/plain"])
+      version: .http1_0, method: .GET, uri: path, headers: ["Host": endpoint.authority, "Accept": "text/plain"])
     return try await target.dial(on: dialer.loop, timeout: timeout).flatMap { channel in
-      let body = channel.eventLoop.makePromise(of: MetricsResponse.self)
+      let body = channel.eventLoop.makePromise(of: PageResponse.self)
       let timer = channel.eventLoop.scheduleTask(in: TimeAmount(timeout)) {
         body.fail(Failure(description: "the request timed out before the response was complete"))
       }
@@ -33,7 +34,7 @@ struct MetricsRequest {
         let pipeline = channel.pipeline.syncOperations
         try pipeline.addHandlers(target.tls?.clientHandlers(serverName: target.serverHostname) ?? [])
         try pipeline.addHTTPClientHandlers()
-        try pipeline.addHandler(Collector(body, from: endpoint))
+        try pipeline.addHandler(Collector(body, of: path, from: endpoint))
         pipeline.write(NIOAny(HTTPClientRequestPart.head(head)), promise: nil)
         pipeline.writeAndFlush(NIOAny(HTTPClientRequestPart.end(nil)), promise: nil)
       } catch {
@@ -54,14 +55,16 @@ struct MetricsRequest {
   private final class Collector: ChannelInboundHandler {
     typealias InboundIn = HTTPClientResponsePart
 
-    private let promise: EventLoopPromise<MetricsResponse>
+    private let promise: EventLoopPromise<PageResponse>
+    private let path: String
     private let endpoint: Endpoint
     /// Nil until the response begins.
     private var body: ByteBuffer?
     private var date: String?
 
-    init(_ promise: EventLoopPromise<MetricsResponse>, from endpoint: Endpoint) {
+    init(_ promise: EventLoopPromise<PageResponse>, of path: String, from endpoint: Endpoint) {
       self.promise = promise
+      self.path = path
       self.endpoint = endpoint
     }
 
@@ -72,14 +75,14 @@ struct MetricsRequest {
         date = head.headers.first(name: "Date")
       case .head(let head):
         promise.fail(
-          EtcdError(.unavailable, "\(endpoint.text) responded to /metrics with \(head.version) \(head.status)"))
+          EtcdError(.unavailable, "\(endpoint.text) responded to \(path) with \(head.version) \(head.status)"))
       case .body(let part):
         guard (body?.readableBytes ?? 0) + part.readableBytes <= SizeLimit.standard.bytes else {
           return promise.fail(Failure(description: "the response is larger than \(SizeLimit.standard)"))
         }
         body?.writeImmutableBuffer(part)
       case .end:
-        if let body { promise.succeed(MetricsResponse(text: String(buffer: body), date: date)) }
+        if let body { promise.succeed(PageResponse(text: String(buffer: body), date: date)) }
       }
     }
 

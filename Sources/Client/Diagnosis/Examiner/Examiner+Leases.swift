@@ -1,0 +1,69 @@
+import Essentials
+import EtcdAPI
+import Keyspace
+
+// A sample of the cluster's leases, and of the locks that they hold or wait for.
+extension Examiner {
+  private static let leasesSampled = 20
+  /// One lease may have all of the keys, and etcd can only list them in a single response.
+  private static let listedKeysMax: Int64 = 100_000
+  private static let locksChecked = 3
+  private static let lockKeysMax: Int64 = 1000
+
+  func leases(at probe: Probe, since revision: Int64?) async throws(EtcdError) -> SamplingWindow.Leases {
+    let all = try await etcd.call(RPCs.leaseLeases, LeaseLeasesRequest(), at: probe.endpoint).leases
+    var leases = SamplingWindow.Leases(count: all.count)
+    let mayBeLeaking = all.count > Limits.leases
+    let looksForLocks = revision != nil && probe.number(.keys) ?? .max <= Self.listedKeysMax
+    // The leader lists leases in order of expiry, so the sample includes the one most likely to be overdue.
+    let sample = stride(from: 0, to: all.count, by: max(1, all.count / Self.leasesSampled)).map { all[$0].id }
+    let responses = await askAll(sample) { id -> LeaseTimeToLiveResponse? in
+      var request = LeaseTimeToLiveRequest()
+      request.id = id
+      request.keys = mayBeLeaking || looksForLocks
+      if let response = try? await etcd.call(RPCs.leaseTimeToLive, request, at: probe.endpoint) { return response }
+      // Listing a lease's keys requires permission to read them, but its TTL doesn't.
+      guard looksForLocks, !mayBeLeaking else { return nil }
+      request.keys = false
+      return try? await etcd.call(RPCs.leaseTimeToLive, request, at: probe.endpoint)
+    }.compactMap(\.self)
+    leases.lowestTTL = responses.map(\.ttl).min()
+    if looksForLocks, let revision {
+      leases.blockedLock = await blockedLock(among: responses, since: revision, at: probe.endpoint)
+    }
+    guard mayBeLeaking else { return leases }
+    leases.sampled = sample.count
+    // A lease that expired in the meantime has a negative TTL.
+    leases.withoutKeys = responses.count { $0.ttl >= 0 && $0.keys.isEmpty }
+    return leases
+  }
+
+  /// The blocked lock with the longest queue, among those that most of these leases hold or wait for.
+  private func blockedLock(among leases: [LeaseTimeToLiveResponse], since revision: Int64, at endpoint: String) async
+    -> SamplingWindow.BlockedLock?
+  {
+    let names = leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } }
+    let mostWanted = Dictionary(grouping: names, by: \.self).sorted { $0.value.count > $1.value.count }.map(\.key)
+    let locks = await askAll(Array(mostWanted.prefix(Self.locksChecked))) {
+      await blockedLock(named: $0, since: revision, at: endpoint)
+    }
+    return locks.compactMap(\.self).max(of: \.waiters)
+  }
+
+  /// Nil unless clients have been waiting for the same holder since the revision.
+  private func blockedLock(named name: Data, since revision: Int64, at endpoint: String) async -> SamplingWindow
+    .BlockedLock?
+  {
+    var request = RangeRequest()
+    request.range = KeyRange(prefix: name + Data("/".utf8))
+    request.limit = Self.lockKeysMax
+    guard let now = try? await etcd.call(RPCs.range, request, at: endpoint) else { return nil }
+    // Candidates in an election and registered services have the same kind of key, but with a value.
+    let queue = now.kvs.filter { $0.createRevision <= revision && $0.value.isEmpty }
+    request.revision = revision
+    guard queue.count > 1, let earlier = try? await etcd.call(RPCs.range, request, at: endpoint),
+      let holder = earlier.kvs.max(of: { -$0.createRevision }), queue.contains(holder)
+    else { return nil }
+    return SamplingWindow.BlockedLock(name: name, waiters: queue.count - 1)
+  }
+}

@@ -1,0 +1,9 @@
+/// The facts about an etcd member's process that come from neither its API nor its metrics.
+struct MemberProcess: Sendable {
+  var flags: MemberFlags?
+  var storage: MemberStorage?
+}
+
+extension Observation {
+  func process(of probe: Probe) -> MemberProcess? { probe.id.flatMap { processes[$0] } }
+}

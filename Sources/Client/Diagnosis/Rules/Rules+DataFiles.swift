@@ -1,0 +1,46 @@
+import EtcdAPI
+import GoText
+
+// Rules about the files of etcd members that run on this machine.
+extension Rules {
+  static func deletedData(_ observation: Observation) -> [Finding] {
+    let affected = observation.reached.compactMap { probe in
+      observation.process(of: probe)?.storage?.deletedPaths.first.map { (probe: probe, path: $0) }
+    }
+    return affected.map { probe, path in
+      var finding = Finding(
+        .dataDeleted, .degraded, of: probe.name,
+        "\(probe.name) is using a file that was deleted, and will lose its data when it stops: \(path)",
+        // etcd 3.4 exits if it can't reopen its database for a snapshot.
+        remedy: """
+          don't restart \(probe.name). A snapshot or defragmentation can crash it too, so first save the keys with \
+          `export '' keys.ndjson`
+          """)
+      guard affected.count == 1, observation.members.count > 1, let member = probe.member else { return finding }
+      finding.commands = observation.replacementCommands(for: member)
+      if !finding.commands.isEmpty {
+        finding.remedy = "replace \(probe.name) instead of restarting it, so that it copies the other members' data"
+      }
+      return finding
+    }
+  }
+
+  static func diskSpace(_ observation: Observation) -> [Finding] {
+    observation.reached.compactMap { probe in
+      guard let storage = observation.process(of: probe)?.storage else { return nil }
+      func finding(_ severity: Finding.Severity, free: Int64, needed: Int64, _ consequence: String) -> Finding {
+        Finding(
+          .diskSpace, severity, of: probe.name,
+          "the disk of \(probe.name) has only \(sizeText(free)) free; \(consequence)",
+          .init(Double(free), limit: Double(needed), "bytes"),
+          remedy: "enlarge the disk, or delete other files on it. Never delete files in etcd's data directory")
+      }
+      if let free = [storage.freeForLog, storage.freeForDatabase].compactMap(\.self).min(), free < Limits.freeDiskSpace
+      {
+        return finding(.warning, free: free, needed: Limits.freeDiskSpace, "etcd exits when its disk is full")
+      }
+      guard let free = storage.freeForDatabase, let needed = probe.sizeInUse, free < needed else { return nil }
+      return finding(.note, free: free, needed: needed, "a defragmentation would need \(sizeText(needed))")
+    }
+  }
+}

@@ -1,0 +1,9 @@
+import Essentials
+
+/// The name of the lock that this key is waiting for or holding; nil for other keys of the lease.
+package func lockName(of key: Data, on lease: Int64) -> Data? {
+  guard let slash = key.lastIndex(of: UInt8(ascii: "/")),
+    UInt64(String(decoding: key[(slash + 1)...], as: UTF8.self), radix: 16) == UInt64(bitPattern: lease)
+  else { return nil }
+  return Data(key[..<slash])
+}
