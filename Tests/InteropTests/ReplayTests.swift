@@ -106,6 +106,57 @@ import Testing
     #expect(try await etch("--from-snapshot", backup, "snapshot", "save", backup).status == 0)
   }
 
+  @Test(
+    "A running member's files are not overwritten, but a locked backup beside them is", .needsEtcd35,
+    arguments: [RealEtcd.Release.v35, .etch])
+  func savingOverRunningMember(release: RealEtcd.Release) async throws {
+    let etcd = try await RealEtcd.start(release)
+    for file in ["snap/db", "wal/0000000000000000-0000000000000000.wal"] {
+      for command in ["snapshot save", "export a", "get a >", "get a >>"] {
+        let output = try await etch("-c", "put a 1", "-c", "\(command) \(etcd.dataDirectory)/member/\(file)")
+        #expect(output.status != 0 && output.errorText.contains("a running member"), "\(command) \(file): \(output)")
+      }
+    }
+    let backup = "\(etcd.dataDirectory)/db"
+    let descriptor = open(backup, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+    defer { close(descriptor) }
+    try #require(flock(descriptor, LOCK_EX) == 0)
+    let output = try await etch("-c", "put a 1", "-c", "snapshot save \(backup)")
+    #expect(output.status == 0, "\(output)")
+    etcd.kill()
+  }
+
+  @Test("A replay writes nothing inside the member directory")
+  func savingIntoReplayedDirectory() async throws {
+    let (data, link) = (folder.file("data"), folder.file("link"))
+    try #require(try await etch("--data-dir", data, "put", "member/new", "1").status == 0)
+    try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: "\(data)/member")
+    for line in [
+      "snapshot save \(data)/member/snap/db", "export '' \(link)/new", "get member/new > \(link)/new",
+      "export '' \(link)/new/keys --format folder", "export member/new \(data) --format folder",
+    ] {
+      let output = try await etch("--replay", data, "-c", line)
+      #expect(output.status != 0 && output.errorText.contains("being replayed"), "\(line): \(output)")
+    }
+    #expect(!FileManager.default.fileExists(atPath: "\(link)/new"))
+    #expect(try await etch("--replay", data, "snapshot", "save", "\(data)/member.db").status == 0)
+  }
+
+  @Test("A single command that would ignore the replay is refused, but saving and then restoring works")
+  func offlineCommands() async throws {
+    let (data, saved, restored) = (folder.file("data"), folder.file("saved.db"), folder.file("restored"))
+    try #require(try await etch("--data-dir", data, input: "put a 1\nput a 2\nsnapshot save \(saved)").status == 0)
+    let replay = ["--replay", data, "--until", "2"]
+    let restore = ["snapshot", "restore", saved, "--data-dir", restored]
+    for command in [restore, ["snapshot", "status", saved], ["hashkv", saved], ["defrag", "--data-dir", data]] {
+      let output = try await etch(replay + command)
+      #expect(output.status != 0 && output.errorText.contains("snapshot save NEW-FILE"), "\(command): \(output)")
+    }
+    let output = try await etch(replay + ["-c", "snapshot save \(saved)", "-c", restore.joined(separator: " ")])
+    try #require(output.status == 0, "\(output)")
+    #expect(try await etch("--from-snapshot", restored, "get", "a").text == "a\n1\n")
+  }
+
   @Test("Errors about compacted history point to --replay, and wrong flags are explained")
   func errors() async throws {
     let data = folder.file("data")

@@ -19,6 +19,24 @@ struct MisconfigurationTests {
     #expect(regression(from: Scene(), to: Scene().with { $0["b"].status?.dbSize = 990 }) == nil)
   }
 
+  @Test("A resumed restart stops again at a quota that is still too small, but quotas can be raised one by one")
+  func unchangedQuota() {
+    func scene(smallQuotas names: String...) -> Scene {
+      Scene().with { scene in
+        for name in names { scene[name].status?.dbSizeQuota = 10 }
+      }
+    }
+    for unfixed in [scene(smallQuotas: "b"), scene(smallQuotas: "a", "b")] {
+      #expect(regression(from: unfixed, to: unfixed) == .quota)
+      #expect(unfixed.diagnosis.quotaWarnings(forRestarting: ["b", "c"].map(Scene.member)).count == 1)
+    }
+    let full = scene(smallQuotas: "a", "b", "c")
+    #expect(full.diagnosis.quotaWarnings(forRestarting: [Scene.member("b")]).isEmpty)
+    #expect(regression(from: full, to: full) == nil)
+    #expect(regression(from: full, to: scene(smallQuotas: "a", "c")) == nil)
+    #expect(regression(from: scene(smallQuotas: "b", "c"), to: scene(smallQuotas: "c")) == nil)
+  }
+
   @Test("A restart stops only at a new problem of the restarted member")
   func newProblem() {
     let failing = Scene().with { $0["b"].status?.errors = ["failure"] }

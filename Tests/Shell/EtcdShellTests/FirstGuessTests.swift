@@ -79,7 +79,7 @@ struct FirstGuessTests {
     arguments: [
       ("put k hello world", "needs quotes"), ("put k = 5", "not with ="), ("rm -f k", "does not take -f"),
       ("delete k", "`del` here instead of `delete`"), ("cp k{,.bak}", "braces"), ("redo", "revert KEY"),
-      ("wal dump data", "--replay DATA-DIR"),
+      ("wal dump data", "--replay DATA-DIR"), ("drain m1", "move-leader"),
       ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
       ("cat k | jq '.port=1' | put k", "put KEY < FILE"), ("keys | xargs -n 1 del", "with a pattern"),
       ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "env ls"),

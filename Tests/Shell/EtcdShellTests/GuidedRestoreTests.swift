@@ -101,10 +101,12 @@ struct GuidedRestoreTests {
     }
   }
 
-  @Test("No command is suggested for moving the data of a running member")
-  func runningMember() async throws {
+  @Test(
+    "No command is suggested for moving the data of a running member",
+    arguments: ["live", "live/member", "live/member/wal"])
+  func runningMember(directory: String) async throws {
     let text = try await run(
-      "etch --data-dir live -c 'put a 1' -c 'snapshot restore backup.db --member a --data-dir live'", status: 1)
+      "etch --data-dir live -c 'put a 1' -c 'snapshot restore backup.db --member a --data-dir \(directory)'", status: 1)
     #expect(text.contains("still running") && commands(in: text).isEmpty, "\(text)")
   }
 
@@ -126,6 +128,7 @@ struct GuidedRestoreTests {
     let cases: [(arguments: String, status: Int32, text: String)] = [
       ("--member x", 1, "choose from a, b, c"), ("--member ''", 1, "no voting member named"),
       ("--member a --name a", 128, "omit --name"), ("--member a --data-dir .", 1, "contains backup.db, old"),
+      ("--member a --data-dir ''", 128, "its value is empty"),
       ("--member a --data-dir single.db", 1, "Not a directory"),
       ("--member x --initial-cluster \(Self.cluster)", 1, "including this member"),
     ]

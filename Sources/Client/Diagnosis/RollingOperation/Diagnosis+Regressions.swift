@@ -9,7 +9,7 @@ extension Diagnosis {
     .memberError,
   ]
 
-  /// A serious problem that a member didn't have before its restart; nil if there is none.
+  /// A serious problem that a member didn't have before its restart, or a quota that is still too small.
   package func regression(of member: Member, since earlier: Diagnosis) -> Finding? {
     if let finding = spaceRegression(of: member, since: earlier.observation) { return finding }
     // A member that was down may already have had any problem that the others had.
@@ -24,14 +24,38 @@ extension Diagnosis {
     guard let probe = observation.probe(of: member), let quota = probe.quota, let size = probe.size else {
       return earlier.isRaised(.nospace) ? nil : findings.first { $0.code == .noSpaceAlarm }
     }
-    guard let oldQuota = earlier.probe(of: member)?.quota ?? earlier.reached.compactMap(\.quota).min(),
-      quota < oldQuota, Double(size) >= Double(quota) * Limits.quotaCritical
-    else { return nil }
+    let oldQuota = earlier.probe(of: member)?.quota ?? earlier.reached.compactMap(\.quota).min()
+    let text: String
+    if let oldQuota, quota < oldQuota, Double(size) >= Double(quota) * Limits.quotaCritical {
+      text =
+        "its quota is now \(sizeText(quota)) instead of \(sizeText(oldQuota)), "
+        + "and its database uses \(sizeText(size))"
+    } else if let problem = quotaProblem(of: member) {
+      // A resumed restart begins with the member whose quota was already lowered.
+      text = problem
+    } else {
+      return nil
+    }
     var remedy = "raise --quota-backend-bytes, and restart \(member.title) again"
     if observation.isRaised(.nospace) { remedy += ". Then clear the NOSPACE alarm with `alarm disarm`" }
-    return Finding(
-      .quota, .degraded, of: member.title,
-      "its quota is now \(sizeText(quota)) instead of \(sizeText(oldQuota)), and its database uses \(sizeText(size))",
-      remedy: remedy)
+    return Finding(.quota, .degraded, of: member.title, text, remedy: remedy)
+  }
+
+  /// For the plan of a rolling restart.
+  package func quotaWarnings(forRestarting members: [Member]) -> [String] {
+    members.compactMap(quotaProblem).map {
+      "\($0); etch will stop after this member unless its restart raises the quota"
+    }
+  }
+
+  /// Nil unless the member's database exceeds its quota, and another member has a larger quota.
+  private func quotaProblem(of member: Member) -> String? {
+    guard let probe = observation.probe(of: member), let quota = probe.quota, let size = probe.size, size >= quota,
+      let largest = observation.reached.compactMap(\.quota).max(), quota < largest
+    else { return nil }
+    return """
+      the database of \(member.title) (\(sizeText(size))) exceeds its quota of \(sizeText(quota)), while another \
+      member has a quota of \(sizeText(largest))
+      """
   }
 }

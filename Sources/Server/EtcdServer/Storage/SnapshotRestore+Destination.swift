@@ -47,15 +47,16 @@ extension SnapshotRestore {
     ).explained(cause: cause, remedy: remedy, run: commands)
   }
 
-  /// A running etch locks its lock file, and a running etcd locks its database. Both lock their WAL.
   private func lockedFile(on disk: any Disk) -> String? {
-    guard (try? disk.exists("\(folder)/member")) == true else { return nil }
-    let segments = ((try? disk.list(walDirectory)) ?? []).filter { $0.hasSuffix(".wal") }
-    let paths = [FolderStorage.lockPath(folder)] + segments.map { "\(walDirectory)/\($0)" }
-    if let path = paths.first(where: FileLockProbe.hasRecordLock) { return path }
-    // The member may keep its WAL in a directory that this restore doesn't know.
-    let database = FolderStorage.checkpointPath(folder)
-    return FileLockProbe.hasDatabaseLock(database) ? database : nil
+    if (try? disk.exists("\(folder)/member")) == true {
+      return FileLockProbe.lockedFile(inMemberDirectory: "\(folder)/member")
+        ?? FileLockProbe.lockedFile(inWALDirectory: walDirectory)
+    }
+    guard (try? disk.exists(folder)) == true else { return nil }
+    // The user may have named `member`, `member/wal` or `member/snap` instead of the data directory.
+    let database = PosixDisk.withoutLinks("\(folder)/db")
+    if FileLockProbe.belongsToRunningMember(database) { return database }
+    return FileLockProbe.lockedFile(inMemberDirectory: folder) ?? FileLockProbe.lockedFile(inWALDirectory: folder)
   }
 
   /// Leaves out what a new file system contains.

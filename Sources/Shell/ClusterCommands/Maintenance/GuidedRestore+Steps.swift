@@ -29,7 +29,10 @@ extension GuidedRestore {
     // An earlier restore leaves no trace in the snapshot, so only the user can know about it.
     if !invocation.isGiven(RestoreFlags.clusterToken) {
       lines.append(
-        "if an earlier cluster was restored from this snapshot, start over with a new --initial-cluster-token")
+        """
+        restoring this snapshot again gives the same cluster ID. If you have already run a cluster from it, \
+        restore every member with a new --initial-cluster-token, so that members of that cluster can't join
+        """)
     }
     lines += ["", "Members of the new cluster:"] + restore.initialMembers.map { "  \($0.text)" }
     lines += ["", "Remaining steps:"]

@@ -142,6 +142,12 @@ private func warning(about restore: SnapshotRestore, reusesIDs: Bool, _ invocati
 
 private func restoration(from invocation: Invocation) throws(ShellError) -> SnapshotRestore {
   if invocation.session.conventions.needsDataDirectory { try invocation.require(RestoreFlags.dataDirectory) }
+  // Without --member, an empty value selects the default, as in etcdutl.
+  if invocation.isGiven(RestoreFlags.member), invocation.given(RestoreFlags.dataDirectory) == "" {
+    throw .badArguments(
+      "--data-dir requires a path, but its value is empty", remedy: "specify the data directory to create",
+      at: invocation.word(of: RestoreFlags.dataDirectory))
+  }
   let path = invocation.words[0].text
   let name = invocation.given(RestoreFlags.member) ?? invocation[RestoreFlags.name]
   let folder = invocation[RestoreFlags.dataDirectory].isEmpty ? "\(name).etcd" : invocation[RestoreFlags.dataDirectory]

@@ -1,4 +1,3 @@
-import DiskIO
 import EtcdAPI
 import Keyspace
 import ShellCore
@@ -31,12 +30,6 @@ extension Command {
     if isStandardOutput, invocation.console.isTerminal {
       throw ShellError.badArguments(
         "cannot write a binary snapshot to a terminal", remedy: "specify a file name, or redirect standard output",
-        at: invocation.words[0])
-    }
-    if !isStandardOutput, PosixDisk.withoutLinks(path) == invocation.session.node.replayedBackup {
-      throw ShellError.badArguments(
-        "cannot overwrite \(path), the backup that this replay is based on",
-        cause: "the backup may contain history that the new snapshot lacks", remedy: "choose another file name",
         at: invocation.words[0])
     }
     let revision = invocation.viewpoint.revision

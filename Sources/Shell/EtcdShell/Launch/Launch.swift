@@ -132,6 +132,7 @@ struct Launch: Sendable {
     try chooseFollowUp(flags, program: externalProgram)
     labSocket = inheritedLabSocket(environment)
     try chooseNode(flags)
+    try rejectUnusedReplay()
     try applyScriptFlags(flags, variables, environment)
     try rejectSavingContext(flags)
     isNodeDefaultForPrograms = isIsolated
@@ -269,6 +270,21 @@ struct Launch: Sendable {
     }
   }
 
+  /// The result of a command that works on files would be mistaken for the result of the replay.
+  private func rejectUnusedReplay() throws(ShellError) {
+    guard replay != nil,
+      let name = command?.layers.first(where: { $0.isOffline && $0.command.group == .maintenance })?.command.name
+    else { return }
+    let takesSnapshot = command?.layers.last?.command.parameters.isEmpty == false
+    let nextStep = takesSnapshot ? name : "snapshot restore"
+    throw .badArguments(
+      "--replay and \(name) cannot be combined", cause: "this command works on files, so it would ignore the replay",
+      remedy: """
+        first save the replay by running `snapshot save NEW-FILE` with the same replay flags. Then run \
+        `etch \(nextStep) NEW-FILE` without them; see `help replay`
+        """)
+  }
+
   /// Moves connection flags, `--strict` and `--atomic` out of the command's words. They are accepted anywhere on the
   /// line, but the command doesn't know them.
   private static func extractSessionFlags(
@@ -371,9 +387,7 @@ struct Launch: Sendable {
   /// parsed won't run at all.
   var needsNoNode: Bool {
     guard case .oneShot = mode else { return false }
-    guard let parsed = command else { return true }
-    return parsed.command.place == .offline
-      || parsed.command.place == .nodeOrFile && parsed.effects.usesFiles
+    return command?.isOffline ?? true
   }
 
   /// False if the commands may be meant for the member at the endpoint, as those of a script may be.
@@ -429,4 +443,8 @@ struct Launch: Sendable {
     warnings.append(
       "warning: \(variable) is not a known environment variable" + (near.map { "; did you mean \($0)?" } ?? ""))
   }
+}
+
+extension CommandTable.Parsed {
+  fileprivate var isOffline: Bool { command.place == .offline || command.place == .nodeOrFile && effects.usesFiles }
 }

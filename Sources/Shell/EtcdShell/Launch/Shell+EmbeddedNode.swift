@@ -21,7 +21,7 @@ extension Shell {
     node.monitor = local.monitor
     node.writerOfRevision = local.writerOfRevision
     node.dataDirectory = directory
-    if case .copy(let source, _) = start { node.replayedBackup = source.replayedBackup }
+    if case .copy(let source, _) = start { node.protectedFiles = ProtectedFiles(forCopyOf: source) }
     if case .empty = start { node.isInMemory = true }
     if case .cluster(_, folder: nil) = start { node.isInMemory = true }
     if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }

@@ -35,6 +35,11 @@ struct FolderExport {
     defer { lock.release() }
     let files = try folder.files(beside: keys, within: prefix)
     try checkDeletion(of: files)
+    // The destination may contain a data directory.
+    let protectedFiles = invocation.session.node.protectedFiles
+    for name in keys.map({ String(decoding: $0.key, as: UTF8.self) }) + files.others {
+      try protectedFiles.checkWrite(to: "\(folder.path)/\(name)")
+    }
     if !files.others.isEmpty {
       try await invocation.confirm("delete the files \(files.sample.listed) in \(destination.shown)?")
     }

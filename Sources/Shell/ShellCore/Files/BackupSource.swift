@@ -48,9 +48,6 @@ public struct BackupSource: Sendable {
     }
   }
 
-  /// The resolved path of the backup; nil unless a WAL is replayed onto it.
-  package var replayedBackup: String? { replay?.hasBackup == true ? PosixDisk.withoutLinks(path) : nil }
-
   /// Adds a remedy to an error from reading it.
   public func explained(_ error: EtcdError) -> ShellError {
     var explained = ShellError(error)

@@ -1,5 +1,4 @@
 import Platform
-import DiskIO
 import ShellLanguage
 
 /// The steps that a dry run or `--check` has skipped. The files that they would have written are not to be trusted.
@@ -13,7 +12,7 @@ package struct SkippedSteps: Sendable {
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
     if parsed.command.runsSystemLine { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
     if let line = parsed.redirection?.output?.line { note(line, variables) }
-    if parsed.effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { Self.path(of: $0.text) }) }
+    if parsed.effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { resolvedPath($0.text) }) }
     hasPrograms = hasPrograms || parsed.effects.contains(.runsPrograms)
   }
 
@@ -23,11 +22,11 @@ package struct SkippedSteps: Sendable {
   }
 
   private mutating func note(_ line: SystemLine, _ variables: Variables) {
-    paths.formUnion(line.files(with: variables).map(Self.path))
+    paths.formUnion(line.files(with: variables).map(resolvedPath))
     hasPrograms = hasPrograms || !line.isOnlyFile
   }
 
-  package func writes(_ file: String) -> Bool { paths.contains(Self.path(of: file)) }
+  package func writes(_ file: String) -> Bool { paths.contains(resolvedPath(file)) }
 
   /// A file that a step would have written, and that the line has the name of.
   func file(namedIn line: SystemLine) -> String? {
@@ -35,26 +34,31 @@ package struct SkippedSteps: Sendable {
       line.text.split { " \t'\"/<=;|()".contains($0) }.contains($0[...])
     }
   }
-
-  /// One name for all spellings, also of a file that doesn't exist.
-  private static func path(of file: String) -> String {
-    let file = PosixDisk.withoutLinks(file)
-    guard let slash = file.lastIndex(of: "/") else { return PosixDisk.withoutLinks(".") + "/" + file }
-    return PosixDisk.withoutLinks(String(file[..<slash]) + "/") + file[slash...]
-  }
 }
 
 extension CommandTable.Parsed {
   /// The files that the command names, as words and in flags.
   fileprivate var files: [Word] {
     let given = zip(command.parameters, words).filter { $0.0.kind == .file }.map(\.1)
-    return (given + flags.inOrder(command.flags.filter { $0.kind == .file }).map { Word($0.value.bytes) })
-      .filter { $0.text != "-" }
+    return (given + filesInFlags).filter { $0.text != "-" }
+  }
+
+  private var filesInFlags: [Word] {
+    flags.inOrder(command.flags.filter { $0.kind == .file }).map { Word($0.value.bytes) }
   }
 
   func replacedFiles(_ variables: Variables) -> [String] {
     (effects.contains(.writesFiles) ? files.map(\.text) : [])
       + (redirection?.output?.line.files(with: variables, onlyReplaced: true) ?? [])
+  }
+
+  /// The files and directories that the command or its redirection writes to.
+  func outputPaths(_ variables: Variables) -> [String] {
+    let redirected = redirection?.output?.line.files(with: variables) ?? []
+    guard effects.contains(.writesFiles) else { return redirected }
+    // An offline command such as `snapshot restore` reads its argument, and writes where its flags say.
+    let outputs = command.place == .offline ? filesInFlags : files
+    return outputs.map(\.text).filter { !$0.isEmpty } + redirected
   }
 
   package var filesToRead: [Word] {

@@ -35,6 +35,9 @@ package struct Guards {
   func admit(_ parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
     try checkForm(of: parsed, effects, isKept: isKept)
     if parsed.command.place != .anywhere { try checkPlace(of: parsed.command) }
+    if effects.contains(.writesFiles) || parsed.redirection != nil {
+      for path in parsed.outputPaths(session.variables) { try session.node.protectedFiles.checkWrite(to: path) }
+    }
     if parsed.command.needsNode, let warning = session.script.unmeantNode {
       if session.node.isEmbedded { try session.warnOrThrow(warning) }
       session.script.unmeantNode = nil

@@ -31,8 +31,7 @@ package final class Session: Sendable {
     package var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.
     package var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
-    /// The resolved path of the backup onto which a WAL was replayed.
-    package var replayedBackup: String?
+    package var protectedFiles = ProtectedFiles()
     package var dataDirectory: DataDirectory?
     /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
     package var labSocket: String?

@@ -25,6 +25,9 @@ package enum LaunchAdvice {
   /// - Parameter resemblesCommand: true if etch has a command to suggest instead.
   static func remedy(forCommand word: Word, resemblesCommand: Bool) -> String? {
     if word.text == "listen" { return listening }
+    if word.text == "drain" {
+      return "before you stop the leader, use `move-leader OTHER-MEMBER`; a follower needs no draining"
+    }
     if ["wal", "dump-logs", "etcd-dump-logs"].contains(word.text) {
       return "to see the changes in a WAL, use `etch --replay DATA-DIR log --prefix ''`; see `help replay`"
     }

@@ -143,7 +143,8 @@ private struct MemberRestart {
         "\($0.title) is skipped because it has never been started"
       }
     }
-    plan.warnings += Diagnosis(cluster).restartWarnings
+    let diagnosis = Diagnosis(cluster)
+    plan.warnings += diagnosis.restartWarnings + diagnosis.quotaWarnings(forRestarting: members)
     if cluster.isRaised(.nospace) {
       plan.warnings.append(
         "the cluster is refusing writes because of a NOSPACE alarm, which a restart does not clear; use `fix nospace`, "

@@ -1,0 +1,48 @@
+import DiskIO
+import ShellLanguage
+
+/// The files that no command may write: a running member's database and WAL, and the sources of a replay.
+package struct ProtectedFiles: Sendable {
+  private var replayedBackup: String?
+  private var replayedDirectories: [String] = []
+
+  init() {}
+
+  package init(forCopyOf source: BackupSource) {
+    guard let replay = source.replay else { return }
+    if replay.hasBackup { replayedBackup = resolvedPath(source.path) }
+    // --replay also accepts `member` itself, or a WAL directory.
+    let member = PeekedFile.isFolder("\(replay.directory)/member") ? "\(replay.directory)/member" : replay.directory
+    // The subdirectories may be symbolic links to other disks.
+    replayedDirectories = [member, "\(member)/wal", "\(member)/snap"].map(resolvedPath)
+  }
+
+  package func checkWrite(to path: String) throws(ShellError) {
+    let resolved = resolvedPath(path)
+    if resolved == replayedBackup {
+      throw .badArguments(
+        "cannot overwrite \(path), the backup that this replay is based on",
+        cause: "the backup may contain history that the new file lacks", remedy: "choose another file name")
+    }
+    if let directory = replayedDirectories.first(where: { "\(resolved)/".hasPrefix("\($0)/") }) {
+      throw .badArguments(
+        "cannot write to \(path), which is in the directory being replayed",
+        remedy: "choose a path outside \(directory)")
+    }
+    if FileLockProbe.belongsToRunningMember(resolved) {
+      throw .badArguments(
+        "cannot overwrite \(path), which belongs to a running member",
+        cause: "changing a member's database or WAL would corrupt its data",
+        remedy: "choose another path; to restore a member from a snapshot, see `help recovery`")
+    }
+  }
+}
+
+/// An absolute path without symbolic links, even if the file or its directory doesn't exist yet.
+func resolvedPath(_ path: String) -> String {
+  let parent = PosixDisk.folder(of: path)
+  if parent == path || (try? PosixDisk().exists(path)) == true { return PosixDisk.withoutLinks(path) }
+  let directory = resolvedPath(parent)
+  guard !path.hasSuffix("/"), let name = path.split(separator: "/").last else { return directory }
+  return directory == "/" ? "/\(name)" : "\(directory)/\(name)"
+}
