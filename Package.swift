@@ -305,7 +305,7 @@ let package = Package(
         dependencies: [
           "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
           "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
-          "LineEditing", "GoText", "Documents", "TestSupport", protobuf,
+          "LineEditing", "GoText", "Documents", "Platform", "TestSupport", protobuf,
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "Highlights.txt", "Hints.txt", "Launch/IsolationStories.txt",

@@ -22,7 +22,7 @@ package struct Diagnosis: Sendable {
     Rules.history, Rules.differingQuotas, Rules.membership, Rules.faultyReleases, Rules.mixedReleases,
     Rules.recentStarts, Rules.failedRequests, Rules.clientURLs, Rules.peerURLs, Rules.disconnections,
     Rules.stuckLearners, Rules.differingState, Rules.heavyLoad, Rules.memory, Rules.differingClocks,
-    Rules.overdueLeases, Rules.blockedLocks, Rules.rewoundRevision,
+    Rules.overdueLeases, Rules.blockedLocks, Rules.rewoundRevision, Rules.massDeletion, Rules.connections,
   ]
   /// Rules about what clients experience. Each receives the findings so far, which may explain the symptom.
   private static let symptomRules: [@Sendable (Observation, [Finding]) -> [Finding]] = [

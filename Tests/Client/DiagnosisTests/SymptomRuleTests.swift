@@ -258,6 +258,22 @@ struct SymptomRuleTests {
     #expect(scene.with { $0["b"].metrics?.clock = clock(second: 39) }.ratings == ["warning: clocks-differ"])
   }
 
+  @Test("Many connections are a note, unless the descriptors are running out")
+  func connections() {
+    #expect(growing("process_open_fds 500\nprocess_max_fds 65536").ratings == [])
+    #expect(growing("process_open_fds 3500\nprocess_max_fds 65536").ratings == ["note: many-connections b"])
+    #expect(growing("process_open_fds 3500\nprocess_max_fds 4096").ratings == ["warning: descriptors b"])
+  }
+
+  @Test("A mass deletion is large both in number and in share")
+  func massDeletion() {
+    func commands(newestFirst counts: Int64...) -> [String] {
+      healthy.with { $0.window?.keyCounts = zip([50, 49, 40], counts).map(SamplingWindow.KeyCount.init) }.commands
+    }
+    #expect(commands(newestFirst: 3, 2000, 2000) == ["diff --prefix '' --rev 49 --keys-only"])
+    #expect(commands(newestFirst: 0, 99) + commands(newestFirst: 9000, 10_000) + commands(newestFirst: 0, 0) == [])
+  }
+
   @Test("Unusual load and memory use are notes")
   func load() {
     #expect(growing(requests(9000, "Put", "OK")).ratings == ["note: heavy-load b"])

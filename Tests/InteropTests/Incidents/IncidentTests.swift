@@ -11,7 +11,7 @@ import Testing
     "nospace", "nospace-with-a-member-down", "nospace-with-a-learner", "nospace-of-live-keys", "one-endpoint-given",
     "member-down-behind-a-forwarded-port", "member-cut-off", "two-clusters", "diverged-data", "quorum-lost-for-good",
     "certificates-end-soon", "stale-auth-token", "wrong-client-url", "wrong-peer-scheme",
-    "leftover-force-new-cluster", "stuck-lock",
+    "leftover-force-new-cluster", "stuck-lock", "prefix-deleted",
   ]
 
   private func run(_ script: String, on release: RealEtcd.Release, _ arguments: [String]) async throws {

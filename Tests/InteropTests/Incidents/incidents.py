@@ -590,6 +590,17 @@ def leftover_force_new_cluster():
 
 
 @incident
+def prefix_deleted() -> None:
+    member = start(size=1).members[0]
+    for number in range(110):
+        member.put(f"/app/{number}")
+    assert "keys-deleted" not in codes("health 0.1s")
+    cluster.run("del", "--prefix", "/app/")
+    finding = expect("health 0.1s", "keys-deleted", text="from 110 to 0")
+    assert follow(finding)[0].count("- /app/") == 110
+
+
+@incident
 def stuck_lock() -> None:
     start(size=1)
     leases = [cluster.run("lease", "grant", 3600).split()[1] for _ in range(3)]

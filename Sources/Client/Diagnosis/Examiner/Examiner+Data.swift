@@ -63,6 +63,7 @@ extension Examiner {
     if hasSpaceProblem || Self.isBusy(source, during: window) {
       window.churn = await attempt(.churn) { try await churn(at: source) }
     }
+    window.keyCounts = await keyCounts(at: source)
     window.omissions += failedChecks
   }
 

@@ -32,6 +32,11 @@ struct SamplingWindow: Sendable {
     var allChanges: Int
   }
 
+  struct KeyCount: Sendable {
+    var revision: Int64
+    var keys: Int64
+  }
+
   struct Hashes: Sendable {
     var revision: Int64
     var byMember: [UInt64: UInt32]
@@ -60,6 +65,8 @@ struct SamplingWindow: Sendable {
   var hashes: Hashes?
   var leases: Leases?
   var churn: Churn?
+  /// Newest first.
+  var keyCounts: [KeyCount] = []
   var omissions: [Omission] = []
 
   /// True if this machine is so overloaded that latencies say nothing about individual members or links.

@@ -103,6 +103,11 @@ package enum Limits {
   /// Fractions of the limit on open files. etcd logs a warning at the first.
   static let openFilesWarning = 0.8
   static let openFilesCritical = 0.95
+  /// The limit on open files is often so high that leaked connections exhaust the memory first.
+  static let connections = 2000.0
+  /// A mass deletion removes at least this many keys, and this fraction of all keys.
+  static let deletedKeys: Int64 = 100
+  static let deletedKeyShare = 0.25
   /// Bytes per second that one member sends to its clients.
   static let readRate = 10e6
   /// Bytes in the average response.

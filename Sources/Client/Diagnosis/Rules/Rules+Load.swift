@@ -1,3 +1,4 @@
+import EtcdAPI
 import GoText
 
 // Rules about unusual activity. It is normal for some workloads, so it gets a note and doesn't affect the exit status.
@@ -13,6 +14,36 @@ extension Rules {
       return Finding(
         .heavyLoad, .note, of: name, "\(name) \(signal.phrase(whole(rate.rounded()))) per second",
         .init(rate, limit: signal.limit, "\(signal.unit) per second"), remedy: "if this is unusual, \(signal.advice)")
+    }
+  }
+
+  static func massDeletion(_: Observation, _ window: SamplingWindow) -> [Finding] {
+    guard let now = window.keyCounts.first, let peak = window.keyCounts.max(of: \.keys) else { return [] }
+    let lost = peak.keys - now.keys
+    let share = Double(lost) / Double(peak.keys)
+    guard lost >= Limits.deletedKeys, share >= Limits.deletedKeyShare else { return [] }
+    return [
+      Finding(
+        .keysDeleted, .note,
+        "the number of keys has fallen from \(peak.keys) to \(now.keys) since revision \(peak.revision)",
+        .percent(fromFraction: share, limit: Limits.deletedKeyShare),
+        remedy: """
+          if this was a mistake, save a snapshot now, because the next compaction may discard the deleted keys. Then \
+          find the deletion with `log`, and reverse it with `revert`
+          """,
+        run: ["diff --prefix '' --rev \(peak.revision) --keys-only"])
+    ]
+  }
+
+  static func connections(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    let nearTheirLimit = descriptors(observation).map(\.member)
+    return observation.reached.compactMap { probe in
+      guard let open = probe.metrics?[.openFiles], open > Limits.connections, !nearTheirLimit.contains(probe.name)
+      else { return nil }
+      return Finding(
+        .manyConnections, .note, of: probe.name, "\(probe.name) has \(whole(open)) open connections and files",
+        .init(open, limit: Limits.connections, "descriptors"),
+        remedy: "if you have far fewer clients, run `ss -tn` on the member's host to find one that leaks connections")
     }
   }
 

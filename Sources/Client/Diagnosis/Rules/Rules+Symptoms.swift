@@ -146,6 +146,7 @@ extension Rules {
     var loads: [String] = []
     if findings.contains(where: { $0.code == .largeReads }) { loads.append("large reads") }
     if findings.contains(where: { $0.code == .frequentLogins }) { loads.append("frequent logins") }
+    if findings.contains(where: { $0.code == .overdueLeases }) { loads.append("expired leases") }
     if loads.isEmpty { return "the cause is unknown" }
     return "the \(proseList(loads)) reported below may be the cause, so address them first"
   }
