@@ -33,7 +33,10 @@ final class NodeProcess: Sendable {
     var environment = NodeEnvironment(runtime: runtime, disk: self.disk) { node, identity in
       network.attach(node, id: identity.nodeID, name: name)
     }
-    environment.ended = ended
+    environment.ended = { [runtime] error in
+      // Killing a node closes its files, so a write in progress fails although the disk is fine.
+      if !runtime.isEnded { ended(error) }
+    }
     do throws(EtcdError) {
       node = try EtcdNode.boot(configuration, in: environment)
       ports = configuration.clientURLs.isEmpty ? nil : try await openPorts(node, configuration.clientURLs)

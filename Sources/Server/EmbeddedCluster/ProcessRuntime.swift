@@ -53,7 +53,7 @@ final class ProcessRuntime: NodeRuntime {
 
   func end() { condition.withLock { $0 = .ended } }
 
-  private var isEnded: Bool { condition.withLock { if case .ended = $0 { true } else { false } } }
+  var isEnded: Bool { condition.withLock { if case .ended = $0 { true } else { false } } }
 
   private func begin(_ work: @Sendable () -> Void, orHold later: @escaping @Sendable () -> Void) {
     let isOn = condition.withLock { condition -> Bool in

@@ -1,4 +1,5 @@
 import DiskIO
+import EtcdAPI
 import EtcdServer
 import Synchronization
 import TestSupport
@@ -28,6 +29,23 @@ import Testing
     process.resume()
     clock.pass(.seconds(1))
     #expect(done.withLock { $0.count } == 3)
+  }
+
+  @Test("A node that is killed during an fsync is not reported as having a failed disk")
+  func killedWhileSyncing() async throws {
+    let cluster = try await EmbeddedCluster.boot(.init(nodeCount: 3))
+    func write() async throws {
+      for _ in 0..<20 { try await eventually { (try? await cluster.put(PutRequest("/a", "1"))) != nil } }
+    }
+    try await write()
+    let leader = cluster.quorum.leader
+    let follower = try #require(cluster.members.map(\.name).first { $0 != leader })
+    try await cluster.perform(.slowDisk(follower, by: .seconds(2)))
+    try await write()
+    try await cluster.perform(.kill(follower))
+    try await write()
+    #expect(cluster.storageFailures.isEmpty)
+    await cluster.close()
   }
 
   @Test("An ended process has its files closed and its locks released, and can't open files")
