@@ -46,6 +46,12 @@ extension Trait where Self == ConditionTrait {
     .enabled("unshare cannot make a user namespace here") { Program.hasUserNamespaces }
   }
 
+  /// The thread sanitizer reserves terabytes of address space, so a program can't start under `ulimit -d`.
+  public static var limitsMemory: Self {
+    .enabled(
+      if: ProcessInfo.processInfo.environment["TSAN_OPTIONS"] == nil, "the thread sanitizer needs unlimited memory")
+  }
+
   public static var needsGRPCIO: Self { .needsPython("grpc", ["grpcio"]) }
 
   /// Requires a Python package.

@@ -1,5 +1,6 @@
 // Tells the thread sanitizer about synchronization in Swift's libraries, which it can't see into. It would report the data
 // that is handed over there. The linker's --wrap sends the calls here.
+#include <stdbool.h>
 #include <stdint.h>
 
 #define METHOD __attribute__((swiftcall)) void
@@ -29,4 +30,23 @@ METHOD __wrap_swift_task_dealloc(void *frame) {
   void *task = swift_task_getCurrent();
   if (task) __tsan_acquire(task);
   __real_swift_task_dealloc(frame);
+}
+
+// Copy-on-write in the store's tree: a reader releases its snapshot, and a writer then finds a node uniquely referenced
+// and changes it in place. The runtime itself releases the nodes below the root, so all nodes share one address here.
+extern char $s4MVCC10RecordNodeCN __attribute__((weak));
+static char tree;
+static bool is_tree_node(void *object) { return (intptr_t)object > 0 && *(void **)object == &$s4MVCC10RecordNodeCN; }
+
+void __real_swift_release(void *object);
+void __wrap_swift_release(void *object) {
+  if (is_tree_node(object)) __tsan_release(&tree);
+  __real_swift_release(object);
+}
+
+bool __real_swift_isUniquelyReferenced_nonNull_native(void *object);
+bool __wrap_swift_isUniquelyReferenced_nonNull_native(void *object) {
+  bool is_unique = __real_swift_isUniquelyReferenced_nonNull_native(object);
+  if (is_unique && is_tree_node(object)) __tsan_acquire(&tree);
+  return is_unique;
 }

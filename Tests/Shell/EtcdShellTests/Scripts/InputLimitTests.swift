@@ -4,7 +4,7 @@ import Testing
 @Suite("Limits of input that is held in memory", .timeLimit(.minutes(5)))
 struct InputLimitTests {
   @Test(
-    "Endless input is refused with an error that names the limit",
+    "Endless input is refused with an error that names the limit", .limitsMemory,
     arguments: [
       ("etch -c 'let x = !yes'", "the value for x is larger than 64 MiB"),
       ("etch -c 'let x = !cat /dev/zero'", "the value for x is larger than 64 MiB"),
@@ -33,7 +33,7 @@ struct InputLimitTests {
   }
 
   @Test(
-    "Input that can be as large as a database is refused before the memory runs out",
+    "Input that can be as large as a database is refused before the memory runs out", .limitsMemory,
     arguments: ["yes '' | etch -c 'import -'", "cat /dev/zero | etch --from-snapshot - -c 'get a'"])
   func relativeToMemory(line: String) async throws {
     let output = try await runInShell("ulimit -d 600000; \(line)")

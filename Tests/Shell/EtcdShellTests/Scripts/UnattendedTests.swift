@@ -152,7 +152,7 @@ struct UnattendedTests {
   }
 
   @Test(
-    "Input without an end is refused under a cap on memory",
+    "Input without an end is refused under a cap on memory", .limitsMemory,
     arguments: TestTier.sample(["put k < /dev/zero", "import /dev/zero"], every: 2))
   func endlessInput(line: String) async throws {
     let output = try await runInShell("ulimit -d 1500000; etch -c '\(line)'")
