@@ -70,6 +70,7 @@ package struct Finding: Sendable, Equatable {
     case flagsDiffer = "flags-differ"
     case streamLimit = "stream-limit"
     case lockWaiters = "lock-waiters"
+    case failingTransactions = "failing-transactions"
     case restored
     case heavyLoad = "heavy-load"
     case manyConnections = "many-connections"

@@ -258,6 +258,25 @@ struct SymptomRuleTests {
     #expect(scene.with { $0["b"].metrics?.clock = clock(second: 39) }.ratings == ["warning: clocks-differ"])
   }
 
+  @Test("Transactions that use the Raft log without creating revisions are noted")
+  func transactionConflicts() {
+    func ratings(entries: UInt64, revisions: Int64) -> [String] {
+      growing(requests(400, "Txn", "OK")).with { scene in
+        scene["a"].status?.raftIndex += entries
+        scene["a"].status?.header.revision += revisions
+      }.ratings
+    }
+    #expect(ratings(entries: 460, revisions: 20).map { $0.hasPrefix("note: failing-transactions") } == [true])
+    #expect(ratings(entries: 460, revisions: 300) + ratings(entries: 60, revisions: 0) == [])
+  }
+
+  @Test func requestsToLearner() {
+    var scene = growing(requests(24, "Put", "Unavailable"))
+    #expect(!scene.advice.contains("learner"))
+    scene["b"].status?.isLearner = true
+    #expect(scene.advice.contains("b is a learner, which rejects"))
+  }
+
   @Test("Many connections are a note, unless the descriptors are running out")
   func connections() {
     #expect(growing("process_open_fds 500\nprocess_max_fds 65536").ratings == [])

@@ -114,6 +114,8 @@ extension RequestFailures {
   /// The metrics have only the code, so this lists the errors that etcd reports with it.
   fileprivate func remedy(at probe: Probe) -> String {
     switch code {
+    case "Unavailable" where probe.isLearner, "FailedPrecondition" where probe.isLearner:
+      "\(probe.name) is a learner, which rejects most requests. Remove it from the clients' endpoints, or promote it"
     case "InvalidArgument" where method == "Authenticate":
       "find the client that logs in with a wrong user name or password; the member's log names the user"
     case "Unauthenticated":

@@ -17,6 +17,35 @@ extension Rules {
     }
   }
 
+  /// A transaction whose comparison fails returns OK. It shows only as a Raft entry that creates no revision.
+  static func transactionConflicts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    guard !window.isBrief, let leader = observation.leader, let last = leader.status,
+      let first = window.initialProbe(for: leader)?.status
+    else { return [] }
+    let transactions = observation.reached.compactMap(window.growth).map { growth in
+      growth.sum(.requests) { $0["grpc_method"] == "Txn" && $0["grpc_code"] == "OK" }
+    }.reduce(0, +)
+    // Read-only transactions create no revision either, but they don't go through Raft.
+    let ownEntries = Double(window.latencies.values.map(\.write.count).reduce(0, +))
+    let entries = Double(last.raftIndex) - Double(first.raftIndex) - ownEntries
+    let revisions = Double(last.header.revision) - Double(first.header.revision)
+    let ineffective = min(transactions, entries) - revisions
+    guard ineffective > Limits.transactionConflictsPerSecond * window.seconds,
+      ineffective > transactions * Limits.mostRequests
+    else { return [] }
+    return [
+      Finding(
+        .failingTransactions, .note,
+        """
+        about \(whole(ineffective)) of \(whole(transactions)) transactions in the last \(durationText(window.seconds)) \
+        changed nothing
+        """,
+        .percent(fromFraction: ineffective / transactions, limit: Limits.mostRequests),
+        remedy: "look for clients that keep retrying a compare-and-swap on the same key, and make them back off",
+        run: ["hotkeys"])
+    ]
+  }
+
   static func massDeletion(_: Observation, _ window: SamplingWindow) -> [Finding] {
     guard let now = window.keyCounts.first, let peak = window.keyCounts.max(of: \.keys) else { return [] }
     let lost = peak.keys - now.keys

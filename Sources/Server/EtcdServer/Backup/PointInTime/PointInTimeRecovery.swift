@@ -54,7 +54,11 @@ public struct PointInTimeRecovery {
     var notes = [spanNote(of: state)] + history.notes
     if lastRevision == nil, !log.pending.isEmpty {
       let entries = counted(log.pending.count, "entry", "entries")
-      notes.append("skipped \(entries) at the end of the WAL that may not have been committed")
+      notes.append(
+        """
+        skipped \(entries) at the end of the WAL that may not have been committed. A running member records commits \
+        after a delay, so if a recent write is missing, try again
+        """)
     }
     if lastRevision == nil, let database, database.revision > state.store.revision {
       notes.append("warning: the WAL ends before the member's database, which is at revision \(database.revision)")
