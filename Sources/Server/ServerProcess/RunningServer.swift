@@ -62,20 +62,10 @@ struct RunningServer {
       }
       return .together(initialMembers)
     case .existing(let others):
-      let cluster = try await peers.fetchCluster(
-        from: others.flatMap(\.peerURLs), expecting: settings.advertisePeerURLs.map(\.text))
-      // With an outdated list, the member could join the wrong cluster.
-      guard cluster.members.count == others.count + 1 else {
-        throw EtcdError.refusal(
-          "error validating peerURLs: member count is unequal",
-          remedy: """
-            the cluster has \(cluster.members.count) members, but --initial-cluster lists \(others.count + 1): use \
-            the list that `member add` printed
-            """
-        )
-      }
-      let own = Set(settings.advertisePeerURLs.map(\.text))
-      try checkNewness(of: cluster.members.first { Set($0.peerUrls) == own })
+      let own = settings.advertisePeerURLs.map(\.text)
+      let cluster = try await peers.fetchCluster(from: others.flatMap(\.peerURLs), expecting: own)
+      try InitialClusterCheck(listed: others.map(\.peerURLs) + [own], members: cluster.members).run()
+      try checkNewness(of: cluster.members.first { Set($0.peerUrls) == Set(own) })
       return .joining(clusterID: cluster.clusterID, members: cluster.members)
     }
   }
