@@ -23,11 +23,11 @@ package struct Diagnosis: Sendable {
     Rules.recentStarts, Rules.failedRequests, Rules.clientURLs, Rules.peerURLs, Rules.disconnections,
     Rules.stuckLearners, Rules.differingState, Rules.heavyLoad, Rules.memory, Rules.differingClocks,
     Rules.overdueLeases, Rules.blockedLocks, Rules.rewoundRevision, Rules.massDeletion, Rules.connections,
-    Rules.transactionConflicts,
+    Rules.transactionConflicts, Rules.rejectedConnections,
   ]
   /// Rules about what clients experience. Each receives the findings so far, which may explain the symptom.
   private static let symptomRules: [@Sendable (Observation, [Finding]) -> [Finding]] = [
-    Rules.quorum, Rules.slowLinks, Rules.stalls, Rules.slowResponses, Rules.longWaits,
+    Rules.quorum, Rules.slowLinks, Rules.stalls, Rules.slowResponses, Rules.longWaits, Rules.loggedWarnings,
   ]
   /// The effects of each cause. If a member has the cause, its effects on that member are not reported.
   private static let effects: [Finding.Code: Set<Finding.Code>] = {

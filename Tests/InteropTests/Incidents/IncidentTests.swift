@@ -31,6 +31,9 @@ import Testing
   #if os(Linux)
     @Test("A member whose data directory was deleted is found, and is not restarted", .needsEtcd35)
     func deletedDataDirectory() async throws { try await incident(name: "deleted-data-directory") }
+
+    @Test("Another client's expired certificate is found in the member's log", .needsEtcd35)
+    func expiredClientCertificate() async throws { try await incident(name: "client-certificate-expired") }
   #endif
 
   @Test("So it is for all incidents", .enabled(if: runsAll), arguments: [RealEtcd.Release.newest, .etch])

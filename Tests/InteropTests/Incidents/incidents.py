@@ -7,11 +7,13 @@ printed, does by hand what no command can, and checks that the finding is gone a
 
 import argparse
 import contextlib
+import http.client
 import os
 import random
 import re
 import shutil
 import signal
+import ssl
 import sys
 import threading
 import time
@@ -650,6 +652,33 @@ def server_certificate_expired():
     expect("status", "certificate-expired", member, "degraded", "server certificate")
     cluster.certify(f"{member.name}-server", 90)
     is_mended("certificate-expired", "health 0.1s")
+
+
+@incident
+def client_certificate_expired():
+    if given.etcd_is_etch:
+        return "does not apply: only etcd's logs are read"
+    start(tls=True)
+    cluster.run("status")
+    assert "rejected-connections" not in codes("health 0.1s")
+    member = follower()
+    cluster.certify("operator", 90)
+    cluster.certify("application", -1)
+    cluster.options += ["--cert", "operator.crt", "--key", "operator.key"]
+    member.kill()
+    member.start("--trusted-ca-file", "ca.crt", "--client-cert-auth")
+    context = ssl._create_unverified_context(
+        certfile=cluster.desk / "application.crt", keyfile=cluster.desk / "application.key")
+
+    def is_reported() -> None:
+        with contextlib.suppress(OSError):
+            connection = http.client.HTTPSConnection("127.0.0.1", member.port, timeout=10, context=context)
+            connection.request("GET", "/version")
+            connection.getresponse()
+        assert "rejected-connections" in codes("health 0.1s")
+
+    until(is_reported)
+    expect("health 0.1s", "rejected-connections", member, text="the client's certificate has expired")
 
 
 @incident

@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import Keyspace
 import Platform
@@ -18,28 +19,40 @@ extension Examiner {
     let entries = await askAll(observation.reached) { probe -> (UInt64, MemberProcess)? in
       guard let id = probe.id, !probe.isEtch else { return nil }
       async let commandLine = remote.commandLine(ofMember: id, at: probe.endpoint, within: Self.inspectionTimeout)
-      var process = MemberProcess()
-      if let startTime = probe.startTime {
-        process.storage = await Self.storage(ofMember: id, inCluster: observation.clusterID, startTime: startTime)
+      let localProcess = await Self.inspect(until: .now + Self.inspectionTimeout) { () -> MemberProcess? in
+        guard let startTime = probe.startTime,
+          let directory = ProcessDirectory.member(id, inCluster: observation.clusterID, startTime: startTime)
+        else { return nil }
+        return MemberProcess(storage: MemberStorage(of: directory), log: LogSource(of: directory))
       }
+      var process = localProcess ?? MemberProcess()
       if let flags = await commandLine.map(MemberFlags.init), flags.areInEffect { process.flags = flags }
       return (id, process)
     }
     return Dictionary(uniqueKeysWithValues: entries.compactMap(\.self))
   }
 
-  /// A hung disk can block a system call forever, so this uses a thread that can be left behind.
-  private static func storage(ofMember id: UInt64, inCluster clusterID: UInt64, startTime: Double) async
-    -> MemberStorage?
+  func loggedWarnings(of processes: [UInt64: MemberProcess], until deadline: ContinuousClock.Instant) async
+    -> [UInt64: [LoggedWarning]]
   {
-    let results = AsyncStream<MemberStorage> { continuation in
+    let logs = processes.compactMapValues(\.log)
+    if logs.isEmpty { return [:] }
+    let warnings = await Self.inspect(until: min(deadline, .now + Self.inspectionTimeout)) {
+      logs.mapValues { $0.warnings(since: .now - Limits.recentLog) }
+    }
+    return warnings ?? [:]
+  }
+
+  /// A hung disk can block a system call forever, so this uses a thread that can be left behind.
+  private static func inspect<Value: Sendable>(
+    until deadline: ContinuousClock.Instant, _ read: @escaping @Sendable () -> Value?
+  ) async -> Value? {
+    let results = AsyncStream<Value> { continuation in
       startThread {
-        if let storage = MemberStorage(memberID: id, clusterID: clusterID, startTime: startTime) {
-          continuation.yield(storage)
-        }
+        if let value = read() { continuation.yield(value) }
         continuation.finish()
       }
     }
-    return await cancelling(at: .now + inspectionTimeout) { await results.first { _ in true } }
+    return await cancelling(at: deadline) { await results.first { _ in true } }
   }
 }

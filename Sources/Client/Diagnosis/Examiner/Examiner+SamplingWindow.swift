@@ -81,11 +81,14 @@ extension Examiner {
     }
     add(await retryingRefused(await ports, within: Self.portRetryTimeout), to: &observation)
     if !window.isBrief { window.otherPorts = await otherPorts }
-    observation.processes = await processes
+    let knownProcesses = await processes
+    observation.processes = knownProcesses
+    async let warnings = loggedWarnings(of: knownProcesses, until: deadline + Self.dataCheckOvertime)
     window.omissions = uncheckedPorts(of: observation)
     observation = await cancelling(at: deadline + Self.dataCheckOvertime) { [observation, window] in
       await withDataChecks(observation, window)
     }
+    observation.window?.loggedWarnings = await warnings
     if Task.isCancelled { throw CancellationError() }
     return observation
   }

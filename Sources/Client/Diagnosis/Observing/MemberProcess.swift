@@ -2,8 +2,11 @@
 struct MemberProcess: Sendable {
   var flags: MemberFlags?
   var storage: MemberStorage?
+  var log: LogSource?
 }
 
 extension Observation {
   func process(of probe: Probe) -> MemberProcess? { probe.id.flatMap { processes[$0] } }
+
+  func loggedWarnings(of probe: Probe) -> [LoggedWarning] { probe.id.flatMap { window?.loggedWarnings[$0] } ?? [] }
 }

@@ -1,5 +1,4 @@
 import Platform
-import ProtobufWire
 
 /// The state of the data files of a member that runs on this machine. etcd's API and metrics don't reveal it.
 struct MemberStorage: Sendable {
@@ -11,48 +10,18 @@ struct MemberStorage: Sendable {
 }
 
 extension MemberStorage {
-  /// etcd derives its start time from a boot time in whole seconds.
-  private static let startTimeTolerance = 1.1
-  /// The IDs are in the second record of each WAL file.
-  private static let logHeaderSize = 64
-
-  /// Nil unless a process on this machine is that member, and this user may inspect the process.
-  init?(memberID: UInt64, clusterID: UInt64, startTime: Double) {
-    let candidates = ProcessDirectory.allIDs.map(ProcessDirectory.init(id:)).filter { process in
-      guard let time = process.startTime else { return false }
-      return abs(time - startTime) < Self.startTimeTolerance
-    }
-    let matches = candidates.map(\.openFiles).filter { files in
-      files.contains { $0.isLog && Self.isLog($0, ofMember: memberID, inCluster: clusterID) }
-    }
-    guard let files = matches.only else { return nil }
+  init(of process: ProcessDirectory) {
+    let files = process.openFiles
     let databases = files.filter { $0.path.hasSuffix("/member/snap/db") }
-    let logs = files.filter(\.isLog)
+    let logs = files.filter(\.isWAL)
     // A member keeps an old file open for a moment after it has replaced that file.
     deletedPaths = [databases, logs].filter { $0.allSatisfy(\.isDeleted) }.compactMap(\.first?.path)
     freeForDatabase = databases.first?.freeBytes
     freeForLog = logs.first?.freeBytes
   }
-
-  private static func isLog(_ file: ProcessDirectory.OpenFile, ofMember memberID: UInt64, inCluster clusterID: UInt64)
-    -> Bool
-  {
-    let descriptor = open(file.link, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard descriptor >= 0 else { return false }
-    defer { close(descriptor) }
-    var metadata: [UInt8] = []
-    for (field, id) in [(1 as UInt64, memberID), (2, clusterID)] {
-      metadata.append(varint: field << 3)
-      metadata.append(varint: id)
-    }
-    var header = [UInt8](repeating: 0, count: logHeaderSize)
-    return pread(descriptor, &header, logHeaderSize, 0) == logHeaderSize && header.firstRange(of: metadata) != nil
-  }
 }
 
 extension ProcessDirectory.OpenFile {
-  fileprivate var isLog: Bool { path.hasSuffix(".wal") }
-
   fileprivate var freeBytes: Int64? {
     var system = statvfs()
     // A file system without a size limit reports no blocks at all.

@@ -62,6 +62,8 @@ struct SamplingWindow: Sendable {
   var leaders: [Leadership] = []
   /// The advertised URLs that neither the probes nor ``Observation/ports`` cover.
   var otherPorts: [MemberPort] = []
+  /// By member ID. They may be from before the window.
+  var loggedWarnings: [UInt64: [LoggedWarning]] = [:]
   var hashes: Hashes?
   var leases: Leases?
   var churn: Churn?

@@ -73,6 +73,8 @@ package enum Limits {
   /// The memory that etcd is expected to use at most: a fixed number of bytes, plus a multiple of its database size.
   static let baseMemory = 500e6
   static let memoryPerDatabaseByte = 4.0
+  /// How many seconds of a member's log are read. A gRPC client may wait this long between attempts to connect.
+  static let recentLog = 120.0
 
   // MARK: Traffic between members
 

@@ -1,0 +1,100 @@
+import Essentials
+import Platform
+
+/// The place where a member on this machine keeps its log messages.
+enum LogSource {
+  case file(String)
+  /// A file in the format of Kubernetes' container runtimes: `TIME STREAM TAG LINE`.
+  case container(String)
+  case journal(processID: String)
+
+  private static let bytesMax = 1 << 20
+  private static let linesMax = 2000
+
+  init?(of process: ProcessDirectory) {
+    let files = process.openFiles
+    let standardError = files.filter { $0.descriptor == STDERR_FILENO }
+    let candidates = files.filter { $0.descriptor > STDERR_FILENO && $0.path.hasSuffix(".log") } + standardError
+    if let file = candidates.first(where: { Self.size(ofRegularFile: $0.link) != nil }) {
+      self = .file(file.link)
+    } else if standardError.first?.path.hasPrefix("socket:") == true, let id = process.path.split(separator: "/").last {
+      self = .journal(processID: String(id))
+    } else {
+      let groups = String(decoding: process.contents(of: "cgroup") ?? [], as: UTF8.self)
+      guard let source = Self.container(withControlGroups: groups, logsIn: "/var/log/containers") else { return nil }
+      self = source
+    }
+  }
+
+  /// The name of a container's control group, and that of its log file, both contain the container's ID.
+  static func container(withControlGroups groups: String, logsIn directory: String) -> LogSource? {
+    let idLength = 64
+    guard let id = groups.split(whereSeparator: { !$0.isHexDigit }).last(where: { $0.count == idLength }),
+      let names = try? FileManager.default.contentsOfDirectory(atPath: directory),
+      let name = names.first(where: { $0.hasSuffix("-\(id).log") })
+    else { return nil }
+    return .container("\(directory)/\(name)")
+  }
+
+  /// The warnings and errors near the end of the log, oldest first. This blocks while it reads.
+  func warnings(since start: Date) -> [LoggedWarning] {
+    let all: [LoggedWarning] =
+      switch self {
+      case .file(let path): Self.lines(in: Self.end(ofFile: path)).compactMap(LoggedWarning.init(line:))
+      case .container(let path):
+        Self.lines(in: Self.end(ofFile: path)).compactMap { line in
+          line.split(separator: " ", maxSplits: 3).last.flatMap { LoggedWarning(line: String($0)) }
+        }
+      case .journal(let id):
+        Self.lines(in: Self.journal(ofProcess: id, since: start)).compactMap(LoggedWarning.init(journalRecord:))
+      }
+    // A time in the future comes from a log in an unknown time zone.
+    let end = Date.now
+    return all.filter { $0.time >= start && $0.time <= end }.sorted { $0.time < $1.time }
+  }
+
+  private static func lines(in bytes: [UInt8]) -> [String] {
+    bytes.split(separator: UInt8(ascii: "\n")).suffix(linesMax).map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  /// Nil for a pipe or a terminal: reading one would take the data away from its reader.
+  private static func size(ofRegularFile path: String) -> Int? {
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? Int(status.st_size) : nil
+  }
+
+  private static func end(ofFile path: String) -> [UInt8] {
+    guard let size = size(ofRegularFile: path) else { return [] }
+    let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+    guard file >= 0 else { return [] }
+    defer { close(file) }
+    lseek(file, off_t(max(0, size - bytesMax)), SEEK_SET)
+    return SystemCalls.read(from: file, limit: bytesMax) ?? []
+  }
+
+  private static func journal(ofProcess id: String, since start: Date) -> [UInt8] {
+    var ends: [Int32] = [-1, -1]
+    guard pipe(&ends) == 0 else { return [] }
+    defer { close(ends[0]) }
+    var spawner = ProcessSpawner()
+    // Its error messages are not records, so they are ignored with any other text.
+    spawner.redirections = [
+      (STDIN_FILENO, .emptyInput), (STDOUT_FILENO, .descriptor(ends[1])), (STDERR_FILENO, .descriptor(ends[1])),
+    ]
+    // Without --reverse, journalctl may select the first lines after --since instead of the last.
+    let child = try? spawner.spawn([
+      "journalctl", "_PID=\(id)", "--since=@\(Int(start.timeIntervalSince1970))", "--reverse", "--lines=\(linesMax)",
+      "--output=json", "--no-pager",
+    ])
+    close(ends[1])
+    guard let child else { return [] }
+    var output: [UInt8] = []
+    while true {
+      guard let chunk = SystemCalls.read(from: ends[0]) else { continue }
+      if chunk.isEmpty { break }
+      output += chunk
+    }
+    while waitpid(child, nil, 0) < 0, errno == EINTR {}
+    return output
+  }
+}

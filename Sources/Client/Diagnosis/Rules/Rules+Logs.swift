@@ -1,0 +1,99 @@
+import Essentials
+import GoText
+
+// Rules about the log messages of etcd members that run on this machine.
+extension Rules {
+  /// etcd has no metric for failed TLS handshakes.
+  static func rejectedConnections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
+    observation.reached.flatMap { probe in
+      let byCause = Dictionary(grouping: observation.loggedWarnings(of: probe), by: HandshakeFailure.init)
+      return HandshakeFailure.allCases.compactMap { cause -> Finding? in
+        guard let warnings = byCause[cause], let latest = warnings.last else { return nil }
+        let count = warnings.count == 1 ? "a TLS handshake" : "\(warnings.count) TLS handshakes"
+        return Finding(
+          .rejectedConnections, warnings.areRecurring(in: observation, window) ? .warning : .note, of: probe.name,
+          """
+          \(count) with \(probe.name) failed in the last \(durationText(Limits.recentLog))\(latest.originText): \
+          \(cause.text ?? excerpt(latest.error ?? ""))
+          """,
+          remedy: cause.remedy)
+      }
+    }
+  }
+
+  /// Shows trouble that no other rule knows. A known problem would fill the logs with its effects.
+  static func loggedWarnings(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
+    guard let window = observation.window, causes.allSatisfy({ $0.severity <= .warning }) else { return [] }
+    return observation.reached.compactMap { probe in
+      let unexplained = observation.loggedWarnings(of: probe).filter { !$0.isRejectedConnection }
+      let groups = Dictionary(grouping: unexplained, by: \.message).sorted { $0.key < $1.key }.map(\.value)
+      guard let warnings = groups.filter({ $0.areRecurring(in: observation, window) }).max(of: \.count),
+        let latest = warnings.last
+      else { return nil }
+      let error = latest.error.map { ", most recently with the error \(excerpt($0))" } ?? ""
+      return Finding(
+        .loggedWarnings, .note, of: probe.name,
+        """
+        \(probe.name) logged \(excerpt(latest.message)) \(warnings.count) times in the last \
+        \(durationText(Limits.recentLog))\(error)
+        """,
+        remedy: "search the member's log for this message to see the details")
+    }
+  }
+
+  /// Quoted, because a client can choose parts of the text.
+  private static func excerpt(_ text: String) -> String {
+    let lengthMax = 160
+    return GoValue.quoted(text.count > lengthMax ? text.prefix(lengthMax) + "..." : text)
+  }
+}
+
+private enum HandshakeFailure: CaseIterable {
+  case expired, unknownAuthority, serverRejected, plainText, other
+
+  /// Nil for the connections of port checks, such as etch's own or a load balancer's, which send no certificate.
+  init?(_ warning: LoggedWarning) {
+    guard warning.isRejectedConnection, let error = warning.error, error.contains("tls:") || error.contains("x509:"),
+      !error.contains("didn't provide a certificate")
+    else { return nil }
+    let markers: KeyValuePairs<String, HandshakeFailure> = [
+      "remote error": .serverRejected, "has expired": .expired, "unknown authority": .unknownAuthority,
+      "does not look like a TLS handshake": .plainText,
+    ]
+    self = markers.first { error.contains($0.key) }?.value ?? .other
+  }
+
+  var text: String? {
+    switch self {
+    case .expired: "the client's certificate has expired or is not yet valid"
+    case .unknownAuthority: "the client's certificate was issued by a CA that the member doesn't trust"
+    case .serverRejected: "the client did not accept the member's certificate"
+    case .plainText: "the client connected without TLS"
+    case .other: nil
+    }
+  }
+
+  var remedy: String {
+    switch self {
+    case .expired: "renew that client's certificate, and restart the client. If it is new, check the clocks"
+    case .unknownAuthority: "give that client a certificate from a CA that the member trusts"
+    case .serverRejected: "check that client's CA file, and that the certificate lists the host in its endpoint"
+    case .plainText: "give that client an https:// endpoint and the cluster's CA certificate"
+    case .other: "check that client's certificate and TLS settings"
+    }
+  }
+}
+
+extension LoggedWarning {
+  fileprivate var originText: String {
+    guard let remoteAddress, let colon = remoteAddress.lastIndex(of: ":") else { return "" }
+    return ", most recently from \(remoteAddress[..<colon])"
+  }
+}
+
+extension [LoggedWarning] {
+  /// True if the warning was repeated, and has not stopped before the window.
+  fileprivate func areRecurring(in observation: Observation, _ window: SamplingWindow) -> Bool {
+    Double(count) >= Limits.repeatedEvents && contains { observation.time.timeIntervalSince($0.time) <= window.seconds }
+  }
+}
