@@ -23,6 +23,7 @@ struct RecoveryRuleTests {
     scene.stop("c")
     let findings = Diagnosis(Observation(given: scene.probes)).findings
     #expect(findings.map(\.member) == ["c"] && findings.first?.remedy?.hasPrefix("start c.") == true)
+    #expect(Diagnosis(Observation(given: scene.probes)).rollingWarnings == findings)
 
     scene.probes[2].endpoint = "elsewhere:2379"
     #expect(Observation(given: scene.probes).probes[2].member == nil)

@@ -39,7 +39,7 @@ package struct Hazard: Sendable {
 extension Diagnosis {
   /// Findings that the plan of an operation already describes, or that the operation is meant to resolve.
   private static let coveredByPlans: Set<Finding.Code> = [
-    .memberDown, .memberUnstarted, .staleEndpoint, .noSpaceAlarm, .quota,
+    .memberUnstarted, .staleEndpoint, .noSpaceAlarm, .quota,
   ]
 
   /// The most serious reason not to take a step. Quorum is checked separately.
@@ -54,6 +54,10 @@ extension Diagnosis {
   package var rollingWarnings: [Finding] {
     findings.filter { finding in
       if [.backupRunning, .riskyFlag, .diskSpace].contains(finding.code) { return true }
+      // A restart doesn't help a member that was left out of a restore.
+      if finding.code == .memberDown {
+        return observation.members.contains { $0.isAbsentInitialMember && $0.title == finding.member }
+      }
       return finding.severity >= .degraded && !Self.coveredByPlans.contains(finding.code)
     }
   }

@@ -64,7 +64,7 @@ extension Rules {
 
 extension Member {
   /// The members of `--initial-cluster` have names from the start, but publish their client URLs only when they join.
-  fileprivate var isAbsentInitialMember: Bool { !name.isEmpty && clientUrls.isEmpty }
+  var isAbsentInitialMember: Bool { !name.isEmpty && clientUrls.isEmpty }
 }
 
 extension Observation {
