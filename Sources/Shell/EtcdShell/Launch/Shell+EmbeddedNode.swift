@@ -22,6 +22,7 @@ extension Shell {
     node.writerOfRevision = local.writerOfRevision
     node.dataDirectory = directory
     if case .copy(let source, _) = start { node.protectedFiles = ProtectedFiles(forCopyOf: source) }
+    if case .copy(_, folder: nil) = start { node.isTemporaryCopy = true }
     if case .empty = start { node.isInMemory = true }
     if case .cluster(_, folder: nil) = start { node.isInMemory = true }
     if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }

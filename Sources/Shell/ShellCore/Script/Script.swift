@@ -116,7 +116,11 @@ extension Session {
   /// Records that keys, users or roles have changed. Without an endpoint, as under cron, a script would otherwise seem
   /// to have changed a cluster.
   func noteWrite() {
-    guard script.noteWrite(), script[\.isNodeUnasked], node.isInMemory else { return }
+    guard script.noteWrite() else { return }
+    if node.isTemporaryCopy, mode == .prompt {
+      console.writeErrorLine("note: only this temporary copy was changed; to keep the result, use `export`")
+    }
+    guard script[\.isNodeUnasked], node.isInMemory else { return }
     console.writeErrorLine("note: no cluster was specified, so writes go to a temporary in-memory node")
   }
 

@@ -171,6 +171,9 @@ package struct Guards {
   /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health
   /// mislead.
   func checkNodeIsIntended(by parsed: CommandTable.Parsed) throws(ShellError) {
+    if session.node.isTemporaryCopy, parsed.effects.contains(.judgesHealth) {
+      session.console.writeErrorLine("note: this checks only the temporary copy, not the cluster that it came from")
+    }
     guard session.script[\.isNodeUnasked], session.node.isInMemory else { return }
     let effects = parsed.effects
     let replaced = parsed.replacedFiles(session.variables).filter(hasContent)

@@ -25,6 +25,8 @@ package final class Session: Sendable {
     package var isEmbedded: Bool
     /// True if the node's data ends with it.
     package var isInMemory = false
+    /// True for a snapshot or a replayed WAL that was loaded into memory.
+    package var isTemporaryCopy = false
     /// Controls an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
     /// Reports the calls of an embedded node's other clients; nil if it accepts none.
