@@ -44,6 +44,7 @@ struct LogRuleTests {
     #expect(ongoing.findings == ["logged-warnings b"] && ongoing.diagnosis.severity == .note)
     #expect(ongoing.diagnosis.text.contains(#""failed to purge" 3 times"#))
     #expect(!ongoing.diagnosis.text.contains("\u{1b}"))
+    #expect(scene("failed to apply request", secondsAgo: [2, 1, 0]).findings.isEmpty)
     #expect(scene("failed to purge", secondsAgo: [1, 0]).findings.isEmpty)
     #expect(scene("failed to purge", secondsAgo: [2000, 1700, 1500]).findings.isEmpty)
   }

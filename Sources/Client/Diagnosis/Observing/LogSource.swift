@@ -29,7 +29,8 @@ enum LogSource {
   /// The name of a container's control group, and that of its log file, both contain the container's ID.
   static func container(withControlGroups groups: String, logsIn directory: String) -> LogSource? {
     let idLength = 64
-    guard let id = groups.split(whereSeparator: { !$0.isHexDigit }).last(where: { $0.count == idLength }),
+    let words: [Substring] = groups.split { !$0.isHexDigit }
+    guard let id = words.last(where: { $0.count == idLength }),
       let names = try? FileManager.default.contentsOfDirectory(atPath: directory),
       let name = names.first(where: { $0.hasSuffix("-\(id).log") })
     else { return nil }

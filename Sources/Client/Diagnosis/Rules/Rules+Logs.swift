@@ -3,6 +3,9 @@ import GoText
 
 // Rules about the log messages of etcd members that run on this machine.
 extension Rules {
+  /// Correct clients cause these too. The rules about failed and slow requests know when they matter.
+  private static let messagesCoveredByMetrics: Set = ["failed to apply request", "request stats"]
+
   /// etcd has no metric for failed TLS handshakes.
   static func rejectedConnections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.flatMap { probe in
@@ -25,7 +28,9 @@ extension Rules {
   static func loggedWarnings(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
     guard let window = observation.window, causes.allSatisfy({ $0.severity <= .warning }) else { return [] }
     return observation.reached.compactMap { probe in
-      let unexplained = observation.loggedWarnings(of: probe).filter { !$0.isRejectedConnection }
+      let unexplained = observation.loggedWarnings(of: probe).filter {
+        !$0.isRejectedConnection && !messagesCoveredByMetrics.contains($0.message)
+      }
       let groups = Dictionary(grouping: unexplained, by: \.message).sorted { $0.key < $1.key }.map(\.value)
       guard let warnings = groups.filter({ $0.areRecurring(in: observation, window) }).max(of: \.count),
         let latest = warnings.last
