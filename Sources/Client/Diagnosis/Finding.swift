@@ -73,6 +73,7 @@ package struct Finding: Sendable, Equatable {
     case lockWaiters = "lock-waiters"
     case failingTransactions = "failing-transactions"
     case restored
+    case writeBacklog = "write-backlog"
     case heavyLoad = "heavy-load"
     case manyConnections = "many-connections"
     case highMemory = "high-memory"

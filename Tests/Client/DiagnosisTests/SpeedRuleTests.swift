@@ -59,6 +59,18 @@ struct SpeedRuleTests {
     #expect(scene.findings == ["slow-disk b"])
   }
 
+  @Test("A backlog of writes is the suspected cause of slow requests, and a warning before a rolling operation")
+  func backlog() {
+    var scene = sampled(1, 1, 1)
+    scene.time("b", read: 300...900, write: 500...1100)
+    scene.grow("b", "etcd_server_proposals_pending 900")
+    #expect(scene.findings == ["slow-answers b", "write-backlog b"] && scene.advice.contains("the client load"))
+    scene.window = nil
+    #expect(scene.diagnosis.rollingWarnings.map(\.code) == [.writeBacklog])
+    scene["b"].metrics = Scene.page("b", "etcd_server_proposals_pending 20")
+    #expect(scene.findings == [])
+  }
+
   @Test("Jitter on one member is reported as pauses; jitter on all members is blamed on the client's network")
   func pauses() {
     var scene = sampled(1, 1, 1)

@@ -14,6 +14,7 @@ package enum Metric: String, CaseIterable, Sendable {
   case isLeader = "etcd_server_is_leader"
   case leaderChanges = "etcd_server_leader_changes_seen_total"
   case failedProposals = "etcd_server_proposals_failed_total"
+  case pendingProposals = "etcd_server_proposals_pending"
   case slowApplies = "etcd_server_slow_apply_total"
   case quota = "etcd_server_quota_backend_bytes"
   case size = "etcd_mvcc_db_total_size_in_bytes"

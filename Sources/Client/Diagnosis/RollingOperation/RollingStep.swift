@@ -53,7 +53,7 @@ extension Diagnosis {
   /// The findings to warn about during a rolling operation. Most don't stop it, because it may be their repair.
   package var rollingWarnings: [Finding] {
     findings.filter { finding in
-      if [.backupRunning, .riskyFlag, .diskSpace].contains(finding.code) { return true }
+      if [.backupRunning, .riskyFlag, .diskSpace, .writeBacklog].contains(finding.code) { return true }
       // A restart doesn't help a member that was left out of a restore.
       if finding.code == .memberDown {
         return observation.members.contains { $0.isAbsentInitialMember && $0.title == finding.member }

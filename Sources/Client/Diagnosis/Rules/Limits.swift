@@ -99,6 +99,7 @@ package enum Limits {
   static let mostRequests = 0.5
   static let failedRequestShare = 0.05
   static let failedProposalsPerSecond = 5.0
+  static let pendingProposals = 200.0
   static let transactionConflictsPerSecond = 10.0
   static let slowRequestShare = 0.01
   /// No practical --max-request-bytes is lower than this.

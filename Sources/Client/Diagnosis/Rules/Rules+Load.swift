@@ -17,6 +17,19 @@ extension Rules {
     }
   }
 
+  /// Needs no sampling, so that rolling operations can warn about it too. Without a leader, any load piles up.
+  static func writeBacklog(_ observation: Observation) -> [Finding] {
+    guard observation.leader != nil else { return [] }
+    return observation.reached.compactMap { probe in
+      guard !probe.lacksLeader, let pending = probe.metrics?[.pendingProposals], pending > Limits.pendingProposals
+      else { return nil }
+      return Finding(
+        .writeBacklog, .note, of: probe.name, "\(probe.name) has a backlog of \(whole(pending)) writes",
+        .init(pending, limit: Limits.pendingProposals, "proposals"),
+        remedy: "use `hotkeys` to see what clients are writing, and make them send fewer writes at a time")
+    }
+  }
+
   /// A transaction whose comparison fails returns OK. It shows only as a Raft entry that creates no revision.
   static func transactionConflicts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     guard !window.isBrief, let leader = observation.leader, let last = leader.status,

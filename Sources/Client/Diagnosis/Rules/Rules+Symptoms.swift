@@ -147,6 +147,9 @@ extension Rules {
     if findings.contains(where: { $0.code == .largeReads }) { loads.append("large reads") }
     if findings.contains(where: { $0.code == .frequentLogins }) { loads.append("frequent logins") }
     if findings.contains(where: { $0.code == .overdueLeases }) { loads.append("expired leases") }
+    if loads.isEmpty, findings.contains(where: { $0.code == .writeBacklog || $0.code == .heavyLoad }) {
+      return "the client load reported below may be the cause, so reduce it first"
+    }
     if loads.isEmpty { return "the cause is unknown" }
     return "the \(proseList(loads)) reported below may be the cause, so address them first"
   }
