@@ -42,9 +42,10 @@ struct LogRuleTests {
   func unknownWarning() {
     let ongoing = scene("failed to purge", error: "a\u{1b}[2J", secondsAgo: [2, 1, 0])
     #expect(ongoing.findings == ["logged-warnings b"] && ongoing.diagnosis.severity == .note)
-    #expect(ongoing.diagnosis.text.contains(#""failed to purge" 3 times"#))
+    #expect(ongoing.diagnosis.text.contains(#""failed to purge" at least 3 times"#))
     #expect(!ongoing.diagnosis.text.contains("\u{1b}"))
     #expect(scene("failed to apply request", secondsAgo: [2, 1, 0]).findings.isEmpty)
+    #expect(scene("request cluster ID mismatch", secondsAgo: [2, 1, 0]).advice.contains("another cluster"))
     #expect(scene("failed to purge", secondsAgo: [1, 0]).findings.isEmpty)
     #expect(scene("failed to purge", secondsAgo: [2000, 1700, 1500]).findings.isEmpty)
   }

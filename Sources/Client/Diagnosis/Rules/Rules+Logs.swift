@@ -5,6 +5,10 @@ import GoText
 extension Rules {
   /// Correct clients cause these too. The rules about failed and slow requests know when they matter.
   private static let messagesCoveredByMetrics: Set = ["failed to apply request", "request stats"]
+  private static let remedyForForeignPeer = """
+    a member of another cluster, or one with data from before a restore, keeps contacting this member. Stop that \
+    member, or remove this member's peer URL from its cluster
+    """
 
   /// etcd has no metric for failed TLS handshakes.
   static func rejectedConnections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
@@ -39,10 +43,11 @@ extension Rules {
       return Finding(
         .loggedWarnings, .note, of: probe.name,
         """
-        \(probe.name) logged \(excerpt(latest.message)) \(warnings.count) times in the last \
+        \(probe.name) logged \(excerpt(latest.message)) at least \(warnings.count) times in the last \
         \(durationText(Limits.recentLog))\(error)
         """,
-        remedy: "search the member's log for this message to see the details")
+        remedy: latest.message.contains("cluster ID mismatch")
+          ? remedyForForeignPeer : "search the member's log for this message to see the details")
     }
   }
 
