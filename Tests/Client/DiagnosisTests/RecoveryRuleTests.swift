@@ -15,6 +15,14 @@ struct RecoveryRuleTests {
     #expect(scene.advice.contains("`etch snapshot restore survivor.db --member NAME`"))
   }
 
+  @Test("So does a missing leader if the members can't be listed, as when logging in needs quorum")
+  func unknownMembers() {
+    var scene = Scene()
+    scene.cutOff("b")
+    scene["b"].member = nil
+    #expect(Diagnosis(Observation(given: [scene.probes[1]])).text.contains("--from-snapshot DATA-DIR snapshot save"))
+  }
+
   @Test("A restored member that has not joined is matched with its endpoint, and is to be started")
   func absentMember() {
     var scene = Scene()

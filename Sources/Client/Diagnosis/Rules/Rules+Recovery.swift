@@ -53,7 +53,8 @@ extension Rules {
     if probe.mayRespondLater {
       remedy = """
         a server is listening at \(probe.endpoint), so check its log. If the cluster was restored, \(member.name) may \
-        be using its old data directory or another snapshot: stop it, and restore the same snapshot with \(restore)
+        be using its old data directory or another snapshot: stop it, keep a copy of its data directory, and \
+        restore the same snapshot with \(restore)
         """
     }
     return Finding(

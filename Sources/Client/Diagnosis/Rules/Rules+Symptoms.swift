@@ -25,6 +25,13 @@ extension Rules {
     if blocked.contains(where: causes.explainDelays) { return [finding] }
     if lacksLeader {
       finding.remedy = "check that the members are running and can reach each other at their peer URLs"
+      // Without quorum, a client can't log in, so it can neither list the members nor save a snapshot.
+      if observation.voters == nil {
+        finding.remedy? += """
+          . If most members are permanently lost, save a surviving member's data with \
+          `etch --from-snapshot DATA-DIR snapshot save survivor.db`, and restore that snapshot; see `help recovery`
+          """
+      }
     } else {
       finding.remedy = adviceForUnknownCause(at: blocked, observation, causes)
     }
