@@ -126,6 +126,16 @@ struct SpeedRuleTests {
     #expect(scene.findings == ["hung-disk a"] && scene.probes.map(scene.observation.isLeading) == [false, true, false])
   }
 
+  @Test("A member that responds between defragmentations explains slow requests, and postpones a restart")
+  func repeatedDefragmentation() {
+    var scene = sampled(1, 1, 1)
+    scene.time("b", read: 300...900, write: 500...1100)
+    scene.grow("b", #"grpc_server_handled_total{grpc_code="OK",grpc_method="Defragment",grpc_type="unary"} 2"#)
+    #expect(scene.advice.contains("a client defragmented b"))
+    let begun = Scene().with { $0["b"].metrics = Scene.page("b", "etcd_disk_defrag_inflight 1") }.diagnosis
+    #expect(begun.verdict == .healthy && begun.hazard(before: .restart(Scene.member("c")))?.response == .postpone)
+  }
+
   @Test("A defragmentation or a snapshot is named as the cause of a stall")
   func busy() {
     var scene = Scene()

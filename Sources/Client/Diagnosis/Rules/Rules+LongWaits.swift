@@ -30,6 +30,13 @@ extension Rules {
     return [finding] + earlierDiskStalls(observation, causes)
   }
 
+  /// Nil unless a defragmentation ended during the window.
+  static func adviceAfterDefragmentation(_ observation: Observation, _ window: SamplingWindow) -> String? {
+    let names = observation.memberNames(in: window) { $0.requests["Defragment"] != nil }
+    if names.isEmpty { return nil }
+    return "a client defragmented \(proseList(names)), which blocks requests; defragment at a quiet time"
+  }
+
   /// Names whatever else took comparably long during the window.
   private static func adviceForLongWaits(
     at probes: [Probe], longest: Double, _ observation: Observation, _ window: SamplingWindow
@@ -42,14 +49,8 @@ extension Rules {
         swapping and packet loss
         """
     }
-    func members(where isAffected: (MetricsPage) -> Bool) -> [String] {
-      observation.reached.filter { window.growth(of: $0).map(isAffected) == true }.map(\.name)
-    }
-    let defragmented = members { $0.requests["Defragment"] != nil }
-    if !defragmented.isEmpty {
-      return "a client defragmented \(proseList(defragmented)), which blocks requests; defragment at a quiet time"
-    }
-    let stalledDisks = members { $0.diskWrites(longerThan: comparable) > 0 }
+    if let advice = adviceAfterDefragmentation(observation, window) { return advice }
+    let stalledDisks = observation.memberNames(in: window) { $0.diskWrites(longerThan: comparable) > 0 }
     if !stalledDisks.isEmpty {
       return """
         a disk write on \(proseList(stalledDisks)) also took more than \(millisecondsText(comparable)), so check the \
@@ -124,5 +125,12 @@ extension MetricsPage {
   fileprivate func diskWrites(longerThan seconds: Double) -> Double {
     let histograms = [histogram(.fsync), histogram(.commit)].compactMap(\.self)
     return histograms.map { ($0.share(above: seconds) * $0.count).rounded() }.max() ?? 0
+  }
+}
+
+extension Observation {
+  /// The members whose metrics grew in a certain way during the window.
+  fileprivate func memberNames(in window: SamplingWindow, where isAffected: (MetricsPage) -> Bool) -> [String] {
+    reached.filter { window.growth(of: $0).map(isAffected) == true }.map(\.name)
   }
 }

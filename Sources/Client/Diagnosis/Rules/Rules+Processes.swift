@@ -4,9 +4,12 @@ import EtcdAPI
 // Rules about members that are running, but are busy, unstable or short of resources.
 extension Rules {
   static func defragmentations(_ observation: Observation) -> [Finding] {
-    observation.defragmentingMembers.map { name in
+    observation.defragmentingProbes.map { probe in
+      let name = probe.name
+      // A member that still responded may have only just begun, or may finish in a moment.
+      let severity: Finding.Severity = observation.condition(of: probe) == .serving ? .note : .degraded
       var finding = Finding(
-        .defragmenting, .degraded, of: name, "\(name) is defragmenting, and cannot serve clients until it finishes",
+        .defragmenting, severity, of: name, "\(name) is defragmenting, and cannot serve clients until it finishes",
         remedy: """
           wait for \(name) to finish before you restart it or defragment another member. If defragmentation takes many \
           minutes, check the member's disk
@@ -156,11 +159,5 @@ extension Observation {
     return startedSeparately ? seconds : nil
   }
 
-  /// The names of the members that are unavailable because they are defragmenting.
-  var defragmentingMembers: [String] {
-    probesWithMetrics.filter { probe in
-      guard let count = probe.metrics?[.defragmentations] else { return false }
-      return count > 0 && condition(of: probe) != .serving
-    }.map(\.name)
-  }
+  var defragmentingProbes: [Probe] { probesWithMetrics.filter { $0.metrics?[.defragmentations] ?? 0 > 0 } }
 }

@@ -98,7 +98,7 @@ extension Rules {
       finding.commands = [SpaceRepair.command]
     }
     // The finding about a defragmenting member warns against defragmenting a second one at the same time.
-    let busy = observation.defragmentingMembers
+    let busy = observation.defragmentingProbes.map(\.name)
     if !busy.isEmpty { remedy = "first wait for \(proseList(busy)) to finish defragmenting. Next step: \(remedy)" }
     let senders = observation.probesSendingBackups.map(\.name)
     if !senders.isEmpty, busy.isEmpty {

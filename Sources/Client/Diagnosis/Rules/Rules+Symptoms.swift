@@ -118,6 +118,7 @@ extension Rules {
     -> String
   {
     guard let window = observation.window else { return "use `health` to look for the cause" }
+    if let advice = adviceAfterDefragmentation(observation, window) { return advice }
     // A cause is ruled out only if its measurement is below half of the limit.
     let fastDisks = observation.probesWithMetrics.filter { probe in
       guard let fsyncs = window.growth(of: probe)?.histogram(.fsync) else { return false }
