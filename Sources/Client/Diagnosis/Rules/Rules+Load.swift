@@ -145,8 +145,8 @@ private struct LoadSignal: Sendable {
       amount: { $0.repeatedWatchRequests }, limit: 0.7, unit: "requests",
       phrase: { "receives \($0) watch \($0 == 1 ? "request" : "requests")" },
       advice: """
-        look for a client that keeps opening and cancelling watches. It may be retrying a watch that fails because \
-        of a compacted revision or an old auth token
+        look for a client that keeps opening and cancelling watches. Its log should say why, such as a compacted \
+        revision, an old auth token, too many keepalive pings, or a value that it can't decode
         """
     ),
     LoadSignal(

@@ -107,7 +107,7 @@ extension Rules {
         return finding(remedy: remedy)
       }
       return finding(
-        remedy: "the member is running, so check that its address is correct and reachable from this machine")
+        remedy: "the member is running, so check its --listen-client-urls, and that this machine can reach the address")
     }
     if !probe.isGiven, !observation.canReachAdvertisedURLs {
       let peers = proseList(observation.reached.map(\.name))
