@@ -604,7 +604,9 @@ def replace_foreign() -> None:
     stray.start("--initial-cluster", f"{stray.name}={stray.peer_url}", "--initial-cluster-token", "other")
     writer.is_writing = False
     writer.thread.join()
-    stray.await_service()
+    # The others may have lost their leader.
+    for member in cluster.members:
+        member.await_service()
     cluster.endpoints.reverse()
     Run("member", "replace", stray.name, joining=stray).ends()
     start_writer()
