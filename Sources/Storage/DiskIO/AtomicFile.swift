@@ -15,7 +15,8 @@ public final class AtomicFile {
   private var temporaryPathExists: Bool
   private var appendedSize = 0
 
-  /// An existing file keeps its owner and permissions, and symbolic links keep pointing to it.
+  /// An existing file keeps its ``AccessRights``, and symbolic links keep pointing to it. An entry that another user has
+  /// planted in a ``SharedDirectory`` is replaced as if it didn't exist.
   ///
   /// - Parameter rightsIfNew: nil makes a new file readable only by its owner.
   public convenience init(_ path: String, rightsIfNew: AccessRights? = nil) throws(DiskError) {
@@ -24,7 +25,9 @@ public final class AtomicFile {
 
   init(_ path: String, rightsIfNew: AccessRights?, prefersUnnamedFile: Bool) throws(DiskError) {
     try Self.checkDestination(path)
-    let destination = PosixDisk.withoutLinks(path)
+    let destination = try SharedDirectory.followingLinks(path)
+    // /dev/fd/3 may lead to an open file that no longer has a name.
+    if access(path, F_OK) == 0, access(destination, F_OK) != 0 { throw DiskError(.create, path, errno: errno) }
     let folder = PosixDisk.folder(of: destination)
     let temporaryPath = "\(folder)/.etch-\(String(UInt64.random(in: 0 ... .max), radix: 16)).part"
     let unnamed = prefersUnnamedFile ? Self.openUnnamedFile(in: folder) : nil
@@ -49,7 +52,8 @@ public final class AtomicFile {
       throw DiskError(.create, path, .notAFileName, systemText: SystemCalls.errorText(EISDIR))
     }
     var status = stat()
-    guard stat(PosixDisk.folder(of: path), &status) == 0 else { throw DiskError(.create, path, errno: errno) }
+    let folder = PosixDisk.folder(of: try SharedDirectory.followingLinks(path))
+    guard stat(folder, &status) == 0 else { throw DiskError(.create, path, errno: errno) }
   }
 
   public func append(_ bytes: [UInt8]) throws(DiskError) {
@@ -75,7 +79,13 @@ public final class AtomicFile {
     guard rename(temporaryPath, destination) == 0 else { throw DiskError(.replace, contents.path, errno: errno) }
     temporaryPathExists = false
     contents.close()
-    if isDurable { try PosixDisk().syncDirectory(PosixDisk.folder(of: destination)) }
+    guard isDurable else { return }
+    do {
+      try PosixDisk().syncDirectory(PosixDisk.folder(of: destination))
+    } catch {
+      // A directory that the user may write to but not list can't be opened, and so can't be synced.
+      guard error.operation == .open, error.reason == .notPermitted else { throw error }
+    }
   }
 
   private static func openUnnamedFile(in folder: String) -> Int32? {

@@ -1,3 +1,4 @@
+import DiskIO
 import Platform
 import ShellLanguage
 
@@ -16,6 +17,12 @@ package struct OutputDevice {
     var information = stat()
     guard stat(path, &information) == 0, ![S_IFREG, S_IFDIR].contains(information.st_mode & S_IFMT) else { return nil }
     self.path = path
+    if try SharedDirectory.isPlanted(SharedDirectory.followingLinks(path)) {
+      throw ShellError(
+        "cannot write to \(path), which belongs to another user",
+        cause: "anyone can create a pipe or link in a shared directory, and read what is written to it",
+        remedy: "choose another path", status: ExitStatus.io)
+    }
     while true {
       let descriptor = open(path, O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)
       if descriptor >= 0 {

@@ -18,7 +18,8 @@ package struct ProtectedFiles: Sendable {
   }
 
   package func checkWrite(to path: String) throws(ShellError) {
-    let resolved = resolvedPath(path)
+    // Writing to a symbolic link creates its target.
+    let resolved = resolvedPath((try? SharedDirectory.followingLinks(path)) ?? path)
     if resolved == replayedBackup {
       throw .badArguments(
         "cannot overwrite \(path), the backup that this replay is based on",
