@@ -34,7 +34,9 @@ extension Shell {
     let wasSignalled = Atomic(false)
     let status: Int32
     do {
-      status = try await ChildProcess.runForwardingSignals(words, adding: variables, output: output) {
+      status = try await ChildProcess.runForwardingSignals(
+        words, adding: variables, for: session.programOwner, output: output
+      ) {
         wasSignalled.store(true, ordering: .relaxed)
       }
     } catch {

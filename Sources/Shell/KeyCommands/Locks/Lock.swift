@@ -5,6 +5,7 @@ import Keyspace
 import ShellCore
 import ShellLanguage
 import ShellTerminal
+import Synchronization
 
 extension Command {
   private static let timeToLive = Flag.seconds(
@@ -206,10 +207,16 @@ private struct Contender {
     let session = invocation.session
     let name = program[0].escapingControls
     let stopsAtLoss = session.mode != .oneShot || session.settings.isStrict
-    let running = Task { try await run(program, holding: lock, policy: stopsAtLoss ? .standard : .withoutDeadline) }
+    let isRenewed = Atomic(true)
+    let owner = ChildProcess.Owner(console: session.console) {
+      isRenewed.load(ordering: .relaxed) || session.programOwner.holdsLock()
+    }
+    let policy: ChildProcess.StopPolicy = stopsAtLoss ? .standard : .withoutDeadline
+    let running = Task { try await run(program, holding: lock, policy: policy, for: owner) }
     // This task isn't cancelled with the caller, because the lease must be renewed while the program shuts down.
     let watching = Task {
       guard (try? await lease.lost()) != nil else { return false }
+      isRenewed.store(false, ordering: .relaxed)
       if stopsAtLoss {
         // The program may take long to end.
         if session.mode == .prompt { session.console.writeErrorLine("stopping \(name), because the lock was lost") }
@@ -248,12 +255,14 @@ private struct Contender {
     session.console.writeErrorLine("  remedy: use `etch --strict lock …` to stop the program when this happens")
   }
 
-  private func run(_ program: [String], holding lock: LockResponse, policy: ChildProcess.StopPolicy) async throws {
+  private func run(
+    _ program: [String], holding lock: LockResponse, policy: ChildProcess.StopPolicy, for owner: ChildProcess.Owner
+  ) async throws {
     let status = try await invocation.run(
       program,
       adding: [
         ("ETCD_LOCK_KEY", String(decoding: lock.key, as: UTF8.self)), ("ETCD_LOCK_REV", "\(lock.header.revision)"),
-      ], policy: policy)
+      ], policy: policy, for: owner)
     if status != 0 { throw ShellError("exit status \(status)", status: status) }
   }
 

@@ -80,7 +80,8 @@ package final class Redirection: Sendable {
     let isEndless = effects.contains(.keepsRunning)
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
     let sink = ProgramOutput(errors: session.console) { onExit in
-      Pager(["sh", "-c", check?.text ?? line.text], adding: variables, output: output, whenLeft: onExit)
+      Pager(
+        ["sh", "-c", check?.text ?? line.text], adding: variables, for: session.programOwner, output: output, whenLeft: onExit)
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }

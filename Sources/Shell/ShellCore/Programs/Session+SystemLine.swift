@@ -13,6 +13,9 @@ extension Invocation {
 }
 
 extension Session {
+  /// A script's locks protect all of its programs.
+  package var programOwner: ChildProcess.Owner { .init(console: console) { [jobs] in !jobs.holders.isEmpty } }
+
   /// - Parameter output: receives what the program prints; nil for the process's own output.
   package func run(
     _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
@@ -27,7 +30,8 @@ extension Session {
     console.lendTerminal()
     defer { console.takeTerminalBack() }
     let child = try ChildProcess.start(
-      ["sh", "-c", check?.text ?? line.text, "sh"] + arguments, adding: variables, printingOn: output,
+      ["sh", "-c", check?.text ?? line.text, "sh"] + arguments, adding: variables, for: programOwner,
+      printingOn: output,
       withErrors: false, input: programInput)
     // At the prompt, the terminal sends Ctrl-C to the program, which decides what it means.
     return conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
@@ -39,7 +43,7 @@ extension Session {
     // The shell stays to report the status. Like the program, it must survive Ctrl-C until etch stops both. It must not
     // keep etch's output open if the program doesn't.
     let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"
-    let child = try ChildProcess.start(["sh", "-c", text], adding: variables, input: .nothing)
+    let child = try ChildProcess.start(["sh", "-c", text], adding: variables, for: programOwner, input: .nothing)
     // The arguments may contain a password.
     let name = line.text.firstMatch(of: /(?:^|[\s(])([\w.\/-]+)(?=[\s);&])/)?.1 ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""

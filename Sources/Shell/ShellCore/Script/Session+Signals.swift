@@ -18,7 +18,7 @@ extension ShellError {
 
 extension Session {
   /// Enough to release a lock within the default time limit.
-  private static let secondsToEnd = 10
+  private static let timeToEnd = Duration.seconds(10)
 
   /// Runs a script so that a signal halts it, and ends the process only after `body` has cleaned up.
   package func haltingAtSignals(_ body: () async -> Int32) async -> Int32 {
@@ -48,16 +48,19 @@ extension Session {
     return try await Termination.handling(halt, during: body)
   }
 
-  /// A request may hang, and the output may be a full pipe.
+  /// A request may hang, and the output may be a full pipe. Stopping a program has its own deadline, and doesn't count.
   private func giveUpLater(by number: Int32) {
-    DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd)) { [self] in
+    startThread { [self] in
+      var deadline = ContinuousClock.now + Self.timeToEnd
+      while .now < deadline {
+        usleep(100_000)
+        if ChildProcess.isStoppingAny { deadline = .now + Self.timeToEnd }
+      }
+      DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(1)) { Termination.endProcess(by: number) }
       console.takeTerminalBack()
       let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""
       console.writeErrorLine(
         "\(place)\(ShellError.interrupted(by: number).message); gave up waiting for the command to stop")
-    }
-    DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(Self.secondsToEnd + 1)) {
-      Termination.endProcess(by: number)
     }
   }
 }

@@ -1,8 +1,11 @@
 import Dispatch
 import Platform
+import ShellLanguage
 
 /// A program that reads a text, such as `less`, which takes over the terminal to show it.
 package final class Pager: Sendable {
+  /// Why the program could not be started; nil if it was.
+  package let startFailure: String?
   private let child: ChildProcess?
   private let process: Task<Int32, Never>
   private let input: Int32
@@ -31,18 +34,24 @@ package final class Pager: Sendable {
   ///   - output: receives what the program prints; nil for the terminal.
   ///   - whenLeft: called when the user leaves the pager.
   package init(
-    _ program: [String], adding variables: [(String, String)] = [], output: Console? = nil,
-    whenLeft: @escaping @Sendable () -> Void = {}
+    _ program: [String], adding variables: [(String, String)] = [], for owner: ChildProcess.Owner,
+    output: Console? = nil, whenLeft: @escaping @Sendable () -> Void = {}
   ) {
     // Leaving the pager early must not end this process.
     signal(SIGPIPE, SIG_IGN)
     let pipe = ChildProcess.Pipe()
     input = pipe.write
-    let child = try? ChildProcess.start(
-      program, adding: [("LESS", Self.lessOptions)] + variables, printingOn: output, withErrors: false,
-      input: .pipe(pipe.read))
+    var child: ChildProcess?
+    do {
+      child = try ChildProcess.start(
+        program, adding: [("LESS", Self.lessOptions)] + variables, for: owner, printingOn: output, withErrors: false,
+        input: .pipe(pipe.read))
+      startFailure = nil
+    } catch {
+      startFailure = error.message
+    }
     self.child = child
-    process = Task {
+    process = Task { [child] in
       let status = await child?.wait()
       whenLeft()
       return status ?? Self.commandNotFound
@@ -52,6 +61,16 @@ package final class Pager: Sendable {
   package func write(_ bytes: [UInt8]) {
     // The rest is lost if the user has left the pager.
     queue.async { [input] in SystemCalls.write(bytes, to: input) }
+  }
+
+  /// Writes the rest of an open file, and returns when the file is no longer needed.
+  package func write(contentsOf file: Int32) async {
+    await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+      queue.async { [input] in
+        while let chunk = SystemCalls.read(from: file), !chunk.isEmpty, SystemCalls.write(chunk, to: input) {}
+        continuation.resume()
+      }
+    }
   }
 
   /// The program's exit status. Waits until the program ends.

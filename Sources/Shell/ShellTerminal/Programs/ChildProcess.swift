@@ -7,20 +7,33 @@ import Synchronization
 package final class ChildProcess: Sendable {
   /// Which processes are stopped, and how.
   package enum StopPolicy: Sendable {
-    /// Sends SIGTERM to the program and its descendants, and SIGKILL after the grace period.
+    /// Stops the program and its descendants, and kills them after a grace period.
     case standard
-    /// Also stops the descendants when the program exits by itself.
-    case leavingNothing
     /// Lets the processes take as long as they need to shut down.
     case withoutDeadline
     /// Spares the descendants, for a program whose purpose is to start a server.
     case programOnly
   }
 
+  /// The session for which a program runs.
+  package struct Owner: Sendable {
+    /// Gets the names of the processes that are killed or can't be stopped.
+    let console: Console
+    /// While this is true, etch waits even for the processes that it can't stop.
+    package let holdsLock: @Sendable () -> Bool
+
+    package init(console: Console, holdsLock: @escaping @Sendable () -> Bool = { false }) {
+      self.console = console
+      self.holdsLock = holdsLock
+    }
+  }
+
+  private enum StopPhase { case notRequested, inProgress, finished }
+
   private struct State {
     /// The number of threads that are signalling. The program isn't reaped meanwhile, so its ID stays reserved.
     var stopCount = 0
-    var isStopRequested = false
+    var stopPhase = StopPhase.notRequested
     var status: Int32?
     var waiters: [CheckedContinuation<Int32, Never>] = []
 
@@ -31,19 +44,20 @@ package final class ChildProcess: Sendable {
     }
   }
 
-  private static let gracePeriod = Duration.seconds(5)
   private static let running = Mutex<[ChildProcess]>([])
 
   private let id: pid_t
   private let tag: String
   private let policy: StopPolicy
+  private let owner: Owner
   private let state = Mutex(State())
   private let stopEnded = DispatchSemaphore(value: 0)
 
-  private init(id: pid_t, tag: String, policy: StopPolicy) {
+  private init(id: pid_t, tag: String, policy: StopPolicy, owner: Owner) {
     self.id = id
     self.tag = tag
     self.policy = policy
+    self.owner = owner
   }
 
   /// - Parameters:
@@ -55,7 +69,7 @@ package final class ChildProcess: Sendable {
   ///   - input: the program's standard input.
   ///   - descriptor: the program's standard output if there is no console; closed here.
   package static func start(
-    _ words: [String], adding variables: [(String, String)], printingOn console: Console? = nil,
+    _ words: [String], adding variables: [(String, String)], for owner: Owner, printingOn console: Console? = nil,
     withErrors: Bool = true, input: Input = .own, output descriptor: Int32? = nil, policy: StopPolicy = .standard
   ) throws(ShellError) -> ChildProcess {
     Termination.watch(SIGTERM, SIGHUP)
@@ -69,9 +83,10 @@ package final class ChildProcess: Sendable {
     let environment = environment(adding: variables + [(ProcessTree.tagVariable, outerTags + tag)])
     do {
       let child = try running.withLock { running throws(ShellError) in
+        SignalWitness.start()
         let id = try spawn(
           words, environment: environment, output: output?.write ?? descriptor, withErrors: withErrors, input: input)
-        let child = ChildProcess(id: id, tag: tag, policy: policy)
+        let child = ChildProcess(id: id, tag: tag, policy: policy, owner: owner)
         running.append(child)
         return child
       }
@@ -93,7 +108,8 @@ package final class ChildProcess: Sendable {
   /// Runs a program as if in etch's place: it gets the standard streams, and the signals that would end etch. Returns
   /// its status when none of its processes is left.
   package static func runForwardingSignals(
-    _ words: [String], adding variables: [(String, String)], output: Int32?, willForward: @escaping @Sendable () -> Void
+    _ words: [String], adding variables: [(String, String)], for owner: Owner, output: Int32?,
+    willForward: @escaping @Sendable () -> Void
   ) async throws(ShellError) -> Int32 {
     let (signals, arrivals) = AsyncStream.makeStream(of: Int32.self)
     defer { arrivals.finish() }
@@ -102,7 +118,7 @@ package final class ChildProcess: Sendable {
     } during: { () async throws(ShellError) in
       InterruptOrigin.startRecording()
       let orphans = Orphans.adopt()
-      let child = try start(words, adding: variables, withErrors: false, output: output, policy: .leavingNothing)
+      let child = try start(words, adding: variables, for: owner, withErrors: false, output: output)
       orphans.startReaping()
       Task {
         // The terminal sends Ctrl-C to the program as well, and an interactive program continues after it.
@@ -112,13 +128,18 @@ package final class ChildProcess: Sendable {
         }
       }
       let status = await child.waitOrStop()
-      await orphans.stop(gracePeriod: gracePeriod)
+      await child.stopLeftovers(including: orphans)
       return status
     }
   }
 
   /// True if the process is a program that was started here.
   static func supervises(_ id: pid_t) -> Bool { running.withLock { $0.contains { $0.id == id } } }
+
+  /// True while a program is being stopped.
+  package static var isStoppingAny: Bool { running.withLock { $0.contains(where: \.isStopping) } }
+
+  private var isStopping: Bool { state.withLock { $0.stopPhase == .inProgress } }
 
   /// The exit status, or 128 + the number of the signal that ended the program; nil while it runs.
   package var status: Int32? { state.withLock { $0.status } }
@@ -145,44 +166,63 @@ package final class ChildProcess: Sendable {
 
   /// Begins to stop the program. Its status is reported only when all of its processes have exited.
   package func stop(with signal: Int32 = SIGTERM) {
-    // Many programs skip their cleanup at a second signal.
     let isFirst = state.withLock { state in
-      if exchange(&state.isStopRequested, with: true) { return false }
-      return state.reserveID()
+      guard state.stopPhase == .notRequested, state.reserveID() else { return false }
+      state.stopPhase = .inProgress
+      return true
     }
     guard isFirst else { return }
+    let reason: ProcessStopper.Reason = Termination.lastSignal == nil ? .cancellation : .signal
     startThread { [self] in
-      stopTree(with: signal, gracePeriod: policy == .withoutDeadline ? nil : Self.gracePeriod)
-      state.withLock { $0.stopCount -= 1 }
+      makeStopper().stop(because: reason, with: signal, hasDeadline: policy != .withoutDeadline)
+      state.withLock { state in
+        state.stopPhase = .finished
+        state.stopCount -= 1
+      }
       stopEnded.signal()
     }
   }
 
   /// Blocks until all programs have exited. Their statuses are never reported, so that no command continues.
-  static func stopAllBeforeExit(with signal: Int32) {
+  static func stopAllBeforeExit() {
     running.withLock { running in
-      let stops = DispatchGroup()
-      for child in running where child.state.withLock({ $0.reserveID() }) {
-        stops.enter()
-        startThread {
-          child.stopTree(with: signal, gracePeriod: gracePeriod)
-          stops.leave()
-        }
-      }
-      stops.wait()
+      for child in running where child.state.withLock({ $0.reserveID() }) { child.stop() }
+      while running.contains(where: \.isStopping) { usleep(10_000) }
     }
   }
 
-  private func stopTree(with signal: Int32, gracePeriod: Duration?) {
-    var tree = ProcessTree(root: id, tag: policy == .programOnly ? nil : tag)
-    tree.stop(with: signal, gracePeriod: gracePeriod)
+  /// Like ``stopAllBeforeExit()``, but leaves no time for cleanup.
+  static func killAllBeforeExit() {
+    running.withLock { running in
+      let unfinished = running.filter { $0.state.withLock { $0.reserveID() && $0.stopPhase != .finished } }
+      for child in unfinished { child.makeStopper().killNow() }
+    }
+  }
+
+  private func makeStopper() -> ProcessStopper {
+    ProcessStopper(ProcessTree(root: id, tag: policy == .programOnly ? nil : tag), owner: owner)
+  }
+
+  private func stopLeftovers(including orphans: Orphans) async {
+    await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+      startThread { [self] in
+        // The search for orphans is much faster if this process has no children.
+        SignalWitness.end()
+        ProcessStopper(ProcessTree(root: nil, tag: tag, orphans: orphans), owner: owner).stop(because: .leftovers)
+        continuation.resume()
+      }
+    }
   }
 
   /// Blocks until the program has exited, and reports its status.
   private func reap() {
     var info = siginfo_t()
     while waitid(P_PID, id_t(id), &info, WEXITED | WNOWAIT) < 0, errno == EINTR {}
-    if policy == .leavingNothing { stop() }
+    // A signal to the process group can end the program before etch notices it, while its descendants still clean up.
+    let wasKilled = info.si_code == Int32(CLD_KILLED)
+    if wasKilled, state.withLock({ $0.stopPhase == .notRequested }) { SignalWitness.waitForSender() }
+    // An interactive program may have continued after Ctrl-C.
+    if let signal = Termination.lastSignal, wasKilled || signal != SIGINT { stop() }
     while !reapUnlessReserved() { stopEnded.wait() }
     Self.running.withLock { $0.removeAll { $0 === self } }
   }
@@ -190,11 +230,7 @@ package final class ChildProcess: Sendable {
   private func reapUnlessReserved() -> Bool {
     let result = state.withLock { state -> (Int32, [CheckedContinuation<Int32, Never>])? in
       guard state.stopCount == 0 else { return nil }
-      var raw: Int32 = 0
-      while waitpid(id, &raw, 0) < 0, errno == EINTR {}
-      // The macros WTERMSIG and WEXITSTATUS are not available in Swift.
-      let signal = raw & 0x7f
-      let status = signal == 0 ? (raw >> 8) & 0xff : 128 + signal
+      let status = ProcessTable.reap(id)
       state.status = status
       return (status, exchange(&state.waiters, with: []))
     }

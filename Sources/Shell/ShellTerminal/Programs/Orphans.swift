@@ -3,7 +3,7 @@ import Platform
 /// The processes that outlive their parents, including daemons and those with an environment of their own.
 ///
 /// Linux can make them children of this process instead of init. Other systems can't, so there are none to find.
-struct Orphans: ProcessSet {
+struct Orphans {
   /// These don't come from the program. A shell passes on its children with `server & exec etch …`.
   private let earlierProcesses: Set<pid_t>
 
@@ -15,18 +15,7 @@ struct Orphans: ProcessSet {
 
   /// The live orphans and their descendants.
   func findMembers() -> Set<pid_t> {
-    Self.descendants { earlierProcesses.contains($0) || ChildProcess.supervises($0) }
-  }
-
-  /// Sends SIGTERM, and SIGKILL after the grace period. Returns when the processes have exited.
-  func stop(gracePeriod: Duration) async {
-    await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-      startThread {
-        var orphans = self
-        if orphans.send(SIGTERM) { orphans.waitOrKill(at: .now + gracePeriod) }
-        continuation.resume()
-      }
-    }
+    Self.descendants { earlierProcesses.contains($0) || ChildProcess.supervises($0) || SignalWitness.has(id: $0) }
   }
 
   /// Collects the orphans that exit, until this process has no children. They would otherwise seem to be running to a
@@ -42,7 +31,13 @@ struct Orphans: ProcessSet {
           }
           let id = info._sifields._sigchld.si_pid
           // The supervisor needs the status of its own programs.
-          if ChildProcess.supervises(id) { usleep(10_000) } else { waitpid(id, nil, WNOHANG) }
+          if ChildProcess.supervises(id) {
+            usleep(10_000)
+          } else if SignalWitness.has(id: id) {
+            SignalWitness.end()
+          } else {
+            waitpid(id, nil, WNOHANG)
+          }
         }
       }
     #endif

@@ -17,14 +17,50 @@ enum ProcessTable {
     return allIDs().filter { $0 > 0 && $0 != own && getsid($0) == session }.compactMap(liveEntry)
   }
 
+  /// True if a child of this process has not exited. Doesn't reap it.
+  static func isRunning(child id: pid_t) -> Bool {
+    var info = siginfo_t()
+    return waitid(P_PID, id_t(id), &info, WEXITED | WNOWAIT | WNOHANG) == 0 && info.si_signo == 0
+  }
+
+  /// Waits for a child of this process, and returns its exit status, or 128 + the number of the signal that ended it.
+  static func reap(_ id: pid_t) -> Int32 {
+    var raw: Int32 = 0
+    while waitpid(id, &raw, 0) < 0, errno == EINTR {}
+    // The macros WTERMSIG and WEXITSTATUS are not available in Swift.
+    let signal = raw & 0x7f
+    return signal == 0 ? (raw >> 8) & 0xff : 128 + signal
+  }
+
+  /// True if the process reads a pipe other than this process's own input. Only Linux reveals that.
+  static func isFilter(_ id: pid_t) -> Bool {
+    guard let input = ProcessDirectory(id: id).openFile(STDIN_FILENO) else { return false }
+    var status = stat()
+    return stat(input.link, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO
+      && input.path != ProcessDirectory.own.openFile(STDIN_FILENO)?.path
+  }
+
   #if canImport(Darwin)
+    static func name(of id: pid_t) -> String? {
+      var bytes = [UInt8](repeating: 0, count: 256)
+      let count = proc_name(id, &bytes, UInt32(bytes.count))
+      return count > 0 ? String(decoding: bytes[..<Int(count)], as: UTF8.self) : nil
+    }
+
+    static func process(_ id: pid_t, ignores signal: Int32) -> Bool {
+      var name = [CTL_KERN, KERN_PROC, KERN_PROC_PID, id]
+      var info = kinfo_proc()
+      var size = MemoryLayout.size(ofValue: info)
+      return sysctl(&name, 4, &info, &size, nil, 0) == 0 && (info.kp_proc.p_sigignore >> (signal - 1)) & 1 == 1
+    }
+
     private static func allIDs() -> [pid_t] {
       var ids = [pid_t](repeating: 0, count: 2 * Int(max(proc_listallpids(nil, 0), 0)))
       let count = ids.withUnsafeMutableBytes { proc_listallpids($0.baseAddress, Int32($0.count)) }
       return Array(ids.prefix(Int(max(count, 0))))
     }
 
-    private static func liveEntry(_ id: pid_t) -> Entry? {
+    static func liveEntry(_ id: pid_t) -> Entry? {
       var info = proc_bsdshortinfo()
       let size = Int32(MemoryLayout.size(ofValue: info))
       guard proc_pidinfo(id, PROC_PIDT_SHORTBSDINFO, 0, &info, size) == size, info.pbsi_status != SZOMB else {
@@ -41,13 +77,26 @@ enum ProcessTable {
       return sysctl(&name, 3, &bytes, &size, nil, 0) == 0 ? Array(bytes[..<size]) : []
     }
   #else
+    static func name(of id: pid_t) -> String? { statusField("Name", of: id) }
+
+    static func process(_ id: pid_t, ignores signal: Int32) -> Bool {
+      guard let field = statusField("SigIgn", of: id), let mask = UInt64(field, radix: 16) else { return false }
+      return (mask >> (signal - 1)) & 1 == 1
+    }
+
+    private static func statusField(_ name: String, of id: pid_t) -> String? {
+      let lines = ProcessDirectory(id: id).contents(of: "status")?.split(separator: UInt8(ascii: "\n"))
+      let label = "\(name):\t".utf8
+      return lines?.first { $0.starts(with: label) }.map { String(decoding: $0.dropFirst(label.count), as: UTF8.self) }
+    }
+
     private static func allIDs() -> [pid_t] {
       // If /proc belongs to another PID namespace, its numbers mean other processes here.
       guard ProcessDirectory.own.contents(of: "stat")?.starts(with: "\(getpid()) ".utf8) == true else { return [] }
       return ProcessDirectory.allIDs
     }
 
-    private static func liveEntry(_ id: pid_t) -> Entry? {
+    static func liveEntry(_ id: pid_t) -> Entry? {
       guard let status = ProcessDirectory(id: id).status, status[.state] != "Z", let field = status[.parent],
         let parent = pid_t(field)
       else { return nil }

@@ -5,43 +5,35 @@ import Platform
 /// The program stays in etch's process group. In a group of its own, it could not share the terminal with etch and the
 /// rest of a pipeline, and would survive a SIGKILL to etch's group. Its processes are therefore found by their parents,
 /// or, if the parent has exited, by a tag in their environment.
-struct ProcessTree: ProcessSet {
+struct ProcessTree {
   /// Holds one tag for each etch among a process's ancestors.
   static let tagVariable = "ETCH_PROCESS_TAGS"
 
-  private let root: pid_t
+  /// The program: a child of this process that has not been reaped. Nil afterwards.
+  let root: pid_t?
   /// Nil if only the program itself is to be stopped.
   private let tag: String?
+  private let orphans: Orphans?
   private var members: Set<pid_t> = []
   /// The processes whose environment doesn't have the tag.
   private var untagged: Set<pid_t> = []
 
-  /// - Parameter root: a child of this process that has not been reaped.
-  init(root: pid_t, tag: String?) {
+  /// - Parameter orphans: further processes, which include daemons.
+  init(root: pid_t?, tag: String?, orphans: Orphans? = nil) {
     self.root = root
     self.tag = tag
+    self.orphans = orphans
   }
 
-  /// Sends a signal to all processes, and blocks until they have exited.
-  ///
-  /// - Parameter gracePeriod: the time after which they are killed; nil for no limit.
-  mutating func stop(with signal: Int32, gracePeriod: Duration?) {
-    let deadline = gracePeriod.map { ContinuousClock.now + $0 }
-    guard send(signal) else { return }
-    // A shell's background processes ignore SIGINT, and those under `nohup` ignore SIGHUP.
-    if signal == SIGINT || signal == SIGHUP, wait(until: deadline, while: { [root] in $0.contains(root) }) {
-      send(SIGTERM)
-    }
-    waitOrKill(at: deadline)
-  }
-
+  /// Looks for the processes that are running now.
   mutating func findMembers() -> Set<pid_t> {
-    var found: Set<pid_t> = isRootRunning ? [root] : []
+    var found = orphans?.findMembers() ?? []
+    if let root, ProcessTable.isRunning(child: root) { found.insert(root) }
     guard let tag else { return found }
     let table = ProcessTable.ownSession()
     untagged.formIntersection(table.map(\.id))
     for entry in table where !untagged.contains(entry.id) {
-      if members.contains(entry.id) || Self.process(entry.id, has: tag) {
+      if members.contains(entry.id) || Self.process(entry.id, has: tag) || isOrphanOfOtherUser(entry, in: table) {
         found.insert(entry.id)
       } else {
         untagged.insert(entry.id)
@@ -58,8 +50,16 @@ struct ProcessTree: ProcessSet {
     }
   }
 
-  private var isRootRunning: Bool {
-    var info = siginfo_t()
-    return waitid(P_PID, id_t(root), &info, WEXITED | WNOWAIT | WNOHANG) == 0 && info.si_signo == 0
+  /// `sudo` removes the tag, and another user's environment can't be read anyway. An orphan that has appeared in this
+  /// process group since the program started most likely belongs to the program. It can only be waited for.
+  private func isOrphanOfOtherUser(_ entry: ProcessTable.Entry, in session: [ProcessTable.Entry]) -> Bool {
+    func startTicks(of id: pid_t) -> Int? { ProcessDirectory(id: id).status?[.startTicks].flatMap { Int($0) } }
+    guard let root, kill(entry.id, 0) != 0, errno == EPERM, getpgid(entry.id) == getpgrp(),
+      entry.parent != getpid(), !session.contains(where: { $0.id == entry.parent && $0.id != 1 }),
+      let start = startTicks(of: entry.id), let programStart = startTicks(of: root),
+      let ownStart = startTicks(of: getpid())
+    else { return false }
+    // A tick is long enough to start both etch and the program.
+    return start >= programStart && start > ownStart
   }
 }

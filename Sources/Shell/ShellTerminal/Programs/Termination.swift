@@ -1,14 +1,20 @@
 import LineEditing
 import Platform
+import Synchronization
 
 /// The signals that end a process. Once one has been handled it stays watched, and ends the process when nothing
 /// handles it.
 package enum Termination {
   private static let signals = [SIGINT, SIGTERM, SIGHUP]
 
-  package static let interrupt = InterruptSource(SIGINT) { stopProgramsAndEnd(by: SIGINT) }
-  package static let request = InterruptSource(SIGTERM) { stopProgramsAndEnd(by: SIGTERM) }
-  private static let hangup = InterruptSource(SIGHUP) { stopProgramsAndEnd(by: SIGHUP) }
+  package static let interrupt = makeSource(SIGINT)
+  package static let request = makeSource(SIGTERM)
+  private static let hangup = makeSource(SIGHUP)
+  private static let received = Mutex<Int32?>(nil)
+  private static let recorders = Mutex<[SignalWatch]>([])
+
+  /// The last of these signals that has arrived. It is set before the signal's handler is called.
+  static var lastSignal: Int32? { received.withLock { $0 } }
 
   /// From now on, these signals stop the child programs before they end the process.
   package static func watch(_ numbers: Int32...) {
@@ -30,14 +36,19 @@ package enum Termination {
 
   /// Kills the child programs that are still running, and ends the process by this signal.
   package static func endProcess(by number: Int32) -> Never {
-    ChildProcess.stopAllBeforeExit(with: SIGKILL)
+    ChildProcess.killAllBeforeExit()
+    SignalWitness.end()
     TerminalGuard.restore()
     SignalWatch.endProcess(by: number)
   }
 
-  private static func stopProgramsAndEnd(by number: Int32) {
-    ChildProcess.stopAllBeforeExit(with: SIGTERM)
-    endProcess(by: number)
+  private static func makeSource(_ number: Int32) -> InterruptSource {
+    let recorder = SignalWatch(number) { received.withLock { $0 = number } }
+    recorders.withLock { $0.append(recorder) }
+    return InterruptSource(number) {
+      ChildProcess.stopAllBeforeExit()
+      endProcess(by: number)
+    }
   }
 
   private static func source(of number: Int32) -> InterruptSource {

@@ -1,0 +1,170 @@
+import Dispatch
+import Platform
+import ShellOutput
+
+/// Stops a program's processes, and names those that it kills or can't stop. All methods block.
+///
+/// A process is signalled only after its parent has exited, because the parent may need it to finish its own cleanup.
+/// After the grace period, all remaining processes get SIGTERM, and then SIGKILL.
+final class ProcessStopper {
+  enum Reason {
+    /// etch has received a signal.
+    case signal
+    /// The work must not continue, as after a lost lock.
+    case cancellation
+    /// The program has exited and left other processes running.
+    case leftovers
+
+    var gracePeriod: Duration { self == .cancellation ? .seconds(5) : .seconds(20) }
+
+    /// How long a process may run after the program has exited. A filter may still have the program's last output,
+    /// and exits by itself at the end of its input.
+    func delay(forFilter isFilter: Bool) -> Duration {
+      switch (self, isFilter) {
+      case (.leftovers, true): .seconds(10)
+      case (.leftovers, false), (.signal, true): .seconds(1)
+      case (.signal, false), (.cancellation, _): .zero
+      }
+    }
+  }
+
+  private var tree: ProcessTree
+  private let owner: ChildProcess.Owner
+  /// The last signal that each process has received. Many programs skip their cleanup at a second signal.
+  private var signals: [pid_t: Int32] = [:]
+  private var unstoppable: Set<pid_t> = []
+  /// The descriptions of the signalled processes, which can't be looked up after they have exited.
+  private var names: [pid_t: String] = [:]
+
+  init(_ tree: ProcessTree, owner: ChildProcess.Owner) {
+    self.tree = tree
+    self.owner = owner
+  }
+
+  /// Returns when all processes have exited. Waits for those that can't be stopped only while a lock is held.
+  ///
+  /// - Parameter signal: for the program itself. Its descendants get SIGTERM.
+  func stop(because reason: Reason, with signal: Int32 = SIGTERM, hasDeadline: Bool = true) {
+    let deadline: ContinuousClock.Instant? = hasDeadline ? .now + reason.gracePeriod : nil
+    if reason == .signal { recordGroupSignal() }
+    send(signal, to: tree.findMembers().filter { $0 == tree.root && signals[$0] == nil })
+    var programEnd = ContinuousClock.now
+    let hasEnded = wait(until: deadline) { members in
+      if isProgram(among: members) { programEnd = .now }
+      let due = members.filter { isDue($0, among: members, because: reason, programEnd: programEnd) }
+      for id in send(SIGTERM, to: due) where reason == .leftovers {
+        report("note: sent SIGTERM to \(name(of: id)), which the program left running")
+      }
+      return members.isSubset(of: unstoppable)
+    }
+    if !hasEnded { force(after: reason.gracePeriod) }
+    if !unstoppable.isEmpty { wait(until: nil) { $0.isEmpty || !owner.holdsLock() } }
+  }
+
+  /// Kills all processes without giving them time to clean up.
+  func killNow() {
+    for id in killAll() { report("warning: killed \(name(of: id)), which was still running") }
+  }
+
+  /// A signal to etch's process group has already reached the processes in that group.
+  private func recordGroupSignal() {
+    let members = tree.findMembers()
+    if members.isEmpty { return }
+    SignalWitness.waitForSender()
+    guard let signal = SignalWitness.end() else { return }
+    // A shell's background processes ignore SIGINT, and those under `nohup` ignore SIGHUP.
+    for id in members where getpgid(id) == getpgrp() && kill(id, 0) == 0 && !ProcessTable.process(id, ignores: signal) {
+      signals[id] = signal
+    }
+  }
+
+  private func isProgram(among members: Set<pid_t>) -> Bool { tree.root.map(members.contains) ?? false }
+
+  private func isDue(
+    _ id: pid_t, among members: Set<pid_t>, because reason: Reason, programEnd: ContinuousClock.Instant
+  ) -> Bool {
+    // If etch gets SIGTERM later, it must reach a process that has continued after another signal.
+    if signals[id] != nil, Termination.lastSignal != SIGTERM { return false }
+    if isProgram(among: members) { return id == tree.root }
+    guard let parent = ProcessTable.liveEntry(id)?.parent, !members.contains(parent) else { return false }
+    return .now >= programEnd + reason.delay(forFilter: ProcessTable.isFilter(id))
+  }
+
+  private func force(after gracePeriod: Duration) {
+    let terminated = send(SIGTERM, to: tree.findMembers())
+    // A shell runs its trap only after its current command has exited.
+    if !terminated.isEmpty { wait(until: .now + .seconds(2)) { $0.isSubset(of: unstoppable) } }
+    let killed = killAll()
+    let reason = "because the program did not stop within \(gracePeriod.components.seconds) seconds"
+    for id in terminated where !killed.contains(id) { report("warning: sent SIGTERM to \(name(of: id)), \(reason)") }
+    for id in killed { report("warning: killed \(name(of: id)), \(reason)") }
+  }
+
+  /// - Returns: the processes that were killed.
+  private func killAll() -> [pid_t] {
+    var killed: [pid_t] = []
+    wait(until: .now + .seconds(1)) { members in
+      killed += send(SIGKILL, to: members)
+      return members.isSubset(of: unstoppable)
+    }
+    // A process that waits for a failed disk doesn't even react to SIGKILL.
+    for id in tree.findMembers().intersection(killed) { giveUp(on: id, because: "it does not react to SIGKILL") }
+    return killed.filter { !unstoppable.contains($0) }
+  }
+
+  /// Skips the processes that have already received this signal.
+  ///
+  /// - Returns: the processes that were signalled.
+  @discardableResult private func send(_ signal: Int32, to ids: Set<pid_t>) -> [pid_t] {
+    var suspended: [pid_t] = []
+    var refused: [pid_t] = []
+    for id in ids.subtracting(unstoppable).sorted() where signals[id] != signal {
+      names[id] = name(of: id)
+      if kill(id, SIGSTOP) == 0 { suspended.append(id) } else if errno == EPERM { refused.append(id) }
+    }
+    // The children must be found while they have their parents, which can't start further ones while suspended.
+    if !suspended.isEmpty { _ = tree.findMembers() }
+    for id in suspended {
+      kill(id, signal)
+      kill(id, SIGCONT)
+      signals[id] = signal
+    }
+    for id in refused { giveUp(on: id, because: "etch has no permission to signal it") }
+    return suspended
+  }
+
+  private func giveUp(on id: pid_t, because reason: String) {
+    unstoppable.insert(id)
+    let outcome = owner.holdsLock() ? "; keeping the lock until it exits" : ""
+    report("warning: cannot stop \(name(of: id)), because \(reason)\(outcome)")
+  }
+
+  /// Omits the arguments, which may contain a password.
+  private func name(of id: pid_t) -> String {
+    guard let name = ProcessTable.name(of: id) else { return names[id] ?? "process \(id)" }
+    return "\(name.escapingControls) (PID \(id))"
+  }
+
+  /// Standard error may be a full pipe, which must not keep etch from exiting.
+  private func report(_ line: String) {
+    let written = DispatchSemaphore(value: 0)
+    startThread { [console = owner.console] in
+      console.writeAtOnce(line + "\n")
+      written.signal()
+    }
+    _ = written.wait(timeout: .now() + .seconds(1))
+  }
+
+  /// Returns false if the deadline has passed.
+  @discardableResult private func wait(
+    until deadline: ContinuousClock.Instant?, isDone: (_ members: Set<pid_t>) -> Bool
+  ) -> Bool {
+    var microseconds: useconds_t = 1000
+    while !isDone(tree.findMembers()) {
+      if let deadline, .now > deadline { return false }
+      usleep(microseconds)
+      microseconds = min(microseconds * 2, 50_000)
+    }
+    return true
+  }
+}

@@ -1,0 +1,57 @@
+import Platform
+import Synchronization
+
+/// Tells a signal to etch's whole process group, which programs receive too, from one that only etch has received.
+///
+/// The system doesn't reveal the difference. The witness is an idle `cat` in the same group, which only a signal to the
+/// group ends. Without `cat`, every signal seems to be for etch alone.
+enum SignalWitness {
+  private struct State {
+    var process: (id: pid_t, input: Int32)?
+    /// The signal that ended the last witness.
+    var signal: Int32?
+
+    mutating func end() {
+      guard let (id, input) = process.take() else { return }
+      // A signal that is already on its way takes effect before the end of the input.
+      close(input)
+      kill(id, SIGCONT)
+      let status = ProcessTable.reap(id)
+      signal = status > 128 ? status - 128 : nil
+    }
+  }
+
+  private static let state = Mutex(State())
+  /// The first process of a container may never reap an orphan.
+  private static let endAtExit: Void = { atexit { _ = SignalWitness.end() } }()
+
+  /// Starts a witness, unless one is running.
+  static func start() {
+    _ = endAtExit
+    state.withLock { state in
+      if let process = state.process, ProcessTable.isRunning(child: process.id) { return }
+      state.end()
+      state.signal = nil
+      let pipe = ChildProcess.Pipe()
+      defer { close(pipe.read) }
+      var spawner = ProcessSpawner()
+      spawner.redirections = [
+        (STDIN_FILENO, .descriptor(pipe.read)), (STDOUT_FILENO, .emptyInput), (STDERR_FILENO, .emptyInput),
+      ]
+      if let id = try? spawner.spawn(["cat"]) { state.process = (id, pipe.write) } else { close(pipe.write) }
+    }
+  }
+
+  static func has(id: pid_t) -> Bool { state.withLock { $0.process?.id == id } }
+
+  /// Blocks until a signal has reached all its recipients. `timeout` and systemd signal them one after another.
+  static func waitForSender() { usleep(100_000) }
+
+  /// Ends the witness, and returns the signal that it had received, if any.
+  @discardableResult static func end() -> Int32? {
+    state.withLock { state in
+      state.end()
+      return state.signal
+    }
+  }
+}
