@@ -21,6 +21,9 @@ final class BackgroundPrograms: Sendable {
     var toleratedFailure: ShellError?
   }
 
+  /// The status of `timeout` when it has ended its program, which is a common way to run one for a fixed time.
+  private static let timeoutStatus: Int32 = 124
+
   private let state = Mutex(State())
   private let console: Console
 
@@ -65,8 +68,8 @@ final class BackgroundPrograms: Sendable {
       // A script ends its own servers with `!kill`.
       guard let status = program.process.status, status != ExitStatus.success, status != 128 + SIGTERM else { continue }
       let failure = ShellError("a background program exited with status \(status): \(program.name)", status: status)
-      let isKilled = status == 128 + SIGKILL
-      if isWaiting || (program.isStrict && !isKilled) { throw failure }
+      let wasCutOff = status == 128 + SIGKILL || status == Self.timeoutStatus
+      if isWaiting || (program.isStrict && !wasCutOff) { throw failure }
       console.writeErrorLine("warning: \(failure.message)")
       state.withLock { $0.toleratedFailure = $0.toleratedFailure ?? failure }
     }
