@@ -81,16 +81,20 @@ package final class Redirection: Sendable {
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
     let sink = ProgramOutput(errors: session.console) { onExit in
       Pager(
-        ["sh", "-c", check?.text ?? line.text], adding: variables, for: session.programOwner, output: output, whenLeft: onExit)
+        ["sh", "-c", check?.text ?? line.text], adding: variables, for: session.programOwner, output: output,
+        whenLeft: onExit)
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }
     // A command that fails before it prints anything starts no program, and so leaves its file as it was.
     if isEndless || effects.contains(.waits) { _ = sink.program }
+    let replacedFile = line.files(with: session.variables, onlyReplaced: true).last
+    var spool: OutputSpool?
+    if let replacedFile, line.isOnlyFile, effects.onlyCopiesKeys {
+      spool = OutputSpool(replacing: replacedFile, errors: session.console)
+    }
     let console = Console(
-      sink: sink, isRedirected: true,
-      replacedFile: line.files(with: session.variables, onlyReplaced: true).last,
-      isPlain: output?.isPlain == true && isStrict)
+      sink: spool ?? sink, isRedirected: true, replacedFile: replacedFile, isPlain: output?.isPlain == true && isStrict)
     let command = canceller.start { Task(executorPreference: session.node.executor) { try await invoke(console) } }
     let result = await withTaskCancellationHandler {
       await command.result
@@ -99,6 +103,7 @@ package final class Redirection: Sendable {
     }
     let hasProgramExited = command.isCancelled && !Task.isCancelled
     console.flush()
+    if result.hasCompleteOutput { try await spool?.send(to: sink.program) }
     if !sink.hasBegun { try result.get() }
     await withTaskCancellationHandler {
       await sink.program.end()
@@ -119,8 +124,22 @@ package final class Redirection: Sendable {
     let status = await sink.program.status
     guard status != ExitStatus.success else { return }
     // The program has printed its own error, or its status only means "not found", as grep does.
-    if session.mode == .prompt { throw ExitAfterReport(status: status) }
-    throw ShellError("exit status \(status)", status: status, at: sign)
+    if session.mode == .prompt, sink.program.startFailure == nil { throw ExitAfterReport(status: status) }
+    throw ShellError("exit status \(status)", cause: sink.program.startFailure, status: status, at: sign)
+  }
+}
+
+extension Effects {
+  /// True if the output is a copy of keys rather than a log or a verdict, and so is useless unless it is complete.
+  fileprivate var onlyCopiesKeys: Bool {
+    !isDisjoint(with: [.readsKeys, .backsUp]) && isSubset(of: [.readsKeys, .backsUp, .readsFiles, .writesFiles])
+  }
+}
+
+extension Result<Void, any Error> {
+  /// `diff --exit-code` fails after it has printed its whole result.
+  fileprivate var hasCompleteOutput: Bool {
+    if case .failure(let error) = self { error is ExitAfterReport } else { true }
   }
 }
 

@@ -98,6 +98,83 @@ struct FileWritingTests {
     #expect(output == "complete\n")
   }
 
+  @Test("A replaced file keeps its ACL, and inherits none from its directory", .needsProgram("setfacl", package: "acl"))
+  func accessControlLists() async throws {
+    let output = try await runInShell(
+      """
+      save() { etch --nodes 1 -c 'put /a 1' -c 'put /b/c 2' "$@" > /dev/null; }
+      show() { echo $(getfacl -cnE "$@"); }
+      umask 077; mkdir out keys; touch listed out/plain; chmod 640 out/plain
+      setfacl -m u:4242:r listed; setfacl -d -m u:4242:r out
+      save -c 'snapshot save listed' -c 'export / out/plain'; show listed; show out/plain
+      save -c 'export /a keys --strip / --format folder'; setfacl -m u:4242:r keys/a
+      save -c 'export / keys --strip / --format folder'; show keys/b; show keys/b/c
+      """)
+    #expect(
+      output.text.lines() == [
+        "user::rw- user:4242:r-- group::--- mask::r-- other::---", "user::rw- group::r-- other::---",
+        "user::rwx user:4242:r-x group::--- mask::r-x other::---",
+        "user::rw- user:4242:r-- group::--- mask::r-- other::---",
+      ])
+  }
+
+  @Test(
+    "Another user's file, link or pipe in a shared directory doesn't get the backup",
+    .enabled(if: geteuid() == 0, "creating another user's files needs root"))
+  func sharedDirectory() async throws {
+    let output = try await runInShell(
+      """
+      umask 022; mkdir -m 1777 shared; mkdir theirs; touch shared/file theirs/file theirs/target; mkfifo shared/pipe
+      ln -s ../theirs/target shared/link; chown -h 4242 shared/* theirs theirs/*; exec 3<>shared/pipe
+      for path in shared/file shared/link theirs/file; do
+        etch --nodes 1 snapshot save $path > /dev/null 2>&1; ls -ln $path | { read mode _ user _; echo ${mode::10} $user; }
+      done
+      cat theirs/target; etch --nodes 1 -c 'put a 1' -c 'export a shared/pipe' 2>&1 | grep -o 'cannot.*'
+      """)
+    #expect(
+      output.text.lines() == [
+        "-rw------- 0", "-rw------- 0", "-rw-r--r-- 4242", "cannot write to shared/pipe, which belongs to another user",
+      ])
+  }
+
+  @Test("A file can be written through a link without a target, and in a directory that can't be listed")
+  func unusualDestinations() async throws {
+    let output = try await runInShell(
+      """
+      mkdir links; ln -s second links/first; ln -s ../target links/second; ln -s loop loop; mkdir -m 333 drop
+      for path in links/first drop/file loop; do etch --nodes 1 snapshot save $path > /dev/null 2>&1; echo $?; done
+      chmod 700 drop; find . -type f | sort
+      """)
+    #expect(output.text == "0\n0\n5\n./drop/file\n./target\n")
+  }
+
+  @Test("> keeps the old file if the output is incomplete, and otherwise writes it in place")
+  func redirection() async throws {
+    let output = try await runInShell(
+      """
+      seq 40000 > value; run() { etch --nodes 1 -c 'put /a < value' -c "$1" > /dev/null; }
+      mkdir out; echo previous > out/f; ln out/f link
+      for command in 'export /' 'get --prefix /' 'snapshot save -'; do
+        (trap '' XFSZ; ulimit -f 100; run "$command > out/f" 2>&1 | grep -o 'cannot write.*'); cat out/f
+      done
+      run 'get /a > out/f && echo more >> out/f'; tail -n 2 link; ls -A out
+      chmod 555 out; run 'ls / > out/f'; run 'ls / >> out/f'; chmod 755 out; cat link
+      run 'diff /a /b --exit-code > out/f' 2> /dev/null; grep -c 40000 link
+      """)
+    let kept = String(repeating: "cannot write out/f: File too large\nprevious\n", count: 3)
+    #expect(output.text == kept + "40000\nmore\nf\n/a\n/a\n1\n")
+  }
+
+  @Test("Without sh, the error says so, and edit uses TMPDIR")
+  func minimalSystem() async throws {
+    let output = try await runInShell(
+      """
+      PATH=/nonexistent ./etch --nodes 1 -c 'put a 1' -c 'get a > f'
+      mkdir scratch; TMPDIR=scratch VISUAL=dirname etch --nodes 1 -c 'put a 1' -c 'edit a' 2>&1 | grep -x scratch
+      """)
+    #expect(output.text.hasSuffix("127\n  cause:  cannot run sh: No such file or directory\nscratch\n"), "\(output)")
+  }
+
   @Test("A mounted file is left alone, with a remedy", .needsUserNamespaces)
   func mountedFile() async throws {
     let output = try await runInShell(

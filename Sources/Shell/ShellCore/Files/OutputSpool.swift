@@ -1,0 +1,46 @@
+import DiskIO
+import Platform
+import ShellLanguage
+import ShellTerminal
+import Synchronization
+
+/// Holds the output of `COMMAND > FILE` until it is complete, so that a failed backup doesn't destroy the previous one.
+///
+/// The system shell then writes the file in place as usual. Renaming a new file over it would break hard links, mounts
+/// and readers that have it open.
+final class OutputSpool: Console.Sink {
+  private let path: String
+  private let descriptor: Int32
+  private let errors: Console
+  private let writeError = Mutex<Int32?>(nil)
+
+  /// Nil if the file has no contents to lose, or if its directory is read-only.
+  init?(replacing path: String, errors: Console) {
+    guard hasContent(path) else { return nil }
+    // On the file's own disk, so that a lack of space shows before the file is emptied.
+    var name = Array("\(PosixDisk.folder(of: PosixDisk.withoutLinks(path)))/.etch-XXXXXX".utf8CString)
+    let descriptor = mkstemp(&name)
+    guard descriptor >= 0 else { return nil }
+    unlink(name)
+    self.path = path
+    self.descriptor = descriptor
+    self.errors = errors
+  }
+
+  deinit { close(descriptor) }
+
+  func write(_ bytes: [UInt8], toErrors: Bool) {
+    if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+    writeError.withLock { error in
+      if error == nil, !SystemCalls.write(bytes, to: descriptor) { error = errno }
+    }
+  }
+
+  /// Passes any output on to the program that writes the file. If output was lost, throws without starting it.
+  func send(to program: @autoclosure () -> Pager) async throws(ShellError) {
+    if let error = writeError.withLock({ $0 }) { throw ShellError(DiskError(.write, path, errno: error)) }
+    if lseek(descriptor, 0, SEEK_CUR) == 0 { return }
+    lseek(descriptor, 0, SEEK_SET)
+    await program().write(contentsOf: descriptor)
+  }
+}
