@@ -86,7 +86,14 @@ struct LogRuleTests {
       to: directory.appending(path: "etcd-a_kube-system_etcd-\(id).log"))
     let groups = "0::/kubepods.slice/cri-containerd-\(id).scope\n"
     let source = LogSource.container(withControlGroups: groups, logsIn: directory.path)
-    #expect(source?.warnings(since: Date(timeIntervalSince1970: 1_577_836_800)).map(\.message) == ["2021"])
+    #expect(source?.warnings(since: Date(timeIntervalSince1970: 1_577_836_800), until: .now).map(\.message) == ["2021"])
     #expect(LogSource.container(withControlGroups: groups.replacing("a1", with: "b2"), logsIn: directory.path) == nil)
+  }
+
+  @Test("A program that reads the journal is stopped at the deadline", .timeLimit(.minutes(5)))
+  func hangingProgram() {
+    #expect(LogSource.output(of: ["echo", "a"], until: .now + .seconds(120)) == Array("a\n".utf8))
+    // This returns only when the program has been reaped.
+    #expect(LogSource.output(of: ["sleep", "600"], until: .now + .milliseconds(50)).isEmpty)
   }
 }

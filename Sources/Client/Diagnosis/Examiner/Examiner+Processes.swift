@@ -37,8 +37,10 @@ extension Examiner {
   {
     let logs = processes.compactMapValues(\.log)
     if logs.isEmpty { return [:] }
-    let warnings = await Self.inspect(until: min(deadline, .now + Self.inspectionTimeout)) {
-      logs.mapValues { $0.warnings(since: .now - Limits.recentLog) }
+    let end = min(deadline, .now + Self.inspectionTimeout)
+    let warnings = await Self.inspect(until: end) {
+      // journalctl must be stopped before the thread is left behind.
+      logs.mapValues { $0.warnings(since: .now - Limits.recentLog, until: end - .milliseconds(200)) }
     }
     return warnings ?? [:]
   }

@@ -38,7 +38,9 @@ enum LogSource {
   }
 
   /// The warnings and errors near the end of the log, oldest first. This blocks while it reads.
-  func warnings(since start: Date) -> [LoggedWarning] {
+  ///
+  /// - Parameter deadline: when to stop journalctl, and use the records that it has printed.
+  func warnings(since start: Date, until deadline: ContinuousClock.Instant) -> [LoggedWarning] {
     let all: [LoggedWarning] =
       switch self {
       case .file(let path): Self.lines(in: Self.end(ofFile: path)).compactMap(LoggedWarning.init(line:))
@@ -47,7 +49,8 @@ enum LogSource {
           line.split(separator: " ", maxSplits: 3).last.flatMap { LoggedWarning(line: String($0)) }
         }
       case .journal(let id):
-        Self.lines(in: Self.journal(ofProcess: id, since: start)).compactMap(LoggedWarning.init(journalRecord:))
+        Self.lines(in: Self.output(of: Self.journalCommand(forProcess: id, since: start), until: deadline))
+          .compactMap(LoggedWarning.init(journalRecord:))
       }
     // A time in the future comes from a log in an unknown time zone.
     let end = Date.now
@@ -73,7 +76,16 @@ enum LogSource {
     return SystemCalls.read(from: file, limit: bytesMax) ?? []
   }
 
-  private static func journal(ofProcess id: String, since start: Date) -> [UInt8] {
+  private static func journalCommand(forProcess id: String, since start: Date) -> [String] {
+    // Without --reverse, journalctl may select the first lines after --since instead of the last.
+    [
+      "journalctl", "_PID=\(id)", "--since=@\(Int(start.timeIntervalSince1970))", "--reverse", "--lines=\(linesMax)",
+      "--output=json", "--no-pager",
+    ]
+  }
+
+  /// Runs a program that only reads, and so can be killed at the deadline.
+  static func output(of command: [String], until deadline: ContinuousClock.Instant) -> [UInt8] {
     var ends: [Int32] = [-1, -1]
     guard pipe(&ends) == 0 else { return [] }
     defer { close(ends[0]) }
@@ -82,19 +94,17 @@ enum LogSource {
     spawner.redirections = [
       (STDIN_FILENO, .emptyInput), (STDOUT_FILENO, .descriptor(ends[1])), (STDERR_FILENO, .descriptor(ends[1])),
     ]
-    // Without --reverse, journalctl may select the first lines after --since instead of the last.
-    let child = try? spawner.spawn([
-      "journalctl", "_PID=\(id)", "--since=@\(Int(start.timeIntervalSince1970))", "--reverse", "--lines=\(linesMax)",
-      "--output=json", "--no-pager",
-    ])
+    let child = try? spawner.spawn(command)
     close(ends[1])
     guard let child else { return [] }
     var output: [UInt8] = []
-    while true {
-      guard let chunk = SystemCalls.read(from: ends[0]) else { continue }
+    var source = pollfd(fd: ends[0], events: Int16(POLLIN), revents: 0)
+    while .now < deadline {
+      guard poll(&source, 1, 10) > 0, let chunk = SystemCalls.read(from: ends[0]) else { continue }
       if chunk.isEmpty { break }
       output += chunk
     }
+    kill(child, SIGKILL)
     while waitpid(child, nil, 0) < 0, errno == EINTR {}
     return output
   }
