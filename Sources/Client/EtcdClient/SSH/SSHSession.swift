@@ -36,14 +36,18 @@ struct SSHSession {
   /// The leader. The first terminal that it opens becomes the session's. It prints ssh's exit status.
   ///
   /// ssh can crash if etch ends during a transfer (see ``SSHControlConnections``), and must leave no core file then.
+  /// It must also stay in the foreground, but releases before 8.7 reject the option for that.
   private static let script = """
     directory=$1
     finish() { trap '' HUP TERM PIPE; kill 0; kill -CONT 0; command -p rm -rf "$directory"; wait; exit; }
     trap finish HUP TERM PIPE EXIT
     exec <>"$2" 2>"$3"
-    shift 3
+    ssh=$4
+    shift 4
     ulimit -c 0
-    "$@" >/dev/null &
+    foreground=-oForkAfterAuthentication=no
+    $ssh $foreground -V >/dev/null 2>&1 || foreground=
+    $ssh -N $foreground "$@" >/dev/null &
     wait $!
     echo $?
     """
@@ -67,7 +71,7 @@ struct SSHSession {
     errors = try PseudoTerminal()
     directory = try Self.makePrivateDirectory()
     socketPath = directory + "/control"
-    let ssh = ["ssh", "-N", "-S", socketPath] + Self.options.map { "-o\($0)" } + ["--", destination]
+    let ssh = ["ssh", "-S", socketPath] + Self.options.map { "-o\($0)" } + ["--", destination]
     let words = ["/bin/sh", "-c", Self.script, "etch", directory, terminal.path, errors.path] + ssh
     do {
       (leader, statusPipe) = try Self.startSession(words)
