@@ -13,7 +13,8 @@ package enum Termination {
   private static let received = Mutex<Int32?>(nil)
   private static let recorders = Mutex<[SignalWatch]>([])
 
-  /// The last of these signals that has arrived. It is set before the signal's handler is called.
+  /// The last of these signals that has arrived. It is set before the signal's handler is called. No other signal
+  /// replaces SIGTERM, because signals that arrive together are handled in any order.
   static var lastSignal: Int32? { received.withLock { $0 } }
 
   /// From now on, these signals stop the child programs before they end the process.
@@ -43,7 +44,7 @@ package enum Termination {
   }
 
   private static func makeSource(_ number: Int32) -> InterruptSource {
-    let recorder = SignalWatch(number) { received.withLock { $0 = number } }
+    let recorder = SignalWatch(number) { received.withLock { if $0 != SIGTERM { $0 = number } } }
     recorders.withLock { $0.append(recorder) }
     return InterruptSource(number) {
       ChildProcess.stopAllBeforeExit()
