@@ -43,7 +43,7 @@ struct ChildProgramTests {
 
   /// Root without these capabilities can start a process as another user, but can't signal it, as after `sudo`.
   private static let withoutKill = "setpriv --bounding-set -kill,-sys_ptrace --inh-caps -all"
-  private static let asOtherUser = "setpriv --reuid 65534"
+  private static let asOtherUser = "setpriv --reuid 4242"
 
   @Test(
     "A process that etch may not signal is named, and a lock is kept until it exits",
