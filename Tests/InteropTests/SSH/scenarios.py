@@ -187,6 +187,7 @@ def errors() -> None:
         terminal.after("connect --local")
     expect(error("cp1", "--endpoints=127.0.0.1:1"), "connection refused")
     expect(error("bastion", "--endpoints=nowhere:2379"), "the SSH host bastion can't connect")
+    expect(error("guest@cp1", "--endpoints=unix:///root/kine.sock"), "can't open this socket", "needs root")
     # The member's certificate doesn't list the name of the SSH host.
     expect(error("cp1", "--local", "--endpoints=https://cp2:2379", "--server-name=cp1"), "--server-name")
     etch("cp1", "--local", "--endpoints=https://cp2:2379", "member", "list")

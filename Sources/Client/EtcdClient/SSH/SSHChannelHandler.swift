@@ -204,12 +204,14 @@ final class SSHChannelHandler: ChannelDuplexHandler {
 
   private func openingError(code: Int, reason: String) -> any Error {
     let connectFailed = 2
-    guard case .connection = purpose else {
+    guard case .connection(let address) = purpose else {
       return SSHFailure.commandFailed("the SSH server refused to open a session: \(reason)")
     }
     guard code == connectFailed else { return SSHFailure.forwardingProhibited }
     // The protocol has no code for this.
     if reason.lowercased().contains("connection refused") { return GRPCConnectionError.refused }
+    // For a socket, OpenSSH's reason is always "open failed".
+    if case .unix = address { return SSHFailure.socketUnavailable }
     return SSHFailure.unreachable(reason)
   }
 

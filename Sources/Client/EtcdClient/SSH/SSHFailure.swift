@@ -16,6 +16,8 @@ enum SSHFailure: Error, Equatable {
   case forwardingProhibited
   /// The SSH host can't connect to the address.
   case unreachable(String)
+  /// The SSH user can't connect to a Unix socket.
+  case socketUnavailable
   case commandFailed(String)
 
   /// Converts a message of ssh or of the server to one line without control characters.
@@ -61,6 +63,10 @@ extension ConnectionFailure {
       self.init(
         cause: "the SSH host \(host) can't connect to this address: \(reason)",
         remedy: "check that the server is up, and that its address is valid on \(host)")
+    case .socketUnavailable:
+      self.init(
+        cause: "the SSH user can't open this socket on \(host): it needs root, or no server is listening on it",
+        remedy: "if the server is up, use --ssh root@HOST, or run etch with sudo on that host")
     case .commandFailed(let reason):
       self.init(cause: reason, remedy: "check that `ssh \(host) true` works", kind: .tunnel)
     }
