@@ -28,6 +28,9 @@ package struct DirectoryLister {
     var limit: Int64
     /// The entry before the gap.
     var previous: Data?
+    /// The server's count for the whole gap, from its first response.
+    var count: Int?
+    var receivedCount = 0
 
     init(from: Data, end: Data, limit: Int64, previous: Data? = nil) {
       ranges = PageRanges(KeyRange(key: from, end: end))
@@ -119,7 +122,7 @@ package struct DirectoryLister {
     for part in parts[position...] {
       if case .gap(let gap) = part, let response = found.popFirst() {
         keyCount += Int64(response.kvs.count)
-        known += contents(of: gap, response)
+        known += try contents(of: gap, response)
       } else {
         known.append(part)
       }
@@ -149,7 +152,7 @@ package struct DirectoryLister {
     return responses
   }
 
-  private func contents(of gap: Gap, _ response: RangeResponse) -> [Part] {
+  private func contents(of gap: Gap, _ response: RangeResponse) throws(EtcdError) -> [Part] {
     var entries: [Data] = []
     for kv in response.kvs {
       let entry = DirectoryPath.entry(of: kv.key, below: prefix).name
@@ -157,8 +160,14 @@ package struct DirectoryLister {
     }
     let known = entries.map(Part.entry)
     var gap = gap
+    let count = gap.count ?? Int(response.count)
+    gap.count = count
+    gap.receivedCount += response.kvs.count
     gap.ranges.move(past: response, reach: Int(Self.limitMax))
-    if gap.ranges.isAtEnd { return known }
+    if gap.ranges.isAtEnd {
+      if !isLive { try EtcdError.checkComplete(gap.receivedCount, of: count) }
+      return known
+    }
     guard let last = response.kvs.last?.key else { return [.gap(gap)] }
     let (entry, isDirectory) = DirectoryPath.entry(of: last, below: prefix)
     guard isDirectory else {

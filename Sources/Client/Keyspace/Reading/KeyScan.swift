@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// Reads every key of a range in order, one page at a time, all at the same revision. It returns all of them, or
-/// throws.
+/// Reads every key of a range in order, one page at a time, all at the same revision. It returns as many keys as
+/// the server has counted for the first page, or throws.
 ///
 /// The size of a page follows the keys and the link. ``PageRanges`` chooses where its range ends. A page with far
 /// larger values than expected is refused by its length, and asked for again, to be taken in parts as it arrives.
@@ -68,6 +68,8 @@ package struct KeyScan {
   /// The average in the last page, with its value.
   private var bytesPerKey = 1
   private var returnedCount = 0
+  /// False once the scan has moved on to a revision that may have other keys.
+  private var isCountValid = true
   /// Pages don't grow until this many keys have been returned, since a page that reached so far was too large.
   private var carefulCount = 0
   private let afterCompaction: (@Sendable () -> Void)?
@@ -112,8 +114,10 @@ package struct KeyScan {
     return keys
   }
 
+  private var isAtEnd: Bool { ranges.isAtEnd || isStreamComplete }
+
   private mutating func receive() async throws(EtcdError) -> [KeyValue]? {
-    while !ranges.isAtEnd, !isStreamComplete {
+    while !isAtEnd {
       // A node in this process answers without waiting, as a page does that has come early. Neither would notice.
       if Task.isCancelled { throw .cancelled }
       await endTrialIfFast()
@@ -126,6 +130,8 @@ package struct KeyScan {
           try await nextPage()
         }
       returnedCount += keys.count
+      // Before the last page is returned, so that a command doesn't act on it.
+      if isAtEnd, isCountValid { try EtcdError.checkComplete(returnedCount, of: count) }
       if !keys.isEmpty { return keys }
     }
     return nil
@@ -193,7 +199,7 @@ package struct KeyScan {
         return (try await etcd.range(request, atMost: pageBytesMax), .now - start)
       } catch {
         if error.is(.compacted), request.revision != 0, let afterCompaction {
-          request.revision = 0
+          (request.revision, isCountValid) = (0, false)
           afterCompaction()
         } else if error.is(.compacted), let later = await revisionWithSameRest() {
           request.revision = later

@@ -101,7 +101,7 @@ extension Connection {
     }
     let person = user.map { "\($0)@" } ?? ""
     var node = Session.Node(
-      etcd: etcd, name: person + endpoints.joined(separator: ",") + routeText,
+      etcd: CheckedEtcd(etcd), name: person + endpoints.joined(separator: ",") + routeText,
       shortName: person + promptLabel, isEmbedded: false, executor: etcd.preferredExecutor)
     node.style = color?.style ?? node.style
     return node
