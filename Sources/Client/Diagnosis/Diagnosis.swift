@@ -1,3 +1,5 @@
+import Keyspace
+
 /// The evaluation of an observation: a verdict, the findings that led to it, and the checks that could not be run.
 package struct Diagnosis: Sendable {
   package enum Verdict: String, Sendable {

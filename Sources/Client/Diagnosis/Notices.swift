@@ -1,4 +1,5 @@
 import EtcdAPI
+import Keyspace
 
 /// Turns successive diagnoses into the notices that the prompt prints.
 ///

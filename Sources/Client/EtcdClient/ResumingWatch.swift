@@ -38,11 +38,14 @@ final class ResumingWatch: Sendable {
   }
 
   private let etcd: RemoteEtcd
+  /// False if the server has to choose the watch's ID, and is known not to be a proxy.
+  private let choosesID: Bool
   private let state: Mutex<State>
   private let splitsResponses = WatchStream.splitsLargeResponses
 
-  private init(_ etcd: RemoteEtcd, _ request: WatchCreateRequest) {
+  private init(_ etcd: RemoteEtcd, _ request: WatchCreateRequest, choosesID: Bool) {
     self.etcd = etcd
+    self.choosesID = choosesID
     state = Mutex(State(position: WatchPosition(request)))
   }
 
@@ -53,8 +56,10 @@ final class ResumingWatch: Sendable {
   }
 
   /// Opens a watch and waits until the server has created it.
-  static func open(_ request: WatchCreateRequest, on etcd: RemoteEtcd) async throws(EtcdError) -> ResumingWatch {
-    let watch = ResumingWatch(etcd, request)
+  static func open(
+    _ request: WatchCreateRequest, on etcd: RemoteEtcd, choosesID: Bool
+  ) async throws(EtcdError) -> ResumingWatch {
+    let watch = ResumingWatch(etcd, request, choosesID: choosesID)
     while true {
       let opened = try await etcd.attempt(RPCs.watch.method) {
         (live, metadata, timeLeft) async throws(GRPCStatus) -> (stream: GRPCStream, first: ByteBuffer) in
@@ -189,7 +194,7 @@ final class ResumingWatch: Sendable {
       state.supportsProgressRequests = false
       return state.position.request
     }
-    request.createRequest.watchID = Self.watchID
+    request.createRequest.watchID = choosesID ? Self.watchID : 0
     try await stream.send(request.encoded())
     return stream
   }
@@ -210,7 +215,7 @@ final class ResumingWatch: Sendable {
     }
     guard var response = decoded else { return nil }
     if response.created { etcd.connector.endOutage() }
-    guard response.watchID == Self.watchID else { return response }
+    guard choosesID ? response.watchID == Self.watchID : response.watchID >= 0 else { return response }
     response.watchID = callersID
     guard response.created else { return response }
     let wantsProgress = state.withLock { state in
@@ -390,8 +395,16 @@ extension GRPCStatus {
 
 extension RemoteEtcd {
   public func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
-    let watch = try await ResumingWatch.open(request, on: self)
-    return WatchStream(
+    Self.stream(of: try await ResumingWatch.open(request, on: self, choosesID: true))
+  }
+
+  /// For kine, which refuses a watch whose ID the client has chosen.
+  package func watchWithoutID(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
+    Self.stream(of: try await ResumingWatch.open(request, on: self, choosesID: false))
+  }
+
+  private static func stream(of watch: ResumingWatch) -> WatchStream {
+    WatchStream(
       responses: ResponseStream {
         () async throws(EtcdError) -> WatchResponse? in
         try await watch.next()

@@ -45,4 +45,17 @@ package struct KeyRange: Sendable, Equatable {
     if isSingleKey { return other == key }
     return !other.lexicographicallyPrecedes(key) && (end == Data([0]) || other.lexicographicallyPrecedes(end))
   }
+
+  func endsBefore(_ other: KeyRange) -> Bool {
+    end != Self.all.end && (other.end == Self.all.end || end.lexicographicallyPrecedes(other.end))
+  }
+
+  func parts(within others: [KeyRange]) -> [KeyRange] {
+    others.compactMap { other in
+      if other.isSingleKey { return contains(other.key) ? other : nil }
+      let part = KeyRange(
+        key: key.lexicographicallyPrecedes(other.key) ? other.key : key, end: endsBefore(other) ? end : other.end)
+      return part.contains(part.key) ? part : nil
+    }
+  }
 }

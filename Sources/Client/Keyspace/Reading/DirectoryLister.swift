@@ -58,6 +58,8 @@ package struct DirectoryLister {
   /// In key order; entries before `position` have been returned.
   private var parts: [Part]
   private var position = 0
+  /// Known after the first read.
+  private var isKine = false
   /// The revision that is listed: the one given, or that of the first read. If the list is live, that of the last read.
   package private(set) var revision: Int64
   /// The number of keys that have been read.
@@ -118,6 +120,7 @@ package struct DirectoryLister {
       gaps.append(gap)
     }
     var found = try await read(gaps)[...]
+    isKine = etcd.isKine
     var known: [Part] = []
     for part in parts[position...] {
       if case .gap(let gap) = part, let response = found.popFirst() {
@@ -163,7 +166,7 @@ package struct DirectoryLister {
     let count = gap.count ?? Int(response.count)
     gap.count = count
     gap.receivedCount += response.kvs.count
-    gap.ranges.move(past: response, reach: Int(Self.limitMax))
+    gap.ranges.move(past: response, reach: isKine ? Kine.reach : Int(Self.limitMax))
     if gap.ranges.isAtEnd {
       if !isLive { try EtcdError.checkComplete(gap.receivedCount, of: count) }
       return known
@@ -184,6 +187,10 @@ package struct DirectoryLister {
   private func rest(of gap: Gap, after entry: Data, previous: Data?) -> [Gap] {
     var rest: [Gap] = []
     var from = KeyRange.end(ofPrefix: entry)
+    // For each request, kine's database goes through the rest of the directory. So one long read is the cheapest.
+    if isKine, Self.isBefore(from, gap.end) {
+      return [Gap(from: from, end: gap.end, limit: min(gap.limit * 10, limitMax))]
+    }
     func add(upTo end: Data) {
       rest.append(Gap(from: from, end: end, limit: 2, previous: entry))
       from = end

@@ -6,6 +6,13 @@ extension Etcd {
     try await leases(try await leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
   }
 
+  /// The time to live with which a lease was granted; 0 if it has ended.
+  package func grantedTTL(ofLease id: Int64) async throws(EtcdError) -> Int64 {
+    // kine keeps no leases. It stores a key's time to live in the place of a lease ID.
+    if isKine { return id }
+    return try await leaseTimeToLive(.with { $0.id = id }).grantedTtl
+  }
+
   /// These leases with their keys, except those that have expired meanwhile.
   package func leases(_ ids: [Int64]) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
     var leases: [LeaseTimeToLiveResponse] = []

@@ -168,6 +168,7 @@ package struct KeyScan {
 
   /// The number of keys that the range of a page should have.
   private var reach: Int {
+    if etcd.isKine { return Kine.reach }
     let fitting = keysInBulkPage.map { $0 * 4 / 5 } ?? Pace.bounds.upperBound / bytesPerKey
     return min(max(1024, fitting), limits.keysInRange)
   }

@@ -11,7 +11,7 @@ package struct LeaseCache {
   package mutating func contains(_ lease: Int64) async throws(EtcdError) -> Bool {
     if let isAlive = known[lease] { return isAlive }
     // The time left is 0 in a lease's last second, and less until the leader has revoked it.
-    let isAlive = try await etcd.leaseTimeToLive(.with { $0.id = lease }).grantedTtl > 0
+    let isAlive = try await etcd.grantedTTL(ofLease: lease) > 0
     known[lease] = isAlive
     return isAlive
   }

@@ -103,18 +103,3 @@ extension [AuthPermission] {
     return ranges
   }
 }
-
-extension KeyRange {
-  fileprivate func endsBefore(_ other: KeyRange) -> Bool {
-    end != Self.all.end && (other.end == Self.all.end || end.lexicographicallyPrecedes(other.end))
-  }
-
-  fileprivate func parts(within others: [KeyRange]) -> [KeyRange] {
-    others.compactMap { other in
-      if other.isSingleKey { return contains(other.key) ? other : nil }
-      let part = KeyRange(
-        key: key.lexicographicallyPrecedes(other.key) ? other.key : key, end: endsBefore(other) ? end : other.end)
-      return part.contains(part.key) ? part : nil
-    }
-  }
-}

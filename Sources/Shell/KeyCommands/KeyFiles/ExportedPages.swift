@@ -111,14 +111,14 @@ struct ExportedPages {
     var out = ByteWriter()
     for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(leases).sorted() {
       leases.insert(lease)
-      let details = try await etcd.leaseTimeToLive(.with { $0.id = lease })
+      let ttl = try await etcd.grantedTTL(ofLease: lease)
       // A lease that has ended since the exported revision has no time to live.
-      if details.grantedTtl > 0 {
+      if ttl > 0 {
         NDJSONForm().write(
           .leaseGrant(
             .with {
               $0.id = lease
-              $0.ttl = details.grantedTtl
+              $0.ttl = ttl
             }), to: &out)
       }
     }

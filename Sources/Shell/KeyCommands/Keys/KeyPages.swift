@@ -172,7 +172,7 @@ struct StoredKeys: KeyPages {
 
   private mutating func noteLeases(of page: [KeyValue]) async throws(EtcdError) {
     for kv in page where leases.insert(kv.lease).inserted {
-      let ttl = try await etcd.leaseTimeToLive(.with { $0.id = kv.lease }).grantedTtl
+      let ttl = try await etcd.grantedTTL(ofLease: kv.lease)
       if ttl > 0 { leaseTTLs[kv.lease] = ttl }
     }
   }

@@ -100,8 +100,9 @@ extension Connection {
       console.writeErrorLine("warning: \(warning)")
     }
     let person = user.map { "\($0)@" } ?? ""
+    let adapted = KineAdapter(etcd) { request async throws(EtcdError) in try await etcd.watchWithoutID(request) }
     var node = Session.Node(
-      etcd: CheckedEtcd(etcd), name: person + endpoints.joined(separator: ",") + routeText,
+      etcd: CheckedEtcd(adapted), name: person + endpoints.joined(separator: ",") + routeText,
       shortName: person + promptLabel, isEmbedded: false, executor: etcd.preferredExecutor)
     node.style = color?.style ?? node.style
     return node

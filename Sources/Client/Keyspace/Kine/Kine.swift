@@ -4,10 +4,14 @@ import EtcdAPI
 package enum Kine {
   package static let description = "this server is kine, which emulates only the part of etcd that Kubernetes needs"
   package static let limits = """
-    kine can read and watch keys, but does not support `del`, most transactions, snapshots, alarms or membership \
+    kine can read and watch keys, but does not support `del`, most other writes, snapshots, alarms or membership \
     changes
     """
   package static let remedy = "change objects with kubectl, and check or back up kine's database with its own tools"
+
+  /// With this reach, ``PageRanges`` guesses no ends. kine needs three requests for a range that ends inside a
+  /// directory.
+  static let reach = Int.max / 2
 
   package static func isListed(in members: [Member]) -> Bool {
     members.count == 1 && members[0].id == 0 && members[0].name == "kine"
@@ -18,10 +22,12 @@ package enum Kine {
     error.code == .unimplemented || ["not supported", "unsupported"].contains(where: error.message.contains)
   }
 
-  /// Replaces all other findings, which would mistake the lack of a leader for an outage.
-  static var finding: Finding { Finding(.behindProxy, .unknown, "\(description); \(limits)", remedy: remedy) }
+  static func refusal(_ message: String, remedy: String = remedy) -> EtcdError {
+    EtcdError(.failedPrecondition, message, cause: description, remedy: remedy)
+  }
 }
 
-extension Observation {
-  package var isKine: Bool { Kine.isListed(in: members) }
+extension Etcd {
+  /// True once a ``KineAdapter`` has found that its server is kine.
+  var isKine: Bool { (self as? KineAdapter)?.hasFoundKine ?? (self as? any EtcdWrapper)?.base.isKine ?? false }
 }

@@ -1,0 +1,113 @@
+import Essentials
+import EtcdAPI
+import SwiftProtobuf
+import Synchronization
+
+/// Makes kine behave as etcd does, and refuses the requests for which that is impossible. kine itself gives a wrong
+/// result for many of them, without an error.
+///
+/// Every request is first sent as it is, so etcd gets no additional calls. If the response may be kine's, the member
+/// list decides, and the request is made again in a form that kine understands.
+package final class KineAdapter: EtcdWrapper {
+  package typealias OpenWatch = @Sendable (WatchCreateRequest) async throws(EtcdError) -> WatchStream
+
+  package let base: any Etcd
+  private let watchWithoutID: OpenWatch
+  /// Nil until a response has shown whether the server is kine.
+  private let verdict = Mutex<Bool?>(nil)
+
+  /// - Parameter watchWithoutID: opens a watch at `base`, and lets the server choose its ID.
+  package init(_ base: any Etcd, watchWithoutID: @escaping OpenWatch) {
+    self.base = base
+    self.watchWithoutID = watchWithoutID
+  }
+
+  var hasFoundKine: Bool { verdict.withLock { $0 == true } }
+  package var changesReads: Bool { hasFoundKine }
+
+  package func call<Request: Message, Response: Message>(
+    _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+  ) async throws(EtcdError) -> Response {
+    guard endpoint == nil, verdict.withLock({ $0 != false }) else {
+      return try await base.call(rpc, request, at: endpoint)
+    }
+    if Request.self == RangeRequest.self { return try await read(request as! RangeRequest) as! Response }
+    if Request.self == PutRequest.self { return try await write(request as! PutRequest) as! Response }
+    if Request.self == TxnRequest.self, (request as! TxnRequest).isMisreadByKine, try await findsKine() {
+      throw Kine.refusal("kine cannot run a transaction that involves several keys")
+    }
+    return try await base.call(rpc, request, at: nil)
+  }
+
+  package func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
+    if !hasFoundKine {
+      do throws(EtcdError) {
+        return try await base.watch(request)
+      } catch {
+        // kine 0.13 ignores a watch with an ID, which later releases refuse.
+        guard Kine.mayHaveSent(error) || error.code == .deadlineExceeded,
+          await CommandTimeout.$current.withValue(.seconds(1), operation: { try? await findsKine() }) == true
+        else { throw error }
+      }
+    }
+    return try await KineReader(kine: base).watch(request, with: watchWithoutID)
+  }
+
+  private func read(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    if !hasFoundKine {
+      switch await outcome(of: { () async throws(EtcdError) in try await base.range(request) }) {
+      case .success(let response):
+        guard try await findsKine(after: response.header) else { return response }
+      case .failure(let error):
+        // The errors of kine's database have no code.
+        guard Kine.mayHaveSent(error) || error.code == .unknown, try await findsKine() else { throw error }
+      }
+    }
+    return try await KineReader(kine: base).read(request)
+  }
+
+  /// kine reports success for every put, but overwrites a key only if that key was the last one to be written.
+  private func write(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
+    let response = try await base.put(request)
+    guard try await findsKine(after: response.header) else { return response }
+    let stored = try await read(RangeRequest(KeyRange(key: request.key), at: response.header.revision)).kvs.first
+    guard stored?.value == request.value, stored?.lease == request.lease else {
+      throw Kine.refusal("kine did not overwrite the existing key")
+    }
+    return response
+  }
+
+  /// kine's responses have no cluster ID.
+  private func findsKine(after header: ResponseHeader) async throws(EtcdError) -> Bool {
+    if header.clusterID != 0 { verdict.withLock { $0 = false } }
+    return try await findsKine()
+  }
+
+  private func findsKine() async throws(EtcdError) -> Bool {
+    if let known = verdict.withLock({ $0 }) { return known }
+    var isListed = false
+    do throws(EtcdError) {
+      isListed = Kine.isListed(in: try await base.memberList(MemberListRequest()).members)
+    } catch {
+      // kine never refuses to list itself, so only a missing response leaves the question open.
+      if error.isSilence || error.code == .cancelled { throw error }
+    }
+    verdict.withLock { $0 = isListed }
+    return isListed
+  }
+}
+
+extension TxnRequest {
+  /// kine recognises the transactions of Kubernetes by their shape, and assumes that each is about a single key.
+  fileprivate var isMisreadByKine: Bool {
+    let written: KeyRange
+    switch success.last?.request {
+    case .requestPut(let put): written = KeyRange(key: put.key)
+    case .requestDeleteRange(let deletion): written = deletion.range
+    default: return false
+    }
+    if compare.isEmpty, success.count == 2, case .requestRange = success[0].request { return !written.isSingleKey }
+    return compare.count == 1 && compare[0].target == .mod && compare[0].result == .equal && success.count == 1
+      && written != KeyRange(key: compare[0].key)
+  }
+}

@@ -1,0 +1,166 @@
+import Essentials
+import EtcdAPI
+
+/// Reads and watches ranges with the requests that every release of kine understands: a single key, or a directory from
+/// some key to its end. Up to 0.16.2, kine takes the end of any range for the end of a directory.
+///
+///     wanted            counted                           read, with that count as the limit
+///     [/a/k, /a/p)      [/a/k, /a0) minus [/a/p, /a0)     [/a/k, /a0)
+struct KineReader {
+  /// Kubernetes and k3s store all their keys here.
+  private static let root = KeyRange(prefix: Data([DirectoryPath.separator]))
+  /// The bounds are valid UTF-8, which some of kine's databases require.
+  private static let outsideRoot = [
+    KeyRange(key: Data([1]), end: root.key), KeyRange(key: root.end, end: Data("\u{10FFFF}".utf8)),
+  ]
+  /// kine lists its own record of the last compaction, and the API server's, under this name.
+  private static let internalKey = Data("compact_rev_key".utf8)
+
+  let kine: any Etcd
+
+  func read(_ wanted: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    var request = wanted
+    (request.serializable, request.countOnly) = (false, false)
+    if wanted.range.isSingleKey { request.limit = 0 }
+    var response = try await wanted.range.isSingleKey ? send(request) : list(request, needsOnlyCount: wanted.countOnly)
+    try Self.check(response, isWithin: wanted.range)
+    if wanted.countOnly { (response.kvs, response.more) = ([], false) }
+    for index in response.kvs.indices {
+      response.kvs[index].estimateVersion()
+      if wanted.keysOnly { response.kvs[index].value = Data() }
+    }
+    return response
+  }
+
+  func watch(
+    _ wanted: WatchCreateRequest, with open: KineAdapter.OpenWatch
+  ) async throws(EtcdError) -> WatchStream {
+    let revision = try await currentRevision()
+    var request = wanted
+    if !wanted.range.isSingleKey { request.range = try await directory(around: wanted.range) }
+    // Without a revision, kine replays its whole history. From revision 1, it conceals a compaction.
+    request.startRevision = wanted.startRevision == 0 ? revision + 1 : max(wanted.startRevision, 2)
+    let stream = try await open(request)
+    let responses = ResponseStream { () async throws(EtcdError) -> WatchResponse? in
+      while var response = try await stream.responses.next() {
+        if response.created { response.header.revision = revision }
+        // kine can't watch from the compacted revision itself.
+        if response.compactRevision > 0 { response.compactRevision += 1 }
+        if response.events.isEmpty { return response }
+        response.events = response.events.compactMap { Self.event($0, for: wanted) }
+        if !response.events.isEmpty { return response }
+      }
+      return nil
+    } cancel: {
+      stream.cancel()
+    }
+    return WatchStream(responses: responses) { () async throws(EtcdError) in try await stream.requestProgress() }
+  }
+
+  /// Nil if the event is outside the watched range.
+  private static func event(_ received: Event, for request: WatchCreateRequest) -> Event? {
+    guard request.range.contains(received.kv.key) else { return nil }
+    var event = received
+    if event.type == .put { event.kv.estimateVersion() }
+    if request.prevKv, event.hasPrevKv { event.prevKv.estimateVersion() } else { event.clearPrevKv() }
+    return event
+  }
+
+  private func currentRevision() async throws(EtcdError) -> Int64 {
+    try await kine.range(RangeRequest(KeyRange(key: Self.root.key))).header.revision
+  }
+
+  private func send(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    do throws(EtcdError) {
+      return try await kine.range(request)
+    } catch {
+      // kine 0.13 always sends the values.
+      guard request.keysOnly, error.code == .unimplemented else { throw error }
+      var withValues = request
+      withValues.keysOnly = false
+      return try await kine.range(withValues)
+    }
+  }
+
+  /// kine matches keys with SQL's LIKE, which has wildcards and may ignore case.
+  private static func check(_ response: RangeResponse, isWithin range: KeyRange) throws(EtcdError) {
+    if response.kvs.allSatisfy({ range.contains($0.key) }) { return }
+    throw Kine.refusal(
+      "kine returned a key that was not requested", remedy: "check the upper and lower case of the key that you typed")
+  }
+
+  private func list(_ wanted: RangeRequest, needsOnlyCount: Bool) async throws(EtcdError) -> RangeResponse {
+    let directory = try await self.directory(around: wanted.range)
+    guard let range = wanted.range.parts(within: [directory]).first else {
+      let revision = try await currentRevision()
+      return .with { $0.header.revision = revision }
+    }
+    var request = wanted
+    request.range = KeyRange(key: range.key, end: directory.end)
+    // The revision in kine's response can be later than the one that it has read.
+    let revision = try await wanted.revision > 0 ? wanted.revision : currentRevision()
+    request.revision = revision
+    var response = RangeResponse()
+    if range.end == directory.end, !needsOnlyCount {
+      response = try await rest(of: directory, request)
+    } else {
+      var count = try await self.count(request, from: range.key, in: directory)
+      if range.end != directory.end { count -= try await self.count(request, from: range.end, in: directory) }
+      request.limit = wanted.limit > 0 ? min(wanted.limit, count) : count
+      if count > 0, !needsOnlyCount { response = try await rest(of: directory, request) }
+      (response.count, response.more) = (count, request.limit < count)
+    }
+    response.header.revision = revision
+    return response
+  }
+
+  /// If `countOnly` finds no keys, kine 0.14 counts the whole directory instead.
+  private func count(_ model: RangeRequest, from key: Data, in directory: KeyRange) async throws(EtcdError) -> Int64 {
+    var request = model
+    (request.key, request.limit) = (key, 1)
+    return try await rest(of: directory, request).count
+  }
+
+  private func rest(of directory: KeyRange, _ request: RangeRequest) async throws(EtcdError) -> RangeResponse {
+    var response = try await send(request)
+    try Self.check(response, isWithin: directory)
+    // kine 0.13 starts after the first key of a range.
+    guard request.key != directory.key, request.key.last != 0, response.kvs.first?.key != request.key,
+      let first = try await kine.range(RangeRequest(KeyRange(key: request.key), at: request.revision)).kvs.first,
+      first.key == request.key
+    else { return response }
+    response.count += 1
+    response.kvs = Array(([first] + response.kvs).prefix(request.limit > 0 ? Int(request.limit) : .max))
+    response.more = response.kvs.count < response.count
+    return response
+  }
+
+  /// The smallest directory that has all keys of a range.
+  private func directory(around range: KeyRange) async throws(EtcdError) -> KeyRange {
+    for slash in range.key.indices.reversed() where range.key[slash] == DirectoryPath.separator {
+      let directory = KeyRange(prefix: Data(range.key[...slash]))
+      if !directory.endsBefore(range) { return directory }
+    }
+    guard !range.parts(within: [Self.root]).isEmpty, try await !hasKeysOutsideRoot(in: range) else {
+      throw Kine.refusal(
+        "kine cannot list or watch keys outside a directory", remedy: "specify a directory, such as /registry/")
+    }
+    return Self.root
+  }
+
+  /// Only kine 0.16.3 and later reveal such keys.
+  private func hasKeysOutsideRoot(in range: KeyRange) async throws(EtcdError) -> Bool {
+    for part in range.parts(within: Self.outsideRoot) {
+      let found = try await kine.range(RangeRequest(part) { $0.limit = 3 }).kvs
+      if found.contains(where: { part.contains($0.key) && $0.key != Self.internalKey }) { return true }
+    }
+    return false
+  }
+}
+
+extension KeyValue {
+  /// kine leaves the version at 0, which in etcd means that the key is deleted and has no value.
+  fileprivate mutating func estimateVersion() {
+    if version == 0 { version = createRevision == modRevision ? 1 : 2 }
+  }
+}
