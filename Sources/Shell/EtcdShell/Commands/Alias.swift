@@ -2,8 +2,11 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  /// Commands that were added after `alias`. Aliases of these names keep working, and replace them.
-  private static let replaceable = [clear.name, `let`.name, "keys", "members"]
+  /// Commands that were added after the first release. Aliases of these names keep working, and replace them.
+  private static let replaceable = [
+    "assert", "browse", "clear", "completion", "completions", "downgrade", "every", "hashkv", "health", "keys", "let",
+    "members", "migrate", "monitor", "options", "undo",
+  ]
 
   static let alias = Command(
     "alias", group: .session, summary: "Defines a short name for a command, or lists the aliases",
