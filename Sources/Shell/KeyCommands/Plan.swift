@@ -19,10 +19,13 @@ struct Plan: Sendable {
   struct Outcome {
     var summary: ChangeSet.Summary
     var revision: Int64?
+    /// False if the keys were written without a look at whether they existed.
+    var areOverwritesKnown = true
 
     var fields: Record {
       [
-        "created": .count(summary[.create].count), "overwritten": .count(summary[.overwrite].count),
+        "created": areOverwritesKnown ? .count(summary[.create].count) : .nothing,
+        "overwritten": areOverwritesKnown ? .count(summary[.overwrite].count) : .nothing,
         "deleted": .count(summary[.delete].count), "revision": revision.map { .count($0) } ?? .nothing,
       ]
     }

@@ -69,6 +69,9 @@ private struct Transfer {
     let plan = Plan(
       invocation: invocation, isWide: isPrefix || isIntoDirectory && target != nil || Registry.contains(new))
     let revision = try await plan.baseRevision()
+    let destinations = isPrefix ? KeyRange(prefix: new) : KeyRange(key: new)
+    // Only the fields tell new keys from overwritten ones. A user may write keys without the right to read them.
+    let hasTargets = invocation.printsFields && !plan.isPreviewed ? try? await hasKeys(in: destinations) : false
     let changes = ChangeSet { take in
       // Each key is guarded, so a later revision will do after a compaction.
       var scan = KeyScan(
@@ -76,15 +79,15 @@ private struct Transfer {
       ) {}
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
-        // Without a preview, the new names are overwritten as by `put`, and need not be readable.
-        let targets = revision == 0 ? nil : try await invocation.etcd.pairs(of: names, at: revision)
+        let readsTargets = plan.isPreviewed || hasTargets == true
+        let targets = readsTargets ? try await invocation.etcd.pairs(of: names, at: revision) : nil
         for (kv, name) in zip(page, names) {
           let source = KeyChange(key: kv.key, old: kv)
           let target = KeyChange(
             key: name, old: targets?[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))
           var conditions = past == 0 ? [source.condition] : []
           if let replaced {
-            if target.old?.modRevision ?? 0 > replaced {
+            if plan.isPreviewed, target.old?.modRevision ?? 0 > replaced {
               throw ShellError(
                 "\(Quoting.quoted(name)) was modified after revision \(replaced)",
                 cause: "the --if-rev condition failed, so nothing was written")
@@ -96,7 +99,8 @@ private struct Transfer {
                 $0.result = .less
                 $0.modRevision = min(replaced, .max - 1) + 1
               })
-          } else if targets != nil {
+          } else if plan.isPreviewed {
+            // Otherwise the new names are overwritten as by `put`.
             conditions.append(target.condition)
           }
           try await take(ChangeSet.Step(changes: isMove ? [target, source] : [target], conditions: conditions))
@@ -109,12 +113,17 @@ private struct Transfer {
     let outcome = try await plan.carryOut(changes, as: done) {
       if isMove, isPrefix { try await plan.refuseNewKeys(in: KeyRange(prefix: old), after: revision) }
     }
-    guard let outcome else { return }
+    guard var outcome else { return }
+    outcome.areOverwritesKnown = hasTargets != nil
     let moved = outcome.summary.stepCount
     invocation.report("\(keyCount(moved)) \(done)", ["keys": .count(moved)] + outcome.fields)
     if target != nil, !plan.isPreviewed {
       invocation.console.writeErrorLine("\(Quoting.quoted(new)) was overwritten; `undo` restores its previous value")
     }
+  }
+
+  private func hasKeys(in range: KeyRange) async throws(EtcdError) -> Bool {
+    try await invocation.etcd.range(RangeRequest(range) { $0.countOnly = true }).count > 0
   }
 
   /// The key that would be replaced. Refuses a directory that was typed without its slash.
