@@ -117,7 +117,7 @@ struct Plan: Sendable {
   }
 
   /// A node that answers writes as the real one would, and keeps them to itself.
-  var dryRunEtcd: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.connection.user, takesLeases: true) }
+  var dryRunEtcd: any Etcd { OverlayEtcd(invocation.etcd, user: invocation.session.connection.user, isAtomic: false) }
 
   // MARK: The stages
 

@@ -3,10 +3,15 @@ import JSONSyntax
 
 extension Document {
   /// Reads all documents of a YAML text in UTF-8. Aliases and merge keys (`<<`) are replaced by their values.
-  package static func all(inYAML bytes: [UInt8]) throws(Flaw) -> [Document] {
+  ///
+  /// - Throws: ``Flaw/tooManyValues`` instead of building more than `valueLimit` scalars, lists and maps.
+  package static func all(inYAML bytes: [UInt8], valueLimit: Int = .max) throws(Flaw) -> [Document] {
     do {
-      return try YAMLReader.documents(in: bytes)
+      return try YAMLReader.documents(in: bytes, valueLimit: valueLimit)
     } catch {
+      var nesting = JSONNesting()
+      nesting.add(bytes[...])
+      if error == .tooManyValues || nesting.valueCount > valueLimit { throw error }
       // libyaml doesn't read all of JSON: it refuses surrogate pairs, for example.
       guard let json = try? Document(json: bytes), json.height <= deepest else { throw error }
       return [json]
@@ -22,6 +27,15 @@ extension Document {
     return (inner.map(\.height).max() ?? 0) + 1
   }
 
+  /// The number of scalars, lists and maps, including the names in maps.
+  package var valueCount: Int {
+    switch content {
+    case .plain, .text: 1
+    case .list(let items): items.reduce(1) { $0 + $1.valueCount }
+    case .map(let members): members.reduce(1) { $0 + 1 + $1.value.valueCount }
+    }
+  }
+
   /// Roughly the bytes that the document takes with all aliases written out.
   fileprivate var weight: Int {
     switch content {
@@ -31,6 +45,10 @@ extension Document {
     case .map(let members): members.reduce(16) { $0 + $1.key.count + $1.value.weight }
     }
   }
+}
+
+extension Document.Flaw {
+  package static let tooManyValues = Self("the text has too many values")
 }
 
 /// Builds documents from the events of libyaml, which is the parser of the Yams package. Yams' own trees can't be used: they
@@ -50,11 +68,12 @@ private struct YAMLReader {
   private let text: [UInt8]
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private var anchors: [String: Document] = [:]
+  private var roomForValues: Int
   private var aliasWeight = 0
   /// Ten lines of aliases to aliases can stand for gigabytes.
   private static let aliasWeightMax = 8 << 20
 
-  static func documents(in text: [UInt8]) throws(Document.Flaw) -> [Document] {
+  static func documents(in text: [UInt8], valueLimit: Int) throws(Document.Flaw) -> [Document] {
     let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     let input = UnsafeMutablePointer<UInt8>.allocate(capacity: text.count + 1)
     input.initialize(from: text, count: text.count)
@@ -66,7 +85,7 @@ private struct YAMLReader {
     }
     yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
     yaml_parser_set_input_string(parser, input, text.count)
-    var reader = YAMLReader(text: text, parser: parser)
+    var reader = YAMLReader(text: text, parser: parser, valueLimit: valueLimit)
     var documents: [Document] = []
     while case let type = try reader.next().type, type != YAML_STREAM_END_EVENT {
       if type == YAML_DOCUMENT_START_EVENT { documents.append(try reader.value(from: reader.next(), depth: 0)) }
@@ -74,9 +93,15 @@ private struct YAMLReader {
     return documents
   }
 
-  private init(text: [UInt8], parser: UnsafeMutablePointer<yaml_parser_t>) { (self.text, self.parser) = (text, parser) }
+  private init(text: [UInt8], parser: UnsafeMutablePointer<yaml_parser_t>, valueLimit: Int) {
+    self.text = text
+    self.parser = parser
+    roomForValues = valueLimit
+  }
 
   private mutating func value(from event: Event, depth: Int) throws(Flaw) -> Document {
+    guard roomForValues > 0 else { throw .tooManyValues }
+    roomForValues -= 1
     if event.type == YAML_ALIAS_EVENT { return try alias(event, depth: depth) }
     let content: Document.Content
     if event.type == YAML_SCALAR_EVENT {

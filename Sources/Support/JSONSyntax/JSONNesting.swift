@@ -3,6 +3,8 @@ package struct JSONNesting {
   /// The number of objects and arrays that are open.
   package private(set) var depth = 0
   package private(set) var isInString = false
+  /// Roughly the number of names and values so far.
+  package private(set) var valueCount = 0
   private var isEscaped = false
 
   package init() {}
@@ -16,6 +18,9 @@ package struct JSONNesting {
       isEscaped = byte == UInt8(ascii: "\\")
     } else if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") {
       depth += 1
+      valueCount += 2
+    } else if byte == UInt8(ascii: ",") || byte == UInt8(ascii: ":") {
+      valueCount += 1
     } else if byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") {
       depth -= 1
     }

@@ -8,9 +8,13 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
   public static let small = SizeLimit(mebibytes: 1)
   /// For values, statements, certificates and responses.
   public static let standard = SizeLimit(mebibytes: 64)
-  /// For text that can be as large as a database, where any fixed limit would refuse valid input. Parsing it takes
-  /// several times its size.
-  public static let document = SizeLimit(mebibytes: (usableMemory / 4) >> 20)
+  /// For all that is built from text that can be as large as a database, where any fixed limit would refuse valid input.
+  public static let document = {
+    let total = usableMemory >> 20
+    // The program itself needs memory too, above all for the stacks of its threads.
+    let reserve = max(total / 4, 96)
+    return SizeLimit(mebibytes: max(total - reserve, total / 16))
+  }()
   /// For binary data that can be as large as a database. Loading it makes a second copy.
   public static let database = SizeLimit(mebibytes: (usableMemory / 2) >> 20)
 

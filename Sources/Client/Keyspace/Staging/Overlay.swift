@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import Platform
 
 /// Writes that lie over one revision of a store, and have not been sent. They get the revisions that they would get if
 /// nobody else wrote.
@@ -27,6 +28,10 @@ struct Overlay: Sendable {
   /// Everything that an answer has depended on.
   private(set) var reads: [KeyRange] = []
   var leases = OverlayLeases()
+  /// The size of all writes, as etcd estimates it for its quota.
+  private(set) var writtenSize = 0
+  /// An estimate of the memory for the writes, and for the keys that were read to be deleted or compared.
+  private var memorySize = 0
 
   init(on base: any Etcd) async throws(EtcdError) {
     self.base = base
@@ -68,6 +73,7 @@ struct Overlay: Sendable {
       var scan = KeyScan(range, on: base, at: start)
       while let page = try await scan.next() {
         for kv in page {
+          memorySize += Self.memorySize(of: kv.key.count + kv.value.count)
           if writes[kv.key] == nil {
             all.append(kv.key)
             stored[kv.key] = kv
@@ -75,6 +81,7 @@ struct Overlay: Sendable {
             found[kv.key] = kv
           }
         }
+        try checkMemory()
       }
       for key in own { stored[key] = .some(found[key]) }
     }
@@ -118,6 +125,7 @@ struct Overlay: Sendable {
     var written: [Data] = []
     do throws(EtcdError) {
       for operation in operations { response.responses.append(try await run(operation, &written)) }
+      try checkMemory()
     } catch {
       for key in written { undoLastWrite(key) }
       throw error
@@ -170,6 +178,20 @@ struct Overlay: Sendable {
     write.kv?.modRevision = revision
     write.kv?.version = (last?.kv?.version ?? 0) + 1
     writes[key, default: []].append(write)
+    let size = key.count + (kv?.value.count ?? 0)
+    writtenSize += size + 256
+    memorySize += Self.memorySize(of: size)
+  }
+
+  /// Includes the copies from which the differences or the transaction are made in the end.
+  private static func memorySize(of byteCount: Int) -> Int { 3 * byteCount + 1500 }
+
+  private func checkMemory() throws(EtcdError) {
+    guard memorySize > SizeLimit.document.bytes else { return }
+    throw EtcdError(
+      .resourceExhausted, "the writes are too large to hold in memory",
+      cause: "the limit is \(SizeLimit.document), based on the memory available to etch",
+      remedy: "split the script or its input into smaller parts")
   }
 
   private mutating func undoLastWrite(_ key: Data) {

@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import Platform
 import SwiftProtobuf
 
 /// Holds all writes back. Reads see the revision of the first call, with those writes laid over it. In the end they are
@@ -16,16 +17,16 @@ package final class OverlayEtcd: EtcdWrapper {
   package let writable: any Etcd
   package let changesReads = true
   private let user: String?
-  private let takesLeases: Bool
+  private let isAtomic: Bool
   private let state = Turnstile(State())
 
   /// - Parameters:
   ///   - user: the name under which `base` is logged in, so that a forbidden write fails as it would there.
-  ///   - takesLeases: grants and revokes leases in the overlay. No transaction could do that.
-  package init(_ base: any Etcd, user: String?, takesLeases: Bool) {
+  ///   - isAtomic: true if the writes have to form one transaction, which can't grant or revoke leases.
+  package init(_ base: any Etcd, user: String?, isAtomic: Bool) {
     writable = base
     self.user = user
-    self.takesLeases = takesLeases
+    self.isAtomic = isAtomic
   }
 
   package var hasWritten: Bool { get async { await state.withTurn { $0.overlay?.keys.isEmpty == false } } }
@@ -45,7 +46,7 @@ package final class OverlayEtcd: EtcdWrapper {
       response = try await run(.with { $0.success = [.with { $0.requestDeleteRange = request }] }).responses[0]
         .responseDeleteRange
     case let request as TxnRequest: response = try await run(request)
-    case is LeaseGrantRequest where !takesLeases, is LeaseRevokeRequest where !takesLeases:
+    case is LeaseGrantRequest where isAtomic, is LeaseRevokeRequest where isAtomic:
       throw EtcdError(
         .failedPrecondition, "a transaction cannot grant or revoke a lease",
         remedy: "grant the lease before running the script, and attach keys to it with --lease")
@@ -115,7 +116,13 @@ package final class OverlayEtcd: EtcdWrapper {
 
   private func run(_ request: TxnRequest) async throws(EtcdError) -> TxnResponse {
     if request.mayWrite { try await rights().check(operations: request.success + request.failure) }
-    return try await withOverlay { overlay async throws(EtcdError) in try await overlay.run(request) }
+    return try await withOverlay { overlay async throws(EtcdError) in
+      let response = try await overlay.run(request)
+      // The server doesn't report its limit, but this is far beyond any in use.
+      guard isAtomic, overlay.writtenSize > SizeLimit.standard.bytes else { return response }
+      throw .requestTooLarge.explained(
+        cause: "the writes do not fit into one transaction", remedy: "split the script, or run it without --atomic")
+    }
   }
 
   // MARK: The end

@@ -43,12 +43,10 @@ extension Launch {
     return firstLine.hasPrefix("#!") && firstLine.contains(ProgramName.etch.rawValue)
   }
 
-  /// - Parameter inherited: the flags that the ETCDCTL_ variables stand for.
-  mutating func applyScriptFlags(
-    _ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String]
-  ) throws(ShellError) {
+  mutating func applyScriptFlags(_ flags: FlagValues, _ environment: [String: String]) throws(ShellError) {
     for text in flags.all(GlobalFlags.variable) { try define(text, environment) }
     settings.isStrict = flags[GlobalFlags.strict]
+    settings.treatsWarningsAsErrors = flags[GlobalFlags.warningsAsErrors]
     settings.echoes = flags[GlobalFlags.echo]
     let isAtomic = flags[GlobalFlags.atomic]
     let runsKeptPrograms = flags[GlobalFlags.runsKeptPrograms]

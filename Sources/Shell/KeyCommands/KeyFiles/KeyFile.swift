@@ -217,10 +217,12 @@ struct KeyFile: KeyPages {
   private mutating func keys(inYAML bytes: [UInt8]) throws -> [KeyValue] {
     let documents: [Document]
     do {
-      documents = try Document.all(inYAML: bytes).filter { $0.meaning != .null }
+      documents = try Document.all(inYAML: bytes, valueLimit: text.meter.roomForValues).filter { $0.meaning != .null }
     } catch {
+      if error == .tooManyValues { throw text.meter.refusal }
       throw text.flaw("is not YAML", cause: error.text, line: error.place?.line)
     }
+    for document in documents { try text.meter.add(values: document.valueCount) }
     let mistakes = YAMLMistakes(in: bytes)
     for document in documents { try mistakes.check(document, &text) }
     if requested == nil, let format = documents.first.flatMap(UnreadFormat.init) { throw text.error(format) }

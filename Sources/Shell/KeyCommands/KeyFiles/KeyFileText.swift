@@ -19,12 +19,15 @@ struct KeyFileText {
   private var ahead: ArraySlice<(number: Int, bytes: [UInt8])> = []
   /// The line that the last JSON value began in.
   private(set) var line = 1
+  /// Counts the file, or the last JSON value, with what has been built from it.
+  var meter: InputMeter
 
-  init(_ input: any LineInput, named name: String, remedyForGaps: String?, warn: @escaping (String) -> Void) {
+  init(_ input: any LineInput, named name: String, remedyForGaps: String?, warn: @escaping WarningHandler) {
     self.remedyForGaps = remedyForGaps
     self.input = input
     self.name = name == "-" ? "standard input" : name
     self.warn = warn
+    meter = InputMeter(self.name)
   }
 
   var endsWithoutNewline: Bool { input.endsWithoutNewline }
@@ -35,7 +38,8 @@ struct KeyFileText {
     var filledCount = 0
     var meter = InputMeter(name)
     while filledCount < 10, let bytes = try await input.nextLine(prompt: "") {
-      try meter.addItem(bytes: bytes.count)
+      try meter.add(text: bytes.count)
+      try meter.add(values: 1)
       ahead.append((input.lineNumber, bytes))
       if ahead.count == 1 { try refuseForeignFile(bytes) }
       head.append(String(decoding: bytes.trimmed.prefix(1000), as: UTF8.self))
@@ -58,9 +62,10 @@ struct KeyFileText {
   /// All lines that are left, each with a line feed.
   mutating func rest() async throws -> [UInt8] {
     var text: [UInt8] = []
-    var meter = InputMeter(name)
     while let next = try await nextLine() {
-      try meter.add(bytes: next.bytes.count + 1)
+      try meter.add(text: next.bytes.count + 1)
+      // The parsers keep an entry for each line.
+      try meter.add(values: 1)
       text += next.bytes
       text.append(UInt8(ascii: "\n"))
     }
@@ -86,11 +91,11 @@ struct KeyFileText {
   mutating func nextJSON() async throws -> Document? {
     var text: [UInt8] = []
     var nesting = JSONNesting()
-    var meter = InputMeter(name)
     while let next = try await nextLine() {
       if text.isEmpty {
         guard let first = next.bytes.trimmed.first else { continue }
         line = next.number
+        meter = InputMeter(name)
         guard "{[".utf8.contains(first) else {
           throw flaw(
             "is not JSON",
@@ -98,7 +103,7 @@ struct KeyFileText {
               ? "JSON does not allow comments" : "expected { or [ at the start of the line")
         }
       }
-      try meter.add(bytes: next.bytes.count + 1)
+      try meter.add(text: next.bytes.count + 1)
       nesting.add(next.bytes[...])
       text += next.bytes
       if nesting.isInString {
@@ -107,6 +112,7 @@ struct KeyFileText {
           cause: "a quote is missing, or the file was truncated", line: next.number)
       }
       if nesting.depth <= 0 {
+        try meter.add(values: nesting.valueCount)
         do throws(Document.Flaw) {
           return try Document(json: text)
         } catch {

@@ -1,5 +1,7 @@
 import Essentials
 import EtcdAPI
+import Keyspace
+import ShellCore
 import ShellLanguage
 
 /// The keys of a file that is read whole. In a file written by hand, a duplicate key is probably a mistake.
@@ -14,12 +16,10 @@ struct KeyList {
   ) throws(ShellError) {
     guard !key.isEmpty else { throw text.flaw("has an empty key", line: line) }
     guard let first = seen[Array(key)] else {
+      // The value has been counted as text, but a name in a nested map can be far longer than its text.
+      try text.meter.add(key: key.count, value: 0)
       seen[Array(key)] = (keys.count, line)
-      return keys.append(
-        .with {
-          $0.key = key
-          $0.value = value
-        })
+      return keys.append(KeyValue(key, value))
     }
     if keys[first.index].value == value { return }
     let what = "gives \(Quoting.shown(Array(key))) a second value"

@@ -59,10 +59,13 @@ extension Command {
     let importer = try Importer(invocation, from: file, names: names)
     let plan = Plan(invocation: invocation)
     var changes = importer.changes(isGuarded: plan.isPreviewed)
-    // A name that selects nothing shows only at the end, and must fail the line before anything is written.
-    if invocation.refusesIncomplete, names.count > 1, !plan.isPreviewed {
-      changes = try await plan.survey(changes).changes
-    }
+    // Some problems, such as a name that selects nothing, show only at the end of the source. A pruning import reads
+    // that far anyway.
+    let checksAllFirst =
+      invocation.refusesIncomplete && names.count > 1
+      || invocation.session.settings.treatsWarningsAsErrors && !importer.prunes
+    if plan.isPreviewed ? !plan.isDryRun : checksAllFirst { changes = importer.limitingMemory(of: changes) }
+    if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }
     guard
       let outcome = plan.isDryRun
         ? try await plan.list(changes)

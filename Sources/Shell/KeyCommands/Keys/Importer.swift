@@ -138,6 +138,18 @@ struct Importer {
     }
   }
 
+  /// The same changes for a caller that keeps them all in memory.
+  func limitingMemory(of changes: ChangeSet) -> ChangeSet {
+    ChangeSet(isRepeatable: false) { take in
+      var meter = InputMeter(sourceName)
+      try await changes.walk { step in
+        try meter.add(values: 1)
+        for change in step.changes { try meter.add(change) }
+        try await take(step)
+      }
+    }
+  }
+
   /// A transaction can write a key only once. Writing all first values, then all second values and so on needs the
   /// fewest transactions, and keeps the history of each key.
   private static func withRepetitionsLast(_ page: [KeyValue]) -> [KeyValue] {
@@ -175,7 +187,9 @@ struct Importer {
     var leased = ChangeSet.Sample()
     var contested = ChangeSet.Sample()
     let skipped = keys.skipped
+    var meter = InputMeter(sourceName)
     let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, _ in
+      try meter.add(change)
       if let stored = change.old, stored.lease != 0 {
         // If the key also has a lease in the source, it belonged to a running program when it was exported.
         guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
@@ -345,6 +359,12 @@ struct Importer {
     throw ShellError(
       message, cause: prunes ? "--prune would delete every key in the target" : nil,
       remedy: "add \(allowance) to accept a source without keys", status: ExitStatus.invalidInput)
+  }
+}
+
+extension InputMeter {
+  fileprivate mutating func add(_ change: KeyChange) throws(ShellError) {
+    try add(key: change.key.count, value: (change.old?.value.count ?? 0) + (change.new?.value.count ?? 0))
   }
 }
 

@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellCore
 import ShellLanguage
 
 /// The reason why a source may have given no keys.
@@ -42,7 +43,8 @@ extension KeyPages {
   ///
   /// - Returns: the number of keys that are the same.
   mutating func compare(
-    with stored: StoredKeys, by isSame: (Data, Data) -> Bool, _ visit: (KeyChange, _ revision: Int64) -> Void
+    with stored: StoredKeys, by isSame: (Data, Data) -> Bool,
+    _ visit: (KeyChange, _ revision: Int64) throws -> Void
   ) async throws -> Int {
     var sorted = isAscending ? nil : try await sorted()
     var stored = stored
@@ -59,14 +61,18 @@ extension KeyPages {
       if let one, let other, one.lease == other.lease, isSame(one.value, other.value) {
         sameCount += 1
       } else {
-        visit(KeyChange(key: key, old: one, new: other), stored.revision)
+        try visit(KeyChange(key: key, old: one, new: other), stored.revision)
       }
     }
   }
 
   private mutating func sorted() async throws -> KeptKeys {
     var all: [KeyValue] = []
-    while let page = try await next() { all += page }
+    var meter = InputMeter("the unsorted source")
+    while let page = try await next() {
+      for kv in page { try meter.add(key: kv.key.count, value: kv.value.count) }
+      all += page
+    }
     return KeptKeys(all)
   }
 }

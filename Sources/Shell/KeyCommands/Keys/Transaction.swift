@@ -197,7 +197,8 @@ struct TransactionReader {
         continue
       }
       if failure != nil || line.trimmed.first == UInt8(ascii: "#") { continue }
-      try meter.addItem(bytes: line.count)
+      try meter.add(text: line.count)
+      try meter.addItem()
       do {
         elements.append(try await parse(line, self))
         needsReplacement = false

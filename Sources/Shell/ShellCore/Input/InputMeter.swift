@@ -1,10 +1,15 @@
 import Platform
 import ShellLanguage
 
-/// Counts input that has to be held in memory as a whole, and refuses it before the memory runs out.
+/// Estimates the memory for input that has to be held as a whole and for all that is built from it, and refuses the
+/// input before the memory runs out.
+///
+/// The estimates are a little above the measured peaks, which include the room that growing arrays keep in reserve.
 package struct InputMeter {
-  /// An estimate of the memory that a line or key takes apart from its bytes.
-  private static let itemOverhead = 256
+  /// Text is copied as it is split into lines, validated and parsed.
+  private static let copiesOfText = 6
+  private static let bytesPerValue = 200
+  private static let bytesPerItem = 900
 
   private let name: String
   private let limit: SizeLimit
@@ -17,16 +22,31 @@ package struct InputMeter {
     self.remedy = remedy
   }
 
-  /// Counts bytes that are appended to one buffer.
-  package mutating func add(bytes count: Int) throws(ShellError) {
-    size += count
-    if size <= limit.bytes { return }
-    throw ShellError(
+  package var refusal: ShellError {
+    ShellError(
       "\(name) is too large to read into memory",
-      cause: "the limit is \(limit), based on the memory available to etch", remedy: remedy,
+      cause: "it would take more than \(limit), a limit that is based on the memory available to etch", remedy: remedy,
       status: ExitStatus.invalidInput)
   }
 
-  /// Counts a line or key that is stored separately.
-  package mutating func addItem(bytes count: Int) throws(ShellError) { try add(bytes: count + Self.itemOverhead) }
+  /// The number of values that can still be counted.
+  package var roomForValues: Int { (limit.bytes - size) / Self.bytesPerValue }
+
+  /// Counts bytes that are appended to one buffer.
+  package mutating func add(bytes count: Int) throws(ShellError) {
+    size += count
+    if size > limit.bytes { throw refusal }
+  }
+
+  /// Counts bytes that are going to be parsed.
+  package mutating func add(text count: Int) throws(ShellError) { try add(bytes: count * Self.copiesOfText) }
+
+  /// Counts the scalars, lists and maps of a document, apart from their text.
+  package mutating func add(values count: Int) throws(ShellError) { try add(bytes: count * Self.bytesPerValue) }
+
+  /// Counts a line, key or change that is stored separately.
+  package mutating func addItem(bytes count: Int = 0) throws(ShellError) { try add(bytes: count + Self.bytesPerItem) }
+
+  /// Counts a key that is kept. Its name is copied as it is looked up, renamed and sorted.
+  package mutating func add(key: Int, value: Int) throws(ShellError) { try addItem(bytes: 5 * key + 2 * value) }
 }

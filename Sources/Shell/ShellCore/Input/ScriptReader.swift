@@ -97,7 +97,7 @@ package final class ScriptReader: LineInput {
     let unread = state.withLock { $0.input.count - $0.position }
     if unread > 0, let piece {
       var meter = InputMeter(name)
-      try meter.add(bytes: unread + piece.count)
+      try meter.add(text: unread + piece.count)
     }
     state.withLock { state in
       guard let piece = piece.map({ state.file.read($0) }) else {

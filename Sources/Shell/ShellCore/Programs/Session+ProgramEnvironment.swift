@@ -48,18 +48,10 @@ extension Session {
   }
 
   /// Warns if an etch or etcdctl that a program runs would not reach this session's cluster.
-  ///
-  /// - Parameter isFilter: true after a pipe. Filters rarely use etcd, so they get one warning for each cluster.
-  package func warnIfProgramUsesAnotherCluster(_ commandLine: String, isFilter: Bool = false) {
-    if isFilter, script[\.nodeWithEnvironmentWarning] == node.name, !commandLine.contains(/\b(etch|etcdctl)\s/) {
-      return
-    }
-    guard program == .etch, !node.isDefaultForPrograms,
-      let other = otherCluster(usedBy: commandLine),
-      !commandLine.contains(
-        /--(endpoints|context|local|ssh|data-dir|from-snapshot|replay|nodes)\b|ETCDCTL_(ENDPOINTS|CONTEXT)=/)
+  func warnIfAnotherClusterIsUsed(by external: ExternalProgram) throws(ShellError) {
+    guard program == .etch, !node.isDefaultForPrograms, let other = otherCluster(usedBy: external),
+      !external.selectsCluster
     else { return }
-    script[\.nodeWithEnvironmentWarning] = node.name
     let remedy =
       node.isEmbedded
       ? "to connect a program to the embedded node, start it with `etch -- PROGRAM`"

@@ -14,7 +14,12 @@ extension Invocation {
 
 extension Session {
   /// A script's locks protect all of its programs.
-  package var programOwner: ChildProcess.Owner { .init(console: console) { [jobs] in !jobs.holders.isEmpty } }
+  package var programOwner: ChildProcess.Owner { programOwner { false } }
+
+  /// - Parameter holdsOwnLock: tells whether the command that runs the program still holds a lock for it.
+  package func programOwner(holdsOwnLock: @escaping @Sendable () -> Bool) -> ChildProcess.Owner {
+    ChildProcess.Owner(console: console, warn: warnAtOnce) { [jobs] in holdsOwnLock() || !jobs.holders.isEmpty }
+  }
 
   /// - Parameter output: receives what the program prints; nil for the process's own output.
   package func run(

@@ -10,13 +10,10 @@ package struct Script: Sendable {
 
   private let session: Session
 
-  /// - Parameters:
-  ///   - piped: standard input, if commands may read data from it.
-  ///   - isNodeUnasked: true if the session's node is one in memory only because no other was named.
-  package init(in session: Session, piped: OneShotInput? = nil, isNodeUnasked: Bool = false) {
+  /// - Parameter piped: standard input, if commands may read data from it.
+  package init(in session: Session, piped: OneShotInput? = nil) {
     self.session = session
     session.script[\.piped] = piped
-    session.script[\.isNodeUnasked] = isNodeUnasked
   }
 
   /// - Parameters:

@@ -270,7 +270,7 @@ package final class Session: Sendable {
     state.withLock { state in
       guard state.settings.writes.isHeldBack else { return }
       state.node.etcd = OverlayEtcd(
-        state.node.etcd, user: state.connection.user, takesLeases: !state.settings.writes.isAtomic)
+        state.node.etcd, user: state.connection.user, isAtomic: state.settings.writes.isAtomic)
     }
   }
 

@@ -37,10 +37,12 @@ package final class Console: Sendable {
   private static let heldByteLimit = 4 << 20
   private static let bufferSize = 64 << 10
 
-  /// - Parameter passesControls: writes control characters as they are, like etcdctl.
+  /// - Parameters:
+  ///   - isErrorTerminal: nil if the errors go where the results go.
+  ///   - passesControls: writes control characters as they are, like etcdctl.
   package init(
-    sink: any Sink, isTerminal: Bool = false, isColored: Bool = false, isRedirected: Bool = false,
-    replacedFile: String? = nil, isPlain: Bool = false, passesControls: Bool = false
+    sink: any Sink, isTerminal: Bool = false, isErrorTerminal: Bool? = nil, isColored: Bool = false,
+    isRedirected: Bool = false, replacedFile: String? = nil, isPlain: Bool = false, passesControls: Bool = false
   ) {
     self.sink = sink
     self.isTerminal = isTerminal

@@ -129,7 +129,7 @@ struct FastScanTests {
   @Test("sees writes that are held back")
   func heldBack() async throws {
     let etcd = FarEtcd(try await EtcdNode.boot(with: Self.numbered), stream: .whole)
-    let overlay = OverlayEtcd(etcd, user: nil, takesLeases: false)
+    let overlay = OverlayEtcd(etcd, user: nil, isAtomic: true)
     _ = try await overlay.deleteRange(DeleteRangeRequest("/a/10900"))
     var scan = Self.scan(on: ReadOnlyEtcd(overlay))
     #expect(try await Self.rest(of: &scan).count == 999)

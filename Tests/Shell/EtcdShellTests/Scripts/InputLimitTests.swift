@@ -39,4 +39,59 @@ struct InputLimitTests {
     let output = try await runInShell("ulimit -d 600000; \(line)")
     #expect(output.status != 0 && output.text.contains("is too large to read into memory"), "\(output)")
   }
+
+  struct Layout: CustomTestStringConvertible {
+    let file: String
+    var head = ""
+    /// The text of one entry for sed, in which & is its number.
+    let entry: String
+    var tail = ""
+    /// A number of entries that is too many.
+    var count = 500_000
+
+    var testDescription: String { "\(file): \(head.prefix(10))\(entry.prefix(30))" }
+  }
+
+  private static let long = String(repeating: "x", count: 4000)
+  private static let layouts = [
+    Layout(file: "f.env", entry: "K&=1"),
+    Layout(file: "f.json", head: "{", entry: #""k&":"1","#, tail: #""z":"1"}"#),
+    Layout(file: "f.json", head: #"{"a":["#, entry: "[{}],", tail: "1]}"),
+    Layout(file: "f.json", head: #"{"\#(long)":{"#, entry: #""&":1,"#, tail: #""z":1}}"#, count: 30_000),
+    Layout(file: "f.json", head: "[", entry: #"{"key":"/&","value":"1"},"#, tail: #"{"key":"/z","value":"1"}]"#),
+    Layout(file: "f.json", head: "{", entry: #""k&":"\#(long)","#, tail: #""z":"1"}"#, count: 15_000),
+    Layout(file: "f.yaml", entry: "k&: 1 # note"),
+    Layout(file: "f.yaml", entry: "k&: \(long)", count: 15_000),
+    Layout(file: "f.properties", entry: "k&=1"),
+    Layout(file: "f.csv", head: "key,value", entry: "k&,1"),
+    Layout(file: "f.ndjson", entry: #"{"key":"/&","value":"1"}"#),
+  ]
+
+  @Test(
+    "A file is read or refused, from far above the memory limit down to just below it", .limitsMemory,
+    arguments: TestTier.sample(layouts, every: layouts.count))
+  func nearTheLimit(layout: Layout) async throws {
+    let output = try await runInShell(
+      """
+      for ((count = \(layout.count); count > 0; count = count * \(TestTier.count(everyday: 30, merge: 80)) / 100)); do
+        { echo '\(layout.head)'; seq $count | sed 's|.*|\(layout.entry)|'; echo '\(layout.tail)'; } > \(layout.file)
+        (ulimit -d 300000; etch --nodes 1 diff --with \(layout.file) --into /app --prune --keys-only >/dev/null 2>errors)
+        status=$?
+        grep -q 'too large to read into memory' errors || break
+        echo refused
+      done
+      echo "status $status"; grep -v warning: errors | head -n 3
+      """)
+    #expect(output.text.hasSuffix("refused\nstatus 0\n"), "\(output)")
+  }
+
+  @Test("An endless script whose writes are held back is stopped", .limitsMemory, arguments: ["--atomic", "--dry-run"])
+  func endlessWrites(flag: String) async throws {
+    let output = try await runInShell(
+      """
+      yes 'put /a $v' | (ulimit -d 600000; etch --nodes 1 -v v="$(printf %0100000d 0)" \(flag) >/dev/null)
+      """)
+    #expect(
+      output.status == 1 && output.text.contains(/do not fit into one transaction|too large to hold/), "\(output)")
+  }
 }

@@ -40,7 +40,7 @@ struct OverlayTests {
   @Test("After a compaction, the remedy is to run the script again")
   func compaction() async throws {
     let node = try EtcdNode.boot()
-    let overlay = OverlayEtcd(node, user: nil, takesLeases: false)
+    let overlay = OverlayEtcd(node, user: nil, isAtomic: true)
     _ = try await overlay.range(RangeRequest(.all))
     _ = try await overlay.put(.with { $0.key = "/a".data })
     let revision = try await node.put(.with { $0.key = "/b".data }).header.revision
