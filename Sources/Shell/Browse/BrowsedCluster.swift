@@ -41,7 +41,7 @@ actor BrowsedCluster {
     } catch {
       if Task.isCancelled { return }
       let isTransient = (error as? EtcdError).map { [.unavailable, .deadlineExceeded].contains($0.code) } ?? false
-      let failure = (error as? ExitAfterReport)?.message.map { ShellError($0) } ?? ShellError(any: error)
+      let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
       let remedy = failure.remedyWithCommands.map { "remedy: \($0)" }
       let text = [failure.plainMessage ?? failure.message, failure.cause, remedy].compactMap(\.self)
       answer(.reply(request, .failed(text.joined(separator: "; "), isPermanent: !isTransient)))

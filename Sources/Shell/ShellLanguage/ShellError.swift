@@ -8,6 +8,8 @@ public struct ShellError: Error, Sendable, Equatable {
   public var message: String
   /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
   public var plainMessage: String?
+  /// The messages that a release gives for the same error when its output goes elsewhere.
+  public var otherWordings: [String] = []
   public var cause: String?
   /// The syntax of the command, if it was used incorrectly.
   public var usage: String?
@@ -75,8 +77,12 @@ public struct ShellError: Error, Sendable, Equatable {
     var error = self
     error.message = words(message)
     error.plainMessage = plainMessage.map(words)
+    error.otherWordings = otherWordings.map(words)
     return error
   }
+
+  /// Every message that a user or a script may have seen for this error.
+  public var wordings: [String] { [message, plainMessage].compactMap(\.self) + otherWordings }
 
   /// The message with its explanation.
   ///

@@ -13,7 +13,7 @@ struct PlainWordsTests {
     let statement = try Tokenizer.statements(in: line)[0]
     let error = await #expect(throws: (any Error).self) { try await captured.session.run(statement) }
     await captured.session.end()
-    let text = error.map { ShellError(any: $0).text(forPerson: captured.session.isForPerson) }
+    let text = error.map { captured.session.describe(ShellError(any: $0)) }
     return String(text?.split(separator: "\n").first ?? "")
   }
 

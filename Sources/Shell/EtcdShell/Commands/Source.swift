@@ -28,7 +28,7 @@ extension Command {
     if session.conventions.givesAdvice, reader.unreadLineCount > 0 {
       invocation.console.writeErrorLine("the rest of \(word.shown) was not run")
     }
-    if status != ExitStatus.success { throw ExitAfterReport(status: status, message: session.script.lastMessage) }
+    if status != ExitStatus.success { throw ExitAfterReport(status: status, summary: session.script.lastFailure) }
   }
 }
 

@@ -25,8 +25,8 @@ public struct Shell: Sendable {
     let program = ProgramName(path: String(decoding: arguments.first ?? [], as: UTF8.self))
     func makeConsole(for terminal: Terminal) -> Console {
       Console(
-        sink: FileSink(), isTerminal: terminal.isOutputTerminal, isColored: terminal.isColored,
-        passesControls: program != .etch)
+        sink: FileSink(), isTerminal: terminal.isOutputTerminal, isErrorTerminal: terminal.isErrorTerminal,
+        isColored: terminal.isColored, passesControls: program != .etch)
     }
     let terminal = Terminal(environment: environment)
     var console = makeConsole(for: terminal)
@@ -192,7 +192,7 @@ public struct Shell: Sendable {
   static func report(_ error: any Error, _ console: Console, _ program: ProgramName) -> Int32 {
     let error = ShellError(any: error)
     // No session is running, so the reader is at the system shell.
-    let text = error.text(forPerson: console.isTerminal && program == .etch) {
+    let text = error.text(forPerson: console.isErrorTerminal && program == .etch) {
       SuggestedCommand.Label.run.rawValue + $0.text
     }
     console.writeErrorLine("Error: \(text)")

@@ -12,6 +12,9 @@ extension Command {
   private static let failsWith = Flag.textBeforeCommand(
     "fails-with", "expect the command that follows to fail with an error that contains this text")
 
+  /// True within `assert --fails`, which matches an error in all of its wordings.
+  @TaskLocal static var isFailureExpected = false
+
   package static let assertion = Command(
     "assert", group: .keys, summary: "Fails unless a comparison is true",
     parameters: [Parameter("comparison", .text, repeated: true)], flags: [within, fails, failsWith],
@@ -82,18 +85,18 @@ extension Command {
     }
     let leftOutCount = session.script.leftOut.count
     do {
-      try await invocation.runInner()
+      try await $isFailureExpected.withValue(true) { try await invocation.runInner() }
     } catch {
-      let failure = ShellError(any: error)
-      if failure.status == ExitStatus.badArguments || error is ExitRequest || Task.isCancelled { throw error }
-      let message =
-        (error as? ExitAfterReport).map { $0.message ?? "exit status \($0.status)" }
-        ?? String(failure.message.trimmingWhitespace())
+      let isMisuse = ShellError(any: error).status == ExitStatus.badArguments
+      if isMisuse || error is ExitRequest || Task.isCancelled { throw error }
+      let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
+      let message = String(failure.message.trimmingWhitespace())
       guard let expected = invocation.given(failsWith) else {
         invocation.console.writeErrorLine("failed as expected: \(message)")
         return nil
       }
-      if message.lowercased().contains(expected.lowercased()), !expected.isEmpty { return nil }
+      let isExpected = failure.wordings.contains { $0.lowercased().contains(expected.lowercased()) }
+      if isExpected, !expected.isEmpty { return nil }
       return ShellError(
         "assertion failed: \(name) has failed for another reason",
         plainly: "assertion failed: \(name) failed with a different error than expected", cause: message,

@@ -21,9 +21,16 @@ extension Invocation {
   ///   - revision: the store's, for the text of etcdctl v2.
   ///   - isDirectory: true if keys below this name were expected.
   func missingKey(_ key: Data, at revision: Int64, isDirectory: Bool = false) async -> ShellError {
-    guard audience == .person else {
-      return V2Error.keyNotFound(key).error(at: revision, word: words.first)
-    }
+    let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
+    // The search for a similar key costs further requests.
+    guard audience == .person || Command.isFailureExpected else { return forScript }
+    let forPerson = await missingKeyWithHint(key, isDirectory: isDirectory)
+    var error = audience == .person ? forPerson : forScript
+    error.otherWordings = forScript.wordings + forPerson.wordings
+    return error
+  }
+
+  private func missingKeyWithHint(_ key: Data, isDirectory: Bool) async -> ShellError {
     let name = Quoting.quoted(key)
     var error = ShellError(
       "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.badFeature, at: words.first)

@@ -170,8 +170,7 @@ package struct ScriptRunner {
     guard let error else { return showFrame(of: statement, nil) }
     if let failure = error as? ExitAfterReport {
       if outcome.status == ExitStatus.success { outcome.status = failure.status }
-      let message = failure.message ?? "exit status \(failure.status)"
-      showFrame(of: statement, ShellError(message, status: failure.status))
+      showFrame(of: statement, ShellError(failure.summary.message, status: failure.status))
     } else {
       report(ShellError(any: error), in: statement, &outcome)
       showFrame(of: statement, ShellError(any: error))
@@ -251,12 +250,14 @@ package struct ExitRequest: Error {
 package struct ExitAfterReport: Error {
   package var status: Int32
   /// The report in short, for a program.
-  package var message: String?
+  package var summary: ShellError
 
-  package init(status: Int32, message: String? = nil) {
+  package init(status: Int32, summary: ShellError? = nil) {
     self.status = status
-    self.message = message
+    self.summary = summary ?? ShellError("exit status \(status)")
   }
+
+  package init(status: Int32, message: String) { self.init(status: status, summary: ShellError(message)) }
 }
 
 extension ShellError {

@@ -58,8 +58,8 @@ package final class ScriptState: Sendable {
   /// Why the script must not continue, not even with `keep-going`: a signal, or a lost lock.
   package var haltReason: ShellError? { state.withLock { $0.haltReason } }
 
-  /// The message of the last error that was reported.
-  package var lastMessage: String? { self[\.lastFailure]?.message }
+  /// The last error that was reported.
+  package var lastFailure: ShellError? { self[\.lastFailure] }
 
   /// Cancels the line that runs, and ends the script.
   package func halt(because reason: ShellError) {

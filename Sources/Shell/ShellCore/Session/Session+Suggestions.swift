@@ -6,7 +6,7 @@ extension Session {
 
   /// The error with its cause, remedy and suggested commands, as this session's user should see it.
   package func describe(_ error: ShellError) -> String {
-    error.text(forPerson: isForPerson, formatter: formatted)
+    error.text(forPerson: console.isErrorTerminal && conventions.adaptsToTerminal, formatter: formatted)
   }
 
   /// The labelled line that offers a command, written for the shell into which the user will paste it.

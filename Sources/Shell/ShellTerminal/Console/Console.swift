@@ -18,6 +18,8 @@ package final class Console: Sendable {
 
   /// True if a person reads the results, on a terminal that knows the usual escapes.
   package let isTerminal: Bool
+  /// True if a person reads the errors and warnings.
+  package let isErrorTerminal: Bool
   /// True if results may be coloured: on a terminal, without NO_COLOR.
   package let isColored: Bool
   /// True if the results go to a program or a file that the line names.
@@ -46,6 +48,7 @@ package final class Console: Sendable {
   ) {
     self.sink = sink
     self.isTerminal = isTerminal
+    self.isErrorTerminal = isErrorTerminal ?? isTerminal
     self.isColored = isColored
     self.isRedirected = isRedirected
     self.replacedFile = replacedFile

@@ -6,6 +6,8 @@ package struct Terminal {
   package let isInputTerminal: Bool
   /// True if a person reads the results.
   package let isOutputTerminal: Bool
+  /// True if a person reads the errors.
+  package let isErrorTerminal: Bool
   /// True if the terminal supports colours, and NO_COLOR isn't set.
   package let isColored: Bool
 
@@ -13,6 +15,7 @@ package struct Terminal {
     let isDumb = environment["TERM"].map { $0 == "dumb" || $0.isEmpty } ?? true
     isInputTerminal = isatty(STDIN_FILENO) == 1
     isOutputTerminal = isatty(STDOUT_FILENO) == 1
+    isErrorTerminal = isatty(STDERR_FILENO) == 1
     isColored = isOutputTerminal && !isDumb && environment["NO_COLOR"]?.isEmpty ?? true
   }
   /// The current size of the terminal; nil if the output isn't one.
