@@ -13,8 +13,15 @@ package struct ClusterIdentity: Sendable {
   private var configuration: String?
   /// True if all peer URLs are loopback addresses. The ID is derived from them, so other machines have it too.
   private var isOnOneMachine = false
+  /// The CA certificates in that configuration, which tell apart clusters that were set up with the same addresses.
+  private var authorities: Set<[UInt8]>
+  /// The names and hosts of the members.
+  private var machines: Set<Substring> = []
 
-  package init(addresses: [String], sshHost: String? = nil, configuration: String? = nil) {
+  package init(
+    addresses: [String], sshHost: String? = nil, configuration: String? = nil, authorities: Set<[UInt8]> = []
+  ) {
+    self.authorities = authorities
     reached = Set(addresses.map(Self.address))
     self.sshHost = sshHost
     self.configuration = configuration
@@ -31,6 +38,8 @@ package struct ClusterIdentity: Sendable {
     id = list.header.clusterID == 0 ? nil : list.header.clusterID
     advertised.formUnion(list.members.flatMap(\.clientUrls).map(Self.address))
     isOnOneMachine = list.members.flatMap(\.peerUrls).allSatisfy(Self.isLocal)
+    let urls = list.members.flatMap { $0.clientUrls + $0.peerUrls }.filter { !Self.isLocal($0) }
+    machines.formUnion((urls + list.members.map(\.name)).map(Self.machine))
   }
 
   package mutating func add(_ other: ClusterIdentity) {
@@ -39,16 +48,43 @@ package struct ClusterIdentity: Sendable {
     isOnOneMachine = isOnOneMachine || other.isOnOneMachine
     reached.formUnion(other.reached)
     advertised.formUnion(other.advertised)
+    authorities.formUnion(other.authorities)
+    machines.formUnion(other.machines)
   }
 
   package func mayBe(_ other: ClusterIdentity) -> Bool {
+    let areAuthoritiesKnown = !authorities.isEmpty && !other.authorities.isEmpty
+    if sshHost != other.sshHost, areAuthoritiesKnown, authorities.isDisjoint(with: other.authorities) { return false }
     if let id, let otherID = other.id {
       if id != otherID { return false }
       if sshHost == other.sshHost || !isOnOneMachine { return true }
     }
+    if hasMember(onHostOf: other) || other.hasMember(onHostOf: self) { return true }
     let shared = reached.union(advertised).intersection(other.reached.union(other.advertised))
     guard sshHost == other.sshHost else { return shared.contains { !$0.isEmpty && !Self.isLocal(String($0)) } }
     return !shared.isEmpty || (configuration != nil && configuration == other.configuration)
+  }
+
+  /// True if the other cluster has never answered, and is the one that runs on the machine of one of these members.
+  private func hasMember(onHostOf other: ClusterIdentity) -> Bool {
+    guard other.id == nil, let host = other.hostOfMember, sshHost != host, machines.contains(Self.machine(host)) else {
+      return false
+    }
+    // If this cluster's own machine has a name that its members don't know, equal names mean nothing.
+    return hostOfMember.map { machines.contains(Self.machine($0)) } ?? true
+  }
+
+  /// The SSH host, unless it is only the way to the members.
+  private var hostOfMember: String? {
+    configuration != nil || reached.allSatisfy { Self.isLocal(String($0)) } ? sshHost : nil
+  }
+
+  /// Reduces a URL or a host name to an IP address, or to a name without its domain.
+  private static func machine(_ endpoint: String) -> Substring {
+    let address = address(endpoint)
+    let host = address[..<(address.lastIndex(of: ":") ?? address.endIndex)]
+    let isNumeric = host.hasPrefix("[") || host.allSatisfy { $0.isNumber || $0 == "." }
+    return isNumeric ? host : host.prefix { $0 != "." }
   }
 
   package func isCertainly(_ other: ClusterIdentity) -> Bool {

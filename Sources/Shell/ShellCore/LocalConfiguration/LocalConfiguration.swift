@@ -32,6 +32,12 @@ package struct LocalConfiguration: Sendable, Equatable {
   package private(set) var certificate: File?
   private(set) var key: File?
 
+  /// The CA certificates in DER.
+  var authorities: Set<[UInt8]> {
+    let certificates = ca.flatMap { try? PEMFile($0.contents).certificates() } ?? []
+    return Set(certificates.compactMap { try? $0.toDERBytes() })
+  }
+
   /// Reads only those certificates and keys that the connection's own flags don't replace.
   init(_ cluster: ConfiguredCluster, for connection: Connection, reader: any HostFileReader) async throws {
     urls = cluster.urls

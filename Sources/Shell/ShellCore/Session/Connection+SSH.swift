@@ -52,10 +52,12 @@ extension Connection {
 
   /// What is known about the cluster without contacting it.
   var clusterIdentity: ClusterIdentity {
+    let authorities = localConfiguration?.authorities ?? []
     // A read-only context must still be recognised.
     if let localConfiguration, endpoints == localConfiguration.fallbackEndpoints {
       return ClusterIdentity(
-        addresses: localConfiguration.endpoints + endpoints, sshHost: sshHost, configuration: localArgument)
+        addresses: localConfiguration.endpoints + endpoints, sshHost: sshHost, configuration: localArgument,
+        authorities: authorities)
     }
     var addresses = endpoints
     // A context that hasn't been used has no endpoints yet, but most distributions use the default.
@@ -63,6 +65,7 @@ extension Connection {
       addresses = Self.defaultEndpoints
     }
     return ClusterIdentity(
-      addresses: addresses, sshHost: sshHost, configuration: usesConfiguredEndpoints ? localArgument : nil)
+      addresses: addresses, sshHost: sshHost, configuration: usesConfiguredEndpoints ? localArgument : nil,
+      authorities: authorities)
   }
 }
