@@ -50,9 +50,7 @@ extension Connection {
     if let certificate = flags.given(GlobalFlags.certificateFile),
       PosixDisk.withoutLinks(certificate) != certificateFile.map(PosixDisk.withoutLinks)
     {
-      user = nil
-      password = nil
-      token = nil
+      dropCredentials()
     }
   }
 

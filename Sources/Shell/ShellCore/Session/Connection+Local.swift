@@ -39,11 +39,7 @@ extension Connection {
       throw .badArguments(
         "--local= must be followed by a file name", remedy: "specify a file, or use --local without the equals sign")
     }
-    if !endpoints.isEmpty || !discovery.domain.isEmpty {
-      user = nil
-      password = nil
-      token = nil
-    }
+    if !endpoints.isEmpty || !discovery.domain.isEmpty { dropCredentials() }
     localSource = value == GlobalFlags.local.flag.valueIfOmitted ? .knownLocations : .file(value)
     localConfiguration = nil
     context = nil
@@ -77,9 +73,11 @@ extension Connection {
 
     var account = Connection()
     if let user = cluster.user { account.setUser(user) }
-    if user == nil, token == nil { user = account.user }
     account.password = cluster.password ?? account.password
+    let given = (user, password)
+    if !hasCredentials { user = account.user }
     takePassword(from: account)
+    if given != (user, password) { credentialSource = .configuration }
   }
 
   /// Adds the configured certificates that no flag has replaced.

@@ -27,6 +27,7 @@ extension Connection {
     roster = nil
     context = nil
     localConfiguration = nil
+    if credentialSource == .configuration { dropCredentials() }
   }
 
   /// - Parameter newEndpoints: empty for the host's own etcd, which `--local` then looks up again.

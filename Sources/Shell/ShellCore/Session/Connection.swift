@@ -40,6 +40,8 @@ package struct Connection: Sendable, Equatable {
   package var password: String? { didSet { isPasswordOfUser = false } }
   /// True if the password was given as `name:password`. Another user doesn't inherit it then.
   private var isPasswordOfUser = false
+  /// The place that supplied the user, password or token; nil if the user gave them to this session.
+  package internal(set) var credentialSource: CredentialSource?
   /// A token to use instead of a user and password.
   package var token: String?
   var dialTimeout = Duration.seconds(2)
@@ -54,6 +56,12 @@ package struct Connection: Sendable, Equatable {
   /// Reports on standard error if a command waits for a connection, or if the server ignores the user. The prompt
   /// reports the first anyway, and `login` the second.
   package var reportsProblems = false
+
+  package enum CredentialSource: Sendable, Equatable {
+    case context(String)
+    /// The files that `--local` has read.
+    case configuration
+  }
 
   package enum ClusterColor: String, FlagChoice {
     case red, yellow, green, blue, magenta, cyan
@@ -80,6 +88,16 @@ package struct Connection: Sendable, Equatable {
     context = name
     baseContext = name
     impliedFlags = flags
+    if hasCredentials { credentialSource = .context(name) }
+  }
+
+  package var hasCredentials: Bool { user != nil || token != nil }
+
+  package mutating func dropCredentials() {
+    user = nil
+    password = nil
+    token = nil
+    credentialSource = nil
   }
 
   package mutating func useDefaultEndpoints() {
@@ -148,6 +166,7 @@ package struct Connection: Sendable, Equatable {
     if parts[0] != user, isPasswordOfUser { password = nil }
     user = parts[0]
     token = nil
+    credentialSource = nil
     if parts.count == 2 {
       password = parts[1]
       isPasswordOfUser = true
@@ -163,7 +182,10 @@ package struct Connection: Sendable, Equatable {
 
   package mutating func takeCredentials(from flags: FlagValues) {
     if let text = flags.given(GlobalFlags.user) { setUser(text) }
-    if let text = flags.given(GlobalFlags.password) { password = text }
+    if let text = flags.given(GlobalFlags.password) {
+      password = text
+      credentialSource = nil
+    }
   }
 
   /// Applies the flags that were given.
@@ -194,6 +216,7 @@ package struct Connection: Sendable, Equatable {
     if let text = flags.given(GlobalFlags.token) {
       token = text
       user = nil
+      credentialSource = nil
     }
     dialTimeout = flags.given(GlobalFlags.dialTimeout) ?? dialTimeout
     keepAliveTime = flags.given(GlobalFlags.keepAliveTime) ?? keepAliveTime
