@@ -36,7 +36,7 @@ _etch() {
   esac
   case $first,$second in
     ,)
-      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --replay --until --version --nodes --listen --variable --strict --stay --echo --check --dry-run --run-let --atomic --batch $everywhere"
+      if [[ $current == -* ]]; then _etch_words "--file --command --keep-going --readonly --data-dir --from-snapshot --salvage --replay --until --version --nodes --listen --variable --strict --warnings-as-errors --stay --echo --check --dry-run --run-let --atomic --batch $everywhere"
       else _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health serve manual'; fi
       return ;;
     lease,) _etch_words 'grant revoke timetolive list of keep-alive'; return ;;

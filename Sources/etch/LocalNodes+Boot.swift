@@ -9,7 +9,9 @@ extension LocalNodes {
     try await EmbeddedBoot(listeningAt: addresses).start(start)
   } restore: { restore in
     let restored = try restore.run(on: PosixDisk(keepingOwnerOf: restore.folder))
-    return (restored.memberID, restored.clusterID, restored.isReused)
+    return (restored.memberID, restored.clusterID)
+  } reusesIDs: { restore in
+    (try? SnapshotMembers(ofFile: restore.snapshot))?.areRecreated(by: restore) == true
   } members: { snapshot in
     try SnapshotMembers(ofFile: snapshot).members
   } hash: { file, revision in

@@ -53,8 +53,8 @@ package struct KeyRange: Sendable, Equatable {
   func parts(within others: [KeyRange]) -> [KeyRange] {
     others.compactMap { other in
       if other.isSingleKey { return contains(other.key) ? other : nil }
-      let part = KeyRange(
-        key: key.lexicographicallyPrecedes(other.key) ? other.key : key, end: endsBefore(other) ? end : other.end)
+      let start = key.lexicographicallyPrecedes(other.key) ? other.key : key
+      let part = KeyRange(key: start, end: endsBefore(other) ? end : other.end)
       return part.contains(part.key) ? part : nil
     }
   }

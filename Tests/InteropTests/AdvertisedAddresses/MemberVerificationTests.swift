@@ -109,7 +109,7 @@ struct MemberVerificationTests {
       #expect(recorder.leaks == [])
 
       let script = try await etch(flags + ["-c", "connect \(recorder.url)"])
-      #expect(script.errorText.contains("the credentials are sent unencrypted") && !recorder.leaks.isEmpty, "\(script)")
+      #expect(script.errorText.contains("credentials to the new endpoints") && !recorder.leaks.isEmpty, "\(script)")
       withExtendedLifetime((server, home)) {}
     }
   }

@@ -126,8 +126,8 @@ struct LaunchTests {
     #expect(try endpoints(["ETCDCTL_PEERS": "a:1", "ETCDCTL_ENDPOINT": "b:1"]) == ["b:1"])
     #expect(try endpoints(["ETCDCTL_PEERS": "a:1", "ETCDCTL_ENDPOINTS": "c:1"]) == ["c:1"])
     #expect(
-      try Self.launch("get a", ["ETCDCTL_PEERS": "a:1"]).warnings
-        == ["warning: ETCDCTL_PEERS is ignored unless ETCDCTL_API=2; use ETCDCTL_ENDPOINTS"])
+      try Self.launch("get a", ["ETCDCTL_PEERS": "a:1"]).warnings.map(\.problem.message)
+        == ["ETCDCTL_PEERS is ignored unless ETCDCTL_API=2; use ETCDCTL_ENDPOINTS"])
   }
 
   @Test(
@@ -384,8 +384,8 @@ struct LaunchTests {
   @Test("An unknown ETCDCTL variable causes a warning")
   func mistypedVariable() throws {
     #expect(
-      try Self.launch("", ["ETCDCTL_ENDPONTS": "a"]).warnings
-        == ["warning: ETCDCTL_ENDPONTS is not a known environment variable; did you mean ETCDCTL_ENDPOINTS?"])
+      try Self.launch("", ["ETCDCTL_ENDPONTS": "a"]).warnings.map(\.problem.message)
+        == ["ETCDCTL_ENDPONTS is not a known environment variable; did you mean ETCDCTL_ENDPOINTS?"])
   }
 
   @Test("Under the name etcdctl, the program behaves like etcdctl")

@@ -213,7 +213,8 @@ struct PlainFileTests {
   @Test("An export says what a map can't hold")
   func losses() async throws {
     let etcd = try EtcdNode.boot()
-    #expect(try await run("put a 1 --ttl 1h\nexport a --format yaml", on: etcd).contains("1 key would never expire"))
+    #expect(
+      try await run("put a 1 --ttl 1h\nexport a --format yaml", on: etcd).contains("keys such as a would never expire"))
     #expect(
       try await run("put key 1\nexport key --format json", on: etcd).contains("import this file with --format json"))
     let error = await #expect(throws: ShellError.self) {

@@ -250,7 +250,7 @@ struct ScriptTests {
   @Test("A transaction that cannot be read consumes its lines, even with --keep-going")
   func unreadableTransaction() async throws {
     let script = "txn\nmod(g) ~ 1\n\nput x unguarded\n\nput y failure\n\nget --prefix x\nput z 1\n"
-    let output = try await Program.run(Program.etch, ["--keep-going"], input: Array(script.utf8))
+    let output = try await Program.run(Program.etch, ["--nodes=1", "--keep-going"], input: Array(script.utf8))
     #expect(output.text == "OK\n")
     #expect(output.errorText.hasPrefix("stdin:2:1: malformed comparison: mod(g) ~ 1\n"), "\(output)")
   }

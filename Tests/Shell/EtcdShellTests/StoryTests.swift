@@ -32,9 +32,9 @@ import Testing
   @Test("bash prints what each story of ScriptStories.txt says", arguments: Story.all(in: "Scripts/ScriptStories.txt"))
   func runInBash(story: Story) async throws {
     let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
-    // Most stories cause this note. LaunchStories.txt tests it.
-    let note = "note: no cluster was specified, so writes go to a temporary in-memory node"
-    try story.expect(story.input + output.text.lines().filter { !$0.isEmpty && $0 != note })
+    // Most stories cause this warning. LaunchStories.txt tests it.
+    let warning = "warning: no cluster was specified, so etch is using a temporary in-memory node"
+    try story.expect(story.input + output.text.lines().filter { !$0.isEmpty && !$0.hasPrefix(warning) })
   }
 
   @Test(

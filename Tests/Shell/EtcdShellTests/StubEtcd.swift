@@ -180,7 +180,9 @@ extension LocalNodes {
       try EtcdNode.boot(copying: try Backup(source.path, on: source.disk, salvages: source.salvages)))
   } restore: { restore in
     let restored = try restore.run()
-    return (restored.memberID, restored.clusterID, restored.isReused)
+    return (restored.memberID, restored.clusterID)
+  } reusesIDs: { restore in
+    (try? SnapshotMembers(ofFile: restore.snapshot))?.areRecreated(by: restore) == true
   } members: { snapshot in
     try SnapshotMembers(ofFile: snapshot).members
   } hash: { file, revision in

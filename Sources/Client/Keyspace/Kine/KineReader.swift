@@ -20,11 +20,15 @@ struct KineReader {
 
   func read(_ wanted: RangeRequest) async throws(EtcdError) -> RangeResponse {
     var request = wanted
-    (request.serializable, request.countOnly) = (false, false)
+    request.serializable = false
+    request.countOnly = false
     if wanted.range.isSingleKey { request.limit = 0 }
     var response = try await wanted.range.isSingleKey ? send(request) : list(request, needsOnlyCount: wanted.countOnly)
     try Self.check(response, isWithin: wanted.range)
-    if wanted.countOnly { (response.kvs, response.more) = ([], false) }
+    if wanted.countOnly {
+      response.kvs = []
+      response.more = false
+    }
     for index in response.kvs.indices {
       response.kvs[index].estimateVersion()
       if wanted.keysOnly { response.kvs[index].value = Data() }
@@ -108,7 +112,8 @@ struct KineReader {
       if range.end != directory.end { count -= try await self.count(request, from: range.end, in: directory) }
       request.limit = wanted.limit > 0 ? min(wanted.limit, count) : count
       if count > 0, !needsOnlyCount { response = try await rest(of: directory, request) }
-      (response.count, response.more) = (count, request.limit < count)
+      response.count = count
+      response.more = request.limit < count
     }
     response.header.revision = revision
     return response
@@ -117,7 +122,8 @@ struct KineReader {
   /// If `countOnly` finds no keys, kine 0.14 counts the whole directory instead.
   private func count(_ model: RangeRequest, from key: Data, in directory: KeyRange) async throws(EtcdError) -> Int64 {
     var request = model
-    (request.key, request.limit) = (key, 1)
+    request.key = key
+    request.limit = 1
     return try await rest(of: directory, request).count
   }
 

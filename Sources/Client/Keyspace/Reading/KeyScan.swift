@@ -200,7 +200,8 @@ package struct KeyScan {
         return (try await etcd.range(request, atMost: pageBytesMax), .now - start)
       } catch {
         if error.is(.compacted), request.revision != 0, let afterCompaction {
-          (request.revision, isCountValid) = (0, false)
+          request.revision = 0
+          isCountValid = false
           afterCompaction()
         } else if error.is(.compacted), let later = await revisionWithSameRest() {
           request.revision = later

@@ -25,7 +25,7 @@ public struct SnapshotMembers {
 
   /// Whether a restore recreates this cluster's IDs. A snapshot doesn't record the cluster ID, but that is derived from
   /// the IDs of the initial members, and theirs from the token.
-  func areRecreated(by restore: SnapshotRestore) -> Bool {
+  public func areRecreated(by restore: SnapshotRestore) -> Bool {
     func id(_ peerURLs: [String]) -> UInt64 {
       MemberIdentity.memberID(peerURLs: peerURLs, clusterToken: restore.clusterToken)
     }

@@ -11,8 +11,6 @@ extension SnapshotRestore {
   public struct Identity: Sendable {
     public var memberID: UInt64
     public var clusterID: UInt64
-    /// True if the old cluster had the same IDs, so that its members can join the new one.
-    public var isReused: Bool
   }
 
   /// Creates and syncs the directory.
@@ -56,8 +54,7 @@ extension SnapshotRestore {
       try disk.rename(path + ".tmp", to: path)
       try disk.syncDirectory(FolderStorage.snapshotDirectory(folder))
       isComplete = true
-      let oldMembers = try? SnapshotMembers(ofFile: snapshot, on: snapshotDisk ?? disk)
-      return Identity(memberID: own.id, clusterID: clusterID, isReused: oldMembers?.areRecreated(by: self) == true)
+      return Identity(memberID: own.id, clusterID: clusterID)
     } catch let error as DiskError {
       throw EtcdError(message, error)
     } catch let error as BoltError {

@@ -13,7 +13,7 @@ extension Command {
       Prompts for the password without echoing it. Background watches that were started as the previous user are
       stopped.
       """,
-    examples: ["login alice"], place: .session
+    examples: ["login alice"], effects: .connects, place: .session
   ) { invocation in
     let session = invocation.session
     let word = invocation.words[0]

@@ -79,8 +79,7 @@ extension Command {
     let spans = Set(hashes.map { [$0.hash.compactRevision, revision == 0 ? $0.hash.header.revision : revision] })
     if spans.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
       let advice = revision == 0 ? "specify a revision with --rev" : "omit --rev, or specify a later revision"
-      invocation.console.writeErrorLine(
-        "warning: these hashes cover different revisions, so they can't be compared; \(advice)")
+      try invocation.warn("these hashes cover different revisions, so they can't be compared; \(advice)")
     }
     if let failure { throw failure }
   }
@@ -145,15 +144,16 @@ extension Invocation {
   /// The endpoints in use, or every member's client addresses with `--cluster`.
   func endpoints() async throws -> [String] {
     guard self[EndpointFlags.cluster] else { return etcd.endpoints }
+    let members: [Member]
     do throws(EtcdError) {
-      let members = try await etcd.currentMembers().members
-      let addresses = members.flatMap { etcd.addresses(of: $0, among: members) }
-      for address in Set(addresses).sorted() where members.count(where: { $0.clientUrls.contains(address) }) > 1 {
-        console.writeErrorLine("warning: several members advertise \(address), so they can't be reached individually")
-      }
-      return addresses
+      members = try await etcd.currentMembers().members
     } catch {
       throw ShellError(error).rewording { "failed to fetch endpoints from etcd cluster member list: \($0)" }
     }
+    let addresses = members.flatMap { etcd.addresses(of: $0, among: members) }
+    for address in Set(addresses).sorted() where members.count(where: { $0.clientUrls.contains(address) }) > 1 {
+      try warn("several members advertise \(address), so they can't be reached individually")
+    }
+    return addresses
   }
 }

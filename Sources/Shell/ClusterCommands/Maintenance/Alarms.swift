@@ -13,7 +13,7 @@ extension Command {
 
   package static let alarmDisarm = Command(
     "alarm disarm", group: .maintenance, summary: "Clears all active alarms", examples: ["alarm disarm"],
-    effects: .administers,
+    effects: [.administers, .maintains],
     output: .plain, wordsMessage: "alarm disarm command accepts no arguments",
     asking: { invocation in
       // NOSPACE needs no confirmation: etcd raises it again if the database is still full.

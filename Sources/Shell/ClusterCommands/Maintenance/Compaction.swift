@@ -15,7 +15,7 @@ extension Command {
       After compaction, revisions older than the specified revision can no longer be read or watched. Current values
       are not affected. At the interactive prompt, etch asks for confirmation.
       """,
-    examples: ["put /app/port 8080", "compaction 2"], effects: .administers,
+    examples: ["put /app/port 8080", "compaction 2"], effects: [.administers, .maintains],
     wordsMessage: "compaction command needs 1 argument",
     asking: { invocation in
       let revision = invocation.integer(at: 0)

@@ -35,7 +35,7 @@ extension Command {
       In scripts and single commands, the default is --rolling=false: like etcdctl, etch defragments the specified
       endpoints without checking quorum.
       """,
-    examples: ["defrag", "defrag --rolling"], effects: .administers, output: .list, place: .nodeOrFile,
+    examples: ["defrag", "defrag --rolling"], effects: [.administers, .maintains], output: .list, place: .nodeOrFile,
     checkForm: checkDefragmentationFlags
   ) { invocation in
     try checkDefragmentationFlags(invocation)

@@ -83,8 +83,7 @@ private func checkMembers(forDowngradeTo version: String, _ invocation: Invocati
       throw failure
     }
     if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {
-      invocation.console.writeErrorLine(
-        "warning: could not check whether \(name) can be downgraded: \(refusal.message)")
+      try invocation.warn("could not check whether \(name) can be downgraded: \(refusal.message)")
     }
   }
 }

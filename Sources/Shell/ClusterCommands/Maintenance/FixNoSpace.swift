@@ -25,7 +25,7 @@ extension Command {
       databases already have enough space, for example because you increased the quota, the command only disarms the
       alarm.
       """,
-    examples: ["fix nospace"], effects: .administers
+    examples: ["fix nospace"], effects: [.administers, .maintains]
   ) { try await SpaceFix(invocation: $0).run() }
 }
 

@@ -17,7 +17,7 @@ extension Command {
       With --rev, etch skips the initial copy and mirrors only the changes starting at that revision.
       """,
     examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"],
-    effects: [.administers, .keepsRunning],
+    effects: [.administers, .maintains, .keepsRunning],
     wordsMessage: "make-mirror takes one destination argument",
     asking: { "Mirroring overwrites keys at \($0.words[0].shown) and cannot be undone. Continue?" }
   ) { invocation in

@@ -70,11 +70,16 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   let path = restoration.snapshot
   let folder = restoration.folder
   var guide: GuidedRestore?
+  let alarms: Set<AlarmType>
   let identity: LocalNodes.RestoredIdentity
   do {
     try SnapshotFile(path: path).check(skippingHash: invocation[RestoreFlags.skipsHash])
     if invocation.isGiven(RestoreFlags.member) { guide = try GuidedRestore(completing: restoration, for: invocation) }
     if let guide { restoration = guide.restore }
+    if let warning = warning(about: restoration, invocation) { try invocation.warn(warning) }
+    // An unreadable alarm must not prevent the restore.
+    alarms = (try? SnapshotFile(path: path).alarms()) ?? []
+    for warning in warnings(about: alarms) { try invocation.warn(warning) }
     identity = try invocation.session.localNodes.restore(restoration)
   } catch let error as DiskError {
     // etcdctl exits with status 1 here, unlike for other file errors.
@@ -85,12 +90,6 @@ private func restoreSnapshot(_ invocation: Invocation) throws(ShellError) {
   let member = memberText(identity.memberID)
   let cluster = memberText(identity.clusterID)
   invocation.report(["folder": .text(folder), "member": .text(member), "cluster": .text(cluster)]) {}
-  if let warning = warning(about: restoration, reusesIDs: identity.isReused, invocation) {
-    invocation.console.writeErrorLine("warning: \(warning)")
-  }
-  // The restore is complete, so an unreadable alarm must not fail the command.
-  let alarms = (try? SnapshotFile(path: path).alarms()) ?? []
-  for warning in warnings(about: alarms) { invocation.console.writeErrorLine("warning: \(warning)") }
   invocation.console.writeErrorLine(
     "restored \(path) into \(folder): member \(member) of cluster \(cluster)")
   guide?.showRemainingSteps(clusterID: cluster, hasAlarm: !alarms.isEmpty, for: invocation)
@@ -117,7 +116,7 @@ private func warnings(about alarms: Set<AlarmType>) -> [String] {
 }
 
 /// The harm that etcdutl's defaults may do. It is not an error, because scripts rely on these defaults.
-private func warning(about restore: SnapshotRestore, reusesIDs: Bool, _ invocation: Invocation) -> String? {
+private func warning(about restore: SnapshotRestore, _ invocation: Invocation) -> String? {
   let defaultURL = RestoreFlags.defaultPeerURL
   if restore.initialMembers.flatMap(\.peerURLs) == [defaultURL] {
     let oldMembers = (try? invocation.session.localNodes.members(restore.snapshot)) ?? []
@@ -132,7 +131,7 @@ private func warning(about restore: SnapshotRestore, reusesIDs: Bool, _ invocati
         """
     }
   }
-  guard reusesIDs else { return nil }
+  guard invocation.session.localNodes.reusesIDs(restore) else { return nil }
   return """
     the restored cluster has the same IDs as the old one, so a member that starts with its old data can join it and \
     cause an outage. To get new IDs, restore every member with a new --initial-cluster-token, or with just `--member \

@@ -58,6 +58,7 @@ extension Command {
         remedy: "a snapshot is taken from one member, so specify a single endpoint", run: [retry],
         status: ExitStatus.interrupted)
     }
+    if invocation.session.conventions.helpsWithMembers { try await invocation.checkSnapshotSource(endpoints[0]) }
     let version: String
     var saved: SnapshotFile?
     do {
@@ -74,24 +75,7 @@ extension Command {
         saved = file
       }
     } catch {
-      var failure = ShellError(any: error)
-      if let error = error as? EtcdError { failure = ShellError(await invocation.explained(error)) }
-      failure.status = ExitStatus.interrupted
-      throw failure
-    }
-    if invocation.session.conventions.helpsWithMembers,
-      let status = try? await invocation.etcd.status(StatusRequest(), at: endpoints[0])
-    {
-      if status.leader == 0 {
-        invocation.console.writeErrorLine(
-          "warning: the member at \(endpoints[0]) has no leader, so the snapshot may lack recent writes; "
-            + "use `status` to see whether another member is more up to date")
-      }
-      if status.errors.contains(where: { $0.contains("alarm:CORRUPT") }) {
-        invocation.console.writeErrorLine(
-          "warning: the cluster has a CORRUPT alarm, so the snapshot may contain corrupt data; "
-            + "keep your older backups, and use `health` to find the affected member")
-      }
+      throw await invocation.downloadFailure(error)
     }
     if isStandardOutput { return }
     // This reads the file again, so it is left to the formats that print it.
@@ -104,6 +88,50 @@ extension Command {
     }
     invocation.report("Snapshot saved at \(path)", fields())
     if !version.isEmpty { invocation.announce("Server version \(version)") }
+  }
+}
+
+extension Invocation {
+  fileprivate func downloadFailure(_ error: any Error) async -> ShellError {
+    var failure = ShellError(any: error)
+    if let error = error as? EtcdError { failure = ShellError(await explained(error)) }
+    failure.status = ExitStatus.interrupted
+    return failure
+  }
+
+  /// Warns if the snapshot should not take the place of an older backup.
+  fileprivate func checkSnapshotSource(_ endpoint: String) async throws(ShellError) {
+    let status: StatusResponse
+    do throws(EtcdError) {
+      status = try await etcd.status(StatusRequest(), at: endpoint)
+    } catch {
+      // The download would only wait for the same error a second time.
+      if error.connectionProblem != nil { throw await downloadFailure(error) }
+      return
+    }
+    // kine has neither a cluster ID nor a leader, and refuses the download.
+    if status.header.clusterID == 0 { return }
+    if status.leader == 0 {
+      try session.warn(
+        Warning(
+          "the member at \(endpoint) has no leader, so the snapshot may lack recent writes",
+          remedy: "use `status` to see whether another member is more up to date"))
+    }
+    if status.errors.contains(where: { $0.contains("alarm:CORRUPT") }) {
+      try session.warn(
+        Warning(
+          "the cluster has a CORRUPT alarm, so the snapshot may contain corrupt data",
+          remedy: "keep your older backups, and use `health` to find the affected member"))
+    }
+    let allKeys = RangeRequest(KeyRange.all) {
+      $0.countOnly = true
+      $0.serializable = true
+    }
+    guard (try? await etcd.call(RPCs.range, allKeys, at: endpoint))?.count == 0 else { return }
+    try session.warn(
+      Warning(
+        "the cluster has no keys, so the snapshot will be empty",
+        remedy: "check that this is the cluster that you meant; --warnings-as-errors prevents such a backup"))
   }
 }
 

@@ -1,6 +1,7 @@
 import Diagnosis
 import EtcdAPI
 import ShellCore
+import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
@@ -14,7 +15,13 @@ struct MemberAddition {
     let urls = try invocation.peerURLs()
     let name = invocation.words[0].text
     let isLearner = invocation[Command.isLearner]
-    try await checkPeerURLs(urls)
+    let members = try await currentMembers()
+    if !session.node.isEmbedded { try await checkPeerURLs(urls, among: members) }
+    // With its default settings, etcd refuses every other addition that would cause quorum loss.
+    let isSecondVoter = !isLearner && members.count { !$0.isLearner } == 1
+    if isSecondVoter {
+      try invocation.warn("quorum will be 2 of 2 members, so writes will fail until you start \(name)")
+    }
     let response = try await addWhenHealthy(
       .with {
         $0.peerUrls = urls
@@ -23,22 +30,27 @@ struct MemberAddition {
     session.node.lab?.name(response.member.id, name)
     session.nameMember(response.member.id, name)
     try await invocation.show(.memberAdd(response)) { try await showSettings(of: name, at: urls, response) }
+    if !isSecondVoter { warnOfLostQuorum(response, added: name) }
   }
 
-  /// Warns beforehand, because a cluster that loses quorum through the addition can't update a peer URL afterwards.
-  private func checkPeerURLs(_ urls: [String]) async throws {
-    guard session.conventions.helpsWithMembers, !session.node.isEmbedded else { return }
-    let members: [Member]
-    do throws(EtcdError) {
-      members = try await invocation.etcd.memberList(MemberListRequest()).members
+  /// Empty if there is nothing to check, or if the cluster doesn't tell.
+  private func currentMembers() async throws(EtcdError) -> [Member] {
+    let takesMembers = !session.node.isEmbedded || session.node.lab != nil
+    guard session.conventions.helpsWithMembers, takesMembers else { return [] }
+    do {
+      return try await invocation.etcd.memberList(MemberListRequest()).members
     } catch {
       // Trying to connect a second time would only double the wait for the same error.
       if error.connectionProblem != nil { throw error }
-      return
+      return []
     }
+  }
+
+  /// Warns beforehand, because a cluster that loses quorum through the addition can't update a peer URL afterwards.
+  private func checkPeerURLs(_ urls: [String], among members: [Member]) async throws {
     let warnings = PeerURLWarning.all(forAdding: urls, to: members)
     if warnings.isEmpty { return }
-    invocation.warn(of: warnings)
+    try invocation.warn(of: warnings)
     try await invocation.confirm("Add the member anyway?")
   }
 
@@ -53,7 +65,6 @@ struct MemberAddition {
     console.writeLine("")
     let settings = StartSettings(name: name, peerURLs: isV2Style ? nil : urls, cluster: cluster)
     settings.lines(for: invocation.audience).forEach(console.writeLine)
-    warnOfQuorum(response, added: name)
     // The embedded cluster of a single command ends with that command.
     if session.node.lab != nil, session.mode != .oneShot {
       console.writeErrorLine("to start the new member in the embedded cluster:")
@@ -102,23 +113,20 @@ struct MemberAddition {
     }
   }
 
-  /// Warns that the cluster needs the new member for quorum. It counts as soon as it is added, even before it runs: a
-  /// cluster of one cannot write until then.
-  private func warnOfQuorum(_ response: MemberAddResponse, added name: String) {
+  /// A member counts toward quorum as soon as it is added. With `--strict-reconfig-check=false`, etcd accepts that in a
+  /// cluster of any size.
+  private func warnOfLostQuorum(_ response: MemberAddResponse, added name: String) {
     let voters = response.members.filter { !$0.isLearner }
     let started = voters.count { !$0.name.isEmpty && $0.id != response.member.id }
     let quorum = voters.count / 2 + 1
     guard !response.member.isLearner, quorum > started else { return }
-    console.writeErrorLine(
-      "warning: quorum is now \(quorum) of \(voters.count) members, so writes will fail until you start \(name)")
+    session.warnAfterwards(
+      Warning("quorum is now \(quorum) of \(voters.count) members, so writes will fail until you start \(name)"))
   }
 }
 
 extension Invocation {
-  func warn(of warnings: [PeerURLWarning]) {
-    for warning in warnings {
-      console.writeErrorLine("warning: \(warning.text)")
-      if let command = warning.command { console.writeErrorLine("  " + session.formatted(command)) }
-    }
+  func warn(of warnings: [PeerURLWarning]) throws(ShellError) {
+    for warning in warnings { try session.warn(Warning(warning.text, run: warning.command.map { [$0] } ?? [])) }
   }
 }

@@ -105,7 +105,7 @@ extension Command {
     if invocation.session.conventions.helpsWithMembers,
       let members = try? await invocation.etcd.memberList(MemberListRequest()).members
     {
-      invocation.warn(of: PeerURLWarning.clientURLWarnings(urls, members))
+      try invocation.warn(of: PeerURLWarning.clientURLWarnings(urls, members))
     }
     let response = try await invocation.etcd.memberUpdate(
       .with {

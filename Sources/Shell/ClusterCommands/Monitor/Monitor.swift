@@ -69,7 +69,7 @@ extension Invocation {
     let remedy = "start etch with `--listen 2379`, or use `watch` to see this session's writes"
     if waits { throw .badArguments(message, remedy: remedy) }
     // A seed script may run both with and without clients.
-    try session.warnOrThrow(LintWarning(message, remedy: remedy))
+    try session.warn(Warning(message, remedy: remedy, refusal: .strictOrTyped, repetition: .limited))
     return CallMonitor()
   }
 

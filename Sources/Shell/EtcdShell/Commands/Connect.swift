@@ -22,10 +22,12 @@ extension Command {
       At the prompt of an embedded cluster, `connect NODE` keeps the cluster running, and sends your reads and writes
       to that node only. Use `connect all` to return to the whole cluster. See `help fault-lab` for an example.
 
-      If you switch from TLS to an unencrypted endpoint at the prompt, your credentials are not sent unless you pass
-      --user. In a script, they are sent and a warning is printed.
+      At the prompt, your credentials are not sent if you switch from TLS to an unencrypted endpoint, or leave the
+      cluster whose context or configuration supplied them. Pass --user to log in anyway. In a script, they are sent
+      and a warning is printed.
       """,
-    examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], place: .session, checkForm: { try $0.requireTarget() }
+    examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], effects: .connects, place: .session,
+    checkForm: { try $0.requireTarget() }
   ) { invocation in
     try invocation.requireTarget()
     let endpoints = invocation.words.flatMap { Connection.endpoints(in: $0.text) }
@@ -48,8 +50,9 @@ extension Command {
     let changesHost = connection.sshHost != invocation.session.connection.sshHost
     if changesHost, !endpoints.isEmpty, !invocation.isGiven(GlobalFlags.local) { connection.localSource = nil }
     connection.retarget(to: endpoints)
+    try await invocation.keepCredentialsWithTheirCluster(&connection)
     connection = try await connection.withHostAccess(reportingTo: invocation.session.console)
-    if !invocation.isGiven(GlobalFlags.local) { invocation.protectInheritedCredentials(of: &connection) }
+    if !invocation.isGiven(GlobalFlags.local) { try invocation.protectInheritedCredentials(of: &connection) }
     try await invocation.session.connect(by: try await connection.completed(in: invocation.session))
     invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
   }
@@ -86,23 +89,39 @@ extension Invocation {
     console.writeErrorLine("connected to \(name); use `connect all` to return to the whole cluster")
   }
 
+  /// Keeps the credentials of a context or a configuration file from going to another cluster unnoticed.
+  fileprivate func keepCredentialsWithTheirCluster(_ connection: inout Connection) async throws(ShellError) {
+    guard let source = connection.credentialSource else { return }
+    if connection.sshHost == session.connection.sshHost, await session.isConnected(to: connection.endpoints) { return }
+    let owner =
+      switch source {
+      case .context(let name): "context \(name)"
+      case .configuration: "the configuration that --local read"
+      }
+    try withholdCredentials(of: &connection, because: "this may not be the cluster of \(owner)")
+  }
+
   /// Keeps the credentials of a TLS session from going to an endpoint without TLS unnoticed.
-  fileprivate func protectInheritedCredentials(of connection: inout Connection) {
-    let hasCredentials = connection.user != nil || connection.token != nil
+  fileprivate func protectInheritedCredentials(of connection: inout Connection) throws(ShellError) {
     let areInherited =
       !isGiven(GlobalFlags.user) && !isGiven(GlobalFlags.password) && connection.token == session.connection.token
-    guard hasCredentials, areInherited, let current = etcd.unwrapped as? RemoteEtcd,
+    guard connection.hasCredentials, areInherited, let current = etcd.unwrapped as? RemoteEtcd,
       current.givenEndpoints.allSatisfy(current.usesTLS),
       let next = try? session.open(connection).etcd.unwrapped as? RemoteEtcd,
       let plain = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) })
     else { return }
+    try withholdCredentials(of: &connection, because: "\(plain) does not use TLS")
+  }
+
+  private func withholdCredentials(of connection: inout Connection, because reason: String) throws(ShellError) {
     // Released scripts may rely on the user staying the same.
     guard session.mode == .prompt else {
-      return console.writeErrorLine("warning: \(plain) does not use TLS, so the credentials are sent unencrypted")
+      return try session.warn(
+        Warning(
+          "connect sends this session's credentials to the new endpoints", cause: reason,
+          remedy: "pass --user if you intend this, or switch with `use CONTEXT`"))
     }
-    connection.user = nil
-    connection.password = nil
-    connection.token = nil
-    console.writeErrorLine("\(plain) does not use TLS, so your credentials are not sent; to log in anyway, pass --user")
+    connection.dropCredentials()
+    console.writeErrorLine("\(reason), so your credentials are not sent; to log in anyway, pass --user")
   }
 }

@@ -34,7 +34,7 @@ extension Command {
       Switching stops background watches. If the session is using an in-memory node, the node and its keys are
       discarded. In an interactive session, etch asks for confirmation before any keys are lost.
       """,
-    examples: ["context local --endpoints 127.0.0.1:2379", "use"], place: .session,
+    examples: ["context local --endpoints 127.0.0.1:2379", "use"], effects: .connects, place: .session,
     checkForm: { if $0.words.isEmpty { try $0.show(Records([])) } }
   ) { invocation in
     let session = invocation.session

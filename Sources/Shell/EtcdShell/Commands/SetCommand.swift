@@ -4,7 +4,7 @@ import ShellOutput
 
 extension Command {
   private static func helpRow(for setting: Setting) -> String {
-    let nameWidth = 10
+    let nameWidth = Setting.all.map(\.name.count).max() ?? 0
     return "  \(HelpLayout.pad(setting.name, nameWidth))  \(setting.summary) (\(setting.values.joined(separator: "|")))"
   }
 

@@ -13,7 +13,6 @@ extension Command {
       """,
     examples: ["!ls | head -n 3"], effects: .runsPrograms, place: .session, syntax: .literal
   ) { invocation in
-    invocation.session.warnIfProgramUsesAnotherCluster(invocation.words[0].text)
     invocation.console.flush()
     let status = try await invocation.session.run(
       SystemLine(invocation.words[0].text), printingOn: invocation.divertedOutput)

@@ -1,5 +1,4 @@
 import EtcdAPI
-import Keyspace
 import ShellCore
 import ShellLanguage
 
@@ -14,8 +13,6 @@ struct PastedConnection {
   private var sshValue: String?
   /// The variables may have been exported by an earlier line, so errors name them.
   private var variableNames: [String] = []
-
-  private static let loopback = "127.0.0.1:"
 
   /// - Parameter expand: replaces the variables in a value.
   init(
@@ -68,7 +65,7 @@ struct PastedConnection {
         throw mismatch("another configuration", run: connectCommand)
       }
     }
-    if await !hasSessionEndpoints(exactly: needsSameEndpoints) {
+    if !named.endpoints.isEmpty, await !session.isConnected(to: named.endpoints, exactly: needsSameEndpoints) {
       throw mismatch("other endpoints", run: connectCommand)
     }
     for field in [\Connection.user, \.token, \.certificateFile, \.caFile, \.serverName] {
@@ -85,30 +82,6 @@ struct PastedConnection {
     if path == configuration.certificate?.path { return true }
     guard let ca = configuration.ca, named.caFile == ca.path else { return false }
     return (try? await session.etcd.authStatus(AuthStatusRequest()).enabled) == false
-  }
-
-  private func hasSessionEndpoints(exactly: Bool) async -> Bool {
-    if named.endpoints.isEmpty { return true }
-    let wanted = Self.addresses(named.endpoints)
-    let current = Self.addresses(session.node.isEmbedded ? session.node.urls : session.etcd.endpoints)
-    if exactly { return wanted == current }
-    if wanted.isSubset(of: current) { return true }
-    guard let list = try? await session.etcd.memberList(MemberListRequest()) else { return false }
-    var advertised = Self.addresses(list.members.flatMap(\.clientUrls))
-    // Behind a proxy or a forwarded port, the members' addresses may lead to another cluster from here.
-    guard !advertised.isDisjoint(with: current) else { return false }
-    if !current.allSatisfy(ClusterIdentity.isLocal) { advertised = advertised.filter { !ClusterIdentity.isLocal($0) } }
-    return wanted.isSubset(of: current.union(advertised))
-  }
-
-  private static func addresses(_ endpoints: [String]) -> Set<String> {
-    Set(
-      endpoints.map { endpoint in
-        if endpoint.hasPrefix("unix") { return endpoint }
-        var address = String(ClusterIdentity.address(endpoint))
-        if !address.contains(":") { address += ":2379" }
-        return address.replacing(/^localhost:/, with: loopback)
-      })
   }
 
   /// Has no password, because `connect` asks for it.

@@ -83,7 +83,7 @@ extension Launch {
         remedy: "omit one of the two flags")
       try stay(after: sources)
     } else if sources.isEmpty, !listenURLs.isEmpty, hasNoInput {
-      warnings.append("warning: etch is exiting because it has no commands to run; add --stay to keep serving")
+      warnings.append(Warning("etch is exiting because it has no commands to run; add --stay to keep serving"))
     }
   }
 

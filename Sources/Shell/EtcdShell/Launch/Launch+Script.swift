@@ -72,31 +72,6 @@ extension Launch {
     if case .prompt = mode, let flag = GlobalFlags.onlyForScripts.first(where: flags.isGiven) {
       throw .badArguments("--\(flag.name) requires a script", remedy: "specify a script with -f FILE or -c LINE")
     }
-    if node == .memory, listenURLs.isEmpty { unmeantNode = missingCluster(flags, inherited, environment) }
-  }
-
-  /// Returns the problem if the settings are meant for a cluster, but select none. It is reported only when a command
-  /// uses the node, because the settings may be for `connect`.
-  private func missingCluster(
-    _ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String]
-  ) -> LintWarning? {
-    var remedy = "pass --endpoints, --local or --context, or `--nodes 1` for an in-memory node"
-    if case .prompt = mode { remedy = "use `connect ENDPOINTS` or `connect --local`" }
-    if let flag = GlobalFlags.security.first(where: flags.isGiven) {
-      return LintWarning("--\(flag.name) was passed, but no cluster was specified", remedy: remedy, refusal: .always)
-    }
-    let endpoints = GlobalFlags.endpoints.flag.variable
-    let evidence: String
-    if let flag = GlobalFlags.identity.first(where: inherited.isGiven) {
-      evidence = "\(flag.variable) is set"
-    } else if !opensPrompt, environment[endpoints] != nil {
-      evidence = "\(endpoints) is empty"
-    } else {
-      return nil
-    }
-    return LintWarning(
-      "\(evidence), but no cluster was specified, so etch is using a new, empty in-memory node", remedy: remedy,
-      refusal: opensPrompt ? .never : .strict)
   }
 
   /// Reads `NAME=VALUE` or `NAME`.

@@ -44,11 +44,11 @@ struct Launch: Sendable {
   /// The word that starts etch in the user's shell.
   let executablePath: String
   let table: CommandTable
-  var warnings: [String] = []
+  var warnings: [Warning] = []
   /// The variables given by `-v`.
   var variables = Variables()
-  /// Set if the flags suggest a remote cluster, but name none.
-  var unmeantNode: LintWarning?
+  /// Set if the embedded node is probably not what the user meant.
+  var nodeWarning: Warning?
   /// True with `--check`.
   var onlyChecks = false
   /// True if standard input is a terminal.
@@ -115,8 +115,10 @@ struct Launch: Sendable {
 
     // Flags take precedence over variables. A context named by a flag replaces them; one named by a variable only fills
     // gaps.
+    var defaultContext: Connection?
     if !flags.isGiven(GlobalFlags.context) {
       try applyContext(variables)
+      defaultContext = connection
       try connection.inherit(from: environment, matching: flags)
       try connection.apply(variables)
     } else {
@@ -131,10 +133,13 @@ struct Launch: Sendable {
     try chooseMode(flags, rest)
     try chooseFollowUp(flags, program: externalProgram)
     labSocket = inheritedLabSocket(environment)
-    try chooseNode(flags)
+    try chooseNode(flags, environment)
     try rejectUnusedReplay()
-    try applyScriptFlags(flags, variables, environment)
+    try applyScriptFlags(flags, environment)
     try rejectSavingContext(flags)
+    nodeWarning = warningAboutEmbeddedNode(flags, variables, environment)
+    warnOfIgnoredFlags(flags)
+    if let defaultContext { warnIfLeaving(defaultContext, flags) }
     isNodeDefaultForPrograms = isIsolated
     if isIsolated, listenURLs.isEmpty { listenURLs = [Self.freeLoopbackURL] }
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
@@ -218,10 +223,10 @@ struct Launch: Sendable {
     }
   }
 
-  private mutating func chooseNode(_ flags: FlagValues) throws(ShellError) {
-    let embedded = Flag.list(
-      GlobalFlags.dataDirectory, GlobalFlags.snapshot, GlobalFlags.replay, GlobalFlags.listen, GlobalFlags.nodeCount)
-    if let one = embedded.first(where: flags.isGiven), let other = GlobalFlags.remote.first(where: flags.isGiven) {
+  private mutating func chooseNode(_ flags: FlagValues, _ environment: [String: String]) throws(ShellError) {
+    if let one = GlobalFlags.embedded.first(where: flags.isGiven),
+      let other = GlobalFlags.remote.first(where: flags.isGiven)
+    {
       throw .badArguments(
         "--\(one.name) and --\(other.name) cannot be combined",
         cause: "--\(one.name) starts an embedded node, but --\(other.name) connects to an existing cluster")
@@ -267,6 +272,7 @@ struct Launch: Sendable {
     } else if case .oneShot = mode {
       connection.useDefaultEndpoints()
       node = .remote
+      warnOfEmptyVariables(in: environment)
     }
   }
 
@@ -285,7 +291,7 @@ struct Launch: Sendable {
         """)
   }
 
-  /// Moves connection flags, `--strict` and `--atomic` out of the command's words. They are accepted anywhere on the
+  /// Moves connection flags, and others such as `--strict`, out of the command's words. They are accepted anywhere on the
   /// line, but the command doesn't know them.
   private static func extractSessionFlags(
     _ words: inout [Word], _ table: CommandTable, _ flags: inout FlagValues
@@ -421,7 +427,7 @@ struct Launch: Sendable {
       for variable in ["ETCH_\(flag.name.uppercased())", flag.variable] {
         guard environment.removeValue(forKey: variable) != nil else { continue }
         warnings.append(
-          "warning: \(variable) is ignored; pass --\(flag.name), or put it in a context and set ETCDCTL_CONTEXT")
+          Warning("\(variable) is ignored; pass --\(flag.name), or put it in a context and set ETCDCTL_CONTEXT"))
       }
     }
     for variable in environment.keys.filter({ $0.hasPrefix(prefix) }).sorted() {
@@ -437,14 +443,10 @@ struct Launch: Sendable {
 
   private mutating func warnAbout(_ variable: String) {
     if let flag = V2GlobalFlags.successor(ofVariable: variable) {
-      return warnings.append("warning: \(variable) is ignored unless ETCDCTL_API=2; use \(flag.variable)")
+      return warnings.append(Warning("\(variable) is ignored unless ETCDCTL_API=2; use \(flag.variable)"))
     }
     let near = NearMiss.best(for: variable, among: GlobalFlags.withVariable.map(\.variable))
     warnings.append(
-      "warning: \(variable) is not a known environment variable" + (near.map { "; did you mean \($0)?" } ?? ""))
+      Warning("\(variable) is not a known environment variable" + (near.map { "; did you mean \($0)?" } ?? "")))
   }
-}
-
-extension CommandTable.Parsed {
-  fileprivate var isOffline: Bool { command.place == .offline || command.place == .nodeOrFile && effects.usesFiles }
 }

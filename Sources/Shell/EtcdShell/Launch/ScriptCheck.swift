@@ -23,7 +23,8 @@ struct ScriptCheck {
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     let none = LocalNodes.none
     let localNodes = LocalNodes(
-      boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, members: none.members, hash: none.hash,
+      boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, reusesIDs: none.reusesIDs,
+      members: none.members, hash: none.hash,
       v2Content: none.v2Content)
     session = Session(
       node: node, console: Console(sink: NoOutput(errors: console)), input: CheckInput(), mode: .script,
@@ -151,7 +152,7 @@ private struct NoOutput: Console.Sink {
   let errors: Console
 
   func write(_ bytes: [UInt8], toErrors: Bool) {
-    if toErrors, bytes.starts(with: "warning: ".utf8) { errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+    if toErrors, bytes.starts(with: Warning.label.utf8) { errors.writeError(String(decoding: bytes, as: UTF8.self)) }
   }
 }
 

@@ -27,12 +27,7 @@ extension Shell {
     if case .cluster(_, folder: nil) = start { node.isInMemory = true }
     if local.lab != nil { node.commandTimeout = launch.connection.commandTimeout }
     node.urls = local.urls
-    node.closePorts = {
-      await local.closePorts()
-      // Only other clients may have noticed the failure so far.
-      guard directory != nil else { return }
-      for failure in local.etcd.embeddedStorageFailures { console.writeErrorLine("warning: \(failure.text)") }
-    }
+    node.closePorts = local.closePorts
     return node
   }
 }
@@ -57,7 +52,7 @@ extension Launch {
         message, remedy: "check the path; read-only commands and dry runs never create a data directory")
     }
     // A script may read before its first write, or be tried with --dry-run before its first run.
-    console.writeErrorLine("warning: \(message), so etch is using an empty in-memory node")
+    try Warning("\(message), so etch is using an empty in-memory node").issue(on: console, with: settings)
     return .empty
   }
 

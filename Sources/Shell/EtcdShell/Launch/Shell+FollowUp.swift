@@ -29,7 +29,7 @@ extension Shell {
     var variables = session.endpointVariables
     if let socket { variables.append((LabSocket.variable, socket.path)) }
     let warnings = ProgramWarnings(in: session)
-    warnings.programWillStart()
+    try warnings.programWillStart()
     session.console.flush()
     let wasSignalled = Atomic(false)
     let status: Int32

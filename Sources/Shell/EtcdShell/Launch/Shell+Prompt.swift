@@ -55,7 +55,7 @@ extension Shell {
     do throws(LineEditor.Failure) {
       editor = try LineEditor(configuration)
     } catch {
-      plain.writeErrorLine("warning: \(error.message)")
+      plain.writeErrorLine("note: \(error.message)")
       return await runPlainPrompt(node, launch, plain, environment, after: script)
     }
     let sink = PromptSink(editor: editor)

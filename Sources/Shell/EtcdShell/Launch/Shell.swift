@@ -37,7 +37,7 @@ public struct Shell: Sendable {
         launch.programOutput = Self.reserveStandardOutput()
         console = makeConsole(for: Terminal(environment: environment))
       }
-      for warning in launch.warnings { console.writeErrorLine(warning) }
+      for warning in launch.warnings { try warning.issue(on: console, with: launch.settings) }
       return try await run(launch, console, environment)
     } catch {
       return Self.report(PasswordMask(arguments.dropFirst(), table: .standard).applied(to: error), console, program)
@@ -79,6 +79,8 @@ public struct Shell: Sendable {
       if launch.opensPrompt { launch.connection = launch.connection.followingMembers() }
     }
     var node = try await open(launch, console)
+    for warning in node.warnings { try warning.issue(on: console, with: launch.settings) }
+    node.isUnasked = launch.isNodeUnasked
     node.launchArguments = launchArguments
     node.isDefaultForPrograms = launch.isNodeDefaultForPrograms
     // A fault cannot be held back like a write.
@@ -92,24 +94,14 @@ public struct Shell: Sendable {
       case .prompt, .script: await runPrompt(node, launch, console, environment, after: readers)
       }
     }
-    if status == ExitStatus.success, Self.discardsWrites(launch) {
-      console.writeErrorLine("note: changes to this temporary copy are discarded; no cluster was changed")
-    }
     return node.exitStatus(after: status)
-  }
-
-  /// True for a single command that writes to a copy in memory. A script or a prompt can still save its changes.
-  private static func discardsWrites(_ launch: Launch) -> Bool {
-    guard case .copy(_, nil) = launch.node, case .oneShot(let words) = launch.mode, let name = words.first?.text
-    else { return false }
-    return launch.table[launch.table.fullFirst(name)]?.effects.contains(.writesKeys) == true
   }
 
   private func runScript(
     _ readers: [ScriptReader], _ node: Session.Node, _ launch: Launch, _ console: Console
   ) async -> Int32 {
     let session = session(node, launch, console, .script, readers.first ?? ScriptReader(name: "-c", text: []))
-    session.noteBypass(of: (try? session.contexts().known) ?? [:])
+    session.noteReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
     let piped = launch.isInteractive || launch.readsStandardInput ? nil : Self.standardInput(console)
     let followUp: Script.FollowUp?
     switch launch.followUp {
@@ -118,11 +110,8 @@ public struct Shell: Sendable {
     case .prompt, nil: followUp = nil
     }
     return await session.haltingAtSignals {
-      let isNodeUnasked = launch.node == .memory && launch.listenURLs.isEmpty
-      let status = await Script(in: session, piped: piped, isNodeUnasked: isNodeUnasked).run(
-        readers, showing: session.show, then: followUp)
-      await session.end()
-      return status
+      let status = await Script(in: session, piped: piped).run(readers, showing: session.show, then: followUp)
+      return await session.end(after: status)
     }
   }
 
@@ -147,10 +136,9 @@ public struct Shell: Sendable {
   }
 
   private func runOneShot(_ words: [Word], _ session: Session) async -> Int32 {
-    session.noteBypass(of: (try? session.contexts().known) ?? [:])
+    session.noteReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
     let status = await session.runSingleCommand(words, showing: session.show)
-    await session.end()
-    return status
+    return await session.end(after: status)
   }
 
   func session(
@@ -164,7 +152,7 @@ public struct Shell: Sendable {
       credentials: launch.credentials, connection: launch.connection, findContext: Connection.ofContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
-    session.script.unmeantNode = launch.unmeantNode
+    session.script.nodeWarning = launch.nodeWarning
     return session
   }
 

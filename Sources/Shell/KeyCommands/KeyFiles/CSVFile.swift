@@ -58,7 +58,7 @@ struct CSVFile {
     if let title = lines[..<start].firstIndex(where: {
       $0.contains { $0 > 0x20 && $0 != header.delimiter } && !$0.starts(with: "sep=".utf8)
     }) {
-      text.warn("is above the header and is ignored", kind: "title", line: title + 1)
+      try text.warn("is above the header and is ignored", kind: "title", line: title + 1)
     }
     for (index, name) in header.names.enumerated() where index != header.key && index != header.value && !name.isEmpty {
       if name == "key" || name == "value" { throw text.flaw("has two columns named \(name)", line: start + 1) }
@@ -68,7 +68,7 @@ struct CSVFile {
       if name == "ttl" || name == "lease" {
         try text.reportGap("\(column), which is left out", plainly: what, line: start + 1)
       } else {
-        text.warn(what, kind: name, line: start + 1)
+        try text.warn(what, kind: name, line: start + 1)
       }
     }
     var file = CSVFile(rest: bytes[(lines[start].endIndex + 1)...], delimiter: header.delimiter, line: start + 2)
@@ -112,7 +112,7 @@ struct CSVFile {
     let key = cells[header.key]
     let value = cells[header.value]
     if [key, value].map({ String(decoding: $0, as: UTF8.self).lowercased() }) == ["key", "value"] {
-      text.warn("repeats the header and is ignored", kind: "header", line: line)
+      try text.warn("repeats the header and is ignored", kind: "header", line: line)
       return nil
     }
     let name = String(decoding: key, as: UTF8.self)
@@ -122,7 +122,7 @@ struct CSVFile {
         remedy: "remove the spaces", line: line)
     }
     if value.first == 0x20 || value.last == 0x20 {
-      text.warn("has spaces around a value; they are stored as part of the value", kind: " ", line: line)
+      try text.warn("has spaces around a value; they are stored as part of the value", kind: " ", line: line)
     }
     return (key, value)
   }

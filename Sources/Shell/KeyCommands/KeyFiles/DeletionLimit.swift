@@ -47,7 +47,9 @@ struct DeletionLimit {
     case .count(let count): allowedCount = count
     case .percent(let percent): allowedCount = total * percent / 100
     case nil:
-      if deletions.count > total / 2 { invocation.warn("--prune deletes \(share); use --max-delete to set a limit") }
+      if deletions.count > total / 2 {
+        try invocation.warn("--prune deletes \(share); use --max-delete to set a limit")
+      }
       return
     }
     guard deletions.count > allowedCount else { return }

@@ -58,12 +58,12 @@ struct EnvFile {
       skip(typed.trimmed.startIndex - rest.startIndex + 1)
       value = try quoted(by: quote, &text)
       if quote == UInt8(ascii: "`") {
-        text.warn("has a value in backticks; it is stored as text, not run as a command", kind: "`", line: start)
+        try text.warn("has a value in backticks; it is stored as text, not run as a command", kind: "`", line: start)
       }
     } else {
       let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
       if comment != nil {
-        text.warn(
+        try text.warn(
           "has a # that starts a comment; to include the # in the value, quote the value", kind: "#", line: line
         )
       }
@@ -74,7 +74,7 @@ struct EnvFile {
       $0 == UInt8(ascii: "$") && ($1 >= UInt8(ascii: "A") || $1 == UInt8(ascii: "("))
     }
     if hasVariable, quote != UInt8(ascii: "'") {
-      text.warn(
+      try text.warn(
         "has a $ in a value; the value is stored literally, without expanding variables", kind: "$", line: start)
     }
     return value
@@ -90,10 +90,10 @@ struct EnvFile {
           "sets a second variable", plainly: "sets more than one variable",
           remedy: "put each variable on its own line, or quote the value", line: line)
       }
-      text.warn("has two assignments; the second is stored as part of the first value", kind: "=", line: line)
+      try text.warn("has two assignments; the second is stored as part of the first value", kind: "=", line: line)
     }
     if typed.contains(/\\([:=]|u[0-9a-fA-F]{4}|$)/) {
-      text.warn(
+      try text.warn(
         "has a backslash, which is stored literally; use --format properties to interpret Java escapes", kind: "Java",
         line: line)
     }
@@ -106,7 +106,7 @@ struct EnvFile {
       let isEscape = byte == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"")
       let escaped = isEscape ? rest.dropFirst().first.flatMap { Self.escapes[$0] } : nil
       if let escaped, escaped < 0x20 {
-        text.warn(
+        try text.warn(
           #"has \n, \r or \t in double quotes, which is read as an escape; use single quotes to prevent this"#,
           kind: "\\", line: line)
       }

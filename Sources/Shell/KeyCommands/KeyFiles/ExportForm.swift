@@ -46,13 +46,13 @@ struct ExportForm {
   }
 
   /// The text of a nested map or a `.env` file, after the reader of `import` has found the same keys in it.
-  func checkedText(of keys: [KeyValue], warn: (String) -> Void) async throws -> [UInt8] {
+  func checkedText(of keys: [KeyValue], warn: WarningHandler) async throws -> [UInt8] {
     if format == .env { try checkVariables(keys, warn: warn) }
     let map = nesting?.nestedMap(of: keys)
     if let text = text(of: keys, map), await readsBack(text, as: keys) {
       if let map, UnreadFormat(map) != nil || (format == .json ? KeyRecords.isRecord(map) : KeyRecords.hasPrevious(map))
       {
-        warn(Self.recordWarning.replacing("json", with: format.rawValue))
+        try warn(Self.recordWarning.replacing("json", with: format.rawValue))
       }
       return text
     }
@@ -75,7 +75,7 @@ struct ExportForm {
       remedy: "omit --nested, --depth and --spread-lists to export a flat map")
   }
 
-  private func checkVariables(_ keys: [KeyValue], warn: (String) -> Void) throws(ShellError) {
+  private func checkVariables(_ keys: [KeyValue], warn: WarningHandler) throws(ShellError) {
     if let kv = keys.first(where: { !EnvFile.isHarmless($0.key) }) {
       throw ShellError(
         "\(Quoting.shown(Array(kv.key))) cannot be a name in a .env file",
@@ -83,7 +83,7 @@ struct ExportForm {
         remedy: "export with --format yaml")
     }
     if let kv = keys.first(where: { $0.value.contains(UInt8(ascii: "\r")) }) {
-      warn(
+      try warn(
         """
         the value of \(Quoting.quoted(kv.key)) contains a carriage return, which is written as \\r; `import` restores \
         it, but a shell does not
@@ -91,7 +91,7 @@ struct ExportForm {
     }
     if let kv = keys.first(where: { !EnvFile.isVariable($0.key) }) {
       let advice = kv.key.first == DirectoryPath.separator ? "; use --strip to remove the directory from the names" : ""
-      warn("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")
+      try warn("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")
     }
   }
 

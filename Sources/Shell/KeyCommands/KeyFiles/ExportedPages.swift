@@ -10,7 +10,7 @@ import ShellOutput
 struct ExportedPages {
   private let etcd: any Etcd
   private let form: ExportForm
-  private let warn: (String) -> Void
+  private let warn: WarningHandler
   /// The warning for an export of no keys, whose prefix may be mistyped.
   private let noKeysWarning: String?
   private var pages: KeyScan
@@ -18,13 +18,13 @@ struct ExportedPages {
   private var leases: Set<Int64> = []
   private var isEmpty = true
   private var isAtEnd = false
-  private var leasedCount = 0
+  private var hasWarnedOfLeases = false
   /// The members of a JSON map that could make it look like a record, and one other.
   private var recordLikeMembers: [Document.Member] = []
 
   init(
     of prefix: Data, on etcd: any Etcd, at revision: Int64, as form: ExportForm, expectsKeys: Bool,
-    warn: @escaping (String) -> Void
+    warn: @escaping WarningHandler
   ) {
     self.etcd = etcd
     self.form = form
@@ -46,7 +46,7 @@ struct ExportedPages {
       let keys = try await allKeys()
       return (try await form.checkedText(of: keys, warn: warn), keys.count)
     }
-    guard let page = try await nextKeys() else { return (end(), 0) }
+    guard let page = try await nextKeys() else { return (try end(), 0) }
     if page.isEmpty { return ([], 0) }
     defer { isEmpty = false }
     if format == .ndjson { return (try await records(page), page.count) }
@@ -60,22 +60,21 @@ struct ExportedPages {
     return keys
   }
 
-  /// The next keys under their names in the export. After the last, gives the warnings about all of them.
+  /// The next keys under their names in the export.
   private mutating func nextKeys() async throws -> [KeyValue]? {
     guard let page = try await pages.next(valueBytes: KeyScan.printedBytes) else {
       isAtEnd = true
-      if total == 0, let noKeysWarning { warn(noKeysWarning) }
-      if leasedCount > 0 {
-        warn(
-          """
-          --format \(format.rawValue) does not store leases, so \(keyCount(leasedCount)) would never expire after an \
-          import
-          """
-        )
-      }
+      if total == 0, let noKeysWarning { try warn(noKeysWarning) }
       return nil
     }
-    if format != .ndjson { leasedCount += page.count { $0.lease != 0 } }
+    if format != .ndjson, !hasWarnedOfLeases, let leased = page.first(where: { $0.lease != 0 }) {
+      hasWarnedOfLeases = true
+      try warn(
+        """
+        --format \(format.rawValue) does not store leases, so keys such as \(Quoting.quoted(leased.key)) would never \
+        expire after an import
+        """)
+    }
     return try form.renamed(page)
   }
 
@@ -100,9 +99,9 @@ struct ExportedPages {
     }
   }
 
-  private mutating func end() -> [UInt8] {
+  private mutating func end() throws(ShellError) -> [UInt8] {
     if format == .ndjson { return [] }
-    if KeyRecords.isRecord(.map(recordLikeMembers)) { warn(ExportForm.recordWarning) }
+    if KeyRecords.isRecord(.map(recordLikeMembers)) { try warn(ExportForm.recordWarning) }
     if isEmpty { return Array("{}\n".utf8) }
     return format == .json ? Array("\n}\n".utf8) : []
   }

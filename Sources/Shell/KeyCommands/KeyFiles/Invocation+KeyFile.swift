@@ -79,8 +79,6 @@ extension Invocation {
     self[KeyFileFlags.into].isEmpty || !self[KeyFileFlags.strip].isEmpty ? Data(viewpoint.directory) : Data()
   }
 
-  func warn(_ message: String) { console.writeErrorLine("warning: \(message)") }
-
   /// Lists a file in the dry run of an export.
   func preview(_ change: KeyChange.Kind, ofFile path: String) {
     reportRow(["change": .text(change.rawValue), "file": .text(path)]) {
@@ -95,7 +93,8 @@ extension Invocation {
       self[KeyFileFlags.prunes]
       ? "fix the source or omit --prune, which requires a complete source" : KeyFileFlags.remedyForGap
     let text = KeyFileText(input, named: name, remedyForGaps: refusesIncomplete ? remedy : nil) {
-      if !isSilent { warn($0) }
+      message throws(ShellError) in
+      if !isSilent { try warn(message) }
     }
     var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)
     file.isForPruning = self[KeyFileFlags.prunes]

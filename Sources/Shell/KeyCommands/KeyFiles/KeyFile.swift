@@ -103,13 +103,13 @@ struct KeyFile: KeyPages {
   private mutating func read() async throws -> [KeyValue]? {
     let keys = isStarted ? try await text.nextJSON().map { try records.keys(in: $0, &text) } : try await start()
     for kv in keys ?? [] {
-      if let warning = Self.warning(ofSizeOf: kv, in: text.name) { text.warnOfWhole(warning, kind: warning) }
+      if let warning = Self.warning(ofSizeOf: kv, in: text.name) { try text.warnOfWhole(warning, kind: warning) }
     }
     return keys
   }
 
   /// A name that begins with the directory is a whole key, as `export` wrote it there.
-  private mutating func inDirectory(_ keys: [KeyValue]) -> [KeyValue] {
+  private mutating func inDirectory(_ keys: [KeyValue]) throws(ShellError) -> [KeyValue] {
     if directory.isEmpty { return keys }
     let directory = directory
     func isRelative(_ kv: KeyValue) -> Bool {
@@ -119,7 +119,7 @@ struct KeyFile: KeyPages {
       // --into would also move the names that are whole keys.
       let advice = keys.allSatisfy(isRelative) ? "; add `--into .` to silence this warning" : ""
       let newName = Quoting.quoted(directory + name)
-      text.warnOfWhole(
+      try text.warnOfWhole(
         """
         \(Quoting.quoted(name)) in \(text.name) is relative to the current directory, so it becomes \
         \(newName)\(advice)
@@ -146,7 +146,7 @@ struct KeyFile: KeyPages {
     if content == .empty || keys?.isEmpty == true && (isMap || !isJSON) { isExplicitlyEmpty = true }
     // Truncated JSON fails to parse.
     if isForPruning, !isJSON, text.endsWithoutNewline {
-      text.warnOfWhole("\(text.name) does not end with a newline, so it may be truncated", kind: "newline")
+      try text.warnOfWhole("\(text.name) does not end with a newline, so it may be truncated", kind: "newline")
     }
     if !isMap, content == .text, layout != MapLayout() {
       throw text.error(
@@ -171,9 +171,9 @@ struct KeyFile: KeyPages {
     case .folder:
       throw text.error(
         "\(text.name) is not a folder", plainly: "\(text.name) is not a directory", remedy: "omit --format folder")
-    case .env: return inDirectory(try EnvFile.keys(in: await plainText(), &text))
-    case .properties: return inDirectory(try PropertiesFile.keys(in: await plainText(), &text))
-    case .csv: return inDirectory(try CSVFile.keys(in: await plainText(), &text))
+    case .env: return try inDirectory(EnvFile.keys(in: await plainText(), &text))
+    case .properties: return try inDirectory(PropertiesFile.keys(in: await plainText(), &text))
+    case .csv: return try inDirectory(CSVFile.keys(in: await plainText(), &text))
     case .yaml: return try keys(inYAML: await text.rest())
     case .ndjson:
       records.isMeantAsText = true
@@ -183,7 +183,7 @@ struct KeyFile: KeyPages {
       if requested == nil, let format = UnreadFormat(first) { throw text.error(format) }
       guard first.members != nil, requested != nil || !KeyRecords.isRecord(first) else {
         if first.members?.map(\.name) == ["key", "value"], KeyFileFormat.ending(of: text.name) == "json" {
-          text.warn(
+          try text.warn(
             "is read as one key-value pair; to read two keys named 'key' and 'value', pass --format json",
             kind: "record")
         }
@@ -211,7 +211,7 @@ struct KeyFile: KeyPages {
 
   private mutating func keys(inMaps maps: [Document]) throws(ShellError) -> [KeyValue] {
     isMap = true
-    return inDirectory(try layout.keys(in: maps, &text))
+    return try inDirectory(layout.keys(in: maps, &text))
   }
 
   private mutating func keys(inYAML bytes: [UInt8]) throws -> [KeyValue] {
@@ -248,7 +248,7 @@ struct KeyFile: KeyPages {
           "begins a second document, whose keys are mixed with the first's", plainly: problem,
           remedy: "remove the line with ---, or put each document in a separate file", line: line)
       }
-      text.warn(problem, kind: "documents", line: line)
+      try text.warn(problem, kind: "documents", line: line)
     }
     return keys
   }

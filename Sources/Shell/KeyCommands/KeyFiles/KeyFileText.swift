@@ -7,11 +7,14 @@ import ShellCore
 import ShellLanguage
 import ShellOutput
 
+/// Prints a warning, or throws it if the session treats warnings as errors.
+typealias WarningHandler = (_ message: String) throws(ShellError) -> Void
+
 /// The lines of a file of keys, and the errors and warnings that point into it.
 struct KeyFileText {
   let name: String
   private let input: any LineInput
-  private let warn: (String) -> Void
+  private let warn: WarningHandler
   /// Nil if a gap is only warned of.
   private let remedyForGaps: String?
   private var warnings: Set<String> = []
@@ -167,17 +170,17 @@ struct KeyFileText {
   }
 
   /// - Parameter kind: only the first warning of a kind is shown.
-  mutating func warn(_ what: String, kind: String, line: Int? = nil) {
-    warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
+  mutating func warn(_ what: String, kind: String, line: Int? = nil) throws(ShellError) {
+    try warnOfWhole("line \(line ?? self.line) of \(name) \(what)", kind: kind)
   }
 
-  mutating func warnOfWhole(_ message: String, kind: String) {
-    if warnings.insert(kind).inserted { warn(message.escapingControls) }
+  mutating func warnOfWhole(_ message: String, kind: String) throws(ShellError) {
+    if warnings.insert(kind).inserted { try warn(message.escapingControls) }
   }
 
   /// Warns that something is missing from the file, or can't be imported. Strict mode and `--prune` refuse that.
   mutating func reportGap(_ what: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
     if let remedyForGaps { throw flaw(what, plainly: plainText, remedy: remedyForGaps, line: line) }
-    warn(plainText ?? what, kind: what, line: line)
+    try warn(plainText ?? what, kind: what, line: line)
   }
 }

@@ -110,7 +110,7 @@ struct KeyFolder {
   // MARK: Reading
 
   /// - Parameter directory: the place of the keys.
-  func keys(in directory: Data, warn: (String) -> Void) throws -> KeptKeys {
+  func keys(in directory: Data, warn: WarningHandler) throws -> KeptKeys {
     do {
       let listing = try listing(followsLinks: true)
       if let mark = listing.hidden.first(where: { $0.hasSuffix(Self.unfinishedMark) }) {
@@ -119,16 +119,18 @@ struct KeyFolder {
           remedy: "run the export again, because files may be missing or out of date")
       }
       if let name = listing.files.first(where: { name in Self.leftoverSuffixes.contains { name.hasSuffix($0) } }) {
-        warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a backup or system file, but is treated as a key")
+        try warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a backup or system file, but is treated as a key")
       }
       // git keeps no empty folder, except for a submodule that is not checked out.
-      if let name = listing.empty.first { warn("the subdirectory \(Quoting.quoted(name.utf8)) in \(path) is empty") }
+      if let name = listing.empty.first {
+        try warn("the subdirectory \(Quoting.quoted(name.utf8)) in \(path) is empty")
+      }
       var hidden = ChangeSet.Sample()
       let expectedName = /(^|\/)\.(git[a-z]*|keep|DS_Store|\..*)$/
       for name in listing.hidden where name != FolderLock.fileName && !name.contains(expectedName) {
         hidden.add(Data(name.utf8))
       }
-      if hidden.count > 0 { warn("hidden files in \(path) are ignored: \(hidden.listed)") }
+      if hidden.count > 0 { try warn("hidden files in \(path) are ignored: \(hidden.listed)") }
       var marked = ChangeSet.Sample()
       var padded = ChangeSet.Sample()
       var meter = InputMeter(path, limit: .database)
@@ -139,15 +141,15 @@ struct KeyFolder {
         let kv = KeyValue(Data(prefix + name.utf8), Data(value))
         try meter.addItem(bytes: value.count)
         if value.split(separator: 0x0a).contains(where: { $0.starts(with: Self.conflictMarker) }) {
-          warn("\(Quoting.quoted(name.utf8)) in \(path) contains git conflict markers")
+          try warn("\(Quoting.quoted(name.utf8)) in \(path) contains git conflict markers")
         }
         if Self.hasBOMOrCRLF(value) { marked.add(kv.key) }
         if value.last == 0x0a, Self.isOneLine(value) { padded.add(kv.key) }
-        if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { warn(warning) }
+        if let warning = KeyFile.warning(ofSizeOf: kv, in: path) { try warn(warning) }
         return kv
       }
       if marked.count > 0 {
-        warn(
+        try warn(
           """
           files in \(path) have a byte order mark or Windows line endings, which are kept in the values: \
           \(marked.listed)
@@ -155,7 +157,7 @@ struct KeyFolder {
         )
       }
       if padded.count > 0 {
-        warn("files in \(path) end in a blank line, so their values end in a newline: \(padded.listed)")
+        try warn("files in \(path) end in a blank line, so their values end in a newline: \(padded.listed)")
       }
       let submodules = listing.empty.filter { GitSubmodule.isDeclared(at: "\(path)/\($0)") }
       return KeptKeys(

@@ -30,7 +30,7 @@ struct KeyList {
         remedy: "remove one of the two entries",
         line: line)
     }
-    text.warn("\(problem); the last value is used", kind: what, line: line)
+    try text.warn("\(problem); the last value is used", kind: what, line: line)
     keys[first.index].value = value
   }
 }

@@ -92,7 +92,7 @@ struct KeyRecords {
         remedy: "\(remedy), or import etcdctl's unmodified output; if it is plain text, add --format ndjson",
         line: first.place?.line)
     }
-    text.warn("looks like Base64, but is treated as plain text; \(remedy)", kind: "Base64", line: first.place?.line)
+    try text.warn("looks like Base64, but is treated as plain text; \(remedy)", kind: "Base64", line: first.place?.line)
   }
 
   private mutating func keys(inResponse response: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue]
@@ -123,11 +123,12 @@ struct KeyRecords {
   {
     let line = record.place?.line
     for member in record.members ?? [] where !Self.fields.contains(member.key) {
-      text.warn("has the unknown field \(Quoting.shown(member.key)), which is ignored", kind: member.name, line: line)
+      try text.warn(
+        "has the unknown field \(Quoting.shown(member.key)), which is ignored", kind: member.name, line: line)
     }
     let flags = record["flags"]?.string
     if let flags, flags != "0" {
-      text.warn("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
+      try text.warn("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
     }
     let file = text
     let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }

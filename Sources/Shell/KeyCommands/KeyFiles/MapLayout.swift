@@ -65,7 +65,7 @@ struct MapLayout: Equatable {
       if level < depth ?? .max, let inner = parts(of: member.value) {
         // The author has written out a key, so the map is likely to be its value.
         if depth == nil, member.value.members != nil, member.key.dropFirst().dropLast().contains(Self.slash) {
-          text.warn(
+          try text.warn(
             "has a map at \(name), which is split into keys; use --depth \(level) to store it as one JSON value",
             kind: "map", line: line)
         }
@@ -73,14 +73,14 @@ struct MapLayout: Equatable {
         continue
       }
       if member.value.meaning == .null, let word = member.value.string, !word.isEmpty {
-        text.warn("has a null value for \(name); the value is stored as the text \(word)", kind: "null", line: line)
+        try text.warn("has a null value for \(name); the value is stored as the text \(word)", kind: "null", line: line)
       }
       if depth == nil, member.value.items != nil {
-        text.warn(
+        try text.warn(
           "has a list at \(name); lists are stored as JSON in one key, unless you pass --spread-lists", kind: "list",
           line: line)
       }
-      let value = depth != nil && member.value.bytes == nil ? member.value.withJSONLiterals(&text) : member.value
+      let value = try depth != nil && member.value.bytes == nil ? member.value.withJSONLiterals(&text) : member.value
       try list.add(key, value.storedValue(in: text), line: line, &text)
     }
   }
@@ -165,17 +165,19 @@ extension Document {
   }
 
   /// Gives YAML's `~` and `True` their JSON spellings. Readers of YAML disagree on `no` and `007`, so these stay texts.
-  fileprivate func withJSONLiterals(_ text: inout KeyFileText) -> Document {
+  fileprivate func withJSONLiterals(_ text: inout KeyFileText) throws(ShellError) -> Document {
     switch content {
     case .text: return self
-    case .list(let items): return .list(items.map { $0.withJSONLiterals(&text) })
-    case .map(let members): return .map(members.map { Member($0.key, $0.value.withJSONLiterals(&text)) })
+    case .list(let items): return .list(try items.map { item throws(ShellError) in try item.withJSONLiterals(&text) })
+    case .map(let members):
+      return .map(
+        try members.map { member throws(ShellError) in Member(member.key, try member.value.withJSONLiterals(&text)) })
     case .plain(let word):
       if meaning == .null { return .null }
       if meaning == .text { return self }
       if ["true", "false"].contains(word.lowercased()) { return .plain(word.lowercased()) }
       if (try? json()) != word {
-        text.warn(
+        try text.warn(
           "has the value \(word), which is not valid JSON, so it is stored as a quoted string", kind: "word",
           line: place?.line)
       }

@@ -39,10 +39,10 @@ enum PropertiesFile {
       if value.first.map(isSeparator) == true {
         value = value.dropFirst().drop(while: isBlank)
       } else {
-        text.warn("has no = or : after the key, so the key ends at the first space", kind: "=", line: number)
+        try text.warn("has no = or : after the key, so the key ends at the first space", kind: "=", line: number)
       }
       if value.count > 1, value.first == value.last, "\"'".utf8.contains(value.first!) {
-        text.warn(
+        try text.warn(
           "has a quoted value; the quotes will be stored too, unless you pass --format env", kind: "quotes",
           line: number)
       }
@@ -77,11 +77,11 @@ enum PropertiesFile {
       }
       let escaped = UInt8(exactly: next).flatMap { escapes[$0] }
       if escaped == nil, Unicode.Scalar(next)?.properties.isAlphabetic == true {
-        text.warn(
+        try text.warn(
           "has a backslash that will be dropped; write two backslashes to keep it", kind: "\\", line: line)
       }
       if escaped != nil {
-        text.warn(
+        try text.warn(
           #"has \t, \n, \r or \f, which is read as a control character; write two backslashes to prevent this"#,
           kind: "escape", line: line)
       }

@@ -41,7 +41,7 @@ struct YAMLMistakes {
     guard let value = document.bytes, let place = document.place, let line = lines[place.line] else { return }
     let typed = line.dropFirst(place.column - 1).drop { $0 == " " }
     if value.isEmpty, typed.first == "#", typed.dropFirst().first?.properties.isWhitespace == false {
-      text.warn(
+      try text.warn(
         "has a value that begins with #, which YAML treats as a comment; put the value in quotes to keep it", kind: "#",
         line: place.line)
     }
@@ -53,7 +53,7 @@ struct YAMLMistakes {
         remedy: "put the value in quotes", line: place.line)
     }
     if !aliases.contains(ArraySlice(anchor.map { UInt8($0.value) })) {
-      text.warn(
+      try text.warn(
         "has a value that begins with &, which YAML treats as an anchor; put the value in quotes to keep it", kind: "&",
         line: place.line)
     }

@@ -117,7 +117,7 @@ extension Invocation {
   /// - Parameter revision: nil for the session's own.
   func firstUnmet(
     of comparisons: [Comparison], at revision: Int64? = nil
-  ) async throws(EtcdError) -> (index: Int, found: String)? {
+  ) async throws -> (index: Int, found: String)? {
     let found = try await etcd.ranges(
       comparisons.map { one in
         .with {
@@ -127,7 +127,7 @@ extension Invocation {
       }
     ).map(\.kvs.first)
     for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
-      console.writeErrorLine("warning: \(comparison.text) compares bytes; use `assert number(KEY)` to compare numbers")
+      try warn("\(comparison.text) compares bytes; use `assert number(KEY)` to compare numbers")
     }
     return comparisons.indices.first { !comparisons[$0].holds(for: found[$0]) }.map {
       ($0, comparisons[$0].fact(about: found[$0]))

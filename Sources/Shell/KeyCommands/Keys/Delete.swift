@@ -33,12 +33,8 @@ extension Command {
       // Only etcdctl takes two keys for a range without being told.
       let first = Quoting.quoted(invocation.words[0].bytes)
       let last = Quoting.quoted(invocation.words[1].bytes)
-      invocation.console.writeErrorLine(
-        """
-        warning: deleting every key from \(first) up to, but not including, \(last); pass --range to suppress this \
-        warning
-        """
-      )
+      try invocation.warn(
+        "deleting every key from \(first) up to, but not including, \(last); pass --range to suppress this warning")
     }
     guard let response = try await plan.carryOut(request) else { return }
     guard invocation.audience == .person else { return try await invocation.show(.deleteRange(response)) }

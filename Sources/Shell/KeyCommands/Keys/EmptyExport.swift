@@ -24,8 +24,8 @@ struct EmptyExport {
     }
     let suffix = ".before-empty"
     if invocation[DryRun.flag] { return invocation.previewWrite(ofFile: path + suffix) }
+    try invocation.warn("the export is empty, so the previous export is kept as \(shown)\(suffix)")
     try copyFile(to: path + suffix)
-    invocation.warn("the export is empty, so the previous export was kept as \(shown)\(suffix)")
   }
 
   /// False if the prefix may be mistyped, or if the cluster is new and so can't be the source of the file.

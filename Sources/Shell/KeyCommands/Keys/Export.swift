@@ -76,6 +76,7 @@ extension Command {
     // Other processes may write to the same standard output, so it must not be replaced by a new file.
     let isStandardOutput = name == "-" || name == "/dev/stdout"
     let isDryRun = invocation[DryRun.flag]
+    try warnOfMisleadingExtension(of: name, invocation)
     var count = 0
     if form.format == .folder {
       let export = try FolderExport(invocation)
@@ -104,7 +105,6 @@ extension Command {
       invocation.console.writeErrorLine("this would export \(keyCount(count)) at revision \(pages.revision)")
     } else {
       invocation.report("\(keyCount(count)) exported at revision \(pages.revision)", fields)
-      warnOfMisleadingExtension(of: name, invocation)
     }
   }
 
@@ -140,12 +140,12 @@ extension Command {
     return count
   }
 
-  private static func warnOfMisleadingExtension(of name: String, _ invocation: Invocation) {
+  private static func warnOfMisleadingExtension(of name: String, _ invocation: Invocation) throws(ShellError) {
     guard !invocation.isGiven(format),
       let meant = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
     else { return }
     let description = meant == "env" ? "NAME=VALUE" : "YAML"
-    invocation.warn("the file was written as lines of JSON; use --format \(meant) to write \(description)")
+    try invocation.warn("the file is written as lines of JSON; use --format \(meant) to write \(description)")
   }
 
   private static func form(of invocation: Invocation) throws(ShellError) -> ExportForm {

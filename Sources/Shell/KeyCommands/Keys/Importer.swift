@@ -26,7 +26,8 @@ struct Importer {
     self.invocation = invocation
     self.source = source
     self.names = Array(names)
-    selection = isPrefix ? KeySelection(prefix: names.first?.data ?? Data()) : invocation.selection(of: names)
+    selection =
+      try isPrefix ? KeySelection(prefix: names.first?.data ?? Data()) : invocation.selection(of: names)
     let strip = invocation[KeyFileFlags.strip]
     let into = invocation[KeyFileFlags.into]
     renaming = Renaming(
@@ -131,7 +132,7 @@ struct Importer {
         }
         try checkComplete(keys)
         if puts.released.count > 0 {
-          invocation.warn(
+          try invocation.warn(
             "these keys are detached from their leases and will no longer expire: \(puts.released.listed)")
         }
       }
@@ -261,7 +262,7 @@ struct Importer {
     }
     guard let refusal = refusal?.rewording({ "the import would be refused: \($0)" }) else { return }
     guard invocation.flags[Command.setsStatus] else { throw refusal }
-    invocation.warn(refusal.plainMessage ?? refusal.message)
+    try invocation.warn(refusal.plainMessage ?? refusal.message)
   }
 
   /// Passes on all keys that differ, the stored one as the old side, with the revision that was read.
@@ -276,8 +277,8 @@ struct Importer {
         visit(change, revision)
       }
       hasKeys = hasKeys || sameCount > 0
-      warnOfNames(in: keys)
-      if keys.count == 0, hasKeys { invocation.warn("\(sourceName) has none of the keys being compared") }
+      try warnOfNames(in: keys)
+      if keys.count == 0, hasKeys { try invocation.warn("\(sourceName) has none of the keys being compared") }
     }
     return hasKeys
   }
@@ -292,22 +293,22 @@ struct Importer {
       || stat(source.text, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO
   }
 
-  private func warnOfNames(in keys: ImportScope.ImportedKeys) {
+  private func warnOfNames(in keys: ImportScope.ImportedKeys) throws(ShellError) {
     if keys.outside.count > 0 {
-      invocation.warn("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
+      try invocation.warn("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
     }
     if invocation.isGiven(KeyFileFlags.into), invocation[KeyFileFlags.into].isEmpty {
-      invocation.warn("--into is empty, so the keys keep their original names")
+      try invocation.warn("--into is empty, so the keys keep their original names")
     }
     if !renaming.strip.isEmpty, keys.leased.count > 0 {
-      invocation.warn(
+      try invocation.warn(
         """
         these keys share their leases with the keys that they were copied from, and will expire at the same \
         time: \(keys.leased.listed)
         """)
     }
     if let key = keys.doubled, let name = renaming.newName(of: key) {
-      invocation.warn(
+      try invocation.warn(
         """
         \(Quoting.quoted(key)) becomes \(Quoting.quoted(name)); add `--strip \(Quoting.quoted(renaming.into))` to \
         keep the original name
@@ -318,7 +319,7 @@ struct Importer {
 
   /// Refuses, or warns of, a source that has given no keys, or none for one of the names.
   private func checkComplete(_ keys: ImportScope.ImportedKeys) throws(ShellError) {
-    warnOfNames(in: keys)
+    try warnOfNames(in: keys)
     if prunes, keys.content == .nothing, isPipe {
       throw ShellError(
         "nothing came from \(sourceName)", plainly: "no data was received from \(sourceName)",
@@ -331,7 +332,9 @@ struct Importer {
     if selection.hasNames, let first = keys.unused.first, !(prunes && isAllowed) {
       let message =
         "\(sourceName) has no key at or below \(keys.unused.map { names[$0].shown }.joined(separator: " or "))"
-      guard keys.unused.count == names.count || invocation.refusesIncomplete else { return invocation.warn(message) }
+      guard keys.unused.count == names.count || invocation.refusesIncomplete else {
+        return try invocation.warn(message)
+      }
       let name = names[first]
       let directory = renaming.strip.isEmpty ? renaming.into : renaming.strip
       let remedy =
@@ -352,9 +355,9 @@ struct Importer {
         "\(sourceName) is empty"
       }
     let needsKeys = prunes || isStripped || invocation.flags[Command.setsStatus]
-    if keys.isExplicitlyEmpty, !needsKeys { return invocation.warn(message) }
+    if keys.isExplicitlyEmpty, !needsKeys { return try invocation.warn(message) }
     guard !isAllowed, isStripped || keys.content == .text || invocation.refusesIncomplete else {
-      return invocation.warn(message)
+      return try invocation.warn(message)
     }
     throw ShellError(
       message, cause: prunes ? "--prune would delete every key in the target" : nil,
@@ -371,7 +374,7 @@ extension InputMeter {
 /// The next pages of a source, whose keys are looked up together.
 private struct PageGroup {
   private static let countMax = 32 << 10
-  private static let bytesMax = 8 << 20
+  private static let bytesMax = min(8 << 20, SizeLimit.document.bytes / 8)
 
   private(set) var pages: [(keys: [KeyValue], leaseTTLs: [Int64: Int64])] = []
   private(set) var isLast = false

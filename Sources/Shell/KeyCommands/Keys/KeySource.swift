@@ -99,15 +99,15 @@ extension PeekedFile {
 
 extension Invocation {
   /// The keys that some names select. A name is a pattern, but for the session's directory and the values of variables.
-  func selection(of names: ArraySlice<Word>) -> KeySelection {
+  func selection(of names: ArraySlice<Word>) throws(ShellError) -> KeySelection {
     func isWildcard(_ byte: UInt8) -> Bool { "*?[\\".utf8.contains(byte) }
     return KeySelection(
-      names.map { name in
+      try names.map { name throws(ShellError) -> [UInt8] in
         var literal = name.valueParts
         // Released scripts keep a whole pattern in a variable.
         if name.isOneVariable {
           if name.bytes[literal.removeFirst()].contains(where: isWildcard) {
-            console.writeErrorLine("warning: \(name.shown) comes from a variable, but is treated as a wildcard pattern")
+            try warn("\(name.shown) comes from a variable, but is treated as a wildcard pattern")
           }
         }
         if name.bytes.starts(with: viewpoint.directory) { literal.append(viewpoint.directory.indices) }

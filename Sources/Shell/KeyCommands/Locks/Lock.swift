@@ -40,11 +40,9 @@ extension Command {
     let timeToLive = invocation[timeToLive]
     let program = invocation.words.dropFirst().map(\.text)
     if program.isEmpty, invocation.wordsBeforeDashes == 1, invocation.session.program == .etch {
-      let warning = ShellError(
-        "no program follows --, so etch only holds the lock", remedy: "add the program, or omit --")
-      invocation.console.writeErrorLine("warning: \(invocation.session.describe(warning))")
+      try invocation.session.warn(
+        Warning("no program follows --, so etch only holds the lock", remedy: "add the program, or omit --"))
     }
-    if !program.isEmpty { invocation.session.warnIfProgramUsesAnotherCluster(program.joined(separator: " ")) }
     try await invocation.untilInterrupted {
       try await contender.acquire(as: "holding the lock", timeToLive: timeToLive) { recipe, name, lease in
         try await contender.lock(name, lease: lease, by: recipe, within: invocation.given(waitLimit))
@@ -120,7 +118,6 @@ private struct Contender {
     as title: String, timeToLive: Int64, _ wait: (LockRecipe, _ name: Data, _ lease: Int64) async throws -> Turn,
     then begin: (Turn, KeptLease) async throws -> Use
   ) async throws {
-    invocation.session.warnIfNodeIsPrivate(for: invocation.command.name)
     let lease = try await KeptLease(
       invocation.etcd, timeToLive: timeToLive, endsWhenInDoubt: invocation.session.mode == .prompt)
     let use: Use
@@ -206,11 +203,9 @@ private struct Contender {
   func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
     let session = invocation.session
     let name = program[0].escapingControls
-    let stopsAtLoss = session.mode != .oneShot || session.settings.isStrict
+    let stopsAtLoss = session.mode != .oneShot || session.settings.isStrict || session.settings.treatsWarningsAsErrors
     let isRenewed = Atomic(true)
-    let owner = ChildProcess.Owner(console: session.console) {
-      isRenewed.load(ordering: .relaxed) || session.programOwner.holdsLock()
-    }
+    let owner = session.programOwner { isRenewed.load(ordering: .relaxed) }
     let policy: ChildProcess.StopPolicy = stopsAtLoss ? .standard : .withoutDeadline
     let running = Task { try await run(program, holding: lock, policy: policy, for: owner) }
     // This task isn't cancelled with the caller, because the lease must be renewed while the program shuts down.
@@ -233,6 +228,9 @@ private struct Contender {
     }
     watching.cancel()
     let isLost = await watching.value
+    if case .success = result, Task.isCancelled, session.mode == .oneShot, session.program == .etch {
+      session.warnAfterwards(.programWasInterrupted(status: ExitStatus.success))
+    }
     guard stopsAtLoss else {
       if !isLost, session.program == .etch, (try? await isHeld(lock)) == false { warnOfLoss(while: name) }
       return try result.get()
@@ -251,8 +249,10 @@ private struct Contender {
   private func warnOfLoss(while program: String) {
     let session = invocation.session
     guard session.program == .etch else { return }
-    session.console.writeErrorLine("warning: the lock was lost while \(program) was running")
-    session.console.writeErrorLine("  remedy: use `etch --strict lock …` to stop the program when this happens")
+    session.warnAfterwards(
+      Warning(
+        "the lock was lost while \(program) was running",
+        remedy: "use `etch --strict lock …` to stop the program when this happens"))
   }
 
   private func run(

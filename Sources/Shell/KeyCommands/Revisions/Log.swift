@@ -51,7 +51,7 @@ extension Command {
       invocation.console.writeErrorLine("changes before revision \(extent.compacted) have been compacted\(advice)")
     }
     if !extent.isCertain {
-      invocation.console.writeErrorLine("warning: changes may be missing: \(KeyHistory.uncertaintyReason)")
+      try invocation.warn("changes may be missing: \(KeyHistory.uncertaintyReason)")
     }
     if isEmpty, range.isSingleKey {
       if let intended = await invocation.correctingMissingKey() { return try await showHistory(intended) }

@@ -107,7 +107,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   }
   if write.obstacle == .unknownOutcome, !write.commits.isEmpty {
     invocation.console.writeErrorLine(
-      "warning: only confirmed writes were undone; the command may have written other keys")
+      "note: only confirmed writes were undone; the command may have written other keys")
   }
   let count = outcome.summary.stepCount
   let sentence =

@@ -57,7 +57,7 @@ extension Command {
       return try await InteractiveWatch(invocation: invocation).run()
     }
     let (request, program) = try watch.request()
-    if !program.isEmpty { try watch.warnBeforeRunning(program, for: request) }
+    if !program.isEmpty { try watch.warnOfMissingPrefix(in: request) }
     var stream = try await watch.open(request)
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
     if let quiet = invocation.given(settle) {
@@ -166,18 +166,14 @@ struct Watch {
     }
   }
 
-  fileprivate func warnBeforeRunning(_ program: [String], for request: WatchCreateRequest) throws(ShellError) {
+  fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {
     let session = invocation.session
-    // The program of --settle is given this session's cluster.
-    if !invocation.flags.isGiven(Command.settle) {
-      session.warnIfProgramUsesAnotherCluster(program.joined(separator: " "))
-    }
     guard request.lacksPrefix, session.program == .etch else { return }
-    try session.warnOrThrow(
-      LintWarning(
+    try session.warn(
+      Warning(
         "only the key \(Quoting.quoted(request.key)) itself is watched",
         remedy: "add --prefix to watch the keys under it",
-        at: invocation.words[0], refusal: .never))
+        at: invocation.words[0]))
   }
 
   func refuseSettling() throws(ShellError) {

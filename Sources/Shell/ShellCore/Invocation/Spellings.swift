@@ -107,12 +107,11 @@ extension Invocation {
     let revision = try await revision(typed, at: word)
     if isFromVariable {
       if await exists(word.data, as: parameter, at: revision) { return (word.data, nil) }
-      console.writeErrorLine(
+      try warn(
         """
-        warning: the text after @ in \(word.shown) is treated as a revision, although the @ comes from a \
-        variable; if you intend this, write $key@$revision
-        """
-      )
+        the text after @ in \(word.shown) is treated as a revision, although the @ comes from a variable; if you \
+        intend this, write $key@$revision
+        """)
     }
     return (Data(key), revision)
   }

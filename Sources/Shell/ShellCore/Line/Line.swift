@@ -17,7 +17,7 @@ package struct Line: Sendable {
   package let tailCount: Int
   /// The variable that the line sets, also if its command has an error.
   package let assignedName: String?
-  let warnings: [LintWarning]
+  let warnings: [Warning]
   private let isVariableMissing: Bool
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]
@@ -68,7 +68,7 @@ package struct Line: Sendable {
 
   /// True if the line has this error whatever the values of its variables are.
   package func isCertain(_ error: ShellError) -> Bool {
-    isVariableMissing || warnings.contains { $0.error == error }
+    isVariableMissing || warnings.contains { $0.problem == error }
   }
 
   /// The error without the line's passwords.

@@ -13,7 +13,7 @@ struct LineReader {
   private(set) var tailCount: Int?
   private(set) var assignedName: String?
   private(set) var isVariableMissing = false
-  var warnings: [LintWarning] = []
+  var warnings: [Warning] = []
 
   /// Wrappers are parsed recursively, so unlimited nesting could overflow the stack.
   private static let depthLimit = 64
@@ -223,8 +223,8 @@ struct LineReader {
       // `let hash = echo $password | sha256sum` would store the password itself.
       let storesPipeline =
         assignedName != nil && command.syntax == .literal && words[index].sign == .pipe && index + 1 < words.count
-      let refusal: LintWarning.Refusal = storesPipeline ? .strictOrTyped : .never
-      if !hasWarned { warnings.append(LintWarning(message, remedy: remedy, at: words[index], refusal: refusal)) }
+      let refusal: Warning.Refusal = storesPipeline ? .strictOrTyped : .never
+      if !hasWarned { warnings.append(.syntax(message, remedy: remedy, at: words[index], refusal: refusal)) }
       hasWarned = true
       // Later operators are text, too.
       if command.syntax == .literal || command.effects.contains(.runsPrograms) { break }
@@ -309,7 +309,7 @@ struct LineReader {
     let line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
     if let name = line.unknownName(in: variables) {
       warnings.append(
-        LintWarning(
+        .syntax(
           "variable \(name) is not set, so it expands to an empty string in the file name",
           remedy: variables.advice(forUnknown: name),
           at: rest.first { $0.references.contains { $0.name == name } } ?? first))

@@ -67,9 +67,8 @@ package final class Redirection: Sendable {
     _ invoke: @escaping @Sendable (Console?) async throws -> Void
   ) async throws {
     let variables = try session.programVariables(for: line)
-    if !line.isOnlyFile { session.warnIfProgramUsesAnotherCluster(line.text, isFilter: true) }
     let isStrict = session.settings.isStrict
-    let check = isStrict ? line.makePipelineCheck() : nil
+    let check = session.settings.checksPipelines ? line.makePipelineCheck() : nil
     defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()

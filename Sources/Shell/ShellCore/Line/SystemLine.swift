@@ -43,6 +43,9 @@ package struct SystemLine: Sendable {
     }
   }
 
+  /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.
+  var runsPrograms: Bool { !isOnlyFile || text.contains(where: "|;&(`".contains) }
+
   /// True if the whole line is one command or pipeline that ends in `&`.
   var isBackground: Bool { outline.isBackground }
 

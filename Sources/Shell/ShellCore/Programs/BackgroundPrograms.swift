@@ -13,6 +13,7 @@ final class BackgroundPrograms: Sendable {
     let name: String
     let check: PipelineCheck?
     let isStrict: Bool
+    let warn: @Sendable (Warning) -> Void
   }
 
   private struct State {
@@ -25,9 +26,6 @@ final class BackgroundPrograms: Sendable {
   private static let timeoutStatus: Int32 = 124
 
   private let state = Mutex(State())
-  private let console: Console
-
-  init(console: Console) { self.console = console }
 
   func add(_ program: Program) { state.withLock { $0.running.append(program) } }
 
@@ -57,8 +55,10 @@ final class BackgroundPrograms: Sendable {
       if stopping { await program.process.wait() }
       program.check?.removeFiles()
       guard program.process.status == nil else { continue }
-      console.writeErrorLine("warning: a background program is still running: \(program.name)")
-      console.writeErrorLine("  remedy: to wait for the program and check its exit status, end the script with `!wait`")
+      program.warn(
+        Warning(
+          "a background program is still running: \(program.name)",
+          remedy: "to wait for the program and check its exit status, end the script with `!wait`"))
     }
   }
 
@@ -70,7 +70,7 @@ final class BackgroundPrograms: Sendable {
       let failure = ShellError("a background program exited with status \(status): \(program.name)", status: status)
       let wasCutOff = status == 128 + SIGKILL || status == Self.timeoutStatus
       if isWaiting || (program.isStrict && !wasCutOff) { throw failure }
-      console.writeErrorLine("warning: \(failure.message)")
+      program.warn(Warning(failure.message))
       state.withLock { $0.toleratedFailure = $0.toleratedFailure ?? failure }
     }
   }

@@ -9,7 +9,7 @@ package struct ProgramWarnings {
 
   package init(in session: Session) { self.session = session }
 
-  package func programWillStart() {
+  package func programWillStart() throws(ShellError) {
     session.node.monitor?.hasSeenRequest = false
     let names = ChildProcess.environment(adding: []).map { String($0.prefix { $0 != "=" }) }
     for name in names.filter(Self.isAddressVariable).sorted() {
@@ -17,9 +17,10 @@ package struct ProgramWarnings {
       let endpoints = Connection.endpoints(in: value)
       if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }
       // The value may contain a password.
-      warn(
-        "the program inherits the environment variable \(name), which may point to another cluster",
-        remedy: "unset the variable, or set it to $ETCH_ENDPOINTS inside the program")
+      try session.warn(
+        Warning(
+          "the program inherits the environment variable \(name), which may point to another cluster",
+          remedy: "unset the variable, or set it to $ETCH_ENDPOINTS inside the program"))
     }
   }
 
@@ -27,20 +28,19 @@ package struct ProgramWarnings {
   package func programDidExit(with status: Int32, afterSignal: Bool) throws(ShellError) {
     let wasKilled = status > 128
     if wasKilled { return }
-    if afterSignal {
-      session.console.writeErrorLine("note: a signal interrupted the program, which then exited with status \(status)")
-    }
+    if afterSignal { session.warnAfterwards(.programWasInterrupted(status: status)) }
     if session.script[\.place] == nil, Self.hasUnreadInput {
-      warn(
-        "the program did not read its standard input",
-        remedy: "if the input contains etch commands to run before the program, add `-f -`")
+      session.warnAfterwards(
+        Warning(
+          "the program did not read its standard input",
+          remedy: "if the input contains etch commands to run before the program, add `-f -`"))
     }
     guard session.node.monitor?.hasSeenRequest == false else { return }
     var remedy = "make the program connect to $ETCH_ENDPOINTS"
     if !session.isReached(at: Connection.defaultEndpoints) { remedy += ", or start etch with `--listen 2379`" }
     let message = "the program never used the embedded node; it may have used another etcd"
     if session.settings.isStrict, status == ExitStatus.success { throw ShellError(message, remedy: remedy) }
-    warn(message, remedy: remedy)
+    session.warnAfterwards(Warning(message, remedy: remedy))
   }
 
   /// True for names such as ETCD3_HOST and APP_ETCD_ENDPOINTS. Their formats differ, so etch can't set them.
@@ -50,10 +50,6 @@ package struct ProgramWarnings {
     let configuresServer = words.contains(where: ["LISTEN", "ADVERTISE", "DOWNLOAD"].contains)
     let endings = ["ETCD", "ENDPOINT", "HOST", "URL", "URI", "SERVER", "ADDR", "NODES", "PEERS"]
     return !configuresServer && endings.contains { last.hasPrefix($0) }
-  }
-
-  private func warn(_ message: String, remedy: String) {
-    session.console.writeErrorLine("warning: \(session.describe(ShellError(message, remedy: remedy)))")
   }
 
   private static var hasUnreadInput: Bool {
@@ -67,5 +63,12 @@ package struct ProgramWarnings {
       var source = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
       return poll(&source, 1, 0) == 1 && source.revents & Int16(POLLIN) != 0
     #endif
+  }
+}
+
+extension Warning {
+  /// A program that handles a signal may report success without having finished its work.
+  package static func programWasInterrupted(status: Int32) -> Warning {
+    Warning("a signal interrupted the program, which then exited with status \(status)")
   }
 }

@@ -28,7 +28,7 @@ extension Session {
       socket = try connection.makeSocket(endpoints: endpoints)
     } catch {
       // The program may have its own flags, or not run etch at all.
-      console.writeErrorLine("warning: \(describe(error))")
+      try warn(Warning(error.message, cause: error.cause, remedy: error.remedy))
     }
     defer { socket?.remove() }
     var variables = [(Self.endpointsVariable, endpoints.joined(separator: ","))]
@@ -56,13 +56,18 @@ extension Session {
       node.isEmbedded
       ? "to connect a program to the embedded node, start it with `etch -- PROGRAM`"
       : "pass this session's connection flags to the program"
-    let warning = ShellError(
-      "external programs may connect to a different cluster", cause: other, remedy: remedy)
-    console.writeErrorLine("warning: \(describe(warning))")
+    let message = "external programs may connect to a different cluster"
+    if external.readsOutput, external.runsEtcdClient {
+      // The client would act elsewhere on the keys that were read here.
+      try warn(Warning(message, cause: other, remedy: remedy, refusal: .typed))
+    } else {
+      // Filters rarely use etcd.
+      try warn(Warning(message, cause: other, remedy: remedy, repetition: external.readsOutput ? .once : .always))
+    }
   }
 
   /// Describes the cluster that a program uses by default; nil if that is this session's, or if there is none.
-  private func otherCluster(usedBy commandLine: String) -> String? {
+  private func otherCluster(usedBy external: ExternalProgram) -> String? {
     func value(of flag: Flag) -> String? {
       let own = variables.values[flag.variable].map { String(decoding: $0, as: UTF8.self) }
       return (own ?? environmentVariable(flag.variable)).flatMap { $0.isEmpty ? nil : $0 }
@@ -76,9 +81,7 @@ extension Session {
     if let domain = value(of: GlobalFlags.discoveryDomain.flag) {
       return node.isEmbedded ? "they inherit ETCDCTL_DISCOVERY_SRV=\(domain)" : nil
     }
-    guard commandLine.contains(/(^|[|;&(])\s*(\S*\/)?(etch|etcdctl)\s+[a-z]/),
-      !isReached(at: Connection.defaultEndpoints)
-    else { return nil }
+    guard external.runsEtcdClient, !isReached(at: Connection.defaultEndpoints) else { return nil }
     return "without --endpoints, etch and etcdctl connect to \(Connection.defaultEndpoints[0])"
   }
 

@@ -30,7 +30,7 @@ extension Session {
       return ExitStatus.success
     }
     let variables = try programVariables(for: line)
-    let check = settings.isStrict ? line.makePipelineCheck() : nil
+    let check = settings.checksPipelines ? line.makePipelineCheck() : nil
     defer { check?.removeFiles() }
     console.lendTerminal()
     defer { console.takeTerminalBack() }
@@ -44,7 +44,7 @@ extension Session {
 
   private func startInBackground(_ line: SystemLine) throws(ShellError) {
     let variables = try programVariables(for: line)
-    let check = settings.isStrict ? line.makePipelineCheck() : nil
+    let check = settings.checksPipelines ? line.makePipelineCheck() : nil
     // The shell stays to report the status. Like the program, it must survive Ctrl-C until etch stops both. It must not
     // keep etch's output open if the program doesn't.
     let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"
@@ -52,6 +52,7 @@ extension Session {
     // The arguments may contain a password.
     let name = line.text.firstMatch(of: /(?:^|[\s(])([\w.\/-]+)(?=[\s);&])/)?.1 ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""
-    jobs.backgroundPrograms.add(.init(process: child, name: name + place, check: check, isStrict: settings.isStrict))
+    jobs.backgroundPrograms.add(
+      .init(process: child, name: name + place, check: check, isStrict: settings.isStrict, warn: warnAfterwards))
   }
 }

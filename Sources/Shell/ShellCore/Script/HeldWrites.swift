@@ -35,7 +35,7 @@ package struct HeldWrites {
       guard script.leftOut.hasPrograms else { continue }
       let message =
         "\(file.shown) may be out of date, because the dry run skipped a program that might change the file"
-      try session.warnOrThrow(LintWarning(message, remedy: nil, at: file, refusal: .never), isCounted: false)
+      try session.warn(Warning(message, at: file))
     }
     return false
   }

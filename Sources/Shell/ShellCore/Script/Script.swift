@@ -110,27 +110,10 @@ extension Session {
     }
   }
 
-  /// Records that keys, users or roles have changed. Without an endpoint, as under cron, a script would otherwise seem
-  /// to have changed a cluster.
+  /// Records that keys, users or roles have changed.
   func noteWrite() {
-    guard script.noteWrite() else { return }
-    if node.isTemporaryCopy, mode == .prompt {
-      console.writeErrorLine("note: only this temporary copy was changed; to keep the result, use `export`")
-    }
-    guard script[\.isNodeUnasked], node.isInMemory else { return }
-    console.writeErrorLine("note: no cluster was specified, so writes go to a temporary in-memory node")
-  }
-
-  /// Warns that a lock or an election has no other contenders, as in a cron job that lacks its environment.
-  package func warnIfNodeIsPrivate(for command: String) {
-    guard script[\.isNodeUnasked], node.isInMemory else { return }
-    let warning = ShellError(
-      """
-      no cluster was specified, so \(command) uses a temporary in-memory node and does not block other \
-      processes
-      """,
-      remedy: "pass --endpoints or --context, or `--nodes 1` for an in-memory node")
-    console.writeErrorLine("warning: \(describe(warning))")
+    guard script.noteWrite(), node.isTemporaryCopy, mode == .prompt else { return }
+    console.writeErrorLine("note: only this temporary copy was changed; to keep the result, use `export`")
   }
 
   /// Keeps the remaining lines of a seed from changing a real cluster.

@@ -27,7 +27,7 @@ struct ScriptBatch {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
-    guard !settings.showsTiming, session.script.unmeantNode == nil, line.warnings.isEmpty,
+    guard !settings.showsTiming, line.warnings.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
@@ -35,9 +35,12 @@ struct ScriptBatch {
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,
       etcd: ReadOnlyEtcd(position.etcd))
     do {
-      try Guards(session, settings, viewpoint).checkForm(of: parsed, isKept: false)
+      let guards = Guards(session, settings, viewpoint)
+      try guards.checkForm(of: parsed, isKept: false)
       try invocation.checkFormat()
-      session.warnOfBypass()
+      try guards.warnOfNode()
+      if settings.treatsWarningsAsErrors { try await session.warnOfMixedEndpoints() }
+      if session.script.mayBypassReadOnlyContext { try await session.warnOfBypass() }
       return try await plainWrite(invocation).map { Write(line: line, invocation: invocation, operation: $0) }
     } catch {
       return nil

@@ -55,14 +55,11 @@ package struct ScriptRunner {
         return outcome.status == ExitStatus.success ? ExitStatus.interrupted : outcome.status
       }
       guard let statement = await nextStatement(&batch, &outcome) else { continue }
-      if !isWarned, let line = reader.firstNonUTF8Line {
+      if !isWarned, let number = reader.firstNonUTF8Line, number < reader.nextLineNumber || !reader.hasMore {
         isWarned = true
-        session.console.writeErrorLine(
-          """
-          warning: \(reader.name):\(line): the line is not valid UTF-8, and its bytes are used unchanged; if the file \
-          has another encoding, save it as UTF-8
-          """
-        )
+        await send(&batch, &outcome)
+        warnOfEncoding(onLine: number, in: statement, &outcome)
+        if outcome.isOver { continue }
       }
       let line = session.line(statement)
       if isBatched, let write = await batch.write(of: line, on: output) {
@@ -74,6 +71,21 @@ package struct ScriptRunner {
       }
     }
     return outcome.status
+  }
+
+  /// As an error, this ends even a script that keeps going, because only the first such line is known.
+  private func warnOfEncoding(onLine number: Int, in statement: Statement, _ outcome: inout Outcome) {
+    do {
+      try session.warn(
+        Warning(
+          """
+          \(reader.name):\(number): the line is not valid UTF-8, and its bytes are used unchanged; if the file has \
+          another encoding, save it as UTF-8
+          """))
+    } catch {
+      end(statement, with: error, &outcome)
+      outcome.isOver = true
+    }
   }
 
   /// Nil at the end, and for a line that can't be read. A batch doesn't wait for input that may be long in coming.
@@ -146,6 +158,10 @@ package struct ScriptRunner {
       showFrame(of: statement, nil)
       throw ExitRequest(status: request.status ?? outcome.status, isGiven: request.isGiven)
     } catch {
+      if session.mode == .script, let parsed = try? line.command.get(), parsed.effects.contains(.connects) {
+        session.script.nodeWarning = Warning(
+          "the script still uses \(session.node.name), because `\(parsed.command.name)` failed")
+      }
       end(statement, with: explained(error), &outcome)
     }
   }

@@ -1,3 +1,4 @@
+import Keyspace
 import ShellLanguage
 import Synchronization
 
@@ -10,18 +11,21 @@ package final class ScriptState: Sendable {
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
     var warningCount = 0
+    fileprivate var shownWarnings: Set<String> = []
+    /// A warning that came after its action, and has yet to fail a command or the session.
+    var lateWarning: ShellError?
     var leftOut = SkippedSteps()
-    var unmeantNode: LintWarning?
-    /// A read-only context that has the addresses in use, until the first write has warned of it.
-    var bypassedContext: String?
-    /// True if the script runs on a node in memory only because it names no other.
-    var isNodeUnasked = false
+    var nodeWarning: Warning?
+    /// The clusters of the read-only contexts in the startup file, by their names. Empty at a prompt, which guards them.
+    var readOnlyClusters: [String: ClusterIdentity] = [:]
+    /// The endpoints that are known to belong to a single cluster.
+    var checkedEndpoints: [String] = []
+    /// True until a write has compared the cluster in use with ``readOnlyClusters``.
+    var mayBypassReadOnlyContext = false
     /// True if other clients use the embedded node after the script.
     var isSeed = false
     /// True while the script of `--stay` runs, which must not wait in a pager.
     var isBeforePrompt = false
-    /// The node for which etch has warned that external programs use another cluster.
-    var nodeWithEnvironmentWarning: String?
     fileprivate var haltReason: ShellError?
   }
 
@@ -47,13 +51,21 @@ package final class ScriptState: Sendable {
     set { self[\.leftOut] = newValue }
   }
 
-  /// The warning for the first command that uses the node, unless the session has connected to another one by then.
-  package var unmeantNode: LintWarning? {
-    get { state.withLock { $0.unmeantNode } }
-    set { self[\.unmeantNode] = newValue }
+  /// The warning for the next command that uses the node, unless the session has connected to another one by then.
+  package var nodeWarning: Warning? {
+    get { state.withLock { $0.nodeWarning } }
+    set { self[\.nodeWarning] = newValue }
   }
 
-  func takeBypassedContext() -> String? { state.withLock { $0.bypassedContext.take() } }
+  /// - Returns: true if the warning is new.
+  @discardableResult
+  func noteShown(_ warning: ShellError) -> Bool {
+    state.withLock { $0.shownWarnings.insert(warning.text(forPerson: false)).inserted }
+  }
+
+  func takeLateWarning() -> ShellError? { state.withLock { $0.lateWarning.take() } }
+
+  var mayBypassReadOnlyContext: Bool { state.withLock { $0.mayBypassReadOnlyContext } }
 
   /// Why the script must not continue, not even with `keep-going`: a signal, or a lost lock.
   package var haltReason: ShellError? { state.withLock { $0.haltReason } }

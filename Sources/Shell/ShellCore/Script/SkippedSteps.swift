@@ -38,7 +38,7 @@ package struct SkippedSteps: Sendable {
 
 extension CommandTable.Parsed {
   /// The files that the command names, as words and in flags.
-  fileprivate var files: [Word] {
+  var files: [Word] {
     let given = zip(command.parameters, words).filter { $0.0.kind == .file }.map(\.1)
     return (given + filesInFlags).filter { $0.text != "-" }
   }

@@ -5,7 +5,6 @@ import Keyspace
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
-import Synchronization
 
 extension RemoteEtcd: RemoteReader {}
 
@@ -40,9 +39,6 @@ extension Connection {
       "no password was specified for user \(user)",
       remedy: "pass `--user \(user):PASSWORD` or --password, or set the environment variable ETCDCTL_PASSWORD")
   }
-
-  /// A session opens several clients with the same files.
-  private static let shownWarnings = Mutex<Set<String>>([])
 
   /// Creates a client for these nodes. It connects on the first call.
   ///
@@ -96,15 +92,14 @@ extension Connection {
       explainMissingTLSFile(in: &refusal)
       throw refusal
     }
-    for warning in etcd.tlsWarnings where Self.shownWarnings.withLock({ $0.insert(warning).inserted }) {
-      console.writeErrorLine("warning: \(warning)")
-    }
     let person = user.map { "\($0)@" } ?? ""
     let adapted = KineAdapter(etcd) { request async throws(EtcdError) in try await etcd.watchWithoutID(request) }
     var node = Session.Node(
       etcd: CheckedEtcd(adapted), name: person + endpoints.joined(separator: ",") + routeText,
       shortName: person + promptLabel, isEmbedded: false, executor: etcd.preferredExecutor)
     node.style = color?.style ?? node.style
+    // A session opens several clients with the same files.
+    node.warnings = etcd.tlsWarnings.map { Warning($0, repetition: .once) }
     return node
   }
 

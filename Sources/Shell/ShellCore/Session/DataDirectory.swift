@@ -1,7 +1,5 @@
 import DiskIO
 import Essentials
-import Keyspace
-import ShellLanguage
 
 /// The directory of `--data-dir`. A mistyped path gives an empty node, which must not pass for the intended one.
 package struct DataDirectory: Sendable {
@@ -23,7 +21,7 @@ package struct DataDirectory: Sendable {
   private static let firstEntries = ["member", "nodes"]
 
   /// True if a file was last written before this directory got its node, so that it can't be a backup of that node.
-  fileprivate func isNewer(than file: String) -> Bool {
+  func isNewer(than file: String) -> Bool {
     func modified(_ path: String) -> Date? {
       let target = URL(filePath: path).resolvingSymlinksInPath().path
       return (try? FileManager.default.attributesOfItem(atPath: target))?[.modificationDate] as? Date
@@ -31,27 +29,5 @@ package struct DataDirectory: Sendable {
     guard let written = modified(file) else { return false }
     guard let created = Self.firstEntries.compactMap({ modified("\(path)/\($0)") }).first else { return true }
     return written < created
-  }
-}
-
-extension Guards {
-  /// Keeps a data directory that has never held a key from replacing the backup of another one.
-  func checkDataDirectoryIsIntended(by parsed: CommandTable.Parsed) async throws(ShellError) {
-    guard let directory = session.node.dataDirectory, !session.script.hasWritten else { return }
-    if parsed.effects.contains(.judgesHealth) {
-      // At a terminal, this was said at the start.
-      if directory.isNew, !session.isForPerson {
-        session.console.writeErrorLine("note: \(directory.path) is a new data directory")
-      }
-      return
-    }
-    let replaced = parsed.replacedFiles(session.variables).filter(hasContent)
-    guard let file = replaced.first(where: directory.isNewer), (try? await session.etcd.currentRevision()) == 1 else {
-      return
-    }
-    throw .badArguments(
-      "\(parsed.command.name) would replace \(file) with an empty backup",
-      cause: "no key has ever been written to the data directory \(directory.path)",
-      remedy: "check the path after --data-dir; if you want an empty backup, remove \(file) first")
   }
 }

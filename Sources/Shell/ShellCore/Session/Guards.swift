@@ -38,11 +38,10 @@ package struct Guards {
     if effects.contains(.writesFiles) || parsed.redirection != nil {
       for path in parsed.outputPaths(session.variables) { try session.node.protectedFiles.checkWrite(to: path) }
     }
-    if parsed.command.needsNode, let warning = session.script.unmeantNode {
-      if session.node.isEmbedded { try session.warnOrThrow(warning) }
-      session.script.unmeantNode = nil
+    if effects.usesFiles { try checkFiles(of: parsed) }
+    if effects.contains(.runsPrograms) || parsed.redirection != nil {
+      for program in parsed.externalPrograms { try session.warnIfAnotherClusterIsUsed(by: program) }
     }
-    if effects.writes, !settings.writes.isDryRun { session.warnOfBypass() }
     if effects.writes || parsed.flags[DryRun.flag] { try checkRange(of: parsed) }
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
       parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory
@@ -155,50 +154,40 @@ package struct Guards {
       let key =
         word.bytes.starts(with: "--".utf8)
         ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
-      try session.warnOrThrow(
-        LintWarning(
+      try session.warn(
+        Warning(
           "\(reason), so \(command.name) applies to all of \(Quoting.quoted(viewpoint.key(Array(key))))",
           remedy:
             """
             check the `let` command or -v flag that sets the variable; if the range is intended, write the key \
             without the variable
             """,
-          at: word),
-        isCounted: false)
+          at: word, refusal: .strictOrTyped))
     }
   }
 
-  /// A script without `--endpoints` gets a new node in memory. Its backup would replace a good one, and its health
-  /// mislead.
-  func checkNodeIsIntended(by parsed: CommandTable.Parsed) throws(ShellError) {
-    if session.node.isTemporaryCopy, parsed.effects.contains(.judgesHealth) {
-      session.console.writeErrorLine("note: this checks only the temporary copy, not the cluster that it came from")
+  /// Warns if a command would use other files than the user meant.
+  private func checkFiles(of parsed: CommandTable.Parsed) throws(ShellError) {
+    for word in parsed.files where word.hasEmptyVariableAsSegment {
+      try session.warn(
+        Warning(
+          "a variable is empty, so \(parsed.command.name) uses the path \(Quoting.quoted(word.bytes))",
+          remedy: "check the `let` command or -v flag that sets the variable", at: word, refusal: .typed))
     }
-    guard session.script[\.isNodeUnasked], session.node.isInMemory else { return }
-    let effects = parsed.effects
-    let replaced = parsed.replacedFiles(session.variables).filter(hasContent)
-    if session.script.hasWritten {
-      // A script may well make a file from keys of its own. One that has only left a mark before its backup looks the
-      // same.
-      for file in replaced where effects.contains(.backsUp) {
-        let message =
-          "no cluster was specified, so \(file) will be overwritten with the keys of a temporary in-memory node"
-        try session.warnOrThrow(
-          LintWarning(
-            message,
-            remedy: "pass --endpoints or --context to select a cluster, or `--nodes 1` if you want an in-memory node",
-            refusal: .never),
-          isCounted: false)
-      }
-      return
+    // A session may well check the snapshot that it has saved. A single command is warned about at launch.
+    if let host = session.connection.sshHost, parsed.isOffline,
+      parsed.command.flags.contains(where: { $0.name == GlobalFlags.dataDirectory.flag.name })
+    {
+      try session.warn(.filesAreLocal(for: parsed.command, insteadOfOn: host))
     }
-    let fact = "no cluster was specified, so etch started a new, empty in-memory node"
-    if effects.contains(.judgesHealth) { return session.console.writeErrorLine("note: \(fact)") }
-    // `get --prefix / > FILE` is a backup too.
-    guard effects.contains(.backsUp) || !replaced.isEmpty else { return }
-    throw ShellError.badArguments(
-      "\(parsed.command.name) would save nothing", plainly: "\(parsed.command.name) has no keys to save", cause: fact,
-      remedy: "pass --endpoints or --context to select a cluster; to back up an empty in-memory node, pass `--nodes 1`")
+  }
+}
+
+extension Warning {
+  package static func filesAreLocal(for command: Command, insteadOfOn host: String) -> Warning {
+    Warning(
+      "\(command.name) uses the files on this machine, not those on \(host)", cause: "--ssh does not apply to files",
+      remedy: "to use the files on \(host), log in to that machine and run the command there")
   }
 }
 
@@ -216,6 +205,17 @@ extension Word {
       let widens = asPrefix || !rest.isEmpty || key[..<part.lowerBound].last == DirectoryPath.separator
       return isRoot || widens && rest.allSatisfy { $0 == UInt8(ascii: "*") }
     }
+  }
+
+  /// True for `envs/$name` and `$root/config` if the variable is empty, but not for `config$suffix`.
+  fileprivate var hasEmptyVariableAsSegment: Bool {
+    let slash = DirectoryPath.separator
+    return !bytes.isEmpty
+      && valueParts.contains { part in
+        let before = bytes[..<part.lowerBound].last ?? slash
+        let after = bytes[part.upperBound...].first ?? slash
+        return part.isEmpty && before == slash && after == slash
+      }
   }
 
   fileprivate var withoutRevision: ArraySlice<UInt8> {

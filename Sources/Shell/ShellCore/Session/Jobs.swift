@@ -19,13 +19,12 @@ package final class Jobs: Sendable {
   private let state = Mutex(State())
   private let console: Console
   private let script: ScriptState?
-  let backgroundPrograms: BackgroundPrograms
+  let backgroundPrograms = BackgroundPrograms()
 
   /// - Parameter script: the script that depends on the jobs; nil at a prompt.
   init(console: Console, of script: ScriptState?) {
     self.console = console
     self.script = script
-    backgroundPrograms = BackgroundPrograms(console: console)
   }
 
   /// Starts a watch, and prints its number.

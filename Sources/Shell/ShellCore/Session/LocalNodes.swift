@@ -47,13 +47,14 @@ public struct LocalNodes: Sendable {
     }
   }
 
-  /// The IDs after a restore, and whether the old cluster had the same ones.
-  public typealias RestoredIdentity = (memberID: UInt64, clusterID: UInt64, isReused: Bool)
+  /// The IDs after a restore.
+  public typealias RestoredIdentity = (memberID: UInt64, clusterID: UInt64)
 
   /// Returns the flags of `etch serve`.
   package var serveFlags: @Sendable () -> [Flag] = { [] }
   package let boot: @Sendable (Start, _ listenURLs: [String]) async throws -> Node
   package let restore: @Sendable (SnapshotRestore) throws -> RestoredIdentity
+  package let reusesIDs: @Sendable (SnapshotRestore) -> Bool
   package let members: @Sendable (_ snapshot: String) throws -> [Member]
   package let hash: @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse
   package let v2Content: @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
@@ -64,6 +65,8 @@ public struct LocalNodes: Sendable {
   } restore: { _ in
     throw ShellError(
       "no snapshot can be restored here", plainly: "restoring a snapshot is not supported in this session")
+  } reusesIDs: { _ in
+    false
   } members: { _ in
     throw ShellError("reading a snapshot's members is not supported in this session")
   } hash: { _, _ in
@@ -76,18 +79,21 @@ public struct LocalNodes: Sendable {
   /// - Parameters:
   ///   - boot: starts a node, and opens these ports for other clients.
   ///   - restore: restores a snapshot, and returns the new IDs of the member and the cluster.
+  ///   - reusesIDs: tells whether a restore would give the cluster its old IDs.
   ///   - members: lists the members in a snapshot.
   ///   - hash: hashes the keys in a backend file up to a revision; 0 for the newest.
   ///   - v2Content: finds what clients have written to etcd's v2 store.
   public init(
     boot: @escaping @Sendable (Start, _ listenURLs: [String]) async throws -> Node,
     restore: @escaping @Sendable (SnapshotRestore) throws -> RestoredIdentity,
+    reusesIDs: @escaping @Sendable (SnapshotRestore) -> Bool,
     members: @escaping @Sendable (_ snapshot: String) throws -> [Member],
     hash: @escaping @Sendable (_ file: String, _ revision: Int64) throws -> HashKVResponse,
     v2Content: @escaping @Sendable (_ folder: String, _ walDirectory: String) throws -> V2Content
   ) {
     self.boot = boot
     self.restore = restore
+    self.reusesIDs = reusesIDs
     self.members = members
     self.hash = hash
     self.v2Content = v2Content

@@ -1,5 +1,6 @@
 import EtcdAPI
 import Keyspace
+import ShellLanguage
 
 // A read-only context guards its cluster, however the session reaches it.
 extension Session {
@@ -7,7 +8,7 @@ extension Session {
   func guardCluster(_ identity: ClusterIdentity) {
     let context = connection.readOnlyContext ?? readOnlyContext(guarding: identity)
     let wasReadOnly = settings.isReadOnly
-    script[\.bypassedContext] = nil
+    expectBypass()
     change { $0.isReadOnly = $0.staysReadOnly || context != nil }
     if let context, context != connection.context {
       console.writeErrorLine(
@@ -30,18 +31,26 @@ extension Session {
     return identity
   }
 
-  /// A script depends only on the contexts that it uses, so one that reaches a read-only cluster by its addresses is
+  /// A script depends only on the contexts that it uses, so one that reaches a read-only cluster in another way is only
   /// warned.
-  package func noteBypass(of contexts: @autoclosure () -> [String: Connection]) {
-    guard program == .etch, !node.isEmbedded, connection.context == nil else { return }
-    let used = connection.clusterIdentity
-    script[\.bypassedContext] =
-      contexts().filter { $1.readOnlyContext != nil && used.mayBe($1.clusterIdentity) }.keys.min()
+  package func noteReadOnlyContexts(among contexts: @autoclosure () -> [String: Connection]) {
+    guard program == .etch else { return }
+    script[\.readOnlyClusters] = contexts().filter { $1.readOnlyContext != nil }.mapValues(\.clusterIdentity)
+    expectBypass()
   }
 
-  func warnOfBypass() {
-    guard let context = script.takeBypassedContext() else { return }
-    console.writeErrorLine("warning: writing to a cluster that is marked read-only in context \(context)")
+  private func expectBypass() {
+    script[\.mayBypassReadOnlyContext] =
+      !node.isEmbedded && connection.context == nil && !script[\.readOnlyClusters].isEmpty
+  }
+
+  /// Call this before the first write to a cluster.
+  func warnOfBypass() async throws(ShellError) {
+    let identity = await identifyCluster()
+    if let context = script[\.readOnlyClusters].filter({ $1.mayBe(identity) }).keys.min() {
+      try warn(Warning("writing to a cluster that is marked read-only in context \(context)"))
+    }
+    script[\.mayBypassReadOnlyContext] = false
   }
 
   /// The name of a read-only context for these nodes; nil if there is none.

@@ -16,7 +16,7 @@ extension Session {
   /// Prints the warnings about a line, and returns its command unless it has an error.
   package func review(_ line: Line) throws(ShellError) -> CommandTable.Parsed {
     if line.assignedName != nil { changeVariables { $0.areInUse = true } }
-    for warning in line.warnings { try warnOrThrow(warning) }
+    for warning in line.warnings { try warn(warning) }
     return try line.command.get()
   }
 
@@ -46,10 +46,11 @@ extension Session {
     let effects = parsed.effects
     let isKept = other?.result != nil
     try guards.admit(parsed, effects, isKept: isKept)
-    if !effects.isDisjoint(with: [.backsUp, .judgesHealth]) || effects.contains(.readsKeys) && parsed.redirection != nil
-    {
-      try guards.checkNodeIsIntended(by: parsed)
-      try await guards.checkDataDirectoryIsIntended(by: parsed)
+    if parsed.usesNode {
+      try guards.warnOfNode()
+      if !effects.isDisjoint(with: .needsExistingData) || effects.contains(.readsKeys) && parsed.redirection != nil {
+        try await guards.checkNodeHasData(for: parsed)
+      }
     }
     if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
     if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }
@@ -65,6 +66,7 @@ extension Session {
     _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on other: Console?
   ) async throws {
     let settings = position.settings
+    if settings.treatsWarningsAsErrors { try checkLateWarning() }
     let console = other ?? console
     let isPaged =
       conventions.pagesOutput && settings.isPaging && console.isTerminal && !parsed.isBackground && other == nil
@@ -75,6 +77,13 @@ extension Session {
       effects.writes
       || effects.contains(.runsLines) && WriteBan(settings, position.viewpoint) == nil && !parsed.flags[DryRun.flag]
     let writable = mayWrite ? jobs.fence(position.etcd) ?? position.etcd : nil
+    if mayWrite, !settings.writes.isDryRun, parsed.usesNode, script.mayBypassReadOnlyContext {
+      try await warnOfBypass()
+    }
+    // The health commands are the way to examine such endpoints.
+    if settings.treatsWarningsAsErrors, parsed.usesNode, parsed.command.group != .health {
+      try await warnOfMixedEndpoints()
+    }
     let recorder = writable.flatMap { etcd in
       guard conventions.keepsJournal, !effects.contains(.undoes) else { return WriteRecorder?.none }
       return WriteRecorder(etcd, title: parsed.command.name, isReversible: !effects.contains(.administers))
@@ -119,6 +128,7 @@ extension Session {
     }
     if let took { failure = console.showTime(took, after: failure) }
     if let failure { throw failure }
+    if settings.treatsWarningsAsErrors { try checkLateWarning() }
   }
 }
 

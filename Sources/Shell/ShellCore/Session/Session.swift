@@ -25,6 +25,8 @@ package final class Session: Sendable {
     package var isEmbedded: Bool
     /// True if the node's data ends with it.
     package var isInMemory = false
+    /// True if the node is in memory only because the user has named no cluster.
+    package var isUnasked = false
     /// True for a snapshot or a replayed WAL that was loaded into memory.
     package var isTemporaryCopy = false
     /// Controls an embedded cluster; nil for a single node and for remote ones.
@@ -48,6 +50,8 @@ package final class Session: Sendable {
     package var isDefaultForPrograms = false
     /// The flags with which another process reaches this node; nil if the session's connection has them.
     package var launchArguments: [String]?
+    /// The problems with the connection's settings, for whoever has opened the node to issue.
+    package var warnings: [Warning] = []
     package var closePorts: @Sendable () async -> Void = {}
 
     package init(
@@ -58,12 +62,6 @@ package final class Session: Sendable {
       self.shortName = shortName ?? name
       self.isEmbedded = isEmbedded
       self.executor = executor
-    }
-
-    /// Closes an embedded node, after disconnecting other clients, or the connection to remote ones.
-    package func close() async {
-      await closePorts()
-      await etcd.close()
     }
   }
 
@@ -131,6 +129,7 @@ package final class Session: Sendable {
     self.findContext = findContext
     jobs = Jobs(console: console, of: conventions.stopsWithJobs ? script : nil)
     state = Mutex(State(node: node, settings: settings, inputs: [input], connection: connection))
+    for warning in node.warnings { script.noteShown(warning.problem) }
   }
 
   package var mode: Mode { conventions.mode }
@@ -238,9 +237,6 @@ package final class Session: Sendable {
   package var inputDepth: Int { state.withLock { $0.inputs.count } }
   package func pop() { _ = state.withLock { $0.inputs.removeLast() } }
 
-  /// True if a person reads the output.
-  package var isForPerson: Bool { console.isTerminal && conventions.adaptsToTerminal }
-
   /// True if a person has typed the line that runs.
   package var isAttended: Bool { conventions.asksQuestions && input.person != nil }
 
@@ -252,9 +248,25 @@ package final class Session: Sendable {
 
   /// Connects to other nodes, without switching to them.
   package func open(_ connection: Connection) throws -> Node {
-    var node = try connector(connection)
+    var node = try openNode(connection)
     node.etcd = guarded(node.etcd)
     return node
+  }
+
+  private func openNode(_ connection: Connection) throws -> Node {
+    let node = try connector(connection)
+    for warning in node.warnings { try warn(warning) }
+    return node
+  }
+
+  /// Closes an embedded node, after disconnecting other clients, or the connection to remote ones.
+  private func close(_ node: Node) async {
+    await node.closePorts()
+    if node.dataDirectory != nil {
+      // Only other clients may have noticed the failure so far.
+      for failure in node.etcd.embeddedStorageFailures { warnAfterwards(Warning(failure.text)) }
+    }
+    await node.etcd.close()
   }
 
   /// Keeps a client other than the session's own from writing while writes are held back.
@@ -285,7 +297,7 @@ package final class Session: Sendable {
     try checkScriptMayLeaveNode()
     try await HeldWrites(session: self).checkOverlayIsUnused()
     let connection = conventions.followsMembers && !changesOnlyUser ? connection.followingMembers() : connection
-    let next = try connector(connection)
+    let next = try openNode(connection)
     var identity = connection.clusterIdentity
     do throws(EtcdError) {
       // Every member answers this request, even without a leader and for any user.
@@ -293,7 +305,7 @@ package final class Session: Sendable {
     } catch  where error.is(.userEmpty) {
       // The server is there, and needs a login.
     } catch {
-      await next.close()
+      await close(next)
       throw error
     }
     for job in jobs.all { console.writeErrorLine("[\(job.number)] stopped: \(job.title)") }
@@ -316,9 +328,10 @@ package final class Session: Sendable {
       }
       return state.node
     }
+    script.nodeWarning = nil
     holdWritesBack()
     if !changesOnlyUser || !isSameCluster { guardCluster(identity) }
-    await left.close()
+    await close(left)
   }
 
   /// Identifies the remote cluster in use, and remembers it if its context is read-only.
@@ -346,6 +359,15 @@ package final class Session: Sendable {
     await jobs.backgroundPrograms.end(stopping: script.haltReason != nil || node.isDefaultForPrograms)
     await jobs.stopAll()
     console.flush()
-    await node.close()
+    await close(node)
+  }
+
+  /// Ends a script or a single command.
+  ///
+  /// - Returns: the exit status, which a warning can still turn into a failure.
+  package func end(after status: Int32) async -> Int32 {
+    await end()
+    guard status == ExitStatus.success else { return status }
+    return script.takeLateWarning()?.status ?? status
   }
 }

@@ -27,9 +27,10 @@ package struct Setting: Sendable {
       }),
     onOff("keep-going", "continue scripts after an error", \.keepsGoing),
     onOff(
-      "strict", "treat most script warnings as errors and expand variables in JSON and here-documents, like --strict",
+      "strict", "refuse doubtful syntax and expand variables in JSON and here-documents, like --strict",
       \.isStrict),
     onOff("frames", "in scripts, print a line of JSON with the status after each command", \.showsFrames),
+    onOff("warnings-as-errors", "fail at any warning, like --warnings-as-errors", \.treatsWarningsAsErrors),
   ]
 
   private static func onOff(

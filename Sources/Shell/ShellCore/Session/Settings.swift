@@ -31,6 +31,7 @@ package struct Settings: Sendable {
   package var keepsGoing = false
   /// Refuses shell syntax that means something else here, and replaces variables everywhere.
   package var isStrict = false
+  package var treatsWarningsAsErrors = false
   /// Prints each line of a script before it runs.
   package var echoes = false
   /// Prints a line with the status after each command of a script.
@@ -48,6 +49,9 @@ package struct Settings: Sendable {
   package var contexts: [String: Connection] = [:]
 
   package init() {}
+
+  /// True if a pipeline fails when any of its programs does.
+  var checksPipelines: Bool { isStrict || treatsWarningsAsErrors }
 
   /// Replaces an alias at the beginning of the words by its command.
   ///

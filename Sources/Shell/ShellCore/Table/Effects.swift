@@ -31,6 +31,13 @@ package struct Effects: OptionSet, Sendable {
   package static let backsUp = Effects(rawValue: 1 << 13)
   /// Gives a verdict on the node, which misleads unless the node is the one that was meant.
   package static let judgesHealth = Effects(rawValue: 1 << 14)
+  /// Looks after a cluster's storage, which achieves nothing unless the node is the one that was meant.
+  package static let maintains = Effects(rawValue: 1 << 15)
+  /// Switches the session to another cluster or user, on which the following lines depend.
+  package static let connects = Effects(rawValue: 1 << 16)
+
+  /// The effects that are pointless on a node that has just been created.
+  static let needsExistingData: Effects = [.backsUp, .judgesHealth, .maintains]
 
   package var usesFiles: Bool { !isDisjoint(with: [.readsFiles, .writesFiles]) }
 
@@ -51,4 +58,9 @@ extension CommandTable.Parsed {
     for flag in command.flagsWithEffects where flags.isGiven(flag) { effects.formUnion(flag.effects) }
     return effects
   }
+
+  /// True if the command works on files, or on nothing.
+  package var isOffline: Bool { command.place == .offline || command.place == .nodeOrFile && effects.usesFiles }
+
+  var usesNode: Bool { command.needsNode && !isOffline }
 }

@@ -82,6 +82,9 @@ package enum GlobalFlags {
   /// The flags that select an existing cluster.
   package static let remote = Flag.list(endpoints, context, discoveryDomain) + host
 
+  /// The flags that start an embedded node.
+  package static let embedded = Flag.list(dataDirectory, snapshot, replay, listen, nodeCount)
+
   package static let all = everywhere + connection
 
   /// The flags that have an environment variable. Scripts may already use names such as ETCDCTL_LOCAL for their own
@@ -122,7 +125,9 @@ package enum GlobalFlags {
     "variable", short: "v", "set a script variable; without =VALUE, copy the environment variable NAME; may be repeated"
   ).withPlaceholder("NAME=VALUE")
   package static let strict = Flag.bool(
-    "strict", "treat warnings as errors; in a script, also expand variables in JSON strings and here-documents")
+    "strict", "refuse doubtful syntax and incomplete input; also expand variables in JSON strings and here-documents")
+  package static let warningsAsErrors = Flag.bool(
+    "warnings-as-errors", "fail at any warning, before the action that the warning is about")
   package static let echo = Flag.bool("echo", "print each line of a script on standard error before it runs")
   package static let check = Flag.bool(
     "check", "check a script for errors without running it or connecting to a cluster")
@@ -135,9 +140,9 @@ package enum GlobalFlags {
   package static let stay = Flag.bool(
     "stay", "open a prompt after the script; without a terminal, keep serving clients at the --listen address")
 
-  package static let alsoForSingleCommands = Flag.list(strict, atomic)
+  package static let alsoForSingleCommands = Flag.list(strict, warningsAsErrors, atomic)
   package static let onlyForScripts = Flag.list(echo, check, dryRun, runsKeptPrograms, atomic, batch)
-  package static let script = Flag.list(variable, strict, stay) + onlyForScripts
+  package static let script = Flag.list(variable, strict, warningsAsErrors, stay) + onlyForScripts
 
   package static let program = launch + script
 

@@ -77,8 +77,10 @@ extension CommandTable {
   /// - Parameter value: already quoted.
   func unknownCommand(_ word: Word, assigning value: String, to name: String) -> ShellError {
     var error = ShellError("unknown command \"\(word.shown)\"", at: word)
-    // A single command cannot run `let`, and a password must not be repeated.
-    if word.isArgument || SecretDetector.isSecretName(name) {
+    if !word.isArgument, GlobalFlags.remote.contains(where: { $0.variable == name }) {
+      error.remedy = "a variable does not change the cluster; use `connect ENDPOINTS` or `use CONTEXT`"
+    } else if word.isArgument || SecretDetector.isSecretName(name) {
+      // A single command cannot run `let`, and a password must not be repeated.
       error.remedy = "to set a variable at the prompt or in a script, use `let \(name) = echo VALUE`"
     } else {
       error.remedy = "to set a variable to a literal value, use `let` with `echo`"

@@ -70,7 +70,8 @@ package final class Page: Console.Sink {
         // The prompt needs the last row.
         guard rows >= size.rows else { return }
         screen.lendTerminal()
-        let pager = Pager(program, for: .init(console: screen)) { [self] in command.withLock { $0 }?.cancel() }
+        let owner = ChildProcess.Owner(console: screen, warn: { [screen] in screen.writeAtOnce($0 + "\n") }) { false }
+        let pager = Pager(program, for: owner) { [self] in command.withLock { $0 }?.cancel() }
         pager.write(held + bytes)
         state = .paging(pager)
       case .paging(let pager): pager.write(bytes)

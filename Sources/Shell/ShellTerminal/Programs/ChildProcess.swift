@@ -17,13 +17,17 @@ package final class ChildProcess: Sendable {
 
   /// The session for which a program runs.
   package struct Owner: Sendable {
-    /// Gets the names of the processes that are killed or can't be stopped.
     let console: Console
+    /// Reports a process that is killed or can't be stopped.
+    let warn: @Sendable (String) -> Void
     /// While this is true, etch waits even for the processes that it can't stop.
-    package let holdsLock: @Sendable () -> Bool
+    let holdsLock: @Sendable () -> Bool
 
-    package init(console: Console, holdsLock: @escaping @Sendable () -> Bool = { false }) {
+    package init(
+      console: Console, warn: @escaping @Sendable (String) -> Void, holdsLock: @escaping @Sendable () -> Bool
+    ) {
       self.console = console
+      self.warn = warn
       self.holdsLock = holdsLock
     }
   }

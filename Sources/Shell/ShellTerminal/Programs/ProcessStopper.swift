@@ -53,7 +53,8 @@ final class ProcessStopper {
       if isProgram(among: members) { programEnd = .now }
       let due = members.filter { isDue($0, among: members, because: reason, programEnd: programEnd) }
       for id in send(SIGTERM, to: due) where reason == .leftovers {
-        report("note: sent SIGTERM to \(name(of: id)), which the program left running")
+        let note = "note: sent SIGTERM to \(name(of: id)), which the program left running\n"
+        report { $0.console.writeAtOnce(note) }
       }
       return members.isSubset(of: unstoppable)
     }
@@ -63,7 +64,7 @@ final class ProcessStopper {
 
   /// Kills all processes without giving them time to clean up.
   func killNow() {
-    for id in killAll() { report("warning: killed \(name(of: id)), which was still running") }
+    for id in killAll() { warn("killed \(name(of: id)), which was still running") }
   }
 
   /// A signal to etch's process group has already reached the processes in that group.
@@ -96,8 +97,8 @@ final class ProcessStopper {
     if !terminated.isEmpty { wait(until: .now + .seconds(2)) { $0.isSubset(of: unstoppable) } }
     let killed = killAll()
     let reason = "because the program did not stop within \(gracePeriod.components.seconds) seconds"
-    for id in terminated where !killed.contains(id) { report("warning: sent SIGTERM to \(name(of: id)), \(reason)") }
-    for id in killed { report("warning: killed \(name(of: id)), \(reason)") }
+    for id in terminated where !killed.contains(id) { warn("sent SIGTERM to \(name(of: id)), \(reason)") }
+    for id in killed { warn("killed \(name(of: id)), \(reason)") }
   }
 
   /// - Returns: the processes that were killed.
@@ -136,7 +137,7 @@ final class ProcessStopper {
   private func giveUp(on id: pid_t, because reason: String) {
     unstoppable.insert(id)
     let outcome = owner.holdsLock() ? "; keeping the lock until it exits" : ""
-    report("warning: cannot stop \(name(of: id)), because \(reason)\(outcome)")
+    warn("cannot stop \(name(of: id)), because \(reason)\(outcome)")
   }
 
   /// Omits the arguments, which may contain a password.
@@ -145,11 +146,13 @@ final class ProcessStopper {
     return "\(name.escapingControls) (PID \(id))"
   }
 
+  private func warn(_ message: String) { report { $0.warn(message) } }
+
   /// Standard error may be a full pipe, which must not keep etch from exiting.
-  private func report(_ line: String) {
+  private func report(_ write: @escaping @Sendable (ChildProcess.Owner) -> Void) {
     let written = DispatchSemaphore(value: 0)
-    startThread { [console = owner.console] in
-      console.writeAtOnce(line + "\n")
+    startThread { [owner] in
+      write(owner)
       written.signal()
     }
     _ = written.wait(timeout: .now() + .seconds(1))

@@ -20,27 +20,19 @@ struct RecipeTests {
     "User app exists already",
   ]
 
-  @Test("They run on an embedded node") func embedded() async throws { try await run(reaching: nil) }
+  @Test("They run on etch") func onEtch() async throws { try await run(on: .etch) }
 
-  @Test("They run on etcd", .needsEtcd35) func real() async throws {
-    let etcd = try await RealEtcd.start()
-    defer { etcd.stop() }
-    try await run(reaching: etcd.clientAddress)
-  }
+  @Test("They run on etcd", .needsEtcd35) func onEtcd() async throws { try await run(on: .v35) }
 
-  private func run(reaching endpoint: String?) async throws {
+  private func run(on release: RealEtcd.Release) async throws {
+    let server = try await RealEtcd.start(release)
+    defer { server.stop() }
     let folder = TemporaryFolder()
-    let target = endpoint.map { "--endpoints \($0)" } ?? "--data-dir data"
-    // Those that choose their own node keep it.
-    let program = """
-      #!/bin/sh
-      case "$1" in --nodes | --listen | --endpoints) exec '\(Program.etch)' "$@" ;; esac
-      exec '\(Program.etch)' \(target) "$@"
-      """
-    chmod(try folder.write(program, to: "etch"), 0o755)
+    try FileManager.default.createSymbolicLink(atPath: folder.file("etch"), withDestinationPath: Program.etch)
+    let environment = "PATH=$PWD:$PATH ETCDCTL_ENDPOINTS=\(server.clientURL) ETCDCTL_COMMAND_TIMEOUT=60s"
     func run(_ lines: String) async throws -> Program.Output {
       try await Program.run(
-        "bash", ["-ec", "cd '\(folder.path)'; PATH=$PWD:$PATH; exec 2>&1\n\(lines)"], timeout: .seconds(180))
+        "bash", ["-ec", "cd '\(folder.path)'; export \(environment); exec 2>&1\n\(lines)"], timeout: .seconds(180))
     }
     var outputs = Self.outputs[...]
     for case .code(let language, let lines) in ManualDocument.named("recipes.md").blocks {

@@ -1,5 +1,6 @@
 import Diagnosis
 import EtcdAPI
+import ShellCore
 import ShellTerminal
 
 /// Points out the usual mistakes in starting a new member, while etch waits for it to join.
@@ -7,14 +8,14 @@ struct JoinAdvice {
   private static let delay = Duration.seconds(30)
 
   private let name: String
-  private let console: Console
+  private let invocation: Invocation
   private let hintTime: ContinuousClock.Instant
   private var hasPrintedHint = false
   private var reportedEndpoints: Set<String> = []
 
   init(for name: String, on operation: RollingOperation) {
     self.name = name
-    console = operation.invocation.console
+    invocation = operation.invocation
     hintTime = .now + min(Self.delay, operation.timeLimit / 2)
   }
 
@@ -22,15 +23,16 @@ struct JoinAdvice {
     if cluster.hasJoined(member) { return }
     let foreignEndpoints = cluster.probes.filter { cluster.condition(of: $0) == .foreign }.map(\.endpoint)
     for endpoint in foreignEndpoints where reportedEndpoints.insert(endpoint).inserted {
-      console.writeErrorLine(
-        """
-        warning: a separate cluster is running at \(endpoint), and writes to that address don't reach this cluster. If \
-        that server is \(name), stop it now, move its data directory aside, and start it with the settings above
-        """)
+      invocation.session.warnAfterwards(
+        Warning(
+          """
+          a separate cluster is running at \(endpoint), and writes to that address don't reach this cluster. If that \
+          server is \(name), stop it now, move its data directory aside, and start it with the settings above
+          """))
     }
     guard !hasPrintedHint, .now > hintTime else { return }
     hasPrintedHint = true
-    console.writeErrorLine(
+    invocation.console.writeErrorLine(
       """
       if you have already started \(name), check its log. It cannot join if it still has its old data directory, or if \
       its --initial-cluster or --initial-cluster-state differs from the settings above

@@ -86,8 +86,8 @@ final class RollingOperation: Sendable {
   ) async throws {
     for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step.text)") }
     let findings = Diagnosis(cluster).rollingWarnings.map(\.text).filter { !plan.warnings.contains($0) }
-    for warning in plan.warnings + findings { invocation.console.writeErrorLine("warning: \(warning)") }
-    invocation.warn(of: plan.peerURLWarnings)
+    for warning in plan.warnings + findings { try invocation.warn(warning) }
+    try invocation.warn(of: plan.peerURLWarnings)
     if invocation.flags[dryRun] {
       return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
     }
@@ -205,7 +205,7 @@ final class RollingOperation: Sendable {
       if let problem = failures ?? obstacle(cluster) {
         reasonToWait = problem
       } else {
-        warnOfNewFindings(in: diagnosis)
+        try warnOfNewFindings(in: diagnosis)
         guard let member = step.member, cluster.leads(member), let leader = cluster.leader,
           let successor = cluster.nextLeader(after: member, preferring: processedIDs)
         else { return cluster }
@@ -250,13 +250,13 @@ final class RollingOperation: Sendable {
     }
   }
 
-  private func warnOfNewFindings(in diagnosis: Diagnosis) {
+  private func warnOfNewFindings(in diagnosis: Diagnosis) throws(ShellError) {
     let reported = state.withLock { $0.reportedFindings }
     let new = diagnosis.rollingWarnings.filter { finding in
       !reported.contains { $0.code == finding.code && $0.member == finding.member }
     }
     state.withLock { $0.reportedFindings += new }
-    for finding in new { invocation.console.writeErrorLine("warning: \(finding.text)") }
+    for finding in new { try invocation.warn(finding.text) }
   }
 
   // MARK: After each step

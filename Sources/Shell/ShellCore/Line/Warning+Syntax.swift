@@ -1,71 +1,25 @@
-import EtcdAPI
 import Platform
 import ShellLanguage
 
-/// A warning about syntax that means something different in etch than in a Unix shell. By default a script still runs
-/// the line, because it may rely on the result.
-package struct LintWarning: Sendable {
-  /// When the warning becomes an error.
-  package enum Refusal: Sendable { case always, strictOrTyped, strict, never }
-
-  var message: String
-  var remedy: String?
-  var commands: [SuggestedCommand]
-  var word: Word?
-  var refusal: Refusal
-
-  package init(
-    _ message: String, remedy: String?, run commands: [SuggestedCommand] = [], at word: Word? = nil,
-    refusal: Refusal = .strictOrTyped
-  ) {
-    self.message = message
-    self.remedy = remedy
-    self.commands = commands
-    self.word = word
-    self.refusal = refusal
+extension Warning {
+  /// A warning about syntax that means something different in etch than in a Unix shell. By default a script still runs
+  /// the line, because it may rely on the result.
+  package static func syntax(_ message: String, remedy: String?, at word: Word?, refusal: Refusal = .strictOrTyped)
+    -> Warning
+  {
+    Warning(message, remedy: remedy, at: word, refusal: refusal, repetition: .limited)
   }
-
-  var error: ShellError { .badArguments(message, remedy: remedy, run: commands, at: word) }
 }
 
 extension Session {
-  private static let warningLimit = 10
-
-  private func isFatal(_ warning: LintWarning) -> Bool {
-    switch warning.refusal {
-    case .always: true
-    case .strictOrTyped: settings.isStrict || isAttended
-    case .strict: settings.isStrict
-    case .never: false
-    }
-  }
-
-  /// Prints a warning, or throws it if this session treats it as an error.
-  ///
-  /// - Parameter isCounted: false to exempt the warning from the limit on a script's warnings.
-  package func warnOrThrow(_ warning: LintWarning, isCounted: Bool = true) throws(ShellError) {
-    if isFatal(warning) { throw warning.error }
-    if isCounted, !isAttended {
-      script[\.warningCount] += 1
-      let count = script[\.warningCount]
-      if count == Self.warningLimit + 1 {
-        console.writeErrorLine("warning: further warnings are not shown; pass --check --strict to list them")
-      }
-      if count > Self.warningLimit { return }
-    }
-    var location = ""
-    if let name = input.scriptName, let word = warning.word { location = "\(name):\(word.line):\(word.column): " }
-    console.writeErrorLine("warning: \(location)\(describe(warning.error))")
-  }
-
   /// Replaces the variables in a word that a command has read from the script's next lines, or warns of them.
   package func filled(_ word: Word) throws(ShellError) -> Word {
     var word = word
     if settings.isStrict {
       word.openTemplate()
       try variables.replace(in: &word, keepingJSON: true)
-    } else if let warning = LintWarning(unexpandedVariableIn: word, variables, isSecret: true) {
-      try warnOrThrow(warning)
+    } else if let warning = Warning(unexpandedVariableIn: word, variables, isSecret: true) {
+      try warn(warning)
     }
     return word
   }
@@ -85,24 +39,24 @@ extension LineReader {
       && !words[..<index].contains { $0.text == "--" }
     if index == 0 {
       warnings.append(
-        LintWarning("the command name comes from a variable", remedy: "write the command name literally", at: word))
+        .syntax("the command name comes from a variable", remedy: "write the command name literally", at: word))
     } else if isFlag {
       let remedy = "write the flag name literally; if the argument is a key or value, put -- before it"
-      warnings.append(LintWarning("the flag name comes from a variable", remedy: remedy, at: word))
+      warnings.append(.syntax("the flag name comes from a variable", remedy: remedy, at: word))
     }
   }
 
-  private func shellSyntaxWarning(forWordAt index: Int, of command: Command?) -> LintWarning? {
+  private func shellSyntaxWarning(forWordAt index: Int, of command: Command?) -> Warning? {
     let word = words[index]
     var isSecret: Bool { SecretDetector(table: table).holdsSecret(words.map(\.text)) }
     let isComparison = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")
     let takesNodeGroups = command?.parameters.contains { $0.kind == .nodeGroups } == true
-    if !isComparison, !takesNodeGroups, let warning = LintWarning(attachedOperatorIn: word, isSecret: isSecret) {
+    if !isComparison, !takesNodeGroups, let warning = Warning(attachedOperatorIn: word, isSecret: isSecret) {
       return warning
     }
-    if let warning = LintWarning(expansionIn: word) { return warning }
+    if let warning = Warning(expansionIn: word) { return warning }
     if settings.isStrict { return nil }
-    return LintWarning(unexpandedVariableIn: word, variables, isSecret: isSecret)
+    return Warning(unexpandedVariableIn: word, variables, isSecret: isSecret)
   }
 
   /// Checks a command as a whole.
@@ -112,18 +66,18 @@ extension LineReader {
     if last.endsInSemicolon, parsed.command.readsFlags, parsed.command.syntax != .requests {
       let word = PasswordMask(words.map(\.bytes), table: table).applied(to: last.shown)
       warnings.append(
-        LintWarning(
+        .syntax(
           "the semicolon in \(word) is treated as part of the argument; commands do not need a trailing semicolon",
           remedy: nil, at: last, refusal: parsed.effects.writes ? .strictOrTyped : .strict))
     }
     for (index, word) in parsed.words.enumerated() where word.endsBare && parsed.command.syntax != .literal {
-      if let warning = LintWarning(embeddedOperatorIn: parsed, at: index) { warnings.append(warning) }
+      if let warning = Warning(embeddedOperatorIn: parsed, at: index) { warnings.append(warning) }
     }
     if words.count == 2, first.bytes.elementsEqual("export".utf8), last.origin != .variable,
       last.text.prefixMatch(of: /[A-Z_][A-Z0-9_]*=/) != nil
     {
       warnings.append(
-        LintWarning(
+        .syntax(
           "`export` exports the keys under a prefix; it does not set environment variables",
           remedy: "use `connect ENDPOINTS` to switch clusters, or `let NAME = echo VALUE` to set a variable", at: first)
       )
@@ -131,12 +85,12 @@ extension LineReader {
   }
 }
 
-extension LintWarning {
+extension Warning {
   /// `<file`, `|jq`, `2>/dev/null`
   fileprivate init?(attachedOperatorIn word: Word, isSecret: @autoclosure () -> Bool) {
     guard let sign = word.attachedOperator else { return nil }
     let isKnown = Statement.Tail.Operator(rawValue: sign) != nil
-    self.init(
+    self = .syntax(
       """
       \(isSecret() ? "this argument" : word.shown) is treated as text, not as a \
       \(sign == "|" ? "pipe" : "redirection")
@@ -166,7 +120,7 @@ extension LintWarning {
       && !parsed.words.last!.bytes.contains(word.bytes[place])
     let isPipeInFileName = parameters[index].kind == .file && sign == "|"
     guard isPipeInFileName || (isFollowed && (endsInOperator || makesRange)) else { return nil }
-    self.init(
+    self = .syntax(
       "the \(sign) in \(word.shown) is treated as text, not as a pipe or redirection",
       remedy: "add spaces around the \(sign), or quote the argument to keep it as typed",
       at: word)
@@ -177,11 +131,11 @@ extension LintWarning {
     let keep = "to keep the text as typed, use single quotes"
     let parts = word.variableParts.map { String(decoding: word.bytes[$0], as: UTF8.self) }
     if parts.contains(where: { $0.contains("$(") }) {
-      self.init(
+      self = .syntax(
         "command substitution with $(…) is not supported",
         remedy: "save the output with `let NAME = !PROGRAM`, then use $NAME; \(keep)", at: word)
     } else if parts.contains(where: { $0.contains(/\$\{#?\w+[-:=?+#%\/]/) }) {
-      self.init(
+      self = .syntax(
         "${…} supports only a variable name, not shell modifiers such as ${NAME:-default}",
         remedy: "evaluate the expression with `let NAME = !echo \"${…}\"`, then use $NAME; \(keep)", at: word)
     } else {
@@ -201,7 +155,7 @@ extension LintWarning {
       guard let name = definedName else { return nil }
       let keep = word.origin == .hereDocument ? "<<'EOF'" : "single quotes"
       let flags = known[name] == nil ? "--strict -v \(name)" : ":set strict on"
-      self.init(
+      self = .syntax(
         "$\(name) is not expanded here because strict mode is off",
         remedy: "to expand the variable, use `\(flags)`; to keep the text as typed, use \(keep)", at: word)
       return
@@ -209,7 +163,7 @@ extension LintWarning {
     guard !variables.areInUse, let first = opened.references.first?.name else { return nil }
     // The name may be a part of a password.
     let name = definedName ?? (isSecret() ? "NAME" : first)
-    self.init(
+    self = .syntax(
       "$\(name) is not expanded, because etch expands variables only after one is set with `let` or -v",
       remedy:
         """

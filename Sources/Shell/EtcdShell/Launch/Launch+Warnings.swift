@@ -1,0 +1,90 @@
+import ShellCore
+
+// The ways in which a command line can select something other than the user meant.
+extension Launch {
+  /// True if the session has a node in memory only because nothing names a cluster.
+  var isNodeUnasked: Bool { node == .memory && listenURLs.isEmpty }
+
+  /// This is issued only when a command uses the node, because a script may begin with `connect`.
+  ///
+  /// - Parameter inherited: the flags that the ETCDCTL_ variables stand for.
+  func warningAboutEmbeddedNode(_ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String])
+    -> Warning?
+  {
+    if node == .remote { return nil }
+    if isNodeUnasked, let warning = missingCluster(flags, inherited, environment) { return warning }
+    if let flag = GlobalFlags.security.first(where: flags.isGiven) {
+      return Warning(
+        "--\(flag.name) is ignored, because the embedded node needs no login or TLS",
+        remedy: "omit --\(flag.name), or select a cluster with --endpoints")
+    }
+    // A script or a prompt can still save its changes.
+    guard case .copy(_, folder: nil) = node, command?.allEffects.writes == true else { return nil }
+    return Warning(
+      "changes to this temporary copy are discarded, and no cluster is changed",
+      remedy: "to keep the changes, add `--data-dir NEW-DIRECTORY`")
+  }
+
+  private func missingCluster(_ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String]) -> Warning?
+  {
+    var remedy = "pass --endpoints, --local or --context, or `--nodes 1` for an in-memory node"
+    if case .prompt = mode { remedy = "use `connect ENDPOINTS` or `connect --local`" }
+    if let flag = GlobalFlags.security.first(where: flags.isGiven) {
+      return Warning("--\(flag.name) was passed, but no cluster was specified", remedy: remedy, refusal: .always)
+    }
+    let problem = "no cluster was specified, so etch is using a new, empty in-memory node"
+    if let flag = GlobalFlags.identity.first(where: inherited.isGiven) {
+      return Warning("\(flag.variable) is set, but \(problem)", remedy: remedy, refusal: opensPrompt ? .never : .strict)
+    }
+    // The banner names the node, and --stay asks for one.
+    if opensPrompt { return nil }
+    let endpoints = GlobalFlags.endpoints.flag.variable
+    if environment[endpoints] != nil {
+      return Warning("\(endpoints) is empty, but \(problem)", remedy: remedy, refusal: .strict)
+    }
+    return Warning(
+      "no cluster was specified, so etch is using a temporary in-memory node; pass --endpoints or --nodes 1")
+  }
+
+  /// A command that works on files uses no node. Scripts often pass the same flags to every command, so this is no error.
+  mutating func warnOfIgnoredFlags(_ flags: FlagValues) {
+    guard program == .etch, let parsed = command, parsed.isOffline, parsed.command.group == .maintenance else { return }
+    if let host = connection.sshHost {
+      warnings.append(.filesAreLocal(for: parsed.command, insteadOfOn: host))
+    } else if let flag = (GlobalFlags.remote + GlobalFlags.embedded).first(where: flags.isGiven) {
+      let name = parsed.command.name
+      let isAlsoOwnFlag = parsed.command.flags.contains { $0.name == flag.name }
+      warnings.append(
+        Warning(
+          "--\(flag.name) is ignored, because \(name) works on local files instead of a running cluster",
+          remedy: isAlsoOwnFlag ? "put --\(flag.name) after `\(name)`" : "omit --\(flag.name)"))
+    }
+  }
+
+  /// A single command without a cluster uses the default endpoint, as etcdctl does.
+  mutating func warnOfEmptyVariables(in environment: [String: String]) {
+    guard program == .etch, !needsNoNode else { return }
+    for flag in Flag.list(GlobalFlags.endpoints, GlobalFlags.context) where environment[flag.variable] != nil {
+      warnings.append(
+        Warning(
+          "\(flag.variable) is empty, so etch is using \(Connection.defaultEndpoints[0])",
+          remedy: "set the variable, or unset it if you mean that endpoint"))
+    }
+  }
+
+  /// ETCDCTL_CONTEXT is easily forgotten when something else names another cluster.
+  mutating func warnIfLeaving(_ context: Connection, _ flags: FlagValues) {
+    guard let name = context.context, node == .remote, !needsNoNode else { return }
+    let hasOtherEndpoints = !Session.addresses(connection.endpoints).isSubset(of: Session.addresses(context.endpoints))
+    guard hasOtherEndpoints || connection.sshHost != context.sshHost else { return }
+    if connection.credentialSource == .context(name) {
+      warnings.append(
+        Warning(
+          "the credentials of context \(name) are sent to a server that the context doesn't name",
+          cause: "ETCDCTL_CONTEXT selects that context",
+          remedy: "unset ETCDCTL_CONTEXT, or pass `--context \(name)` if this is the same cluster"))
+    } else if !GlobalFlags.remote.contains(where: flags.isGiven) {
+      warnings.append(Warning("ETCDCTL_ENDPOINTS overrides ETCDCTL_CONTEXT", remedy: "unset one of the two variables"))
+    }
+  }
+}

@@ -1,0 +1,45 @@
+/// A command line that a command passes to the system, as far as its text shows which cluster it uses.
+package struct ExternalProgram {
+  let text: String
+  /// True if it follows a pipe or redirection.
+  let readsOutput: Bool
+
+  /// True if it runs etch or etcdctl, also through `xargs`, `sh -c` or `$(…)`.
+  package var runsEtcdClient: Bool { !clientCalls.isEmpty }
+
+  /// True if the text names a cluster, and so does each of its calls of etch or etcdctl.
+  var selectsCluster: Bool {
+    if text.contains(/ETCDCTL_(ENDPOINTS|CONTEXT)=/) { return true }
+    let flag = /--(endpoints|context|local|ssh|data-dir|from-snapshot|replay|nodes)\b/
+    return text.contains(flag) && clientCalls.allSatisfy { $0.contains(flag) }
+  }
+
+  private var clientCalls: [Substring] {
+    // In `grep etch` and `cp etch /usr/bin`, the name is only an argument.
+    let asProgram = /^\s*(xargs(\s+-\S+)*\s+)?(\S*\/)?(etch|etcdctl)(\s|$)/
+    let withArguments = /[\s'"\/](etch|etcdctl)\s+(--?)?[a-z]/
+    return text.split(whereSeparator: "|;&(`\n".contains).filter { call in
+      call.contains("etc") && (call.contains(asProgram) || call.contains(withArguments))
+    }
+  }
+}
+
+extension CommandTable.Parsed {
+  /// The programs that the line names, without those of a command that it wraps.
+  package var externalPrograms: [ExternalProgram] {
+    var programs: [ExternalProgram] = []
+    if effects.contains(.runsPrograms), let start = startOfProgram {
+      let text = words.dropFirst(start).map(\.text).joined(separator: " ")
+      programs.append(ExternalProgram(text: text, readsOutput: false))
+    }
+    if let line = redirection?.output?.line, line.runsPrograms {
+      programs.append(ExternalProgram(text: line.text, readsOutput: true))
+    }
+    return programs
+  }
+
+  private var startOfProgram: Int? {
+    if command.syntax == .programAfterDashes { return wordsBeforeDashes }
+    return command.parameters.firstIndex { $0.kind == .text }
+  }
+}

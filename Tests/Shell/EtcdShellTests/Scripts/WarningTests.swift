@@ -1,0 +1,155 @@
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+@testable import ShellCore
+
+@Suite("--warnings-as-errors", .timeLimit(.minutes(10)))
+struct WarningTests {
+  struct Mistake: CustomTestStringConvertible {
+    let warning: String
+    /// A line for bash, in which `try` stands for etch.
+    let line: String
+    let setup: String
+
+    init(_ warning: String, _ line: String, after setup: String = "") {
+      self.warning = warning
+      self.line = line
+      self.setup = setup
+    }
+
+    var testDescription: String { line }
+  }
+
+  private static let nodes = [
+    Mistake("no cluster was specified", "try -c 'del --prefix /sessions/'"),
+    Mistake("no cluster was specified", "try -c 'put /started now' -c 'snapshot save new.db'"),
+    Mistake("no cluster was specified", "try --batch -c 'put /a 1'"),
+    Mistake("no cluster was specified", "try -c 'lock job touch ran'"),
+    Mistake("ETCDCTL_CACERT is set", "echo status | ETCDCTL_CACERT=ca.pem try"),
+    Mistake("no key has ever been written", "try --data-dir typo -c 'snapshot save new.db'"),
+    Mistake("no key has ever been written", "try --data-dir typo -c health", after: "etch --data-dir typo -c pwd"),
+    Mistake("no key has ever been written", "try --data-dir typo --nodes 1 -c defrag"),
+    Mistake(
+      "has just been created", "rm -rf typo; try --data-dir typo -c 'put /started now' -c 'snapshot save new.db'"),
+    Mistake("there is no data directory", "try --data-dir typo snapshot save new.db"),
+    Mistake("the snapshot will be empty", "try --nodes 1 snapshot save new.db"),
+    Mistake("the snapshot will be empty", "try $d snapshot save new.db", after: "etch $d del --prefix /"),
+    Mistake("temporary copy are discarded", "try --from-snapshot b.db defrag", after: "etch $d snapshot save b.db"),
+    Mistake(
+      "overrides ETCDCTL_CONTEXT", "ETCDCTL_CONTEXT=a ETCDCTL_ENDPOINTS=unix://b try -c '!touch ran'",
+      after: "echo 'context a --endpoints unix://a' > .etchrc"),
+    Mistake("--user is ignored", "try $d --user joe:secret put /a 1"),
+    Mistake("is not a known environment variable", "ETCDCTL_ENDPONTS=a try $d put /a 1"),
+    Mistake("--nodes is ignored", "try --nodes 1 snapshot restore b.db", after: "etch $d snapshot save b.db"),
+    Mistake("quorum will be 2 of 2", "try --nodes 1 -c 'member add b http://127.0.0.1:1' -c '!touch added'"),
+  ]
+
+  private static let files = [
+    Mistake("no key begins with", "try $d export /app/ f", after: "etch $d -c 'export /app/ f' -c 'del -r /app'"),
+    Mistake("no key begins with", "try $d -c 'export /none/ > f'"),
+    Mistake("written as lines of JSON", "try $d export /app/ f.yaml"),
+    Mistake("not a valid variable name", "try $d export /app/ f --format env"),
+    Mistake(
+      "does not store leases", "try $d -c 'export /app/ --format json > f'", after: "etch $d put /app/c 1 --ttl 1h"),
+    Mistake(
+      "--prune deletes 2 of 3", "try $d export /app/a out --format folder --strip /app --prune",
+      after: "mkdir out; touch out/a out/a1 out/a2"),
+    Mistake(
+      "conflict markers", "try $d import in --into /app --prune --max-delete 5",
+      after: "mkdir in; echo '<<<<<<< HEAD' > in/a"),
+    Mistake(
+      "a variable is empty", "try $d -v env= -c 'import envs/$env --into /app --prune --max-delete 5'",
+      after: "mkdir -p envs/prod; echo 1 > envs/prod/a; echo 1 > envs/a"),
+    Mistake("has a $ in a value", "try $d import f.env", after: "printf 'A=1\\nB=$HOME\\n' > f.env"),
+    Mistake("has a quoted value", "try $d import f.properties", after: #"echo 'a="1"' > f.properties"#),
+    Mistake("unknown column", "try $d import f.csv", after: "printf 'key,value,note\\na,1,x\\n' > f.csv"),
+    Mistake("begins with #", "try $d import f.yaml", after: "echo 'color: #ff0000' > f.yaml"),
+    Mistake("has a list", "try $d import f.json", after: #"echo '{"a": [1]}' > f.json"#),
+    Mistake("are skipped", "try $d import f --strip /x --into /y", after: "(keys /z 1; keys /x 300) > f"),
+    Mistake("unknown field", #"(keys /x 3000; echo '{"key":"/y","value":"1","note":1}') | try $d import -"#),
+    Mistake("detached from their leases", "keys /x 300 | try $d import -", after: "etch $d put /x/300 1 --ttl 1h"),
+    Mistake("is empty", "try $d import f", after: "touch f"),
+    Mistake("not valid UTF-8", "try $d --keep-going -f f.etch", after: #"printf 'put /a caf\351\n' > f.etch"#),
+  ]
+
+  private static let lines = [
+    Mistake("is not supported", "try $d -c 'put /a $(date)'"),
+    Mistake("a variable is empty", "try $d -v name= -c 'del --prefix /app/$name'"),
+    Mistake("compares bytes", "try $d -c 'assert value(/app/b) < 9' -c 'put /a 1'"),
+    Mistake("only the key /app/ itself", "try $d -c 'watch /app/ -- true &' -c 'put /a 1'"),
+    Mistake("no program follows", "try $d -c 'lock job -- &'"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c '!touch ran'"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls | tee ran'"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'ls > f && touch ran'"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d lock job touch ran"),
+    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d -c 'watch /a --settle 1ms -- touch ran &'"),
+    Mistake("a different cluster", "try $d -c '!etch --nodes 1 version > ran || etch del /a'"),
+    Mistake("may point to another cluster", "ETCD_HOST=other try -- touch ran"),
+  ]
+
+  @Test("A warning stops its command before anything has changed", arguments: nodes + files + lines)
+  func stops(mistake: Mistake) async throws {
+    let output = try await runInShell(
+      """
+      d='--data-dir data'
+      keys() { seq $2 | sed 's|.*|{"key":"'$1'/&","value":"1"}|'; }
+      state() { etch $d get --prefix '' -w ndjson; find . -type f ! -path './data/*' ! -path './typo/*' -exec cksum {} +; }
+      { etch $d -c 'put /app/a 1' -c 'put /app/b 10'; \(mistake.setup)
+      } >/dev/null 2>&1
+      before=$(state)
+      try() { etch --warnings-as-errors "$@"; }
+      \(mistake.line); echo "status $?"
+      [ "$(state)" = "$before" ] && echo 'nothing has changed'
+      echo ====
+      try() { etch "$@"; }
+      \(mistake.line); echo "status $?"
+      """)
+    let runs = output.text.split(separator: "====")
+    try #require(runs.count == 2, "\(output)")
+    #expect(runs[0].contains(mistake.warning) && runs[0].hasSuffix("status 128\nnothing has changed\n"), "\(runs[0])")
+    #expect(runs[1].contains(mistake.warning) && runs[1].contains("warning: "), "\(runs[1])")
+    #expect(runs[1].hasSuffix("status 0\n"), "\(runs[1])")
+  }
+
+  @Test(
+    "A warning that can only come afterwards fails the script",
+    arguments: [
+      "-- true", "--nodes 1 -c '!sleep 2 >/dev/null 2>&1 &'",
+      "--nodes 1 -c 'ls | false | cat'",
+      "--nodes 1 lock job -- sh -c 'trap \"exit 0\" TERM; kill $PPID; sleep 600 & wait'",
+    ])
+  func afterwards(arguments: String) async throws {
+    let output = try await runInShell("etch --warnings-as-errors \(arguments)")
+    #expect(output.status != 0, "\(output)")
+  }
+
+  @Test(
+    "A single command warns if an empty variable leaves it with the default endpoint",
+    arguments: ["ENDPOINTS", "CONTEXT"])
+  func emptyVariable(name: String) throws {
+    func warnings(_ words: [String]) throws -> [String] {
+      try Launch(arguments: words.map { Array($0.utf8) }, environment: ["ETCDCTL_\(name)": ""], isInteractive: false)
+        .warnings.map(\.problem.message)
+    }
+    #expect(try warnings(["etch", "del", "a"]) == ["ETCDCTL_\(name) is empty, so etch is using 127.0.0.1:2379"])
+    #expect(try warnings(["etch", "--endpoints=a:1", "del", "a"]) == [])
+    #expect(try warnings(["etcdctl", "del", "a"]) == [])
+  }
+
+  @Test("A script that sets ETCDCTL_ENDPOINTS is told to connect")
+  func assignment() async throws {
+    let output = try await runInShell("etch -c 'ETCDCTL_ENDPOINTS=a etcdctl get /a'")
+    #expect(output.text.contains("use `connect ENDPOINTS`") && !output.text.contains("let "), "\(output)")
+  }
+
+  @Test("The setting applies from its line on, and the flag may follow a single command")
+  func spellings() async throws {
+    let output = try await runInShell(
+      """
+      etch --nodes 1 -c 'export /a f' -c ':set warnings-as-errors on' -c 'export /a g' >/dev/null 2>&1; echo $?
+      etch --nodes 1 export /a h --warnings-as-errors 2>/dev/null; echo $?; ls [fgh]
+      """)
+    #expect(output.text == "128\n128\nf\n")
+  }
+}
