@@ -38,6 +38,19 @@ final class PastedCommandRunner: Sendable {
     return true
   }
 
+  /// The session would run the pasted command, and the system the other client, which chooses its own cluster.
+  func refuseSecondClient(in statement: Statement) throws(ShellError) {
+    let layers = (try? session.line(statement).command.get().layers) ?? []
+    guard layers.flatMap(\.externalPrograms).contains(where: \.runsEtcdClient) else { return }
+    throw ShellError(
+      "the line was not run, because it runs etcdctl or etch more than once",
+      cause: "only the first would use \(session.node.name); the others may connect to a different cluster",
+      remedy: """
+        use a single command, such as `del --prefix PREFIX` or `edit KEY`; or put ! before the line to run all of it \
+        in the system shell, without this session's connection
+        """)
+  }
+
   /// - Parameter statement: the pasted command, after any translation.
   func verify(_ pasted: PastedCommand, as statement: Statement) async throws {
     if let flag = pasted.launchFlag {

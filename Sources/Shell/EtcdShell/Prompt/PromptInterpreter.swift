@@ -49,6 +49,9 @@ struct PromptInterpreter: Sendable {
     var reasons: [String] = []
     for (index, command) in commands.enumerated() {
       try refuseMisplacedCommand(in: spellings.translation(of: command) ?? command)
+      if let pasted = PastedCommand(command, session.table, session.settings) {
+        try runbook.refuseSecondClient(in: pasted.statement)
+      }
       guard case .command(let translated)? = spellings.meaning(of: command) else { continue }
       let translation = translation(of: command, to: translated)
       guard needsApproval(translation) else { continue }
@@ -78,6 +81,7 @@ struct PromptInterpreter: Sendable {
     if case .command(let translated)? = meaning { statement = translated }
     let translation = translation(of: original, to: statement)
     statement = translation.statement
+    if pasted != nil { try runbook.refuseSecondClient(in: statement) }
     try refuseMisplacedCommand(in: statement)
     if let pasted { try await runbook.verify(pasted, as: statement) }
 
