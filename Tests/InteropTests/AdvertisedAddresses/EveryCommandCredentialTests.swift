@@ -26,6 +26,8 @@ struct EveryCommandCredentialTests {
   ]
 
   private let folder = TemporaryFolder()
+  /// A cluster that the environment and a context name, but not the command line.
+  private let bystander = RecordingServer()
 
   /// Lines for every command that uses a remote cluster: its first example, also with each flag that widens it to all
   /// members.
@@ -67,7 +69,7 @@ struct EveryCommandCredentialTests {
     let line = #"cd && exec "$0" --debug --user root:secret --endpoints \#(cluster.members[0].url) \#(arguments)"#
     let environment = [
       "HOME": folder.path, "XDG_CONFIG_HOME": folder.path, "XDG_STATE_HOME": folder.path, "VISUAL": "true",
-      "PAGER": "cat",
+      "PAGER": "cat", "ETCDCTL_ENDPOINTS": bystander.url, "ETCDCTL_CONTEXT": "other",
     ]
     return try PseudoTerminal.run("sh", arguments: ["-c", line, Program.etch], environment: environment, columns: 200)
   }
@@ -95,8 +97,14 @@ struct EveryCommandCredentialTests {
     _ = try terminal.waitForExit(seconds: 60)
   }
 
-  @Test("No command sends it a password or a token", arguments: Mode.allCases)
+  @Test(
+    "No command sends it a password or a token, or anything to a cluster that wasn't meant", arguments: Mode.allCases)
   func everyCommand(mode: Mode) async throws {
+    try folder.write("context other --endpoints \(bystander.url)\n", to: ".etchrc")
+    try await bystander.serve { try await runEveryCommand(in: mode) }
+  }
+
+  private func runEveryCommand(in mode: Mode) async throws {
     try await RecordingServer.run { recorder in
       let cluster = try await ThreeMembers { $0[2].advertised = recorder.url }
       try await cluster.enableAuthentication()
@@ -116,6 +124,7 @@ struct EveryCommandCredentialTests {
           try await runAlone(line, in: mode, on: cluster)
         }
         try #require(recorder.leaks == [], "after \(line.text)")
+        try #require(bystander.calls.isEmpty, "after \(line.text)")
         if recorder.calls.count > before { visitors.insert(line.command.name) }
       }
       // Otherwise the commands might all have failed before they came to the address.

@@ -28,11 +28,14 @@ final class RecordingServer: CallRouter, HTTPRouter {
 
   static func run(_ body: (RecordingServer) async throws -> Void) async throws {
     let server = RecordingServer()
+    try await server.serve { try await body(server) }
+  }
+
+  func serve(during body: () async throws -> Void) async throws {
     let listener = try await Listener.bind(
-      .host("127.0.0.1", port: Int(server.port)), calls: server, http: server,
-      group: .singletonMultiThreadedEventLoopGroup)
+      .host("127.0.0.1", port: Int(port)), calls: self, http: self, group: .singletonMultiThreadedEventLoopGroup)
     defer { Task { await listener.shutDown(within: .zero) } }
-    try await body(server)
+    try await body()
   }
 
   /// - Parameter identity: nil to refuse every call without a login.

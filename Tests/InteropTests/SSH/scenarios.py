@@ -200,6 +200,42 @@ def unusual_path() -> None:
     etch("cp1", f"--local={file}", "member", "list")
 
 
+def credentials_stay_with_their_host() -> None:
+    file = "/etc/kubernetes/etcd.env"
+    pki = "/etc/kubernetes/pki/etcd"
+    settings = (f"ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 ETCDCTL_CACERT={pki}/ca.crt "
+                f"ETCDCTL_CERT={pki}/peer.crt ETCDCTL_KEY={pki}/peer.key")
+    machines["cp1"].run(f"printf '%s\\n' {settings} ETCDCTL_USER=root:secret > {file}")
+    machines["cp2"].run(f"printf '%s\\n' {settings} > {file}")
+    log = etch("cp1", f"--local={file}", "-c", "member list", "-c", "connect --ssh cp2", "-c", "get missing", fails=True)
+    first, second = log.split(f"using cp2:{file}")
+    # etch says this whenever it has sent a password to this cluster.
+    login = "authentication is disabled"
+    assert login in first and login not in second and "Key not found" in second, log
+
+
+def read_only_context() -> None:
+    """The context names another machine of the cluster, and has not been used."""
+    startup = STAGE / "root/.etchrc"
+    startup.write_text("context prod --ssh cp1 --local --readonly\n")
+    try:
+        expect(etch("cp2", "--local", "--warnings-as-errors", "del", "a", fails=True), "read-only in context prod")
+        with Terminal("--ssh", "cp2", "--local") as terminal:
+            terminal.after("read-only context prod", "del a\r")
+            terminal.after("this session is read-only")
+    finally:
+        startup.unlink()
+
+
+def files_are_local() -> None:
+    lines = ["-c", f"snapshot save {STAGE}/own.db", "-c", f"snapshot status {STAGE}/own.db"]
+    etch("cp1", "--local", "--warnings-as-errors", "-c", "put /saved 1", *lines)
+    restore = f"snapshot restore {STAGE}/own.db --member cp1 --data-dir {STAGE}/restored"
+    for words in restore.split(), ["-c", restore]:
+        expect(etch("cp1", "--local", "--warnings-as-errors", *words, fails=True), "not those on cp1")
+    assert not (STAGE / "restored").exists()
+
+
 def stopped_member() -> None:
     """The host's member is listed once, although etch knows two addresses for it. This leaves cp1 stopped."""
     moved = "/etc/kubernetes/etcd.yaml"
@@ -219,7 +255,7 @@ def stopped_member() -> None:
 
 
 SCENARIOS = [health, large_transfers, killed_tunnel, rolling_defragmentation, refused_connection, questions, errors, unusual_path,
-             stopped_member]
+             credentials_stay_with_their_host, read_only_context, files_are_local, stopped_member]
 
 if __name__ == "__main__":
     by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
