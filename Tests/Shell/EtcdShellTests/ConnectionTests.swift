@@ -27,7 +27,12 @@ struct ConnectionTests {
     ] {
       let line = "--endpoints=\(address) \(flags)"
       let arguments = ["etcdctl"] + line.split(separator: " ").map(String.init) + ["get", "/none"]
-      let (status, errors) = try await run(arguments)
+      var (status, errors) = (Int32(0), "")
+      // On a busy machine, etcd may not respond within the dial timeout, which says nothing about its protocol.
+      try await eventually(orElse: "\(line): \(errors)") {
+        (status, errors) = try await run(arguments)
+        return !errors.contains("sent nothing") && !errors.contains("timed out")
+      }
       #expect(status == (isPlaintext ? 0 : 1), "\(line): \(errors)")
       #expect(errors.contains("remedy: use http") == !isPlaintext, "\(line): \(errors)")
       let real = try await Program.run(
