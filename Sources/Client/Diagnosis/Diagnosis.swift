@@ -96,7 +96,7 @@ package struct Diagnosis: Sendable {
       if hasLongWaits, finding.code == .slowRequests, finding.severity == .note { return false }
       // The advice to omit an endpoint would hide that its member is missing.
       if hasLostMembers, finding.code == .staleEndpoint, finding.severity == .note { return false }
-      return !causes.contains { $0.member == finding.member && effects[$0.code, default: []].contains(finding.code) }
+      return !causes.contains { $0.hasSameMember(as: finding) && effects[$0.code, default: []].contains(finding.code) }
     }
   }
 
@@ -130,7 +130,6 @@ package struct Diagnosis: Sendable {
 
   /// The texts of the findings that could keep a member from rejoining after a restart.
   package var restartWarnings: [String] {
-    let codes: Set<Finding.Code> = [.certificateExpired, .certificateUnfit, .otherAuthority, .peerPortClosed]
-    return findings.filter { codes.contains($0.code) }.map(\.text)
+    findings.filter { $0.code.has(.preventsRejoining) }.map(\.text)
   }
 }

@@ -2,86 +2,6 @@ import EtcdAPI
 
 /// A problem that a cluster has, or will soon have.
 package struct Finding: Sendable, Equatable {
-  /// Programs depend on these names. The order is that of a report: causes before their effects.
-  package enum Code: String, Sendable, CaseIterable {
-    case certificateExpired = "certificate-expired"
-    case certificateUnfit = "certificate-unfit"
-    case otherAuthority = "other-authority"
-    case noAnswer = "no-answer"
-    case notPermitted = "not-permitted"
-    case onlyLearner = "only-learner"
-    case behindProxy = "behind-proxy"
-    case foreignCluster = "foreign-cluster"
-    case twoLeaders = "two-leaders"
-    case corruptAlarm = "corrupt-alarm"
-    case dataDiffers = "data-differs"
-    case storageFailed = "storage-failed"
-    case dataDeleted = "data-deleted"
-    case hungDisk = "hung-disk"
-    case backupRunning = "backup-running"
-    case defragmenting
-    case noQuorum = "no-quorum"
-    case noSpaceAlarm = "nospace-alarm"
-    case slowDisk = "slow-disk"
-    case memberPauses = "member-pauses"
-    case descriptors
-    case snapshotsFail = "snapshots-fail"
-    case receivingSnapshot = "receiving-snapshot"
-    case peerPortClosed = "peer-port-closed"
-    case linkDown = "link-down"
-    case oneWayLink = "one-way-link"
-    case slowLink = "slow-link"
-    case noLeader = "no-leader"
-    case memberDown = "member-down"
-    case memberRestarted = "member-restarted"
-    case memberUnstarted = "member-unstarted"
-    case memberCutOff = "member-cut-off"
-    case memberStalled = "member-stalled"
-    case memberError = "member-error"
-    case memberBehind = "member-behind"
-    case memberUnknown = "member-unknown"
-    case stateDiffers = "state-differs"
-    case advertisedURL = "advertised-url"
-    case clocksDiffer = "clocks-differ"
-    case disconnections
-    case elections
-    case slowAnswers = "slow-answers"
-    case longWaits = "long-waits"
-    case largeReads = "large-reads"
-    case frequentLogins = "frequent-logins"
-    case slowWatchers = "slow-watchers"
-    case diskSpace = "disk-space"
-    case uncompactedHistory = "uncompacted-history"
-    case quota
-    case quotasDiffer = "quotas-differ"
-    case fragmentation
-    case overdueLeases = "overdue-leases"
-    case leaseLeak = "lease-leak"
-    case watcherLeak = "watcher-leak"
-    case rejectedConnections = "rejected-connections"
-    case failingRequests = "failing-requests"
-    case slowRequests = "slow-requests"
-    case certificateEnding = "certificate-ending"
-    case idleLearner = "idle-learner"
-    case evenVoters = "even-voters"
-    case faultyRelease = "faulty-release"
-    case mixedVersions = "mixed-versions"
-    case keysDeleted = "keys-deleted"
-    case riskyFlag = "risky-flag"
-    case flagsDiffer = "flags-differ"
-    case streamLimit = "stream-limit"
-    case lockWaiters = "lock-waiters"
-    case failingTransactions = "failing-transactions"
-    case restored
-    case writeBacklog = "write-backlog"
-    case heavyLoad = "heavy-load"
-    case manyConnections = "many-connections"
-    case highMemory = "high-memory"
-    case loggedWarnings = "logged-warnings"
-    case recentStart = "recent-start"
-    case hotKey = "hot-key"
-    case staleEndpoint = "stale-endpoint"
-  }
   package enum Severity: String, Sendable, CaseIterable, Comparable {
     /// Worth knowing, but possibly intended.
     case note
@@ -129,6 +49,8 @@ package struct Finding: Sendable, Equatable {
   package var severity: Severity
   /// Nil if the finding concerns the whole cluster.
   package var member: String?
+  /// Names need not be unique, so safety checks go by this. Nil if the rule knows only the name.
+  private var memberID: UInt64?
   package let text: String
   /// The wording for an error. `cluster-health` fails with it if its lines about the members don't explain the verdict.
   /// Scripts may match that error, so a clearer ``text`` for such a finding is passed as `plainly`.
@@ -140,16 +62,49 @@ package struct Finding: Sendable, Equatable {
   var groupText: GroupText?
 
   init(
-    _ code: Code, _ severity: Severity, of member: String? = nil, _ message: String, plainly text: String? = nil,
+    _ code: Code, _ severity: Severity, of member: (any FindingSubject)? = nil, _ message: String,
+    plainly text: String? = nil,
     _ measure: Measure? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = []
   ) {
     self.code = code
     self.severity = severity
-    self.member = member
+    self.member = member?.subjectName
+    memberID = member?.subjectID
     self.text = text ?? message
     self.message = message
     self.measure = measure
     self.remedy = remedy
     self.commands = commands
   }
+
+  package func concerns(_ subject: some FindingSubject) -> Bool {
+    if let memberID, let id = subject.subjectID { return memberID == id }
+    return member == subject.subjectName
+  }
+
+  func hasSameMember(as other: Finding) -> Bool {
+    if let memberID, let id = other.memberID { return memberID == id }
+    return member == other.member
+  }
+}
+
+/// A member, or an endpoint at which one is expected.
+package protocol FindingSubject {
+  var subjectName: String { get }
+  var subjectID: UInt64? { get }
+}
+
+extension Member: FindingSubject {
+  package var subjectName: String { title }
+  package var subjectID: UInt64? { id }
+}
+
+extension Probe: FindingSubject {
+  package var subjectName: String { name }
+  package var subjectID: UInt64? { member?.id }
+}
+
+extension String: FindingSubject {
+  package var subjectName: String { self }
+  package var subjectID: UInt64? { nil }
 }

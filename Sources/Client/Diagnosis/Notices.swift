@@ -124,7 +124,7 @@ package struct Notices {
     var notices: [String] = []
     var current: Set<Subject> = []
     for finding in diagnosis.findings where Self.resolutions[finding.code] != nil {
-      let isAboutDatabase = [.noSpaceAlarm, .corruptAlarm, .quota].contains(finding.code)
+      let isAboutDatabase = finding.code.has(.clusterWide)
       let subject = Subject(code: finding.code, member: isAboutDatabase ? nil : finding.member)
       current.insert(subject)
       // Other findings must last for two polls: a member that has just started also has no leader, for example.

@@ -54,7 +54,7 @@ extension Observation {
       let names = proseList(others.map(name(of:)))
       return "without \(member.title), no leader could be elected, because of broken connections between \(names)"
     }
-    return reconnectionProblems.first { $0.member != member.title }?.text
+    return reconnectionProblems.first { !$0.concerns(member) }?.text
   }
 
   /// Why members might fail to reconnect after a restart; nil if no reason is known.
@@ -96,7 +96,7 @@ extension Observation {
       Rules.peerSchemes, Rules.peerURLsAtClientPorts,
     ]
     return rules.flatMap { $0(peersOnly) }.filter { finding in
-      finding.severity >= .degraded && workingVoters.contains { $0.title == finding.member }
+      finding.severity >= .degraded && workingVoters.contains(where: finding.concerns)
     }
   }
 }

@@ -37,11 +37,6 @@ package struct Hazard: Sendable {
 }
 
 extension Diagnosis {
-  /// Findings that the plan of an operation already describes, or that the operation is meant to resolve.
-  private static let coveredByPlans: Set<Finding.Code> = [
-    .memberUnstarted, .staleEndpoint, .noSpaceAlarm, .quota,
-  ]
-
   /// The most serious reason not to take a step. Quorum is checked separately.
   package func hazard(before step: RollingStep) -> Hazard? {
     let hazards = findings.compactMap { finding in
@@ -53,12 +48,12 @@ extension Diagnosis {
   /// The findings to warn about during a rolling operation. Most don't stop it, because it may be their repair.
   package var rollingWarnings: [Finding] {
     findings.filter { finding in
-      if [.backupRunning, .riskyFlag, .diskSpace, .writeBacklog].contains(finding.code) { return true }
+      if finding.code.has(.alwaysWarns) { return true }
       // A restart doesn't help a member that was left out of a restore.
       if finding.code == .memberDown {
-        return observation.members.contains { $0.isAbsentInitialMember && $0.title == finding.member }
+        return observation.members.contains { $0.isAbsentInitialMember && finding.concerns($0) }
       }
-      return finding.severity >= .degraded && !Self.coveredByPlans.contains(finding.code)
+      return finding.severity >= .degraded && !finding.code.has(.coveredByPlans)
     }
   }
 
@@ -70,12 +65,12 @@ extension Diagnosis {
     case .compact:
       return [.backupRunning, .defragmenting].contains(finding.code) ? .wait : nil
     case .defragment(let member):
-      if finding.code == .dataDeleted, finding.member == member.title { return .refuse }
+      if finding.code.has(.endangersData), finding.concerns(member) { return .refuse }
       if finding.code == .defragmenting { return .wait }
-      if finding.code == .backupRunning, finding.member == member.title { return .wait }
+      if finding.code == .backupRunning, finding.concerns(member) { return .wait }
       return isDisrupted(finding, byStopping: member) ? .postpone : nil
     case .restart(let member):
-      if finding.code == .dataDeleted, finding.member == member.title { return .refuse }
+      if finding.code.has(.endangersData), finding.concerns(member) { return .refuse }
       return isDisrupted(finding, byStopping: member) ? .postpone : nil
     case .remove(let member):
       // The data of a member that is being removed is discarded, so its own recovery isn't worth waiting for.
@@ -85,7 +80,7 @@ extension Diagnosis {
 
   /// True if the finding describes work in progress that should finish before the member stops.
   private func isDisrupted(_ finding: Finding, byStopping member: Member) -> Bool {
-    let isOwn = finding.member == member.title
+    let isOwn = finding.concerns(member)
     switch finding.code {
     case .backupRunning: return isOwn
     case .defragmenting: return isOwn || observation.works(member)

@@ -56,8 +56,10 @@ extension Observation {
   }
 
   private func endpointsForRemedies(_ findings: [Finding]) -> [String] {
-    let untrusted = findings.filter { [.dataDiffers, .foreignCluster].contains($0.code) }.map(\.member)
-    let healthy = probes(.serving).filter { isFromExpectedMember($0) && !$0.isLearner && !untrusted.contains($0.name) }
+    let untrusted = findings.filter { $0.code.has(.untrustedData) }
+    let healthy = probes(.serving).filter { probe in
+      isFromExpectedMember(probe) && !probe.isLearner && !untrusted.contains { $0.concerns(probe) }
+    }
     if !healthy.isEmpty { return healthy.preferring(\.isGiven).map(\.endpoint) }
     // Without quorum, the member with the highest Raft index has the most complete data.
     let survivors = reached.filter { !$0.isLearner }

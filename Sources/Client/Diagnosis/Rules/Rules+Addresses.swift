@@ -27,7 +27,7 @@ extension Rules {
       }
       findings.append(
         Finding(
-          .advertisedURL, .warning, of: member.title,
+          .advertisedURL, .warning, of: member,
           "\(member.title) is running, but its advertised client URL \(url) does not work from here: \(reason)",
           remedy: clientURLRemedy))
     }
@@ -44,7 +44,7 @@ extension Rules {
     guard !member.hasOnlyLocalPeerURLs || observation.isAdvertisedBySeveral(url) else { return nil }
     // The clients of a single member have no reason to discover other addresses.
     return Finding(
-      .advertisedURL, observation.members.count > 1 ? .warning : .note, of: member.title,
+      .advertisedURL, observation.members.count > 1 ? .warning : .note, of: member,
       "\(member.title) advertises the client URL \(url), which clients on other machines cannot use",
       remedy: "restart the member with its own host name or IP address in --advertise-client-urls")
   }
@@ -73,7 +73,7 @@ extension Rules {
       if isSingle { remedy += " before you add a member" }
       func finding(_ text: String) -> Finding {
         // A single member doesn't use its peer URL.
-        Finding(.advertisedURL, isSingle ? .note : .warning, of: member.title, text, remedy: remedy)
+        Finding(.advertisedURL, isSingle ? .note : .warning, of: member, text, remedy: remedy)
       }
       let isOnNetwork = isSingle && !member.clientUrls.allSatisfy(ClusterIdentity.isLocal)
       if member.hasOnlyLocalPeerURLs, isOnNetwork || !observation.members.allSatisfy(\.hasOnlyLocalPeerURLs) {
@@ -100,7 +100,7 @@ extension Rules {
       }
       let hasNoPeerPort = member.peerUrls.allSatisfy { clientAddresses.contains(ClusterIdentity.address($0)) }
       return Finding(
-        .peerPortClosed, hasNoPeerPort ? .degraded : .warning, of: member.title, warning.text,
+        .peerPortClosed, hasNoPeerPort ? .degraded : .warning, of: member, warning.text,
         remedy: """
           use `member update \(observation.commandArgument(for: member)) --peer-urls URL` with the port in the \
           member's --listen-peer-urls, usually 2380. If the peer URL is right, correct --advertise-client-urls

@@ -10,12 +10,12 @@ extension Rules {
         "belongs to another cluster: its cluster ID is \(memberText(id)), not \(memberText(observation.clusterID))"
       guard let member = probe.member, observation.isConnected(member) != true else {
         return Finding(
-          .foreignCluster, .unhealthy, of: probe.name, "\(probe.endpoint) \(problem)",
+          .foreignCluster, .unhealthy, of: probe, "\(probe.endpoint) \(problem)",
           remedy:
             "remove this address from your clients' endpoints; otherwise their writes are split between two clusters")
       }
       var finding = Finding(
-        .foreignCluster, .unhealthy, of: probe.name, "\(probe.nameAndEndpoint) \(problem)",
+        .foreignCluster, .unhealthy, of: probe, "\(probe.nameAndEndpoint) \(problem)",
         remedy: """
           stop \(probe.name) and back up its data directory, which has the only copy of anything that clients wrote to \
           it. Then replace the member
@@ -80,7 +80,7 @@ extension Rules {
     let leaderFirst = minority.filter { $0.isLeader == true } + minority.filter { $0.isLeader != true }
     return leaderFirst.enumerated().map { index, probe in
       var finding = Finding(
-        .dataDiffers, .unhealthy, of: probe.name, "\(probe.name) has other data than the majority: \(evidence)",
+        .dataDiffers, .unhealthy, of: probe, "\(probe.name) has other data than the majority: \(evidence)",
         plainly: "the data on \(probe.name) differs from that on the majority of members: \(evidence)",
         remedy: """
           replace \(probe.name), but keep a copy of its data directory, which may contain writes that the other \

@@ -6,7 +6,7 @@ extension Rules {
       let text = "\(probe.name) is sending a backup (snapshot) to a client"
       if observation.condition(of: probe) == .stalled {
         return Finding(
-          .backupRunning, .degraded, of: probe.name,
+          .backupRunning, .degraded, of: probe,
           """
           \(text) and is not responding. It may be blocked by a defragmentation that is waiting for the backup to \
           finish
@@ -14,7 +14,7 @@ extension Rules {
           remedy: "wait for the backup to finish, or stop the client that is saving it")
       }
       return Finding(
-        .backupRunning, .note, of: probe.name,
+        .backupRunning, .note, of: probe,
         "\(text); until the backup ends, the member cannot reuse free space or be defragmented",
         remedy: "if the backup is stuck, stop the client that is saving it")
     }

@@ -19,7 +19,7 @@ extension Rules {
     let total = max(unaryRequests, Double(lastRevision - firstRevision), slow)
     guard slow >= Limits.repeatedEvents, slow > total * Limits.slowRequestShare else { return nil }
     return Finding(
-      .slowRequests, slow >= Limits.eventsMin ? .warning : .note, of: probe.name,
+      .slowRequests, slow >= Limits.eventsMin ? .warning : .note, of: probe,
       """
       in the last \(durationText(window.seconds)), \(whole(slow)) of \(whole(total)) requests on \(probe.name) took \
       more than 100 ms
@@ -44,7 +44,7 @@ extension Rules {
       let averageSize = bytes / responses
       guard rate > Limits.readRate, responses >= Limits.largeReadsMin, averageSize > Limits.readSize else { return nil }
       return Finding(
-        .largeReads, .warning, of: probe.name,
+        .largeReads, .warning, of: probe,
         """
         clients are reading \(sizeText(whole(rate))) per second from \(probe.name), with an average response size of \
         \(sizeText(whole(averageSize)))
@@ -66,7 +66,7 @@ extension Rules {
       let nonzeroSeconds = max(growth.seconds, 0.001)
       let rate = logins / nonzeroSeconds
       return Finding(
-        .frequentLogins, .warning, of: probe.name,
+        .frequentLogins, .warning, of: probe,
         """
         clients are logging in \(whole(rate)) times per second on \(probe.name), and each password check is \
         CPU-intensive
@@ -89,7 +89,7 @@ extension Rules {
       guard count > 0 else { return nil }
       let watchers = count == 1 ? "1 watcher" : "\(whole(count)) watchers"
       return Finding(
-        .slowWatchers, count >= Limits.slowWatchers ? .warning : .note, of: probe.name,
+        .slowWatchers, count >= Limits.slowWatchers ? .warning : .note, of: probe,
         "\(watchers) on \(probe.name) cannot keep up with new events",
         .init(count, limit: Limits.slowWatchers, "watchers"),
         remedy: """
@@ -177,7 +177,7 @@ extension Rules {
         severity = .warning
       }
       return Finding(
-        .watcherLeak, severity, of: probe.name, text, .init(count, limit: Limits.watchers, "watchers"),
+        .watcherLeak, severity, of: probe, text, .init(count, limit: Limits.watchers, "watchers"),
         remedy:
           "look for a client that never cancels its watches. The watchers are released when that client disconnects")
     }

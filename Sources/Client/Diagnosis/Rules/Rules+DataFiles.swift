@@ -9,7 +9,7 @@ extension Rules {
     }
     return affected.map { probe, path in
       var finding = Finding(
-        .dataDeleted, .degraded, of: probe.name,
+        .dataDeleted, .degraded, of: probe,
         "\(probe.name) is using a file that was deleted, and will lose its data when it stops: \(path)",
         // etcd 3.4 exits if it can't reopen its database for a snapshot.
         remedy: """
@@ -30,7 +30,7 @@ extension Rules {
       guard let storage = observation.process(of: probe)?.storage else { return nil }
       func finding(_ severity: Finding.Severity, free: Int64, needed: Int64, _ consequence: String) -> Finding {
         Finding(
-          .diskSpace, severity, of: probe.name,
+          .diskSpace, severity, of: probe,
           "the disk of \(probe.name) has only \(sizeText(free)) free; \(consequence)",
           .init(Double(free), limit: Double(needed), "bytes"),
           remedy: "enlarge the disk, or delete other files on it. Never delete files in etcd's data directory")

@@ -16,7 +16,7 @@ extension Rules {
   static func hungDisks(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.probesWithMetrics.filter { hasHungDisk($0, observation, window) }.map { probe in
       Finding(
-        .hungDisk, .degraded, of: probe.name,
+        .hungDisk, .degraded, of: probe,
         """
         the disk of \(probe.name) appears to be hung: writes are waiting, but no WAL fsync completed in the last \
         \(durationText(window.seconds))
@@ -57,7 +57,7 @@ extension Rules {
     return observation.probesWithMetrics.compactMap { probe in
       guard let growth = window.growth(of: probe), let slowness = DiskSlowness.worst(in: growth) else { return nil }
       var finding = Finding(
-        .slowDisk, slowness.severity, of: probe.name,
+        .slowDisk, slowness.severity, of: probe,
         """
         the disk of \(probe.name) is slow: \(slowness.phrase) \(millisecondsText(slowness.seconds)); the threshold is \
         \(millisecondsText(slowness.limit))

@@ -43,7 +43,7 @@ extension Rules {
       "\(whole($0.count)) of \(whole($0.total)) \($0.method) requests returned the gRPC code \($0.code)"
     }
     return Finding(
-      .failingRequests, severity, of: probe.name, "requests to \(probe.name) failed \(period): \(proseList(counts))",
+      .failingRequests, severity, of: probe, "requests to \(probe.name) failed \(period): \(proseList(counts))",
       .percent(fromFraction: worst.share, limit: Limits.failedRequestShare), remedy: worst.remedy(at: probe))
   }
 
@@ -52,7 +52,7 @@ extension Rules {
     let rate = growth.sum(.failedProposals) / window.seconds
     guard rate > Limits.failedProposalsPerSecond else { return nil }
     return Finding(
-      .failingRequests, .warning, of: probe.name,
+      .failingRequests, .warning, of: probe,
       "\(whole(rate)) Raft proposals (writes) per second are failing on \(probe.name)",
       .init(rate, limit: Limits.failedProposalsPerSecond, "proposals per second"), remedy: "check the member's log")
   }
@@ -66,7 +66,7 @@ extension Rules {
       let example = errors.last
     else { return nil }
     return Finding(
-      .failingRequests, .warning, of: probe.name,
+      .failingRequests, .warning, of: probe,
       "\(errors.count) test requests to \(probe.nameAndEndpoint) failed: \(example.reason)",
       .init(Double(errors.count), limit: Limits.repeatedEvents, "requests"),
       remedy: "check the member's log, and any proxy or load balancer in front of the member")
@@ -77,7 +77,7 @@ extension Rules {
       let count = window.growth(of: probe)?[.healthFailures], count >= Limits.repeatedEvents
     else { return nil }
     return Finding(
-      .failingRequests, .warning, of: probe.name,
+      .failingRequests, .warning, of: probe,
       "\(whole(count)) requests for /health on \(probe.name) failed in the last \(durationText(window.seconds))",
       .init(count, limit: Limits.repeatedEvents, "requests"),
       remedy: "search the member's log for \"/health\". A failing liveness probe may cause the member to be restarted")

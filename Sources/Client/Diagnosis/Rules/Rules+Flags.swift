@@ -53,7 +53,7 @@ extension Rules {
       let open = metrics.sum(.requestsStarted) - metrics.sum(.requests)
       guard open >= Double(limit) else { return nil }
       return Finding(
-        .streamLimit, .note, of: probe.name,
+        .streamLimit, .note, of: probe,
         "\(probe.name) has \(whole(open)) open gRPC streams, and allows only \(limit) per connection",
         .init(open, limit: Double(limit), "streams"),
         remedy: """

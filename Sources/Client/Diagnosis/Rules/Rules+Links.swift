@@ -19,7 +19,7 @@ extension Rules {
       if let peer = peers.only { urls = peer.peerUrls + urls }
       findings.append(
         Finding(
-          .linkDown, .degraded, of: member.title,
+          .linkDown, .degraded, of: member,
           "\(member.title) and \(list(names)) can't connect to each other, at least in one direction",
           plainly: "\(member.title) is disconnected from \(proseList(names)) in one or both directions",
           remedy: "check firewalls and peer certificates, and make sure that the members can reach \(proseList(urls))"))
@@ -91,7 +91,7 @@ extension Rules {
       let isSyncing = growth.histogram(.fsync) != nil
       guard isSending || isSyncing else { return nil }
       return Finding(
-        .oneWayLink, .degraded, of: probe.name,
+        .oneWayLink, .degraded, of: probe,
         """
         \(probe.name) is sending messages to the leader \(leader.name), but none arrived in the last \
         \(durationText(window.seconds))

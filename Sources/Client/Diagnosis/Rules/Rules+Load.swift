@@ -24,7 +24,7 @@ extension Rules {
       guard !probe.lacksLeader, let pending = probe.metrics?[.pendingProposals], pending > Limits.pendingProposals
       else { return nil }
       return Finding(
-        .writeBacklog, .note, of: probe.name, "\(probe.name) has a backlog of \(whole(pending)) writes",
+        .writeBacklog, .note, of: probe, "\(probe.name) has a backlog of \(whole(pending)) writes",
         .init(pending, limit: Limits.pendingProposals, "proposals"),
         remedy: "use `hotkeys` to see what clients are writing, and make them send fewer writes at a time")
     }
@@ -83,7 +83,7 @@ extension Rules {
       guard let open = probe.metrics?[.openFiles], open > Limits.connections, !nearTheirLimit.contains(probe.name)
       else { return nil }
       return Finding(
-        .manyConnections, .note, of: probe.name, "\(probe.name) has \(whole(open)) open connections and files",
+        .manyConnections, .note, of: probe, "\(probe.name) has \(whole(open)) open connections and files",
         .init(open, limit: Limits.connections, "descriptors"),
         remedy: "if you have far fewer clients, run `ss -tn` on the member's host to find one that leaks connections")
     }
@@ -96,7 +96,7 @@ extension Rules {
       let limit = Limits.baseMemory + Limits.memoryPerDatabaseByte * Double(size)
       guard used > limit else { return nil }
       return Finding(
-        .highMemory, .note, of: probe.name,
+        .highMemory, .note, of: probe,
         "\(probe.name) uses \(sizeText(whole(used))) of memory for a database of \(sizeText(size))",
         .init(used, limit: limit, "bytes"),
         remedy: """

@@ -18,7 +18,7 @@ extension Rules {
         guard let warnings = byCause[cause], let latest = warnings.last else { return nil }
         let count = warnings.count == 1 ? "a TLS handshake" : "\(warnings.count) TLS handshakes"
         return Finding(
-          .rejectedConnections, warnings.areRecurring(in: observation, window) ? .warning : .note, of: probe.name,
+          .rejectedConnections, warnings.areRecurring(in: observation, window) ? .warning : .note, of: probe,
           """
           \(count) with \(probe.name) failed in the last \(durationText(Limits.recentLog))\(latest.originText): \
           \(cause.text ?? excerpt(latest.error ?? ""))
@@ -41,7 +41,7 @@ extension Rules {
       else { return nil }
       let error = latest.error.map { ", most recently with the error \(excerpt($0))" } ?? ""
       return Finding(
-        .loggedWarnings, .note, of: probe.name,
+        .loggedWarnings, .note, of: probe,
         """
         \(probe.name) logged \(excerpt(latest.message)) at least \(warnings.count) times in the last \
         \(durationText(Limits.recentLog))\(error)

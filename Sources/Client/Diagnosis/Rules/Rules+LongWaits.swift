@@ -75,7 +75,7 @@ extension Rules {
       let limit = Limits.recurrences(in: uptime)
       let writes = count == 1 ? "1 disk write" : "\(whole(count)) disk writes"
       return Finding(
-        .longWaits, count >= limit ? .warning : .note, of: probe.name,
+        .longWaits, count >= limit ? .warning : .note, of: probe,
         """
         \(writes) on \(probe.name) took more than \(millisecondsText(Limits.longestWait)) since it started \
         \(durationText(uptime)) ago

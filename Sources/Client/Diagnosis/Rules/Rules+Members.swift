@@ -18,7 +18,7 @@ extension Rules {
     guard observation.members.isEmpty, let learner = observation.reached.first(where: \.isLearner) else { return [] }
     return [
       Finding(
-        .onlyLearner, .unknown, of: learner.name, "\(learner.name) is a learner, so it cannot list the other members",
+        .onlyLearner, .unknown, of: learner, "\(learner.name) is a learner, so it cannot list the other members",
         remedy: "pass the client URL of a voting member with --endpoints")
     ]
   }
@@ -61,7 +61,7 @@ extension Rules {
     run commands: [SuggestedCommand] = []
   ) -> Finding {
     Finding(
-      code, severity, of: probe.name, "\(probe.nameAndEndpoint) does not answer: \(reason)",
+      code, severity, of: probe, "\(probe.nameAndEndpoint) does not answer: \(reason)",
       plainly: "\(probe.nameAndEndpoint) is not responding: \(reason)", remedy: remedy, run: commands)
   }
 
@@ -84,7 +84,7 @@ extension Rules {
       remedy = "this address may belong to the new member that has not started yet; check again after it starts"
     }
     return Finding(
-      .staleEndpoint, severity, of: probe.name, "\(probe.endpoint) does not answer, and is no member's address",
+      .staleEndpoint, severity, of: probe, "\(probe.endpoint) does not answer, and is no member's address",
       plainly: "\(probe.endpoint) is not responding, and no member advertises this address", remedy: remedy)
   }
 
@@ -112,7 +112,7 @@ extension Rules {
     if !probe.isGiven, !observation.canReachAdvertisedURLs {
       let peers = proseList(observation.reached.map(\.name))
       return Finding(
-        .memberDown, .degraded, of: probe.name,
+        .memberDown, .degraded, of: probe,
         "\(probe.name) is disconnected from \(peers), and cannot be reached from this machine",
         remedy: "check that \(probe.name) is running, and that the members can reach each other at their peer URLs")
     }
@@ -134,7 +134,7 @@ extension Rules {
       remedy += ", or pass the metrics URL of any member with --metrics-urls"
     }
     return Finding(
-      .memberUnknown, .unknown, of: probe.name,
+      .memberUnknown, .unknown, of: probe,
       "\(probe.nameAndEndpoint) is either down or unreachable from this machine: \(failureReason(probe, observation))",
       remedy: remedy)
   }
@@ -153,7 +153,7 @@ extension Rules {
     }
     let title = probe.member.flatMap(observation.knownName).map { "\($0) (\(probe.name))" } ?? probe.name
     return Finding(
-      .memberUnstarted, .degraded, of: probe.name,
+      .memberUnstarted, .degraded, of: probe,
       "\(title) was added with the peer URL \(list(probe.peerURLs)), but has not started",
       remedy: remedy)
   }
@@ -161,7 +161,7 @@ extension Rules {
   private static func partitioned(_ probe: Probe, _ observation: Observation) -> Finding {
     let others = proseList(observation.serving.map(\.name))
     return Finding(
-      .memberCutOff, .degraded, of: probe.name,
+      .memberCutOff, .degraded, of: probe,
       """
       \(probe.name) is cut off from the leader: it reports no leader, although the cluster is working through \(others)
       """,
@@ -174,7 +174,7 @@ extension Rules {
     guard let errors = probe.status?.errors else { return [] }
     // Other rules report alarms and a missing leader.
     return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map {
-      Finding(.memberError, .degraded, of: probe.name, "\(probe.name) reports: \($0)", remedy: "check the member's log")
+      Finding(.memberError, .degraded, of: probe, "\(probe.name) reports: \($0)", remedy: "check the member's log")
     }
   }
 }

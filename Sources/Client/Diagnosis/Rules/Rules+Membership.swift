@@ -41,11 +41,11 @@ extension Rules {
       // Suggest a promotion only if it makes the number of voters odd.
       if isEven, index == 0 {
         return Finding(
-          .idleLearner, .warning, of: learner.title, text, remedy: "promote the learner to a voting member",
+          .idleLearner, .warning, of: learner, text, remedy: "promote the learner to a voting member",
           run: ["member promote \(observation.commandArgument(for: learner))"])
       }
       return Finding(
-        .idleLearner, .note, of: learner.title, text,
+        .idleLearner, .note, of: learner, text,
         remedy: """
           remove the learner if it is not needed. If you promote it, also add or remove a voting member to keep their \
           number odd

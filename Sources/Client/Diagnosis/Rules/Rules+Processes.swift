@@ -9,7 +9,7 @@ extension Rules {
       // A member that still responded may have only just begun, or may finish in a moment.
       let severity: Finding.Severity = observation.condition(of: probe) == .serving ? .note : .degraded
       var finding = Finding(
-        .defragmenting, severity, of: name, "\(name) is defragmenting, and cannot serve clients until it finishes",
+        .defragmenting, severity, of: probe, "\(name) is defragmenting, and cannot serve clients until it finishes",
         remedy: """
           wait for \(name) to finish before you restart it or defragment another member. If defragmentation takes many \
           minutes, check the member's disk
@@ -37,7 +37,7 @@ extension Rules {
       if areSnapshotsFailing(to: member) {
         let failures = metrics.sum(.snapshotFailures, of: member.id)
         return Finding(
-          .snapshotsFail, .degraded, of: member.title,
+          .snapshotsFail, .degraded, of: member,
           """
           \(member.title) needs a snapshot, and the leader \(leader.name) has failed \(whole(failures)) times to send \
           it
@@ -51,7 +51,7 @@ extension Rules {
       guard metrics.sum(.snapshotsInFlight, of: member.id) > 0 else { return nil }
       let transfer = "\(member.title) is receiving a snapshot from \(leader.name)"
       return Finding(
-        .receivingSnapshot, .degraded, of: member.title, "\(transfer), and serves no clients until it has it",
+        .receivingSnapshot, .degraded, of: member, "\(transfer), and serves no clients until it has it",
         plainly: "\(transfer), and cannot serve clients until the transfer completes",
         remedy: "wait for the snapshot transfer to complete; it starts over if either member is restarted")
     }
@@ -71,7 +71,7 @@ extension Rules {
     return pausing.map { probe in
       let delay = observation.networkJitter(at: probe)
       var finding = Finding(
-        .memberPauses, .degraded, of: probe.name,
+        .memberPauses, .degraded, of: probe,
         """
         \(probe.name) keeps pausing: even requests that need no disk access are delayed by \(millisecondsText(delay)). \
         There is no such delay on \(steadyNames)
@@ -91,7 +91,7 @@ extension Rules {
       let severity: Finding.Severity = open >= limit * Limits.openFilesCritical ? .degraded : .warning
       let usage = "\(probe.name) uses \(whole(open)) of its \(whole(limit)) file descriptors"
       return Finding(
-        .descriptors, severity, of: probe.name, "\(usage); without any, it takes no connections, and may end",
+        .descriptors, severity, of: probe, "\(usage); without any, it takes no connections, and may end",
         plainly: "\(usage); if it runs out, it will stop accepting connections and may crash",
         .percent(fromFraction: open / limit, limit: Limits.openFilesWarning),
         remedy: """
@@ -105,7 +105,7 @@ extension Rules {
   static func restarts(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     observation.reached.filter(window.hasRestarted).map { probe in
       Finding(
-        .memberRestarted, .degraded, of: probe.name,
+        .memberRestarted, .degraded, of: probe,
         "\(probe.name) restarted within the last \(durationText(window.seconds))",
         remedy: """
           if the restart was not intentional, check the member's log and the system log to find out why the process \
@@ -121,7 +121,7 @@ extension Rules {
     return observation.reached.compactMap { probe in
       guard !window.hasRestarted(probe), let uptime = observation.uptimeAfterRecentStart(of: probe) else { return nil }
       return Finding(
-        .recentStart, .note, of: probe.name,
+        .recentStart, .note, of: probe,
         """
         \(probe.name) started only \(durationText(uptime)) ago, while another member has been up for \
         \(durationText(now - earliest))
@@ -136,7 +136,7 @@ extension Rules {
       // The statuses aren't taken at the same instant. A fast linearizable read proves that the member is keeping up.
       if let read = probe.successfulRead, read.latency < .seconds(1) { return nil }
       return Finding(
-        .memberBehind, .degraded, of: probe.name, "\(probe.name) is \(lag) entries behind",
+        .memberBehind, .degraded, of: probe, "\(probe.name) is \(lag) entries behind",
         plainly: "\(probe.name) is \(lag) Raft entries behind",
         .init(Double(lag), limit: Double(Limits.lag), "entries"),
         remedy: "if the member does not catch up soon, check its log for the cause")

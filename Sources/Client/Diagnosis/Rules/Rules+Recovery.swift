@@ -58,7 +58,7 @@ extension Rules {
         """
     }
     return Finding(
-      .memberDown, .degraded, of: probe.name, "\(member.name) has not joined since the cluster was created or restored",
+      .memberDown, .degraded, of: probe, "\(member.name) has not joined since the cluster was created or restored",
       remedy: remedy)
   }
 }

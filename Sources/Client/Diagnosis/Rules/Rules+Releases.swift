@@ -28,7 +28,7 @@ extension Rules {
         risk = "in which a crash can lose writes or leave members with different data"
       }
       return Finding(
-        .faultyRelease, severity, of: probes.only?.name, "\(running(release.description, probes)), \(risk)",
+        .faultyRelease, severity, of: probes.only, "\(running(release.description, probes)), \(risk)",
         remedy: "upgrade to \(series.newest) or later; use `member restart` for the rolling restart")
     }
   }
@@ -41,14 +41,14 @@ extension Rules {
     }
     var findings = releases.dropLast().map { release, probes in
       Finding(
-        .mixedVersions, .warning, of: probes.only?.name,
+        .mixedVersions, .warning, of: probes.only,
         "\(running(release.description, probes)), but the newest version in the cluster is \(newest)",
         remedy: "upgrade all members to the same version; use `member restart` for the rolling restart")
     }
     let etchMembers = observation.reached.filter(\.isEtch)
     if !etchMembers.isEmpty {
       let text = "\(running("etch", etchMembers)), while other members run etcd \(newest)"
-      findings.append(Finding(.mixedVersions, .note, of: etchMembers.only?.name, text))
+      findings.append(Finding(.mixedVersions, .note, of: etchMembers.only, text))
     }
     return findings
   }
@@ -59,7 +59,7 @@ extension Rules {
     if !etchMembers.isEmpty {
       return [
         Finding(
-          .mixedVersions, .warning, of: etchMembers.only?.name,
+          .mixedVersions, .warning, of: etchMembers.only,
           "\(downgrade), but \(running("etch", etchMembers)), which does not support downgrades",
           remedy: """
             cancel the downgrade with `downgrade cancel`, or migrate every member from etch to etcd before you continue
@@ -68,7 +68,7 @@ extension Rules {
     }
     return observation.etcdReleases.filter { $0.release.minor != target.minor }.map { release, probes in
       Finding(
-        .mixedVersions, .warning, of: probes.only?.name, "\(downgrade), but \(running(release.description, probes))",
+        .mixedVersions, .warning, of: probes.only, "\(downgrade), but \(running(release.description, probes))",
         remedy: """
           finish the downgrade by restarting the remaining members on \(target.minor) (see `member restart`), or \
           cancel it with `downgrade cancel`

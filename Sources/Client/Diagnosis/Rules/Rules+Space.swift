@@ -16,7 +16,7 @@ extension Rules {
       let percent = whole((usage * 100).rounded(.up))
       return [
         Finding(
-          .noSpaceAlarm, .unhealthy, of: fullest?.name,
+          .noSpaceAlarm, .unhealthy, of: fullest,
           """
           nothing can be written because the NOSPACE alarm is still raised, although no database uses more than \
           \(percent)% of its quota
@@ -26,7 +26,7 @@ extension Rules {
       ]
     }
     let finding = Finding(
-      .noSpaceAlarm, .unhealthy, of: fullest?.name, "a database is full (alarm NOSPACE), so nothing can be written",
+      .noSpaceAlarm, .unhealthy, of: fullest, "a database is full (alarm NOSPACE), so nothing can be written",
       fullest?.quotaMeasure)
     return [addingSpaceRemedy(to: finding, observation)]
   }
@@ -39,7 +39,7 @@ extension Rules {
     else { return [] }
     return [
       Finding(
-        .quotasDiffer, .warning, of: probe.name,
+        .quotasDiffer, .warning, of: probe,
         """
         the quota of \(probe.name) is \(sizeText(smallest)), but another member's is \(sizeText(largest)); the whole \
         cluster stops accepting writes when the smallest quota is reached
@@ -62,12 +62,12 @@ extension Rules {
     if let secondsLeft { text += ", and at its current growth rate will be full in \(durationText(secondsLeft))" }
     if usage >= Limits.quotaWarning {
       let severity: Finding.Severity = usage >= Limits.quotaCritical ? .degraded : .warning
-      return [addingSpaceRemedy(to: Finding(.quota, severity, of: probe.name, text, probe.quotaMeasure), observation)]
+      return [addingSpaceRemedy(to: Finding(.quota, severity, of: probe, text, probe.quotaMeasure), observation)]
     }
     guard usage >= Limits.quotaForecast, let secondsLeft, secondsLeft < Limits.timeToQuota else { return [] }
     return [
       Finding(
-        .quota, .warning, of: probe.name, text, .init(secondsLeft, limit: Limits.timeToQuota, "seconds"),
+        .quota, .warning, of: probe, text, .init(secondsLeft, limit: Limits.timeToQuota, "seconds"),
         remedy: "find the client that writes the most, compact more often, or raise --quota-backend-bytes",
         run: ["hotkeys"])
     ]
@@ -122,7 +122,7 @@ extension Rules {
     let others = fragmented.filter { $0.probe.id != probe.id }.map(\.probe.name)
     if !others.isEmpty { text += ". More than half of the database is also unused on \(proseList(others))" }
     let percentFree = 100 - Double(used) / Double(size) * 100
-    var finding = Finding(.fragmentation, .warning, of: probe.name, text, .init(percentFree, limit: 50, "percent"))
+    var finding = Finding(.fragmentation, .warning, of: probe, text, .init(percentFree, limit: 50, "percent"))
     finding.commands = observation.defragmentationCommands
     if finding.commands.isEmpty {
       finding.remedy = """

@@ -19,7 +19,7 @@ extension Rules {
           system log for crashes, failed liveness probes and out-of-memory kills
           """
       }
-      return Finding(.disconnections, worst.severity, of: member.title, worst.text, worst.measure, remedy: remedy)
+      return Finding(.disconnections, worst.severity, of: member, worst.text, worst.measure, remedy: remedy)
     }
   }
 
@@ -31,7 +31,7 @@ extension Rules {
         probe.status?.raftAppliedIndex == window.initialProbe(for: probe)?.status?.raftAppliedIndex
       else { return nil }
       return Finding(
-        .memberBehind, .warning, of: probe.name,
+        .memberBehind, .warning, of: probe,
         """
         \(probe.name) is \(lag) Raft entries behind, and has made no progress in the last \
         \(durationText(window.seconds))

@@ -49,7 +49,7 @@ extension Rules {
         case .success: "a write"
         }
       var finding = Finding(
-        .memberStalled, .degraded, of: probe.name, "\(probe.name) is running, but \(request) sent to it timed out",
+        .memberStalled, .degraded, of: probe, "\(probe.name) is running, but \(request) sent to it timed out",
         run: observation.labHealCommands)
       if causes.explainDelaysAtLeader(observation) { return finding }
       finding.remedy = adviceForUnknownCause(at: [probe], observation, causes)
@@ -58,7 +58,7 @@ extension Rules {
     }
     let silent = observation.probes(.unreachable).filter(observation.isUnheardByLeader).map { probe in
       Finding(
-        .memberStalled, .degraded, of: probe.name,
+        .memberStalled, .degraded, of: probe,
         "\(probe.name) is connected, but the leader is not receiving any messages from it",
         remedy: """
           the cause is unknown: the member may be frozen, its disk may be hung, or the network may be dropping \
@@ -166,10 +166,7 @@ extension Rules {
 extension [Finding] {
   /// True if one of these findings explains why requests to the member are slow.
   func explainDelays(at probe: Probe) -> Bool {
-    let causes: Set<Finding.Code> = [
-      .hungDisk, .slowDisk, .defragmenting, .memberPauses, .memberRestarted, .receivingSnapshot, .oneWayLink, .slowLink,
-    ]
-    return contains { $0.member == probe.name && $0.severity >= .degraded && causes.contains($0.code) }
+    contains { $0.concerns(probe) && $0.severity >= .degraded && $0.code.has(.explainsDelays) }
   }
 
   func explainDelaysAtLeader(_ observation: Observation) -> Bool {
